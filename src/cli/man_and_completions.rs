@@ -105,6 +105,8 @@ mod tests {
                 "chat-hook.1",
                 "chat-import.1",
                 "chat-invite.1",
+                "chat-machine-add.1",
+                "chat-machine-export.1",
                 "chat-machine.1",
                 "chat-man.1",
                 "chat-node.1",

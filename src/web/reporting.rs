@@ -134,7 +134,13 @@ fn report(app: &App) -> Option<BridgeReport> {
         bridge,
         server: concat!("chat/", env!("CARGO_PKG_VERSION")).to_owned(),
         certificate_expires: tls.map(|tls| time(tls.expires())),
-        entrances: Vec::from_iter(app.gateway.ports.figures().iter().map(|port| port.kind)),
+        entrances: Vec::from_iter(
+            app.gateway
+                .ports
+                .figures()
+                .iter()
+                .map(|port| port.kind.name().to_owned()),
+        ),
         order,
         is_stopping: app.cluster.is_stopping.load(Ordering::Relaxed),
     })

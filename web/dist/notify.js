@@ -2,7 +2,7 @@
 // their rooms. It stores no messages.
 
 /** The build replaces this line: see `listFilesInWorker` in vite.config.ts. */
-const BUILD = {"hash":"00de130e8100549b","script":"assets/index-bQk6wjOU.js","assets":["assets/Dialogs-D_rpDMOH.js","assets/EmojiPicker-BZSXImOI.js","assets/SearchPanel-D_jSWxY3.js","assets/ShortcutsHelp-vjN9h5HF.js","assets/Switcher-Cw7UlZ2H.js","assets/codeHighlight-DiM1bv1-.js","assets/emoji-we5tFfWr.js","assets/index-Cp0yM8en.css","assets/index-bQk6wjOU.js","assets/qrCode-uTFMRd6U.js"]};
+const BUILD = {"hash":"cc9dfe5e165b4009","script":"assets/index-BbAPvWtU.js","assets":["assets/Dialogs-CsWgYs6E.js","assets/EmojiPicker-BDjMX4Js.js","assets/SearchPanel-07S1of6m.js","assets/ShortcutsHelp-CdrZF0_J.js","assets/Switcher-DbldADqW.js","assets/codeHighlight-DiM1bv1-.js","assets/emoji-4TOoCWDj.js","assets/index-BbAPvWtU.js","assets/index-Cp0yM8en.css","assets/qrCode-uTFMRd6U.js"]};
 
 /** The page's address. A proxy may serve the chat below a path, beside other chats that share the browser's caches. */
 const PAGE = new URL("./", location.href);

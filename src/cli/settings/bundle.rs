@@ -12,10 +12,11 @@ use serde::{Deserialize, Serialize};
 use toml_edit::{Array, DocumentMut, Item, Value};
 
 /// The settings that name a file without which a program does not start. `secret-file` travels by itself.
-const FILE_KEYS: [&str; 5] = [
+const FILE_KEYS: [&str; 6] = [
     "tls-cert",
     "tls-key",
     "oidc-secret-file",
+    "signon-proxy-secret-file",
     "nats-credentials",
     "former-secret-file",
 ];
@@ -39,6 +40,8 @@ const TEMPLATE: &str = include_str!("../../../packaging/config.toml");
 #[derive(Clone, Debug, Default, Serialize, Deserialize)]
 pub(crate) struct SettingsSource {
     pub file: Option<PathBuf>,
+    /// Where relative paths begin.
+    pub working_folder: PathBuf,
     /// The program's table in that file.
     pub table: String,
     /// What the command line and the environment have set.
@@ -66,6 +69,8 @@ pub(crate) struct SettingsBundle {
     pub is_of_chat_up: bool,
     /// True if passwords or files were left out.
     pub lacks_secrets: bool,
+    /// The files that could not be read, each with the reason.
+    pub unread: Vec<String>,
 }
 
 /// A settings file that keeps its comments when it is changed.
@@ -96,11 +101,8 @@ impl SettingsSource {
         })
     }
 
-    /// Reads the settings as they are now. Also returns what could not be read.
-    pub(crate) fn bundle(
-        &self,
-        with_secrets: bool,
-    ) -> Result<(SettingsBundle, Vec<String>), String> {
+    /// Reads the settings as they are now.
+    pub(crate) fn bundle(&self, with_secrets: bool) -> Result<SettingsBundle, String> {
         let mut settings = match &self.file {
             Some(file) => read_for(self.author.as_ref(), file)
                 .and_then(|text| Settings::parse(&text))
@@ -114,14 +116,15 @@ impl SettingsSource {
                 Override::Values(values) => settings.set_all(&self.table, key, values),
             }
         }
-        let (mut bundle, mut unread) = (SettingsBundle::default(), Vec::new());
+        let mut bundle = SettingsBundle::default();
         for (_, _, written) in settings.named_files() {
             let path = super::path_expansion::expand(written.as_ref());
-            let text = path.and_then(|it| read_for(self.author.as_ref(), &it.path));
+            let text = path
+                .and_then(|it| read_for(self.author.as_ref(), &self.working_folder.join(it.path)));
             match text {
                 _ if !with_secrets => bundle.lacks_secrets = true,
                 Ok(text) => drop(bundle.files.insert(written, text)),
-                Err(error) => unread.push(format!("{written}: {error}")),
+                Err(error) => bundle.unread.push(format!("{written}: {error}")),
             }
         }
         bundle.is_of_chat_up = self.table == "chat";
@@ -133,7 +136,7 @@ impl SettingsSource {
                 settings.values().to_string()
             }
         };
-        Ok((bundle, unread))
+        Ok(bundle)
     }
 }
 
@@ -307,6 +310,9 @@ fn without_logins(urls: &str) -> String {
 
 #[cfg(test)]
 mod tests {
+    use clap::CommandFactory;
+
+    use super::super::option_values::is_path;
     use super::*;
 
     #[test]
@@ -335,5 +341,20 @@ mod tests {
         let path = folder.path().join("web-tls-key-1");
         assert_eq!(settings.get("web", "tls-key"), path.to_str());
         assert_eq!(files, [(path, "KEY")]);
+    }
+
+    #[test]
+    fn every_file_that_a_setting_of_a_server_names_travels_with_the_settings() {
+        let stays = ["config", "data", "secret-file", "backup-dir"];
+        let chat = crate::cli::args::AnyChat::command();
+        for name in ["up", "node", "web"] {
+            let options = chat.find_subcommand(name).unwrap().get_arguments();
+            for key in options
+                .filter(|it| is_path(it))
+                .filter_map(clap::Arg::get_long)
+            {
+                assert!(FILE_KEYS.contains(&key) || stays.contains(&key), "{key}");
+            }
+        }
     }
 }

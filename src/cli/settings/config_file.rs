@@ -232,7 +232,6 @@ fn find_option<'a>(key: &str, commands: &[&'a Command]) -> Option<(&'a Command, 
 fn known_keys(commands: &[&Command]) -> Vec<String> {
     let options = commands.iter().flat_map(|command| command.get_arguments());
     let mut keys: Vec<String> = options
-        .filter(|option| !option.is_hide_set())
         .filter_map(Arg::get_long)
         .filter(|key| !EXCLUDED_OPTIONS.contains(key) && !ONLY_TYPED.contains(key))
         .map(str::to_owned)

@@ -94,6 +94,7 @@ impl ConfigLayers {
         self.add_layer(&mut given, command, self.read_variables(command)?)?;
         let named = values_of(&given, "config").first().map(PathBuf::from);
         self.program.table().clone_into(&mut source.table);
+        source.working_folder = std::env::current_dir().unwrap_or_default();
         source.overrides = given.iter().filter_map(LayerValue::as_override).collect();
         if let Some(path) = config_file::locate(named, dirs::config_file()) {
             source.file = std::path::absolute(&path).ok();

@@ -20,7 +20,7 @@ const RETURN_MINUTES: i64 = 24 * 60;
 const PAUSE_MINUTES: i64 = 2;
 
 /// Maximum troubles that are remembered.
-const TOLD_MAX: usize = 200;
+const TOLD_MAX: usize = 128;
 
 /// This node's place among those that can tell, from 0.
 #[derive(Clone, Copy)]
@@ -104,14 +104,17 @@ impl Notices {
     /// Records what this node or another has told.
     pub(crate) fn merge<'a>(&mut self, all: impl IntoIterator<Item = &'a ToldAlarm>) {
         for new in all {
-            let is_spent = new.is_over && self.is_long_ago(new.told_at);
             match self.told.iter().position(|known| known.key == new.key) {
                 Some(at) if self.told[at].told_at < new.told_at => self.told[at] = new.clone(),
-                None if !is_spent && self.told.len() < TOLD_MAX => self.told.push(new.clone()),
-                Some(_) | None => continue,
+                Some(_) => continue,
+                None => self.told.push(new.clone()),
             }
             self.is_changed = true;
         }
+        // Ends are kept too, because a node may return after weeks and believe that the alarm still lasts.
+        self.told
+            .sort_by_key(|told| (told.is_over, std::cmp::Reverse(told.told_at)));
+        self.told.truncate(TOLD_MAX);
     }
 
     pub(crate) fn told(&self) -> Vec<ToldAlarm> {
@@ -152,9 +155,6 @@ impl Notices {
             episode.lasted_us *= i64::from(!self.is_open(key));
         }
         self.episodes = episodes;
-        let mut told = std::mem::take(&mut self.told);
-        told.retain(|told| !told.is_over || !self.is_long_ago(told.told_at));
-        self.told = told;
     }
 
     fn beginning(&self, alarm: &Alarm, now: Ts) -> ToldAlarm {
@@ -165,7 +165,9 @@ impl Notices {
             since: alarm.since,
             told_at: before.map_or(now, |before| next_time(before, now)),
             is_over: false,
-            returns: before.map_or(0, |before| before.returns.saturating_add(1)),
+            returns: before
+                .filter(|it| !self.is_long_ago(it.told_at))
+                .map_or(0, |before| before.returns.saturating_add(1)),
         }
     }
 

@@ -11,6 +11,12 @@ use serde::{Deserialize, Serialize, Serializer};
 const ENTRIES_MAX: usize = 512;
 const FORGOTTEN_MAX: usize = 128;
 
+/// A bridge on another host takes the place of a lost one only within this many minutes.
+const SUCCESSOR_MINUTES: i64 = 60;
+
+/// A further bridge that is shut down within this many minutes after its first start was a trial.
+const TRIAL_MINUTES: i64 = 10;
+
 /// Two nodes may notice the same loss this many microseconds apart.
 const NOTICE_SPREAD_US: i64 = 10_000_000;
 
@@ -124,6 +130,7 @@ impl Roster {
             }
         }
         self.replace_predecessors(now);
+        self.forget_trials(now);
         self.drop_forgotten()
     }
 
@@ -171,8 +178,10 @@ impl Roster {
     }
 
     /// Returns what other nodes are told: not those whom this one has had no time to see.
-    pub(crate) fn missed(&self) -> Vec<Member> {
-        let entries = self.entries.iter().filter(|entry| !entry.is_awaited);
+    pub(crate) fn missed(&self, now: Ts) -> Vec<Member> {
+        let is_missed =
+            |entry: &&Entry| !entry.is_awaited || self.presence(entry, now) == Presence::Down;
+        let entries = self.entries.iter().filter(is_missed);
         let members = entries.map(|entry| &entry.member);
         members.filter(|it| it.absence.is_some()).cloned().collect()
     }
@@ -278,7 +287,7 @@ impl Roster {
     fn replace_predecessors(&mut self, now: Ts) {
         for at in 0..self.entries.len() {
             let new = &self.entries[at];
-            let mut former = self.entries.iter().filter(|old| self.succeeds(new, old));
+            let mut former = self.entries.iter().filter(|old| self.replaces(new, old));
             if let Some(former) = former.next().map(|old| forgotten(&old.member, now)) {
                 self.entries[at].appeared = None;
                 self.remember_forgotten(former);
@@ -286,8 +295,32 @@ impl Roster {
         }
     }
 
+    fn forget_trials(&mut self, now: Ts) {
+        let bridges = || {
+            self.entries
+                .iter()
+                .filter(|it| it.member.role == Role::Bridge)
+        };
+        let was_trial = |entry: &&Entry| {
+            let stop = entry.member.absence.filter(|it| it.is_planned);
+            let ran_us = stop
+                .zip(entry.appeared)
+                .map(|(stop, start)| stop.since.0 - start.0);
+            let is_older = |it: &Entry| it.member.absence.is_none() && it.appeared < entry.appeared;
+            ran_us.is_some_and(|ran_us| ran_us < TRIAL_MINUTES * self.minute_us)
+                && entry.member.own_origin.is_none()
+                && bridges().any(is_older)
+        };
+        let trials = bridges()
+            .filter(was_trial)
+            .map(|it| forgotten(&it.member, now));
+        for trial in Vec::from_iter(trials) {
+            self.remember_forgotten(trial);
+        }
+    }
+
     /// Returns whether `new` is `old` under another name: on another port, or in another container.
-    fn succeeds(&self, new: &Entry, old: &Entry) -> bool {
+    fn replaces(&self, new: &Entry, old: &Entry) -> bool {
         let (Some(appeared), Some(absence)) = (new.appeared, old.member.absence) else {
             return false;
         };
@@ -303,6 +336,8 @@ impl Roster {
         if new.host == old.host {
             return absence.since <= appeared;
         }
+        let follows =
+            (0..SUCCESSOR_MINUTES * self.minute_us).contains(&(appeared.0 - absence.since.0));
         // A rolling update starts the new container before it stops the old one.
         let overlaps = absence.is_planned
             && new.started > old.started
@@ -311,9 +346,7 @@ impl Roster {
             let mut members = self.entries.iter().map(|entry| &entry.member);
             host == self.own_host || members.any(|it| it.role == Role::Node && it.host == host)
         };
-        old.own_origin.is_none()
-            && !is_machine(&old.host)
-            && (absence.since <= appeared || overlaps)
+        old.own_origin.is_none() && !is_machine(&old.host) && (follows || overlaps)
     }
 
     fn drop_forgotten(&mut self) -> Vec<String> {

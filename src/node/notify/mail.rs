@@ -143,6 +143,19 @@ pub fn check_mail_address(text: &str) -> Result<String, Refusal> {
     Ok(address?.to_string())
 }
 
+/// Connects and signs in, but sends nothing. An error comes with whether trying again is of no use.
+pub async fn check_server(options: &MailOptions, limit: Duration) -> Result<(), (String, bool)> {
+    let (server, domain) = (
+        options.server.clone(),
+        options.from.email.domain().to_owned(),
+    );
+    let checking = move || server.transport(domain, limit)?.test_connection();
+    match tokio::task::spawn_blocking(checking).await {
+        Ok(Err(error)) => Err((clean(&error.to_string(), false), error.is_permanent())),
+        Ok(Ok(_)) | Err(_) => Ok(()),
+    }
+}
+
 pub async fn send(
     options: &MailOptions,
     to: &str,

@@ -107,7 +107,7 @@ impl Shared {
         };
         let record = lock(&self.health.record);
         report.node.folder = Some(record.folder);
-        report.absent = record.roster.missed();
+        report.absent = record.roster.missed(self.now());
         report.forgotten = record.roster.forgotten();
         report.told = record.notices.told();
         report
@@ -183,7 +183,11 @@ impl Shared {
         };
         let mut record = lock(&self.health.record);
         let gone = record.roster.observe(&sighting, now);
-        record.notices.merge(reports.iter().flat_map(|it| &it.told));
+        // Nodes of two versions would not agree whether an alarm of an unknown kind is over.
+        let told = reports.iter().flat_map(|it| &it.told);
+        record
+            .notices
+            .merge(told.filter(|it| it.key.0 != AlarmKind::Other));
         let mut members = record.roster.members(now);
         members.push((sighting.own, Presence::Up));
         members.sort_by(|(one, _), (other, _)| one.name.cmp(&other.name));

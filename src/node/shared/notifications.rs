@@ -12,6 +12,7 @@ use chat_protocol::soft::SoftRow;
 use chat_protocol::{Ts, Uid};
 
 use super::Shared;
+use crate::notify::MailOptions;
 use crate::notify::{Content, Failure, FailureKind, QuietTime, Sending};
 
 impl Shared {
@@ -146,6 +147,11 @@ impl Shared {
             tracing::warn!(%uid, host, answer, detail = failure.detail, "cannot send a notification");
         }
         sent
+    }
+
+    pub(crate) fn mail_options(&self) -> Option<&MailOptions> {
+        let options = self.notifier.options();
+        options.mail.as_ref().filter(|_| !options.is_off)
     }
 
     /// Forgets the problems of targets that have ended.

@@ -22,11 +22,9 @@ pub fn judge(members: &[(Member, Presence)], reports: &[NodeReport], now: Ts) ->
         |(member, state): &&(Member, Presence)| member.role == Role::Node && *state == Presence::Up;
     let nodes_up: Vec<&Member> = members.iter().filter(is_up).map(|it| &it.0).collect();
     for report in reports {
-        // A node that is down has its own alarm.
+        // A node that is down has its own alarm, and a released node may miss one that is forgotten.
         let is_news = |alarm: &&Alarm| {
-            let is_absent =
-                |it: &(Member, Presence)| it.0.name == alarm.subject && it.1 != Presence::Up;
-            alarm.kind != AlarmKind::NoLink || !members.iter().any(is_absent)
+            alarm.kind != AlarmKind::NoLink || nodes_up.iter().any(|it| it.name == alarm.subject)
         };
         alarms.extend(report.alarms.iter().filter(is_news).cloned());
         alarms.extend(links_never_made(report, &nodes_up, now));
@@ -144,7 +142,7 @@ fn bridge_status((bridge, state): &(Member, Presence), reports: &[NodeReport]) -
         node: bridge.node.clone(),
         own_origin: bridge.own_origin.clone(),
         certificate_expires: report.and_then(|report| report.certificate_expires),
-        entrances: entrances.map(|kind| kind.name().to_owned()).collect(),
+        entrances: entrances.cloned().collect(),
     }
 }
 

@@ -4,7 +4,6 @@ use serde::{Deserialize, Serialize};
 
 use super::alarm::{Alarm, AlarmCount, AlarmKey};
 use crate::Ts;
-use crate::bridge::entrances::EntranceKind;
 use crate::extra_figures::ExtraFigures;
 use crate::stats::NodeFigures;
 
@@ -33,7 +32,8 @@ pub struct BridgeReport {
     pub server: String,
     pub alarms: Vec<Alarm>,
     pub certificate_expires: Option<Ts>,
-    pub entrances: Vec<EntranceKind>,
+    /// Such as `SSH`.
+    pub entrances: Vec<String>,
     pub order: Option<CertificateOrder>,
     /// True in the last report before a planned stop.
     pub is_stopping: bool,

@@ -12,6 +12,7 @@ mod long_lists;
 mod message_actions;
 mod monitoring;
 mod monitoring_files;
+mod monitoring_layout;
 mod navigation;
 mod notifications;
 mod passwords;

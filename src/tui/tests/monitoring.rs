@@ -145,7 +145,7 @@ pub fn receive_stats(alice: &mut TestClient, stats: Stats) {
 }
 
 /// Simulates a minute with two healthy nodes. For the next five seconds, node n2 is down and node n1 has alarms.
-fn node_failure(columns: u16, rows: u16) -> TestClient {
+pub fn node_failure(columns: u16, rows: u16) -> TestClient {
     let mut alice = admin_story(columns, rows);
     for second in 100..160 {
         receive_stats(&mut alice, two_nodes(second));
@@ -191,37 +191,6 @@ fn a_narrow_pane_shows_one_list_and_the_worst_alarm() {
 #[test]
 fn a_usual_pane_shows_the_nodes_and_what_has_happened() {
     assert_snapshot!(node_failure(80, 24).screen());
-}
-
-#[test]
-fn a_strip_shows_the_verdict_and_the_machines() {
-    assert_snapshot!(node_failure(80, 8).screen());
-}
-
-#[test]
-fn the_lists_can_be_sorted_and_filtered_and_q_leaves() {
-    let mut alice = node_failure(80, 24);
-    let rooms = |alice: &mut TestClient| {
-        let screen = alice.screen();
-        let mut found = Vec::from_iter(
-            ["lobby", "ops"]
-                .into_iter()
-                .filter(|it| screen.contains(it)),
-        );
-        found.sort_by_key(|room| screen.find(room));
-        found
-    };
-    alice.press(KeyCode::Tab);
-    assert_eq!(rooms(&mut alice), ["lobby", "ops"]);
-    alice.press(KeyCode::Char('r'));
-    assert_eq!(rooms(&mut alice), ["ops", "lobby"]);
-    for key in ['/', 'l', 'o'].map(KeyCode::Char) {
-        alice.press(key);
-    }
-    alice.press(KeyCode::Enter);
-    assert_eq!(rooms(&mut alice), ["lobby"]);
-    alice.press(KeyCode::Char('q'));
-    assert!(!alice.screen().contains("ALARMS"), "{}", alice.screen());
 }
 
 #[test]

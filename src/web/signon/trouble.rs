@@ -1,7 +1,7 @@
 //! The alarm of a bridge whose provider signs nobody on. Only faults count that a stranger cannot cause.
 
 use std::sync::{Arc, Mutex};
-use std::time::Duration;
+use std::time::{Duration, Instant};
 
 use chat_common::lock::lock;
 use chat_protocol::health::{Alarm, AlarmKind};
@@ -10,8 +10,9 @@ use super::failure::Failure;
 use super::{SignOn, Source};
 use crate::app::App;
 
-/// While the provider cannot be reached, the bridge asks this often whether it is back.
-const PROBE_EVERY: Duration = Duration::from_secs(20);
+/// The bridge asks the provider this long after its start and after each failure, and otherwise more rarely.
+const PROBE_SOON: Duration = Duration::from_secs(10);
+const PROBE_EVERY: Duration = Duration::from_secs(300);
 
 /// This many bad ID tokens in a row are an alarm. One may be a browser's fault.
 const BAD_TOKENS_ALARM: u32 = 3;
@@ -55,15 +56,17 @@ impl SignOn {
     }
 }
 
-/// Ends the alarm when the provider is back, even if nobody signs on at this bridge.
+/// Raises and ends the alarm even if nobody signs on at this bridge.
 pub(crate) async fn watch_provider(app: Arc<App>) {
     let Some(Source::Provider(provider)) = app.signon.as_ref().map(|it| &it.settings.source) else {
         return;
     };
+    let mut due = Instant::now();
     loop {
-        tokio::time::sleep(PROBE_EVERY).await;
-        if lock(&provider.trouble.0).unreachable.is_some() {
+        tokio::time::sleep(PROBE_SOON).await;
+        if due <= Instant::now() || lock(&provider.trouble.0).unreachable.is_some() {
             provider.probe().await;
+            due = Instant::now() + PROBE_EVERY;
         }
     }
 }

@@ -21,13 +21,15 @@ fn backups(folder: &Path) -> Vec<PathBuf> {
 }
 
 /// Makes the stopped node believe that its backups are a day older.
-fn let_a_day_pass(space: &Workspace) {
+async fn let_a_day_pass(space: &Workspace) {
     let list = space.path("n1/nightly-backups.json");
     let mut made: Vec<Value> = serde_json::from_slice(&fs::read(&list).unwrap()).unwrap();
     for entry in &mut made {
         entry["at"] = json!(entry["at"].as_i64().unwrap() - 86_400);
     }
     fs::write(list, json!(made).to_string()).unwrap();
+    // A backup's name has the second.
+    tokio::time::sleep(std::time::Duration::from_secs(1)).await;
 }
 
 fn node_with_settings(space: &Workspace, settings: &str) -> RunningProgram {
@@ -57,14 +59,42 @@ async fn each_night_has_a_backup_and_only_the_nodes_own_old_ones_are_removed() {
         .await;
         made.extend(backups(&folder).pop());
         n1.stop();
-        let_a_day_pass(&space);
-        // A backup's name has the second.
-        tokio::time::sleep(std::time::Duration::from_secs(1)).await;
+        let_a_day_pass(&space).await;
     }
     assert_eq!(backups(&folder), [&[by_hand], &made[1..]].concat());
     let restored = space.path("restored");
     let restore = ["restore", path_str(&made[2]), "--data", path_str(&restored)];
     space.run("chat", &restore).assert_success();
+}
+
+#[tokio::test(flavor = "multi_thread")]
+async fn incomplete_backups_are_an_alarm_and_do_not_replace_the_last_complete_one() {
+    let space = Workspace::new();
+    let (folder, key) = (space.path("backups"), space.path("key"));
+    fs::write(&key, "a key").unwrap();
+    let settings =
+        format!("[node]\nbackup-dir = {folder:?}\nbackup-keep = 1\n[web]\ntls-key = {key:?}\n");
+    let mut made = Vec::new();
+    for night in 1..=3 {
+        let n1 = node_with_settings(&space, &settings);
+        wait_until("the night's backup is made", async || {
+            let found = backups(&folder);
+            let is_listed = !fs::read_to_string(space.path("n1/nightly-backups.json"))
+                .unwrap_or_default()
+                .contains("stopped");
+            is_listed && found.len() == night.min(2) && !made.contains(found.last().unwrap())
+        })
+        .await;
+        made.extend(backups(&folder).pop());
+        if night == 3 {
+            let mut olga = person(&space, &n1, "olga", "owner").await;
+            wait_for_alarms(&mut olga, &["backup_failed"]).await;
+        }
+        n1.stop();
+        let _ = fs::remove_file(&key);
+        let_a_day_pass(&space).await;
+    }
+    assert_eq!(backups(&folder), [made[0].clone(), made[2].clone()]);
 }
 
 #[tokio::test(flavor = "multi_thread")]

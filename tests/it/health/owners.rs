@@ -66,7 +66,11 @@ async fn the_owners_phone_names_the_dead_node_once_and_then_its_return() {
     assert!(service.take().await.text.starts_with("Over: node down"));
     next_notice(&mut olga).await;
     assert_nothing_more_is_told(&mut olga).await;
-    let conversation = olga.join(notice["room"].as_str().unwrap()).await;
+    let conversation = accepted(
+        &mut olga,
+        json!({"type": "history", "room": notice["room"]}),
+    )
+    .await;
     assert_eq!(texts(&conversation).len(), 2);
 }
 

@@ -32,6 +32,18 @@ async fn a_sign_on_provider_that_is_dead_is_an_alarm() {
 }
 
 #[tokio::test(flavor = "multi_thread")]
+async fn a_dead_mail_server_is_an_alarm_before_anybody_needs_it() {
+    let (space, server) = (Workspace::new(), format!("smtp://{}", reusable_address()));
+    let n1 = node(
+        &space,
+        "n1",
+        &["--smtp", &server, "--mail-from", "chat@example.org"],
+    );
+    let mut olga = person(&space, &n1, "olga", "owner").await;
+    wait_for_alarms(&mut olga, &["notifications_fail"]).await;
+}
+
+#[tokio::test(flavor = "multi_thread")]
 async fn a_webhook_whose_maker_has_left_its_room_is_an_alarm_until_it_is_revoked() {
     let space = Workspace::new();
     let n1 = node(&space, "n1", &[]);

@@ -7,7 +7,8 @@ import type { State } from "../machine/model/state";
 import { NAMESPACE, serverUrl } from "../transport/address";
 import { HOME, learnBridges, otherBridges, setCurrentBridge } from "../transport/bridges";
 import type { Chat } from "./runtime";
-import { loadSavedState } from "./storage";
+import { endToken } from "./signOut";
+import { forgetToken, loadSavedState } from "./storage";
 
 /** The page counts as unused after this time without a key, a touch or the wheel. */
 const IDLE_MS = 5000;
@@ -37,11 +38,18 @@ export function reloadAfterUpgrades({ state, run }: Chat): void {
   };
   // The new address has another storage.
   const hasNothingUnsent = () => state.outbox.length === 0 && loadSavedState().drafts.size === 0;
+  const moveTo = (address: string) => {
+    // The former address may pass to a stranger, who could read what is stored for it.
+    if (state.isMember && state.token !== null) {
+      endToken(state.token);
+      forgetToken(state.token);
+    }
+    location.replace(address + location.hash);
+  };
   const check = async (isBroken: boolean) => {
     const served = await fetchServed().catch(() => null);
     if (served === null) return;
-    if ("movedTo" in served)
-      return whenSafe(hasNothingUnsent, () => location.replace(served.movedTo + location.hash), isBroken);
+    if ("movedTo" in served) return whenSafe(hasNothingUnsent, () => moveTo(served.movedTo), isBroken);
     if (served.hasNode) learnBridges(new DOMParser().parseFromString(served.page, "text/html"));
     const hasNewName = otherBridges().some((bridge) => !admitted.includes(bridge));
     if (hasNewName || !served.page.includes(version)) whenSafe(() => true, reload, isBroken);

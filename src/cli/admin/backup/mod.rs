@@ -23,7 +23,8 @@ use crate::cli::settings::{dirs, secret};
 struct Saved {
     node: String,
     files: SavedFiles,
-    /// What the backup lacks.
+    lacking_settings: Option<String>,
+    /// Sentences about all that the backup lacks.
     notices: Vec<String>,
 }
 
@@ -54,6 +55,7 @@ pub(crate) fn save(args: &Backup, options: &BackupFiles) -> Result<(), ExitError
             node,
             files,
             notices,
+            ..
         },
         file,
     ) = (saved.map_err(failure)?, args.file.display());
@@ -80,19 +82,19 @@ fn make(
     with_files: bool,
     progress: Progress<'_>,
 ) -> Result<Saved, backup::BackupError> {
-    let mut notices = Vec::new();
     // The messages matter more than the settings, so unreadable ones do not stop the backup.
-    let settings = match SettingsSource::load(data).map(|source| source.bundle(secret.is_some())) {
-        Some(Ok((bundle, unread))) => {
-            notices.extend(unread.iter().map(|why| format!("the backup lacks {why}")));
-            Some(serde_json::json!(bundle).to_string())
-        }
-        Some(Err(why)) => {
-            notices.push(format!("the backup lacks the settings: {why}"));
-            None
-        }
-        None => None,
-    };
+    let (settings, lacking) =
+        match SettingsSource::load(data).map(|source| source.bundle(secret.is_some())) {
+            Some(Ok(bundle)) => (Some(serde_json::json!(bundle).to_string()), bundle.unread),
+            Some(Err(why)) => (None, vec![format!("the settings: {why}")]),
+            None => (None, Vec::new()),
+        };
+    let mut notices = Vec::from_iter(
+        lacking
+            .iter()
+            .map(|what| format!("the backup lacks {what}")),
+    );
+    let lacking_settings = lacking.into_iter().next();
     let contents = Contents {
         secret: secret.map(Secret::as_bytes),
         others: other_nodes(data),
@@ -112,6 +114,7 @@ fn make(
     Ok(Saved {
         node,
         files,
+        lacking_settings,
         notices,
     })
 }

@@ -37,6 +37,9 @@ struct Made {
     file: PathBuf,
     /// In seconds since the epoch.
     at: i64,
+    /// Says what the backup lacks, if anything.
+    #[serde(default)]
+    lacks: Option<String>,
 }
 
 #[derive(Clone)]
@@ -48,7 +51,7 @@ struct Job {
 }
 
 struct Failure {
-    reason: String,
+    text: String,
     fix: String,
     wait_minutes: u32,
 }
@@ -76,11 +79,13 @@ pub(crate) async fn run(schedule: Schedule, node: &Node) {
         let failure = outcome
             .unwrap_or_else(|panic| Err(Failure::of(panic)))
             .err();
-        *lock(&alarm) = failure.as_ref().map(|failure| {
-            let text = format!("the nightly backup was not made: {}", failure.reason);
-            tracing::error!("{text}");
-            Alarm::new(AlarmKind::BackupFailed, text).with_fix(&failure.fix)
-        });
+        let new = failure
+            .as_ref()
+            .map(|it| Alarm::new(AlarmKind::BackupFailed, &it.text).with_fix(&it.fix));
+        let before = std::mem::replace(&mut *lock(&alarm), new.clone());
+        if let (None, Some(new)) = (before, new) {
+            tracing::error!("{}", new.text);
+        }
         sleep(minute * failure.map_or(1, |failure| failure.wait_minutes)).await;
     }
 }
@@ -100,12 +105,19 @@ impl Job {
             .filter(in_folder)
             .any(|it| is_recent(it) && !draft_of(&it.file).exists())
         {
-            return Ok(());
+            return check_complete(&made);
         }
         for unfinished in made.iter().map(|it| draft_of(&it.file)) {
             let _ = fs::remove_file(unfinished);
         }
-        made.retain(|it| it.file.exists());
+        // An empty folder may be that of a disk that is not mounted.
+        let is_reachable = |it: &Made| {
+            it.file
+                .parent()
+                .and_then(|it| fs::read_dir(it).ok()?.next())
+                .is_some()
+        };
+        made.retain(|it| it.file.exists() || !is_reachable(it));
         self.write_list(&made)?;
         self.check_folder(space)?;
         let name = format!(
@@ -113,9 +125,10 @@ impl Job {
             self.node,
             now.strftime("%Y-%m-%d-%H%M%S")
         );
-        let new = Made {
+        let mut new = Made {
             file: self.schedule.folder.join(name),
             at: now_s,
+            lacks: Some("its last check, because the node was stopped".to_owned()),
         };
         // A draft marks the entry as unfinished, should the node be stopped now.
         fs::write(draft_of(&new.file), "").map_err(|error| self.unwritable(&error))?;
@@ -125,9 +138,17 @@ impl Job {
             let _ = (fs::remove_file(draft_of(&new.file)), self.write_list(&made));
             Failure::of(error)
         })?;
-        for notice in saved.notices {
+        for notice in &saved.notices {
             tracing::warn!("{notice}");
         }
+        let file = saved
+            .files
+            .lacking
+            .first()
+            .filter(|_| space.keeps_all_files);
+        new.lacks = saved
+            .lacking_settings
+            .or(file.map(|it| format!("the file {it}")));
         tracing::info!(file = %new.file.display(), "the nightly backup is made and verified");
         made.push(new);
         self.prune(made)
@@ -155,23 +176,35 @@ impl Job {
         }
         let (free, needed) = (ByteSize(free), ByteSize(needed));
         Err(Failure {
-            reason: format!("{} has {free} free, and needs {needed}", folder.display()),
+            text: not_made(format!(
+                "{} has {free} free, and needs {needed}",
+                folder.display()
+            )),
             fix: "on that machine, remove old backups and lower backup-keep, or enlarge the disk"
                 .to_owned(),
             wait_minutes: RECHECK_MINUTES,
         })
     }
 
+    /// Keeps the newest complete backup, whatever its age.
     fn prune(&self, mut made: Vec<Made>) -> Result<(), Failure> {
-        while made.len() > self.schedule.keep {
-            let file = &made[0].file;
-            if let Err(error) = fs::remove_file(file) {
-                tracing::warn!(file = %file.display(), %error, "an old backup cannot be removed");
-                break;
+        let is_here =
+            |it: &&Made| it.file.parent() == Some(&self.schedule.folder) && it.file.exists();
+        let newest_first = Vec::from_iter(made.iter().rev().filter(is_here).cloned());
+        let complete = newest_first.iter().find(|it| it.lacks.is_none());
+        for old in newest_first.iter().skip(self.schedule.keep) {
+            if complete.is_some_and(|complete| complete.file == old.file) {
+                continue;
             }
-            made.remove(0);
+            match fs::remove_file(&old.file) {
+                Ok(()) => made.retain(|it| it.file != old.file),
+                Err(error) => {
+                    tracing::warn!(file = %old.file.display(), %error, "an old backup cannot be removed")
+                }
+            }
         }
-        self.write_list(&made)
+        self.write_list(&made)?;
+        check_complete(&made)
     }
 
     fn read_list(&self) -> Vec<Made> {
@@ -193,7 +226,7 @@ impl Job {
     fn unwritable(&self, error: &io::Error) -> Failure {
         let folder = self.schedule.folder.display();
         Failure {
-            reason: format!("{folder} cannot be written: {error}"),
+            text: not_made(format!("{folder} cannot be written: {error}")),
             fix: format!(
                 "install -d -o chat -m 700 {folder}     # on that machine\n\
                  systemctl edit chat-node     # outside /var/backups/chat, add ReadWritePaths={folder}"
@@ -204,13 +237,32 @@ impl Job {
 }
 
 impl Failure {
-    fn of(reason: impl ToString) -> Failure {
+    fn of(reason: impl std::fmt::Display) -> Failure {
         Failure {
-            reason: reason.to_string(),
+            text: not_made(reason),
             fix: "chat backup FILE     # on that machine, shows whether it still fails".to_owned(),
             wait_minutes: RETRY_MINUTES,
         }
     }
+}
+
+/// One incomplete backup after a complete one is no alarm, because a file may have been on its way from another node.
+fn check_complete(made: &[Made]) -> Result<(), Failure> {
+    let mut newest = made.iter().rev().map(|it| &it.lacks);
+    match (newest.next(), newest.next()) {
+        (Some(Some(lacks)), None | Some(Some(_))) => Err(Failure {
+            text: format!("the nightly backup lacks {lacks}"),
+            fix: "chat backup FILE     # on that machine, names all that is missing\n\
+                  mend that, or delete the message of a lost file; the last complete backup is kept"
+                .to_owned(),
+            wait_minutes: RECHECK_MINUTES,
+        }),
+        _ => Ok(()),
+    }
+}
+
+fn not_made(reason: impl std::fmt::Display) -> String {
+    format!("the nightly backup was not made: {reason}")
 }
 
 /// Returns the name under which a backup is written until it is verified.

@@ -45,6 +45,12 @@ pub(crate) fn run(args: &Restore) -> Result<(), ExitError> {
         let notice = "the backup was made --without-secret: add the passwords to the settings, and bring the files that they name";
         print_notice(PROGRAM, notice);
     }
+    for unread in settings.iter().flat_map(|settings| &settings.unread) {
+        print_notice(
+            PROGRAM,
+            &clean(&format!("the backup lacks {unread}"), false),
+        );
+    }
     match label.others {
         None => print_notice(PROGRAM, NO_CHECKSUM),
         Some(others) if others.names.is_empty() => {}
@@ -55,7 +61,7 @@ pub(crate) fn run(args: &Restore) -> Result<(), ExitError> {
                 None => "give the node the --listen, --peer or --nats that it had. It",
             };
             let notice = format!(
-                "{options} takes newer decisions from {names}; if they are gone for good, type `chat forget all` once it runs"
+                "{options} takes newer decisions from {names}; if they are gone for good, type `chat forget-node all` once it runs"
             );
             print_notice(PROGRAM, &clean(&notice, false));
         }

@@ -171,7 +171,7 @@ fn use_own_addresses(settings: &mut Settings) -> Result<(), ExitError> {
             continue;
         };
         let own =
-            own_address_towards(former).filter(|own| is_public(former.ip()) || !is_public(*own));
+            own_address_towards(former).filter(|own| is_public(former.ip()) == is_public(*own));
         let own = own.ok_or_else(|| failure(format!(
             "{key} in [{table}] is {former}, and this machine has no address in that network; nothing was changed"
         )))?;

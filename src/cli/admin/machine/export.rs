@@ -37,8 +37,8 @@ pub(super) async fn run() -> Result<(), ExitError> {
         file: Some(dirs::SERVICE_CONFIG.into()),
         ..SettingsSource::default()
     };
-    let (settings, unread) = source.bundle(true).map_err(failure)?;
-    if let Some(unread) = unread.first() {
+    let settings = source.bundle(true).map_err(failure)?;
+    if let Some(unread) = settings.unread.first() {
         return Err(failure(unread));
     }
     let mut nodes = checkup

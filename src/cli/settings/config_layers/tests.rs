@@ -80,7 +80,7 @@ fn an_invalid_config_file_is_reported_with_line_and_key() {
     let unknown = wrong("[node]\nspeed = 5\n");
     assert!(
         unknown.starts_with(
-            "config.toml:2: there is no key \"speed\" in [node]; keys are alarm-room, backup-at,"
+            "config.toml:2: there is no key \"speed\" in [node]; keys are alarm-minute, alarm-room, backup-at,"
         ),
         "{unknown}"
     );

@@ -266,7 +266,7 @@ async fn forget_node(
     node: &str,
 ) -> Result<AccountOutcome, Refusal> {
     if actor.user.is_some() {
-        let message = "nodes are forgotten on a node's own machine, by chat forget NAME";
+        let message = "nodes are forgotten on a node's own machine, by chat forget-node NAME";
         return Err(forbidden(message.to_owned()));
     }
     match shared.forget_node(node).await {

@@ -66,7 +66,7 @@ impl Watcher {
     }
 
     fn hear_from(&mut self, other: &Watcher) {
-        self.sighting.absent = other.roster.missed();
+        self.sighting.absent = other.roster.missed(other.now);
         self.sighting.forgotten = other.roster.forgotten();
         self.now = self.now.max(other.now);
         self.wait(1);
@@ -157,6 +157,29 @@ fn a_container_may_start_before_the_one_that_it_replaces_stops() {
     n1.sighting.absent = vec![Member { absence, ..old }];
     n1.see(&[new]);
     assert_eq!(n1.state("old:80"), None);
+}
+
+#[test]
+fn a_bridge_that_comes_a_day_later_elsewhere_replaces_none() {
+    let mut n1 = Watcher::seeing(&[bridge("web1:443", "web1")]);
+    n1.crash("web1:443");
+    n1.wait(86_400);
+    n1.see(&[bridge("web2:443", "web2")]);
+    assert_eq!(n1.state("web1:443"), Some(Down));
+}
+
+#[test]
+fn a_second_bridge_that_was_only_tried_is_not_missed() {
+    let (real, tried) = (bridge("a:443", "a"), bridge("a:8080", "a"));
+    let mut n1 = Watcher::seeing(std::slice::from_ref(&real));
+    n1.see(&[real.clone(), tried.clone()]);
+    let absence = Some(Absence {
+        since: n1.now,
+        is_planned: true,
+    });
+    n1.sighting.absent = vec![Member { absence, ..tried }];
+    n1.see(&[real]);
+    assert_eq!(n1.state("a:8080"), None);
 }
 
 #[test]

@@ -1,6 +1,7 @@
 //! Judges the chat's health each second, sends this node's report to the others, and saves what must outlast a restart.
-//! `owners` posts the messages about alarms, and `webhooks` finds incoming webhooks that have stopped.
+//! `owners` posts the messages about alarms, `webhooks` finds incoming webhooks that have stopped, and `mail` tries the mail server.
 
+mod mail;
 mod owners;
 mod webhooks;
 
@@ -64,6 +65,7 @@ pub async fn run(shared: Arc<Shared>) {
             keep_saved(&shared, &mut unsaved),
             follow_released_nodes(&shared),
             webhooks::watch(&shared),
+            mail::watch(&shared),
             owners::tell(&shared),
         )
     };

@@ -212,7 +212,12 @@ pub fn save_contents(
 /// The system's error.
 pub fn record_time(folder: &Path) -> io::Result<()> {
     let now = format!("{}\n", jiff::Timestamp::now());
-    private_file::replace(&folder.join(LAST_BACKUP), &now)
+    private_file::replace(&folder.join(LAST_BACKUP), &now)?;
+    // Root may have made the backup, and the node has to read this.
+    fs::set_permissions(
+        folder.join(LAST_BACKUP),
+        std::os::unix::fs::PermissionsExt::from_mode(0o644),
+    )
 }
 
 /// Returns when the node with this data folder was last saved.

@@ -66,7 +66,10 @@ async fn a_bridge_gets_its_own_certificate_although_the_check_arrives_at_another
     let (chat, visitor) = start(&space, &pebble);
     chat.logged(READY).await;
     let (elsewhere, address) = (Workspace::new(), reusable_address());
-    let (node, secret) = (chat.program.address(), chat.data.join("secret"));
+    let (node, secret) = (
+        chat.program.address(),
+        space.path(".local/share/chat/secret"),
+    );
     let mut bridge = elsewhere.command("chat-web", &["--https", HOST, "--ready-fd", "1"]);
     bridge.args(["--listen", &address.to_string(), "--node", &node]);
     pebble.serve(bridge.args(["--secret-file", path_str(&secret)]));
