@@ -1,5 +1,6 @@
 // Each of three machines dies in turn, and then two at once, with all kinds of clients and the real waits.
 
+import assert from "node:assert/strict";
 import { after, before, test } from "node:test";
 
 import { alertmanager } from "./clients/alertmanager.mjs";
@@ -52,6 +53,7 @@ test("with two machines gone people keep writing, and what only those had return
   await outage.clients_go_on(t, TWO_GONE_LIMIT_S);
 
   const pat = await team.connect("pat", last);
+  assert.deepEqual(await pat.history(only_theirs.room), [], "the last machine lacks these messages");
   const only_its = { room: "alone", texts: ["Written while two were gone"] };
   await pat.join(only_its.room);
   await pat.send(only_its.room, only_its.texts[0]);

@@ -32,6 +32,7 @@ export function open_pages(name) {
     ["an open page", { state: "online" }],
     ["a polling page", { state: "polling", query: "?transport=poll" }],
     ["a reload", { state: "online", reloads: true }],
+    ["a reload of a polling page", { state: "polling", query: "?transport=poll", reloads: true }],
   ];
   return ways.map(([row, way]) => ({
     row: `${row} in ${name}`,
