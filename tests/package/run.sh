@@ -133,14 +133,23 @@ check_reinstallation() {
   expect 1 "written to the node" chat tail --name root --room lobby --node http://127.0.0.1:80
 }
 
+check_nightly_backup() {
+  step "a nightly backup"
+  # `alarm-minute` shortens the minute before the first backup to two seconds.
+  on 1 sed -i 's/^#\(backup-dir = .*\)/\1\nalarm-minute = "2000"/' /etc/chat/config.toml
+  on 1 systemctl restart chat-node || fail "the node does not start with backup-dir"
+  wait_until on 1 sh -c 'test -s /var/backups/chat/chat-server1-*.backup' || fail "no backup"
+  on 1 sed -i '/^alarm-minute/d; s/^backup-dir/#&/' /etc/chat/config.toml
+  on 1 systemctl restart chat-node || fail "the node does not start again"
+}
+
 # Adds the new machine $1 to the chat of machine 1.
 add_machine() {
-  step "machine $1: a copied secret and one address"
+  step "machine $1: one line adds it"
   start_machine "$1"
   install_on "$1"
-  cat "$machines/1/etc/chat/secret" >"$machines/$1/etc/chat/secret"
-  on "$1" sed -i 's/^#join = .*/join = "10.77.0.1"/' /etc/chat/config.toml
-  on "$1" systemctl --quiet enable --now chat-node chat-web || fail "machine $1 does not start"
+  on 1 chat machine export | expect "$1" "has caught up" chat machine add -
+  [ "$(on "$1" systemctl is-enabled chat-node chat-web | xargs)" = "enabled enabled" ] || fail "a service is disabled"
   expect "$1" server1 timeout 30 chat status --wait
   expect "$1" "written to the node" chat tail --name "root$1" --room lobby
 }
@@ -225,6 +234,7 @@ check_reload_and_ports
 check_upgrade
 check_policy
 check_reinstallation
+check_nightly_backup
 add_machine 2
 add_machine 3
 check_upgrade_with_lost_node
