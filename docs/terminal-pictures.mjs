@@ -101,16 +101,16 @@ try {
   const wide = { columns: 132, rows: 32 };
   alice.resize(wide.columns, wide.rows);
   alice.press("F2");
-  await alice.shows("EVENTS");
+  await alice.shows("events");
   // Sends messages at a rate that rises and falls, so that the graphs in the picture show a curve.
   const waves = async (seconds) => {
     for (let tenth = 0; tenth < seconds * 10; tenth++) {
-      const count = Math.round(8 + 7 * Math.sin(tenth / 18));
+      const count = Math.round(3 + 2.5 * Math.sin(tenth / 120));
       for (let i = 0; i < count; i++) bob.tell({ type: "send", room: i % 3 ? "ops" : "random", text: `wave ${tenth}` });
       await sleep(100);
     }
   };
-  await waves(28);
+  await waves(240);
   await n3.kill();
   await alice.shows("1 DOWN");
   await waves(5);

@@ -126,13 +126,18 @@ impl Options {
         if self.nats { 4 } else { 3 }
     }
 
+    /// Returns for how many seconds faults may be injected. With `--alarms`, each kind gets a minute.
+    pub fn longest_s(&self) -> u64 {
+        self.duration + u64::from(self.alarms) * 60 * self.faults().len() as u64
+    }
+
     /// Returns a generous estimate of the clients' write operations, for the size of the disks.
     pub fn expected_writes(&self) -> u64 {
         let lags = match self.faults().contains(&Fault::Lag) {
             true => 1 + self.duration / 120,
             false => 0,
         };
-        (self.duration + 60) * u64::from(self.rate) + lags * LAG_EVENTS
+        (self.longest_s() + 60) * u64::from(self.rate) + lags * LAG_EVENTS
     }
 }
 

@@ -30,7 +30,7 @@ const SHUTDOWN_GRACE: Duration = Duration::from_secs(5);
 /// Runs this program inside the sandbox and returns its exit code.
 pub async fn enter(options: &Options, seed: u64) -> Result<ExitCode> {
     let folder = tempfile::Builder::new().prefix("chat-faults-").tempdir()?;
-    let limit = Duration::from_secs(options.duration)
+    let limit = Duration::from_secs(options.longest_s())
         + OVERHEAD
         + BLACKOUT_TIME * options.power_cuts
         + NATS_OVERHEAD * u32::from(options.nats);
@@ -69,6 +69,9 @@ fn start_inside(options: &Options, seed: u64, folder: &Path) -> Result<Child> {
     command.args(["--only", &names.join(",")]);
     if options.nats {
         command.arg("--nats");
+    }
+    if options.alarms {
+        command.arg("--alarms");
     }
     if options.self_test {
         command.arg("--self-test");

@@ -13,7 +13,7 @@ fn a_strip_shows_the_verdict_and_the_machines() {
 
 #[test]
 fn the_lists_can_be_sorted_and_filtered_and_q_leaves() {
-    let mut alice = node_failure(80, 24);
+    let mut alice = node_failure(80, 50);
     let rooms = |alice: &mut TestClient| {
         let screen = alice.screen();
         let mut found = Vec::from_iter(

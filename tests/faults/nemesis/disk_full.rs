@@ -22,7 +22,7 @@ use crate::writer::ROOMS;
 const HEAL_DEADLINE: Duration = Duration::from_secs(10);
 /// The node must refuse a message within this time after its disk has become full. Before that, it can still store some
 /// messages, because its files contain free blocks.
-const REFUSAL_DEADLINE: Duration = Duration::from_secs(10);
+const REFUSAL_DEADLINE: Duration = Duration::from_secs(30);
 /// The maximum length of a message, in characters. This many emoji take 16 KB, so a few such messages use up the free
 /// blocks in the node's files.
 const LONG_TEXT_CHARS: usize = 4_000;

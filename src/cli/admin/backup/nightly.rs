@@ -23,6 +23,9 @@ const LIST_FILE: &str = "nightly-backups.json";
 const RECHECK_MINUTES: u32 = 5;
 const RETRY_MINUTES: u32 = 60;
 
+/// Backups that are this many seconds apart are not of neighbouring nights.
+const TWO_NIGHTS_S: i64 = 36 * 3600;
+
 #[derive(Clone, Debug)]
 pub(crate) struct Schedule {
     pub folder: PathBuf,
@@ -248,9 +251,12 @@ impl Failure {
 
 /// One incomplete backup after a complete one is no alarm, because a file may have been on its way from another node.
 fn check_complete(made: &[Made]) -> Result<(), Failure> {
-    let mut newest = made.iter().rev().map(|it| &it.lacks);
-    match (newest.next(), newest.next()) {
-        (Some(Some(lacks)), None | Some(Some(_))) => Err(Failure {
+    let Some(newest) = made.last() else {
+        return Ok(());
+    };
+    let is_recent = |it: &Made| it.lacks.is_none() && newest.at - it.at < TWO_NIGHTS_S;
+    match &newest.lacks {
+        Some(lacks) if !made.iter().any(is_recent) => Err(Failure {
             text: format!("the nightly backup lacks {lacks}"),
             fix: "chat backup FILE     # on that machine, names all that is missing\n\
                   mend that, or delete the message of a lost file; the last complete backup is kept"
