@@ -11,9 +11,9 @@ import { assert_stored, Outage } from "./support/outage.mjs";
 import { three_machines } from "./support/setup.mjs";
 import { Table } from "./support/table.mjs";
 
-const PEOPLE = [
-  ...open_pages("Chromium"),
-  ...open_pages("Firefox"),
+const people = (reload_polls) => [
+  ...open_pages("Chromium", reload_polls),
+  ...open_pages("Firefox", reload_polls),
   terminal_client,
   chat_send,
   chat_tail,
@@ -22,7 +22,13 @@ const PEOPLE = [
 ];
 
 /** Alertmanager starts first, since a room gets only one push in 30 s. */
-const EVERYBODY = [alertmanager, ...PEOPLE, curl, first_visit_in_chromium, unpromised_first_visit("Firefox")];
+const everybody = (reload_polls) => [
+  alertmanager,
+  ...people(reload_polls),
+  curl,
+  first_visit_in_chromium,
+  unpromised_first_visit("Firefox"),
+];
 
 /** With two machines gone, no time is promised. */
 const TWO_GONE_LIMIT_S = 60;
@@ -35,7 +41,7 @@ after(() => table.save());
 
 for (const [at, which] of ["first", "second", "third"].entries()) {
   test(`the ${which} machine dies, everybody goes on, and the owner is told once`, (t) =>
-    machine_dies(t, chat, chat.machines[at], EVERYBODY, table));
+    machine_dies(t, chat, chat.machines[at], everybody(at === 0), table));
 }
 
 test("with two machines gone people keep writing, and what only those had returns with their disks", async (t) => {
@@ -43,7 +49,7 @@ test("with two machines gone people keep writing, and what only those had return
   const [victims, last] = [machines.slice(0, 2), machines[2]];
   const outage = new Outage(chat, "two", victims, table);
   t.after(() => outage.close());
-  await outage.prepare([...PEOPLE, unpromised_first_visit("Chromium")]);
+  await outage.prepare([...people(false), unpromised_first_visit("Chromium")]);
 
   // The last machine is cut off from the others just before they die, so that it lacks what they acknowledge.
   const others = `{ ${victims.map(({ address }) => address).join(", ")} }`;

@@ -26,13 +26,17 @@ const BROWSERS = {
   },
 };
 
-/** Returns the clients that have the page open in one browser, each with its own storage and connections. */
-export function open_pages(name) {
+/**
+ * Returns the clients that have the page open in one browser, each with its own storage and connections. Only one page
+ * reloads, because more windows saturate two cores, and the drill would then measure itself.
+ */
+export function open_pages(name, reload_polls = false) {
   const ways = [
     ["an open page", { state: "online" }],
     ["a polling page", { state: "polling", query: "?transport=poll" }],
-    ["a reload", { state: "online", reloads: true }],
-    ["a reload of a polling page", { state: "polling", query: "?transport=poll", reloads: true }],
+    reload_polls
+      ? ["a reload of a polling page", { state: "polling", query: "?transport=poll", reloads: true }]
+      : ["a reload", { state: "online", reloads: true }],
   ];
   return ways.map(([row, way]) => ({
     row: `${row} in ${name}`,
