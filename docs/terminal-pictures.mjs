@@ -67,7 +67,7 @@ try {
   const rooms = ["lobby", "ops", "on-call", "random"].flatMap((room) => ["--room", room]);
   const alice = tmux.open([program("chat-tui"), "--node", n1.listen, "--node", n2.listen, "--name", "alice", ...rooms], size);
   await alice.shows("connected to n1");
-  alice.press("M-2");
+  alice.press("M-3");
   await alice.shows("who is on call");
 
   await bob.say("ops", "disk on db-2 is at 91 %, it grows since noon");

@@ -8,6 +8,7 @@ use chat_protocol::Ts;
 
 use super::DAY_US;
 use super::report::{Finding, Topic, counted};
+use crate::cli::admin::backup::nightly;
 use crate::cli::discovery::local_nodes;
 use crate::cli::process::how_to_run::shell_word;
 use crate::cli::settings::{dirs, secret};
@@ -30,7 +31,10 @@ pub(super) fn check(data: &Path, now: Ts) -> Vec<Finding> {
         .max();
     vec![
         check_secret(data, cluster.as_deref()),
-        judge_backup(last, now),
+        match last.is_none() && nightly::is_set_up(data) {
+            true => Finding::ok(Topic::Backup, "the first nightly one is due within minutes"),
+            false => judge_backup(last, now),
+        },
     ]
 }
 

@@ -6,7 +6,7 @@ use std::net::SocketAddr;
 use chat_client::query::{self, QUERY_TIMEOUT};
 use chat_common::dial::{self, dialable_address, is_loopback};
 use chat_protocol::checkup::Checkup;
-use chat_protocol::health::AlarmKind;
+use chat_protocol::health::{AlarmKind, Presence};
 use chat_protocol::stats::{NodeInfo, PeerFigures};
 use chat_protocol::text::clean;
 use futures_util::future::join_all;
@@ -40,12 +40,15 @@ pub(super) async fn check(checkup: &Checkup) -> Vec<Finding> {
         }
     }
     // A node may have its own address in `--join`, if all machines share their settings.
-    if nodes.count() <= 1 {
+    if nodes.clone().count() <= 1 {
         let others = (checkup.join.iter()).filter(|join| Some(*join) != checkup.peer.as_ref());
         unlinked.extend(others.map(|join| (format!("--join {join}"), join.as_str(), None)));
     }
     let links = unlinked.iter().map(async |(who, at, down)| {
         let mut finding = explain_no_link(who, at).await;
+        if let (true, Some(fix)) = (checkup.join.iter().any(|join| join == at) && down.is_none(), &mut finding.fix) {
+            *fix += "\nif that machine is gone for good, remove `join` from the settings, and restart this node";
+        }
         if let (Some(alarm), Some(fix)) = (down, &mut finding.fix) {
             finding.text += &clean(&format!("; {}", alarm.text), false);
             *fix += &clean(
@@ -63,6 +66,21 @@ pub(super) async fn check(checkup: &Checkup) -> Vec<Finding> {
     let (mut findings, clients) = tokio::join!(join_all(links), join_all(clients));
     findings.extend(clients.into_iter().flatten());
     findings.extend(unexplained);
+    findings.extend(
+        nodes
+            .filter(|node| node.state == Presence::Stopped)
+            .map(|node| {
+                let text = format!(
+                    "{} was shut down, which becomes an alarm after two minutes",
+                    node.name
+                );
+                let fix = format!(
+                    "chat forget-node {}     # if it is gone for good",
+                    node.name
+                );
+                Finding::warning(Topic::Ports, text, fix)
+            }),
+    );
     if findings.is_empty() {
         findings.push(Finding::ok(Topic::Ports, summary(checkup)));
     }
@@ -122,7 +140,9 @@ async fn check_client_port(node: &NodeInfo, peers: &[&PeerFigures]) -> Option<Fi
             let text = format!(
                 "{name} takes clients only from its own machine, so nobody can move to it from here"
             );
-            let fix = format!("start {name} with --listen 0.0.0.0:{port}");
+            let fix = format!(
+                "start {name} with --listen 0.0.0.0:{port}     # packages: `listen` under [node]"
+            );
             return Some(Finding::warning(Topic::Ports, text, fix));
         }
         Ok(greeting) => format!("{} answers there", greeting.node),

@@ -17,7 +17,9 @@ const LINKED_WITHIN_US: i64 = 10_000_000;
 /// follow from several reports have the time 0, because only the caller can know when they began.
 pub fn judge(members: &[(Member, Presence)], reports: &[NodeReport], now: Ts) -> Health {
     let down = members.iter().filter(|(_, state)| *state == Presence::Down);
-    let mut alarms: Vec<Alarm> = down.map(|(member, _)| down_alarm(member, now)).collect();
+    let mut alarms: Vec<Alarm> = down
+        .map(|(member, _)| down_alarm(member, members, now))
+        .collect();
     let is_up =
         |(member, state): &&(Member, Presence)| member.role == Role::Node && *state == Presence::Up;
     let nodes_up: Vec<&Member> = members.iter().filter(is_up).map(|it| &it.0).collect();
@@ -46,7 +48,7 @@ pub fn judge(members: &[(Member, Presence)], reports: &[NodeReport], now: Ts) ->
     }
 }
 
-fn down_alarm(member: &Member, now: Ts) -> Alarm {
+fn down_alarm(member: &Member, all: &[(Member, Presence)], now: Ts) -> Alarm {
     let (since, name) = (state_since(member), &member.name);
     let (kind, what, service) = match member.role {
         Role::Node => (AlarmKind::NodeDown, "", "chat-node"),
@@ -60,10 +62,19 @@ fn down_alarm(member: &Member, now: Ts) -> Alarm {
         "" => "its machine",
         host => host,
     };
+    let is_its_node = |(node, state): &(Member, Presence)| {
+        member.role == Role::Bridge
+            && node.role == Role::Node
+            && *state == Presence::Down
+            && node.host == member.host
+    };
+    // Forgetting the node forgets the bridge too.
+    let is_with_node = all.iter().any(is_its_node);
     let fix = format!(
         "systemctl restart {service}     # on {machine}, once that runs\n\
          chat forget-node {name}     # on another machine, if it is gone for good"
     );
+    let fix = if is_with_node { String::new() } else { fix };
     let text = format!("{what}down for {}{how}", lasted(since, now));
     let alarm = Alarm::new(kind, text).with_fix(fix).at(name);
     Alarm { since, ..alarm }

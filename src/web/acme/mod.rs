@@ -78,6 +78,7 @@ impl Acme {
             advice_due: 0,
         };
         // The bridge may have been stopped between storing a certificate and removing the order's pause.
+        let pause = pause.filter(|it| !it.is_about_other_names(&acme.hosts(), now()));
         acme.pause = pause.filter(|_| acme.wait_s() <= 0);
         acme.tls.set_failure(acme.failure());
         (acme, tls)
@@ -300,7 +301,9 @@ impl Acme {
     }
 
     fn store(&self, pause: &Pause) -> Result<(), Unwritten> {
-        let text = serde_json::to_string(pause).expect("plain data always becomes JSON");
+        let mut pause = pause.clone();
+        pause.hosts = self.hosts();
+        let text = serde_json::to_string(&pause).expect("plain data always becomes JSON");
         folder::write(&self.folder.pause, &text)
     }
 

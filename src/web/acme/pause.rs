@@ -10,7 +10,7 @@ const LONGEST_S: i64 = 6 * 3600;
 const ASKED_MAX_S: i64 = 7 * 86_400;
 
 /// Times are in seconds since the epoch.
-#[derive(Debug, Deserialize, Serialize)]
+#[derive(Clone, Debug, Deserialize, Serialize)]
 pub(super) struct Pause {
     /// How many orders in a row have failed.
     failures: u32,
@@ -20,6 +20,9 @@ pub(super) struct Pause {
     asked_until: i64,
     /// What went wrong, as the log has told it.
     pub reason: String,
+    /// The names that were ordered.
+    #[serde(default)]
+    pub hosts: Vec<String>,
 }
 
 impl Pause {
@@ -34,6 +37,7 @@ impl Pause {
             until: asked_until.max(now + doubled.min(LONGEST_S)),
             asked_until,
             reason,
+            hosts: Vec::new(),
         }
     }
 
@@ -46,6 +50,11 @@ impl Pause {
     /// Ends the pause, as far as the authority has not asked for it.
     pub fn shorten(&mut self) {
         self.until = self.asked_until;
+    }
+
+    /// Returns whether the operator has changed the names since, and the authority has not asked for the pause.
+    pub fn is_about_other_names(&self, hosts: &[String], now: i64) -> bool {
+        !self.hosts.is_empty() && self.hosts != hosts && self.asked_until <= now
     }
 
     pub fn can_be_ended(&self, now: i64) -> bool {

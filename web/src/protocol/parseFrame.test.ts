@@ -17,8 +17,9 @@ test("`parseFrame` rejects missing fields and wrong types, and accepts unknown f
     for (const name of Object.keys(frame)) {
       if (name === "figures" || name === "hint") continue;
       for (const wrong of [null, {}, [[]], [{}], 1e999]) {
-        const vector =
-          ["since", "read", "reactions", "roots", "levels"].includes(name) && JSON.stringify(wrong) === "{}";
+        const isMap =
+          ["since", "read", "reactions", "roots", "levels"].includes(name) || frame.type === "receipts";
+        const vector = isMap && JSON.stringify(wrong) === "{}";
         if (!vector) expect(parseFrame({ ...frame, [name]: wrong }), `${name} of ${line}`).toBeNull();
       }
     }

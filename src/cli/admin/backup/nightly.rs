@@ -73,7 +73,8 @@ pub(crate) async fn run(schedule: Schedule, node: &Node) {
     };
     // A new or restored node first fetches what it lacks.
     node.shared().catch_up_on_accounts().await;
-    if !job.data.join(LIST_FILE).exists() {
+    if job.read_list().is_empty() {
+        let _ = job.write_list(&[]);
         sleep(minute).await;
     }
     loop {
@@ -91,6 +92,11 @@ pub(crate) async fn run(schedule: Schedule, node: &Node) {
         }
         sleep(minute * failure.map_or(1, |failure| failure.wait_minutes)).await;
     }
+}
+
+/// Returns whether a node with this data folder has begun to make nightly backups.
+pub(crate) fn is_set_up(data: &Path) -> bool {
+    data.join(LIST_FILE).exists()
 }
 
 impl Job {

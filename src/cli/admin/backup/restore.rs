@@ -113,7 +113,11 @@ fn install_settings(service: &Service, bundle: &SettingsBundle) -> Result<(), Ex
     let is_of_service = !bundle.is_of_chat_up && settings.get("web", "node").is_some();
     if is_of_service && service.settings.is_as_installed() {
         service::write_setting(config, &settings.text())?;
-        println!("its settings are in {}", config.display());
+        println!("the backup's settings are in {}", config.display());
+        let names = ["https", "own-name"].map(|key| settings.get("web", key));
+        for name in names.into_iter().flatten() {
+            println!("point the DNS record of {name} to this machine, or change the name there");
+        }
     } else {
         let beside =
             config.with_added_extension(format!("restored-{}", jiff::Timestamp::now().as_second()));

@@ -62,6 +62,7 @@ pub(super) async fn run(file: &Path, own_name: Option<&HostName>) -> Result<(), 
             "the chat has a node called {name} already: give this machine another host name, with hostnamectl hostname NAME"
         )));
     }
+    own_name.map_or(Ok(()), |name| check_own_name(name, &export))?;
     let peers = reachable_peers(&export.peers).await?;
     let mut settings = service.unpack(&export.settings)?;
     settings.copy_from(&service.settings, "node", "name");
@@ -84,6 +85,19 @@ pub(super) async fn run(file: &Path, own_name: Option<&HostName>) -> Result<(), 
         progress::wait_for_bridge(&service.data, settings.get("web", "https").is_some()).await;
     progress::print_what_is_left(&settings).await?;
     outcome
+}
+
+fn check_own_name(name: &HostName, export: &Export) -> Result<(), ExitError> {
+    let mut others = export
+        .own_origins
+        .iter()
+        .filter(|(_, host)| *host != host_name());
+    match others.find(|(origin, _)| *origin == name.page().origin()) {
+        Some((_, host)) => Err(failure(format!(
+            "{name} is the own name of {host}: give this machine another one; nothing was changed"
+        ))),
+        None => Ok(()),
+    }
 }
 
 fn read_export(file: &Path) -> Result<Export, ExitError> {

@@ -5,14 +5,17 @@ use std::net::{IpAddr, SocketAddr};
 
 use base64::Engine;
 use base64::engine::general_purpose::STANDARD;
+use chat_common::dial::is_loopback;
 use chat_protocol::SecretKeys;
-use chat_protocol::health::Presence;
+use chat_protocol::health::{Health, Presence};
 
 use super::Export;
 use crate::cli::admin::control_client::ControlClient;
 use crate::cli::admin::service::Service;
 use crate::cli::discovery::local_nodes;
-use crate::cli::process::exit_error::{ExitError, failure, print_output, usage_error};
+use crate::cli::process::exit_error::{
+    ExitError, failure, print_notice, print_output, usage_error,
+};
 use crate::cli::settings::bundle::SettingsSource;
 use crate::cli::settings::{dirs, secret};
 
@@ -33,6 +36,14 @@ pub(super) async fn run() -> Result<(), ExitError> {
             "the node runs with another secret than its file has now: systemctl restart chat-node chat-web",
         ));
     }
+    if service
+        .settings
+        .get("node", "listen")
+        .is_none_or(is_loopback)
+    {
+        let notice = "bridges cannot move to another machine's node: set listen = \"0.0.0.0:9001\" under [node], on all machines";
+        print_notice("chat machine export", notice);
+    }
     let source = SettingsSource {
         file: Some(dirs::SERVICE_CONFIG.into()),
         ..SettingsSource::default()
@@ -41,10 +52,10 @@ pub(super) async fn run() -> Result<(), ExitError> {
     if let Some(unread) = settings.unread.first() {
         return Err(failure(unread));
     }
-    let mut nodes = checkup
-        .health
-        .map(|health| health.nodes)
-        .unwrap_or_default();
+    let Health {
+        mut nodes, bridges, ..
+    } = checkup.health.unwrap_or_default();
+    let bridges = bridges.into_iter().filter(|it| it.state == Presence::Up);
     nodes.retain(|node| node.state == Presence::Up);
     let mut peers = Vec::new();
     if let Some(own) = checkup.peer.and_then(|address| address.parse().ok()) {
@@ -57,6 +68,7 @@ pub(super) async fn run() -> Result<(), ExitError> {
         settings,
         nodes: nodes.into_iter().map(|node| node.name).collect(),
         peers,
+        own_origins: Vec::from_iter(bridges.filter_map(|it| Some((it.own_origin?, it.host)))),
     };
     print_output(&(serde_json::to_string(&export).map_err(failure)? + "\n")).map(drop)
 }

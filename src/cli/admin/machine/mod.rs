@@ -21,6 +21,8 @@ struct Export {
     nodes: Vec<String>,
     /// For each of them, the addresses at which it may take links, the likeliest first.
     peers: Vec<Vec<String>>,
+    /// The own origin of each bridge that is up, with the host name of its machine.
+    own_origins: Vec<(String, String)>,
 }
 
 pub(crate) async fn run(args: &MachineArgs) -> Result<(), ExitError> {
