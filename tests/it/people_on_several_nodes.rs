@@ -223,6 +223,22 @@ async fn two_owners_who_were_cut_off_see_what_did_not_count() {
 }
 
 #[tokio::test]
+async fn a_sign_out_and_a_new_password_hold_at_the_other_node_once_they_are_confirmed() {
+    let (one, two) = linked_pair().await;
+    let mut laptop = ranked(&one, &[&one, &two], "ann", "member").await;
+    let new_password = json!({"type": "password", "old": PASSWORD, "new": "coffee at nine"});
+    for ending in [json!({"type": "sign_out", "others": true}), new_password] {
+        let phone = sign_in(&one, json!({"name": "ann", "password": PASSWORD})).await;
+        let mut stranger = two.connect().await;
+        accepted(&mut laptop, ending).await;
+        let answer = stranger
+            .request(json!({"type": "user_join", "token": phone["token"]}))
+            .await;
+        assert_eq!(answer["code"], "bad_token", "{answer}");
+    }
+}
+
+#[tokio::test]
 async fn robots_that_fetch_an_invitations_link_leave_it_unused() {
     let (one, two) = linked_pair().await;
     let bridge = bridge_to(&[one.node.listen]).await;

@@ -9,6 +9,7 @@ use chat_protocol::requests::{ExtensionBody, devices_answer};
 use chat_protocol::soft::DeviceRecord;
 use chat_protocol::{Refusal, Ts, Uid};
 
+use super::moderation::end_access;
 use super::password::undo_until;
 use super::{AccountOutcome, forbidden, ssh_keys};
 use crate::dispatch::pages::{self, Page};
@@ -146,7 +147,7 @@ pub(super) async fn sign_out(
             tokio::time::sleep(SIGN_OUT_PAUSE).await;
         }
         let change = Change::OtherDevicesSignedOut { uid, kept: this };
-        shared.decide(by, "", vec![change]).await?;
+        end_access(shared, by, vec![change]).await?;
         return Ok(done);
     }
     let known = signed_in(&context).await?;
@@ -155,11 +156,11 @@ pub(super) async fn sign_out(
     }
     let change = Change::DeviceSignedOut { uid, signed_in_at };
     if signed_in_at != this {
-        shared.decide(by, "", vec![change]).await?;
+        end_access(shared, by, vec![change]).await?;
         return Ok(done);
     }
     user.set_signing_out(true);
-    let decided = shared.decide(by, "", vec![change]).await;
+    let decided = end_access(shared, by, vec![change]).await;
     decided.inspect_err(|_| user.set_signing_out(false))?;
     Ok(done.and(Effect::Close))
 }

@@ -7,7 +7,7 @@ use std::time::Duration;
 use chat_protocol::accounts::{
     Access, AccountAnswer, NewTicket, PersonInfo, UnconfirmedNode, UserRef,
 };
-use chat_protocol::fact::{Change, Rank};
+use chat_protocol::fact::{Author, Change, Rank};
 use chat_protocol::limits::SERVER_LINE_BYTES_MAX;
 use chat_protocol::requests::{ExtensionBody, sort_people};
 use chat_protocol::{Refusal, Ts, Uid, UserName};
@@ -147,6 +147,9 @@ pub(super) async fn set_rank(
         shared.check_facts_possible()?;
         let change = Change::Rank { uid, rank };
         shared.decide(actor.author(), "", vec![change]).await?;
+        if rank < current {
+            wait_for_confirmations(shared).await;
+        }
     }
     Ok(AccountOutcome::Done)
 }
@@ -277,6 +280,17 @@ fn access_answer(
         keep,
         nodes,
     })
+}
+
+/// Stores a decision that ends somebody's access. It must outlast the loss of this node, so the other nodes get it first.
+pub(super) async fn end_access(
+    shared: &Shared,
+    by: Author,
+    changes: Vec<Change>,
+) -> Result<(), Refusal> {
+    shared.decide(by, "", changes).await?;
+    wait_for_confirmations(shared).await;
+    Ok(())
 }
 
 /// Waits up to two seconds until all reachable nodes have confirmed that they have this node's account facts. Returns

@@ -9,6 +9,7 @@ use chat_protocol::{ErrorCode, Refusal, ServerFrame, Ts, UserName};
 use chat_protocol::{PasswordExt, server};
 use tokio::time::{Instant, sleep};
 
+use super::moderation::{end_access, wait_for_confirmations};
 use crate::accounts::facts::NotReplaced;
 use crate::accounts::failed_sign_ins::password_change_key;
 use crate::dispatch::login::session_frame;
@@ -68,7 +69,7 @@ pub(super) async fn undo(context: RequestContext) -> Result<Answer, RequestError
         Some(replacement) => {
             let (uid, device) = (uid.clone(), replacement.device);
             let undone = Change::PasswordUndone { uid, device };
-            shared.decide(by, "", vec![undone]).await?;
+            end_access(shared, by, vec![undone]).await?;
         }
         // The reset is already undone: by another device, or by an earlier attempt whose answer was lost.
         None if is_undone => {}
@@ -157,6 +158,9 @@ impl RequestContext {
         }
         self.user.set_signing_out(false);
         decided?;
+        if current.is_some() {
+            wait_for_confirmations(shared).await;
+        }
         shared.device_opened(self.user.session, self.user.device(shared.now()));
         self.member_session()
     }

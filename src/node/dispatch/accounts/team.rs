@@ -8,6 +8,7 @@ use chat_protocol::limits::{INVITATION_USES_MAX, TEAM_ROOMS_MAX};
 use chat_protocol::requests::{ExtensionBody, InvitationAction, TeamInvitation, parse_team_name};
 use chat_protocol::{ErrorCode, FIRST_ROOM, Refusal, RoomName, RoomRef, TicketIdExt, Ts};
 
+use super::moderation::wait_for_confirmations;
 use super::tickets::{
     CLICKED_CHARS, DAY_US, check_invitation_rooms, describe, hash, hash_of, random_code,
 };
@@ -88,7 +89,7 @@ pub(in crate::dispatch) async fn invitation(
     action: Option<InvitationAction>,
 ) -> Result<ExtensionBody, Refusal> {
     actor.require(Rank::Administrator, "invite people")?;
-    let _alone = shared.redeeming.lock().await;
+    let alone = shared.redeeming.lock().await;
     let (revokes, creates) = match action {
         None => (false, false),
         Some(InvitationAction::Create) => (false, valid_invitations(shared).is_empty()),
@@ -116,6 +117,10 @@ pub(in crate::dispatch) async fn invitation(
         shared.decide(actor.author(), "", changes).await?;
     }
     let newest = valid_invitations(shared).pop();
+    drop(alone);
+    if revokes {
+        wait_for_confirmations(shared).await;
+    }
     let shown = newest.map(|(_, code, expires)| TeamInvitation {
         ticket: Some(code.as_str().to_owned()),
         url: shared.public_url().map(|page| page.link_to(&code)),

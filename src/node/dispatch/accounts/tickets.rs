@@ -15,7 +15,7 @@ use chat_protocol::{
 
 use super::devices::make_room_for_device;
 use super::former_user::returns_as_guest;
-use super::moderation::check_not_removed;
+use super::moderation::{check_not_removed, end_access, wait_for_confirmations};
 use super::password::when_queue_has_room;
 use super::{AccountOutcome, Actor, find_user, forbidden};
 use crate::SharedTeam;
@@ -140,7 +140,7 @@ pub(super) async fn list(
             Some(uid) => Author::Self_ { uid },
             None => actor.author(),
         };
-        shared.decide(by, "", vec![change]).await?;
+        end_access(shared, by, vec![change]).await?;
     }
     let info = |(id, ticket): (TicketId, Ticket)| TicketInfo {
         id: Some(short_id(&id).to_owned()),
@@ -242,6 +242,7 @@ pub async fn redeem(
         TicketPurpose::Invite { rooms } => first_rooms(shared, rooms),
         TicketPurpose::Device { .. } | TicketPurpose::Password { .. } => Vec::new(),
     };
+    let is_reset = matches!(ticket.purpose, TicketPurpose::Password { .. });
     let (uid, name, changes) = match ticket.purpose {
         TicketPurpose::Device { uid } => {
             let name = name_of(shared, &uid)?;
@@ -272,7 +273,7 @@ pub async fn redeem(
         }
     };
     // Checks the ticket again, because somebody may have used it while the password was hashed.
-    let _redeeming = shared.redeeming.lock().await;
+    let redeeming = shared.redeeming.lock().await;
     find(shared, code)?;
     let (by, rank) = match id.is_of_owner_link() {
         // Only a shell makes owners, and the link comes from one.
@@ -289,6 +290,10 @@ pub async fn redeem(
     };
     let changes = changes.into_iter().chain(rank).chain([used]).collect();
     let fact = shared.decide(by, "", changes).await?;
+    drop(redeeming);
+    if is_reset {
+        wait_for_confirmations(shared).await;
+    }
     let password_at = shared.accounts.look(|accounts| accounts.password_at(&uid));
     Ok(VerifiedUser {
         uid,
