@@ -55,6 +55,27 @@ async fn carol_lapses_when_alice_signs_on_and_her_own_sign_on_brings_everything_
 }
 
 #[tokio::test]
+async fn a_private_rooms_webhook_outlives_its_makers_holiday_but_not_her_ban() {
+    let node = node_in_the_past(2 * DAY_US).await;
+    let mut carol = for_a_day(&node.node, "carol").await;
+    room_with(&mut carol, &[]).await;
+    let app = json!({"type": "app", "name": "pager", "rooms": [LEADS]});
+    let token = accepted(&mut carol, app).await["token"].clone();
+    let node = node.restart().await;
+    for_a_day(&node.node, "alice").await;
+    assert!(chat(&node.node, &["signon"]).await.contains("has run out"));
+    let mut pager = connect_with(&node.node, &token).await;
+    pager.join(LEADS).await;
+    pager.say(LEADS, "the disk is full").await;
+
+    let banned = shell(&node.node, json!({"type": "remove", "user": "carol"})).await;
+    assert!(banned["apps"].is_null(), "{banned}");
+    let send = json!({"type": "send", "room": LEADS, "text": "still full"});
+    assert_eq!(pager.request(send).await["type"], "error");
+    node.stop().await;
+}
+
+#[tokio::test]
 async fn no_sign_on_and_no_unlink_lifts_a_ban_before_or_after_a_lapse() {
     let node = node_in_the_past(2 * DAY_US).await;
     for_a_day(&node.node, "bob").await;

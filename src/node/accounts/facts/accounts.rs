@@ -278,14 +278,19 @@ impl Accounts {
     }
 
     /// Returns whether the user may see the room. An app sees the same rooms as the user who made it, but loses the
-    /// private ones when that user is removed from the chat. An app that an operator created from a shell may post to
+    /// private ones when that user is banned or, if it can read, has lapsed. An app that an operator created from a shell may post to
     /// the private rooms in `app.rooms`, but only if it is write-only.
     pub fn may_see(&self, room: &RoomName, uid: &Uid) -> bool {
         let only_writes =
             |app: &AppAccount| app.maker.is_none() && !app.read && app.rooms.contains(room);
         let by_maker = self.maker_of(uid);
-        let is_lost =
-            by_maker.is_some_and(|maker| self.is_removed(maker)) && self.rooms.is_private(room);
+        let reads = || {
+            self.get(uid)
+                .and_then(|it| it.app.as_ref())
+                .is_some_and(|app| app.read)
+        };
+        let is_shut_out = |maker| self.is_removed(maker) && (self.is_banned(maker) || reads());
+        let is_lost = by_maker.is_some_and(is_shut_out) && self.rooms.is_private(room);
         (self.rooms.may_see(room, by_maker.unwrap_or(uid)) && !is_lost)
             || self
                 .get(uid)

@@ -208,12 +208,14 @@ pub(super) async fn remove(
     }))
 }
 
-/// Returns the names of the user's apps that still have a valid token.
+/// Returns the names of the user's apps that can still send.
 fn apps_of(shared: &Shared, maker: &Uid) -> Vec<String> {
     shared.accounts.look(|accounts| {
         let apps = accounts.apps_of(maker);
-        apps.filter_map(|account| Some(account.name.as_ref()?.to_string()))
-            .collect()
+        let stopped = accounts.stopped_apps();
+        let names = apps.filter_map(|account| account.name.as_ref());
+        let sending = names.filter(|name| !stopped.contains(name));
+        sending.map(ToString::to_string).collect()
     })
 }
 

@@ -28,8 +28,9 @@ pub(super) async fn watch(shared: &Shared) {
 }
 
 fn alarm(name: &UserName) -> Alarm {
-    let text =
-        format!("the webhook {name} has stopped: its maker is no longer in its private room");
+    let text = format!(
+        "the webhook {name} has stopped: its maker is banned, or no longer in its private room"
+    );
     let fix =
         format!("let a member of that room make a new webhook, then:\nchat app {name} --revoke");
     Alarm::new(AlarmKind::WebhookStopped, text)
