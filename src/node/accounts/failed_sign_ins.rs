@@ -1,9 +1,11 @@
 //! Slows down the guessing of passwords. Each user name allows ten wrong passwords in a row. After each further one,
 //! password sign-in for that name is blocked for a while, twice as long each time. Devices that are already signed in
-//! are not affected.
+//! are not affected. A wrong password that comes again counts once, because a client may keep trying a former one.
 
 use std::collections::HashMap;
+use std::hash::{BuildHasher, RandomState};
 
+use chat_protocol::password::Password;
 use chat_protocol::{ErrorCode, NameKey, Refusal, Ts, Uid};
 
 /// Number of wrong passwords in a row that are allowed before sign-in is blocked.
@@ -29,12 +31,17 @@ pub(crate) fn password_change_key(uid: &Uid) -> NameKey {
 #[derive(Debug, Default)]
 pub struct FailedSignIns {
     names: HashMap<NameKey, Tries>,
+    /// Its key is random.
+    hasher: RandomState,
 }
 
 #[derive(Clone, Copy, Debug)]
 struct Tries {
     count: u32,
     last: Ts,
+    /// Short hashes of the last wrong passwords, which may be typos of the right one. A guess that has one of them by
+    /// chance is not counted.
+    wrong: [Option<u16>; 3],
 }
 
 impl Tries {
@@ -59,6 +66,7 @@ impl FailedSignIns {
         let tries = tries.unwrap_or(Tries {
             count: 0,
             last: now,
+            wrong: [None; 3],
         });
         let left_us = tries.last.0 + tries.wait_us() - now.0;
         if left_us > 0 {
@@ -75,13 +83,32 @@ impl FailedSignIns {
             self.remove_smallest();
         }
         let count = tries.count.saturating_add(1);
-        self.names.insert(name.clone(), Tries { count, last: now });
+        self.names.insert(
+            name.clone(),
+            Tries {
+                count,
+                last: now,
+                ..tries
+            },
+        );
         Ok(())
     }
 
     /// Forgets the wrong passwords for a name, after somebody has signed in with the right one.
     pub fn clear(&mut self, name: &NameKey) {
         self.names.remove(name);
+    }
+
+    /// Takes back the attempt if the same wrong password was tried recently.
+    pub(crate) fn note_wrong(&mut self, name: &NameKey, password: &Password) {
+        let hash = Some(self.hasher.hash_one((name, password.as_bytes())) as u16);
+        match self.names.get_mut(name) {
+            Some(tries) if tries.wrong.contains(&hash) => {
+                tries.count = tries.count.saturating_sub(1)
+            }
+            Some(tries) => tries.wrong = [hash, tries.wrong[0], tries.wrong[1]],
+            None => {}
+        }
     }
 
     /// Takes back an attempt whose password was never checked.
@@ -142,6 +169,16 @@ mod tests {
         failed.clear(&alice);
         assert_eq!(failed.begin(&alice, Ts(now)), Ok(()));
         assert_eq!(failed.begin(&alice, Ts(now)), Ok(()));
+    }
+
+    #[test]
+    fn a_client_that_keeps_trying_a_former_password_causes_no_wait() {
+        let (mut failed, alice) = (FailedSignIns::default(), key("alice"));
+        let former = Password::parse("tea at five, please").unwrap();
+        for _ in 0..3 * FREE_TRIES {
+            assert_eq!(failed.begin(&alice, Ts(0)), Ok(()));
+            failed.note_wrong(&alice, &former);
+        }
     }
 
     #[test]

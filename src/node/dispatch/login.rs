@@ -234,6 +234,7 @@ pub(super) async fn check_password(
     let found = checking.await.inspect_err(not_checked)?;
     let Some((uid, _, password_at)) = found.and_then(|at| candidates.into_iter().nth(at)) else {
         shared.pause_sign_ins(from);
+        shared.note_wrong_password(&key, &password);
         return Err(Refusal::new(
             ErrorCode::BadPassword,
             format!("{name} does not sign in with this password"),

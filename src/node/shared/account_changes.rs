@@ -14,6 +14,7 @@ use chat_common::spawn::SpawnBoxed;
 use chat_protocol::accounts::{Access, AccountAnswer};
 use chat_protocol::fact::{Author, Change, Fact, Rank, RoomRole};
 use chat_protocol::limits::ROOM_USERS_LISTED;
+use chat_protocol::password::Password;
 use chat_protocol::presence::UserRecord;
 use chat_protocol::server::UserListUpdate;
 use chat_protocol::{
@@ -408,6 +409,10 @@ impl Shared {
     /// Records that the password was right. The earlier wrong passwords for this name then no longer count.
     pub fn end_sign_in(&self, name: &NameKey) {
         lock(&self.failed_sign_ins).clear(name);
+    }
+
+    pub(crate) fn note_wrong_password(&self, name: &NameKey, password: &Password) {
+        lock(&self.failed_sign_ins).note_wrong(name, password);
     }
 
     /// Ends the wait for wrong passwords if the change sets a new password, because they were tries at the former one.
