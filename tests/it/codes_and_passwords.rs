@@ -384,3 +384,22 @@ async fn a_token_counts_after_a_change_of_the_secret_only_while_an_option_names_
     let refused = sign_in_with(&["--secret-file", new], token).await;
     assert_eq!(refused["code"], "bad_token", "{refused}");
 }
+
+#[tokio::test]
+async fn chat_up_takes_the_former_secret_too() {
+    let space = Workspace::new();
+    let (secret, former) = (space.path(".local/share/chat/secret"), space.path("former"));
+    let sign_in_with = async |options: &[&str], claim: Value| {
+        let chat = space.start(
+            "chat",
+            &[&["up", "--ports", "0", "--no-web"], options].concat(),
+        );
+        let mut client = Client::connect(chat.address().parse().unwrap()).await;
+        sign_in(&mut client, claim).await
+    };
+    let session = sign_in_with(&[], json!({"name": "alice"})).await;
+    std::fs::rename(secret, &former).unwrap();
+    let options = ["--former-secret-file", path_str(&former)];
+    let again = sign_in_with(&options, json!({"token": session["token"]})).await;
+    assert_eq!(again["uid"], session["uid"], "{again}");
+}

@@ -110,6 +110,7 @@ pub(crate) struct FileOptions {
     pub up_notify: NotifyArgs,
     pub up_health: HealthArgs,
     pub up_team: TeamArgs,
+    pub up_secret: super::FormerSecretArgs,
     pub up_bridge: BridgeArgs,
     /// For `chat up`.
     pub source: SettingsSource,
@@ -137,6 +138,7 @@ impl FromArgMatches for FileOptions {
             up_notify: options_of(chat, "up")?,
             up_health: options_of(chat, "up")?,
             up_team: options_of(chat, "up")?,
+            up_secret: options_of(chat, "up")?,
             up_bridge: options_of(chat, "up")?,
             source: SettingsSource::default(),
             send: options_of(chat, "send")?,

@@ -9,6 +9,7 @@ mod backup;
 mod doctor;
 mod erase;
 mod files;
+mod former_secret;
 mod health;
 mod import;
 mod irc;
@@ -39,6 +40,7 @@ pub(crate) use self::erase::EraseArgs;
 pub(crate) use self::files::{
     BackupFiles, ExportFiles, FileLimits, FileOptions, FilesArgs, GetArgs, ImportFiles, SendFiles,
 };
+pub(crate) use self::former_secret::FormerSecretArgs;
 pub(crate) use self::health::HealthArgs;
 pub(crate) use self::import::{AnyImport, UndoImport};
 pub use self::import::{Import, ImportFormat};
@@ -80,6 +82,7 @@ const AFTER_HELP: &str =
 #[command(after_help = AFTER_HELP)]
 #[command(mut_subcommand("import", import::with_undo))]
 #[command(mut_subcommand("up", TeamArgs::augment_args))]
+#[command(mut_subcommand("up", FormerSecretArgs::augment_args))]
 #[command(mut_subcommand("up", BridgeArgs::augment_args))]
 #[command(mut_subcommand("up", FileLimits::augment_args))]
 #[command(mut_subcommand("up", NotifyArgs::augment_args))]

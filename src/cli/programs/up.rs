@@ -19,7 +19,10 @@ pub(crate) async fn run(
     newer: &FileOptions,
     ready: ReadyNotifier,
 ) -> Result<(), ExitError> {
-    let secret = secret::find(None, None)?;
+    let mut secret = secret::find(None, None)?;
+    if let Some(file) = &newer.up_secret.former_secret_file {
+        secret = secret.replacing(secret::find(Some(file), None)?);
+    }
     let setup = BridgeSetup::check(
         args.web,
         &args.reached,

@@ -4,6 +4,7 @@
 use std::net::IpAddr;
 
 use chat_protocol::bridge::asks::{SignOn, SignOnAnswer, SignOnChoice};
+use chat_protocol::cluster_secret::Secret;
 use chat_protocol::fact::PasswordHash;
 use chat_protocol::password::Password;
 use chat_protocol::{ErrorCode, NameProposal, Refusal, SecretKeys, Ts, Uid, UserName};
@@ -101,9 +102,9 @@ fn uid_of_new(shared: &Shared, request: &SignOn) -> Uid {
 }
 
 /// Returns a hash that recognises the person, but names them only to somebody who has the cluster's secret.
-pub(super) fn person_hash(shared: &Shared, request: &SignOn) -> String {
+pub(super) fn person_hash(secret: &Secret, request: &SignOn) -> String {
     let person = format!("{}\n{}", request.issuer, request.subject);
-    let hash = blake3::keyed_hash(&shared.config.secret.sign_on_key(), person.as_bytes());
+    let hash = blake3::keyed_hash(&secret.sign_on_key(), person.as_bytes());
     hash.to_hex().to_string()
 }
 

@@ -39,7 +39,18 @@ pub(crate) async fn sign_on(
     check_request(request)?;
     shared.wait_until_current().await?;
     shared.check_facts_possible()?;
-    let person_hash = claims::person_hash(shared, request);
+    let secret = &shared.config.secret;
+    // Somebody who was banned and erased before a change of the secret is known only by the former hash.
+    for former in secret
+        .former()
+        .into_iter()
+        .map(|it| claims::person_hash(it, request))
+    {
+        shared
+            .accounts
+            .look(|accounts| decision::linked_member(accounts, request, &former))?;
+    }
+    let person_hash = claims::person_hash(secret, request);
     let linked = shared
         .accounts
         .look(|accounts| decision::linked_member(accounts, request, &person_hash))?;
