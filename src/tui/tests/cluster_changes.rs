@@ -88,8 +88,8 @@ fn a_returned_node_counts_as_caught_up_when_it_lacks_few_events() {
 fn a_lost_link_alarm_is_hidden_only_for_the_node_shown_as_down() {
     let mut alice = admin_story(120, 24);
     let mut now = stats(
-        vec![info("n1", true), down("n2", 5)],
-        vec![figures("n1", 100, &[])],
+        vec![info("n1", true), down("n2", 5), info("n20", true)],
+        vec![figures("n1", 100, &[]), figures("n20", 100, &["n1"])],
     );
     now.figures[0].alarms = vec![
         "there is no link to n2 (127.0.0.1:9998)".to_owned(),

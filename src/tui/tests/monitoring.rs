@@ -433,7 +433,7 @@ fn the_cluster_status_is_printed_as_text_and_as_json() {
         value["nodes"][1]["figures"]["sessions"], 20,
         "the last that was seen"
     );
-    assert_eq!(value["events"][1]["words"], "lost");
+    assert_eq!(value["events"][0]["words"], "lost");
     assert_eq!(value["alarms"][0]["level"], "alarm");
     let nothing_new = json::to_json_line(cluster, cluster.events.back().unwrap().number);
     let value: serde_json::Value = serde_json::from_str(&nothing_new).unwrap();
