@@ -35,6 +35,10 @@ pub async fn answer_peers(shared: Arc<Shared>) {
         return;
     };
     while let Some(Some((from, request))) = shared.stop.run_until_cancelled(requests.recv()).await {
+        // Each new link begins with this request. A node that is back for less than a tick must be seen too.
+        if matches!(request, NodeFrame::AskReport { .. }) {
+            shared.health.changed.notify_one();
+        }
         let answer = match request {
             NodeFrame::AskReport { id } => NodeFrame::Report {
                 answers: id,
