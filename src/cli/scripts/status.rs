@@ -66,11 +66,10 @@ pub(crate) async fn run(args: &Status) -> Result<(), ExitError> {
     print_output(&text)?;
     let notes = progress.notes.iter();
     let notes = notes.map(|(node, note)| clean(&format!("{node}: {note}"), false));
-    for line in duplicate_names(&stats)
-        .into_iter()
-        .chain(notes)
-        .chain(progress.summary())
-    {
+    let reasons = Vec::from_iter(duplicate_names(&stats).into_iter().chain(notes));
+    // A reason in words says more than the kinds of the alarms that follow from it.
+    let summary = progress.summary().filter(|_| reasons.is_empty());
+    for line in reasons.into_iter().chain(summary) {
         let _ = writeln!(std::io::stderr(), "chat: {line}");
     }
     if stats.nodes.iter().all(|node| progress.state(node) == "up")
