@@ -1,4 +1,4 @@
-//! What `chat forget-node` adds to the node's answer: the DNS records that lead to the forgotten machine.
+//! Finds the DNS records that lead to a forgotten machine, which `chat forget-node` then prints.
 
 use std::collections::BTreeSet;
 use std::time::Duration;

@@ -20,7 +20,7 @@ pub(crate) enum MachineCommand {
     Export,
     /// Make this machine part of the chat: take the export, start the services, and wait until the node has caught up
     Add {
-        /// What `chat machine export` has printed, or - for standard input
+        /// The output of `chat machine export`, or - for standard input
         #[arg(value_name = "FILE")]
         file: PathBuf,
         /// A host name that leads to this machine alone, such as b.chat.example.org

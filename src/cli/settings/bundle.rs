@@ -44,7 +44,7 @@ pub(crate) struct SettingsSource {
     pub working_folder: PathBuf,
     /// The program's table in that file.
     pub table: String,
-    /// What the command line and the environment have set.
+    /// The settings from the command line and the environment.
     pub overrides: BTreeMap<String, Override>,
     /// The user who has written this, if the present process is another's.
     #[serde(skip)]

@@ -1,4 +1,4 @@
-//! What a node remembers to judge the chat's health. `shared::health` gathers the reports and judges, and `jobs::health`
+//! A node's state for judging the chat's health. `shared::health` gathers the reports and judges, and `jobs::health`
 //! does that each second, saves, and tells the owners.
 //!
 //! Reading order: `roster` (which nodes and bridges count), `peers` (the other nodes' reports), `journal` (since when
@@ -61,7 +61,7 @@ pub(crate) struct ReleasedPeers {
     pub has_bridge: bool,
 }
 
-/// What outlasts a restart.
+/// The state that is saved across restarts.
 #[derive(Default, Serialize, Deserialize)]
 #[serde(default)]
 pub(crate) struct Record {

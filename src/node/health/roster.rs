@@ -69,7 +69,7 @@ struct Entry {
     shares_process: bool,
 }
 
-/// What `chat up` runs comes and goes with it, and may be something else the next time.
+/// Leaves out the nodes and the bridge of this process, because `chat up` may run other ones the next time.
 fn without_own_process<S: Serializer>(entries: &[Entry], to: S) -> Result<S::Ok, S::Error> {
     to.collect_seq(entries.iter().filter(|entry| !entry.shares_process))
 }
