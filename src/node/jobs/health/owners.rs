@@ -199,12 +199,11 @@ fn compose(notice: &Notice) -> String {
         line.push_str(&format!(", after {}", duration(seconds)));
         message.line(line);
     }
-    let unlisted = [notice.begun.len(), notice.ended.len()].map(|it| it.saturating_sub(LISTED_MAX));
-    if unlisted != [0, 0] {
-        let [begun, ended] = unlisted;
-        message.line(Styled::plain(&format!(
-            "{begun} more have begun, and {ended} more are over."
-        )));
+    for (word, count) in [("Alarm", notice.begun.len()), ("Over", notice.ended.len())] {
+        if count > LISTED_MAX {
+            let more = count - LISTED_MAX;
+            message.line(Styled::plain(&format!("{word}: {more} more")));
+        }
     }
     let explained = notice.begun.iter().take(EXPLAINED_MAX).map(|(alarm, _)| {
         let text: String = format!("# {}\n{}", clean(&alarm.line(), false), alarm.fix);
