@@ -41,6 +41,12 @@ async function answers(page, command, answer) {
   await page.getByTestId("note").getByText(answer).waitFor();
 }
 
+const set_visibility = (page, value) =>
+  page.evaluate((value) => {
+    Object.defineProperty(document, "visibilityState", { value, configurable: true });
+    document.dispatchEvent(new Event("visibilitychange", { bubbles: true }));
+  }, value);
+
 /** Opens a tab that is not the chat, from which a test hands pushes to the worker and reads its notifications. */
 async function worker_controls(context, url) {
   const tab = await context.newPage();
@@ -54,7 +60,9 @@ async function worker_controls(context, url) {
   const deliver = (data) => devtools.send("ServiceWorker.deliverPushMessage", { origin: url, registrationId, data });
   const shown = () =>
     tab.evaluate(async () => {
-      const all = await (await navigator.serviceWorker.ready).getNotifications();
+      const worker = await navigator.serviceWorker.ready;
+      // Chromium forgets a notification that is listed while it appears. The worker holds this lock until it has.
+      const all = await navigator.locks.request("chat.notifications", () => worker.getNotifications());
       return all.map(({ title, body }) => `${title}: ${body}`).sort();
     });
   const shows = (expected) =>
@@ -67,6 +75,10 @@ test("ann takes the offer and closes the page; a mention is pushed and shown, an
   const offer = page.getByRole("region", { name: "Offer of notifications" });
   assert.equal(await offer.count(), 0);
   await bob.send("hello", { room: "@ann" });
+  await offer.getByText("even while this page is closed").waitFor();
+  await room_link(page, /bob/).click();
+  await article(page, "hello").waitFor();
+  await page.reload();
   await offer.getByText("even while this page is closed").waitFor();
   assert.equal(service.subscriptions.length, 0, "only a click subscribes");
   await offer.getByRole("button", { name: "Turn on notifications" }).click();
@@ -132,6 +144,65 @@ test("a test shows the service's answer; after 410 the next start subscribes aga
   await until("the browser has unsubscribed", () => ended()[3]);
 });
 
+test("the page and the worker replace a lost subscription, and say when they cannot", async (t) => {
+  const { service, bob, page, context, url } = await ann_and_bob(t);
+  await turn_on(page);
+  await answers(page, "/notify text 1 none", "gets no text of messages");
+  const is_pushed = async (index) => {
+    await bob.send("are you there?", { room: "@ann" });
+    const { endpoint, notification } = await service.next();
+    assert.deepEqual([endpoint, notification.title], [service.subscriptions[index].endpoint, "New message"]);
+  };
+  const lose_and_return = async (tab) => {
+    await tab.evaluate(() => globalThis.push_service("unsubscribe"));
+    await set_visibility(tab, "hidden");
+    await set_visibility(tab, "visible");
+  };
+  await lose_and_return(page);
+  await until("the page has subscribed again", () =>
+    page.evaluate((endpoint) => localStorage["chat.push"].includes(endpoint), service.subscriptions[1]?.endpoint),
+  );
+  await in_settings(page, is_pushing);
+  await is_pushed(1);
+
+  const key = [...service.subscriptions[0].server_key];
+  const changed = await page.evaluate(async (key) => {
+    await globalThis.push_service("unsubscribe");
+    return globalThis.push_service("subscribe", key);
+  }, key);
+  await page.close();
+  await context.serviceWorkers()[0].evaluate(async (json) => {
+    PushManager.prototype.getSubscription = async () => ({ toJSON: () => json });
+    await new Promise((waitUntil) => dispatchEvent(Object.assign(new Event("pushsubscriptionchange"), { waitUntil })));
+  }, changed);
+  await is_pushed(2);
+
+  const opened = await context.newPage();
+  await opened.goto(url);
+  await in_settings(opened, is_pushing);
+  assert.equal(service.subscriptions.length, 3, "the page keeps the worker's subscription");
+  await opened.evaluate(() => void (PushManager.prototype.subscribe = () => Promise.reject(new Error("No service."))));
+  await lose_and_return(opened);
+  const notice = opened.getByText("You get no notifications while this page is closed. No service.");
+  await notice.waitFor();
+  await opened.getByRole("button", { name: "No, thanks" }).click();
+  await notice.waitFor({ state: "detached" });
+  await until("the worker's copy of the token is gone", () => opened.evaluate(async () => !(await caches.has("chat.push"))));
+});
+
+test("a phone is offered notifications at once, and its hidden page does not delay them", async (t) => {
+  const waits = WAITS.replace("active=300", "active=600000");
+  const { service, bob, page } = await ann_and_bob(t, { waits, device: TOUCH_PHONE });
+  await page.getByRole("button", { name: "Turn on notifications" }).click();
+  await until("the node has the target", () => page.evaluate(() => localStorage["chat.push"]?.includes("endpoint")));
+  await set_visibility(page, "hidden");
+  await bob.send("are you there?", { room: "@ann" });
+  assert.equal((await service.next()).notification.body, "are you there?");
+  await set_visibility(page, "visible");
+  await bob.send("welcome back", { room: "@ann" });
+  await until("both messages are counted", async () => (await page.title()).startsWith("(2)"));
+});
+
 test("a key after an alert prevents the push; a window that is left open reads nothing", async (t) => {
   // Nothing is due until ann is offline.
   const { service, bob, page } = await ann_and_bob(t, { waits: WAITS.replace("active=300", "active=600000") });
@@ -187,11 +258,11 @@ test("the dialog adds an ntfy topic, and an e-mail address with its code", async
   await dialog.getByText("1. E-mail").waitFor();
 });
 
-test("an iPhone's tab explains the Home Screen and offers a code, but makes the offer only once", async (t) => {
+test("an iPhone's tab explains the Home Screen and offers a code, but not again after an answer", async (t) => {
   const userAgent = "Mozilla/5.0 (iPhone; CPU iPhone OS 18_4 like Mac OS X) AppleWebKit/605.1.15 Mobile/15E148";
   const { bob, page } = await ann_and_bob(t, { device: { ...TOUCH_PHONE, userAgent }, chromium: HEADLESS_SHELL });
-  await bob.send("@ann look");
   await page.getByRole("button", { name: "Show how" }).click();
+  await bob.send("@ann look");
   await page.getByRole("dialog").getByText('"Add to Home Screen"').waitFor();
   await page.getByRole("button", { name: "a code" }).click();
   await page.getByRole("dialog", { name: "Sign in another device" }).waitFor();

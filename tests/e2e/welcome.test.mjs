@@ -73,6 +73,21 @@ test("the printed link makes the owner, whose one link lands people in her rooms
   await accept(ivo, "ivo");
   await article(ivo, "hello, all").waitFor();
 
+  // On their next device, members open the same link.
+  const laptop = await team.open(link);
+  await laptop.getByLabel("Your name").fill("ivo");
+  await laptop.getByLabel("New password").fill("not the one of ivo");
+  await button(laptop, "Join").click();
+  await laptop.getByText("ivo has an account with another password. If that is not you, take ivo-2.").waitFor();
+  await button(laptop, "I have an account").click();
+  await button(laptop, "Sign in").waitFor();
+  assert.equal(await laptop.getByLabel("Your name").inputValue(), "ivo");
+  await laptop.goto(link.replace(PUBLIC_URL, team.url));
+  await laptop.getByText("invites you").waitFor();
+  await accept(laptop, "ivo");
+  await room_link(laptop, /^general/).waitFor();
+  assert.doesNotMatch(team.command("people"), /ivo-2/);
+
   const stranger = await team.open();
   await stranger.getByRole("heading", { name: "Welcome to Acme" }).waitFor();
   await stranger.getByText("This chat is invite-only.").waitFor();

@@ -1,8 +1,8 @@
-// The service worker. It keeps a copy of the page for starts without a network, shows pushed notifications, and opens
-// their rooms. It stores no messages.
+// The service worker. It keeps a copy of the page for starts without a network, shows pushed notifications, opens
+// their rooms, and replaces a subscription that the browser has lost. It stores no messages.
 
 /** The build replaces this line: see `listFilesInWorker` in vite.config.ts. */
-const BUILD = {"hash":"cc9dfe5e165b4009","script":"assets/index-BbAPvWtU.js","assets":["assets/Dialogs-CsWgYs6E.js","assets/EmojiPicker-BDjMX4Js.js","assets/SearchPanel-07S1of6m.js","assets/ShortcutsHelp-CdrZF0_J.js","assets/Switcher-DbldADqW.js","assets/codeHighlight-DiM1bv1-.js","assets/emoji-4TOoCWDj.js","assets/index-BbAPvWtU.js","assets/index-Cp0yM8en.css","assets/qrCode-uTFMRd6U.js"]};
+const BUILD = {"hash":"650796c79de9b868","script":"assets/index-BEO3m05_.js","assets":["assets/Dialogs-DTsb5PLQ.js","assets/EmojiPicker-DwKBio4r.js","assets/SearchPanel-D0a79aD2.js","assets/ShortcutsHelp-BhUQ6LaB.js","assets/Switcher-CzSk41u7.js","assets/codeHighlight-DiM1bv1-.js","assets/emoji-DTyKG9Iy.js","assets/index-BEO3m05_.js","assets/index-Cp0yM8en.css","assets/qrCode-uTFMRd6U.js"]};
 
 /** The page's address. A proxy may serve the chat below a path, beside other chats that share the browser's caches. */
 const PAGE = new URL("./", location.href);
@@ -15,6 +15,18 @@ const NETWORK_WAIT_MS = 1000;
 
 /** A bridge without a node marks its page with this header: it may not know the other bridges. */
 const NO_NODE = "chat-no-node";
+
+/** The page has the same names: see `NAMESPACE` and `src/browser/pushCopy.ts`. */
+const NAMESPACE = PAGE.pathname === "/" ? "chat." : `chat${PAGE.pathname}.`;
+const PUSH_CACHE = `${NAMESPACE}push`;
+const PUSH_COPY = new URL("push", PAGE).href;
+
+/** A frozen page may hold a lock for ever, so the worker goes on without it after this time. */
+const LOCK_WAIT_MS = 3000;
+
+/** The pauses before each try to replace a subscription. Firefox ends a worker 30 s after its event. */
+const RENEW_PAUSES_MS = [0, 2000, 6000];
+const RENEW_TIMEOUT_MS = 6000;
 
 addEventListener("install", (event) => event.waitUntil(saveCopy().then(() => skipWaiting())));
 
@@ -32,7 +44,12 @@ addEventListener("fetch", (event) => {
 });
 
 // Safari ends a subscription after three pushes that show nothing, so the worker shows every push.
-addEventListener("push", (event) => event.waitUntil(showPush(readPush(event.data))));
+addEventListener("push", (event) => {
+  const push = readPush(event.data);
+  event.waitUntil(Promise.all([showPush(push), showBadge(push)]));
+});
+
+addEventListener("pushsubscriptionchange", (event) => event.waitUntil(keepSubscription()));
 
 addEventListener("notificationclick", (event) => {
   event.notification.close();
@@ -93,22 +110,29 @@ function findCopy(request) {
 
 /** Returns the fields of a declarative push. A payload that cannot be read becomes "New message". */
 function readPush(payload) {
-  let notification;
+  let push;
   try {
-    notification = payload.json().notification;
+    push = payload.json();
   } catch {
-    notification = undefined;
+    push = undefined;
   }
+  const notification = push?.notification;
   const text = (value) => (typeof value === "string" ? value : "");
   return {
     title: text(notification?.title) || "New message",
     body: text(notification?.body),
     tag: text(notification?.tag) || "chat",
     room: text(notification?.data?.room),
+    count: Number.isSafeInteger(push?.app_badge) && push.app_badge >= 0 ? push.app_badge : undefined,
   };
 }
 
-async function showPush({ title, body, tag, room }) {
+/** Chromium forgets a notification if anybody lists the notifications while it appears, so all take turns. */
+function showPush(push) {
+  return inTurn("notifications", () => replaceNotification(push));
+}
+
+async function replaceNotification({ title, body, tag, room }) {
   // An open page may have alerted for the same message already. Its notification is then replaced without a sound.
   const shown = await registration.getNotifications({ tag }).catch(() => []);
   const renotify = room === "" || !shown.some((other) => other.body === body && !other.data?.isPushed);
@@ -124,10 +148,79 @@ async function showPush({ title, body, tag, room }) {
   });
 }
 
+/** An older node sends no count, so the icon gets a badge without a number. A test has no room, and is nothing unread. */
+async function showBadge({ count, room }) {
+  if (count === undefined && room === "") return;
+  await navigator.setAppBadge?.(...(count === undefined ? [] : [count])).catch(() => undefined);
+}
+
+/** Gives the node a new subscription. If that fails, a last notification asks the user to open the page. */
+async function keepSubscription() {
+  for (const pause of RENEW_PAUSES_MS) {
+    await new Promise((resolve) => setTimeout(resolve, pause));
+    try {
+      return await inTurn("push", renewSubscription);
+    } catch {
+      // The network may have just come back, or the bridge may be restarting.
+    }
+  }
+  const body = "Open the chat to turn them on again.";
+  await showPush({ title: "Notifications have stopped", body, tag: "stopped", room: "" });
+}
+
+async function renewSubscription() {
+  const copy = await (await caches.match(PUSH_COPY, { cacheName: PUSH_CACHE }))?.json();
+  if (!copy) return;
+  const { pushManager } = registration;
+  const subscription =
+    (await pushManager.getSubscription()) ??
+    (await pushManager.subscribe({ userVisibleOnly: true, applicationServerKey: copy.key }));
+  const { endpoint, keys } = subscription.toJSON();
+  if (endpoint === copy.endpoint) return;
+  const { token, key, text } = copy;
+  const [, , added] = await send([
+    { type: "user_join", token, brief: true },
+    { type: "notify_target", id: copy.id, on: false },
+    { type: "notify_target", kind: "web", url: endpoint, ...keys, key, page: PAGE.href, text },
+    { type: "quit" },
+  ]);
+  if (typeof added?.target !== "string") throw new Error("the node has not taken the subscription");
+  const renewed = JSON.stringify({ ...copy, id: added.target, endpoint });
+  await (await caches.open(PUSH_CACHE)).put(PUSH_COPY, new Response(renewed));
+  for (const page of await openPages()) page.postMessage({ isPushRenewed: true });
+}
+
+/** Sends frames to the bridge, and returns their answers. */
+async function send(frames) {
+  const answer = await fetch(new URL("send", PAGE), {
+    method: "POST",
+    headers: { "Content-Type": "application/json" },
+    body: JSON.stringify(frames),
+    signal: AbortSignal.timeout(RENEW_TIMEOUT_MS),
+  });
+  return (await answer.json()).frames;
+}
+
+/** Runs `act` under a lock that the pages take too. */
+async function inTurn(lock, act) {
+  let result;
+  try {
+    const signal = AbortSignal.timeout(LOCK_WAIT_MS);
+    await navigator.locks.request(NAMESPACE + lock, { signal }, () => (result = act()));
+  } catch {
+    // Either `act` has failed, which `result` passes on, or the worker has not got the lock.
+  }
+  return result ?? act();
+}
+
+async function openPages() {
+  const windows = await clients.matchAll({ type: "window", includeUncontrolled: true });
+  return windows.filter(({ url }) => isPage(url));
+}
+
 /** Brings an open page to the front and sends it the notification's room, or opens a new page if there is none. */
 async function openRoom(room) {
-  const windows = await clients.matchAll({ type: "window", includeUncontrolled: true });
-  const page = windows.find(({ url }) => isPage(url));
+  const [page] = await openPages();
   if (!page) return clients.openWindow(room ? `./#${encodeURIComponent(room)}` : "./");
   if (room) page.postMessage({ room });
   return page.focus();

@@ -3,14 +3,16 @@
  */
 import { createEffect, createMemo, on, onCleanup } from "solid-js";
 import { restoreAlertSettings, type SavedAlerts } from "../machine/attention/alertSettings";
+import { endOwnAway } from "../machine/session/hiddenPage";
 import { onNotifyPermission } from "../machine/attention/notifications";
 import { isReadingNewest } from "../machine/attention/unread";
 import type { AlertEffect } from "../machine/model/actionTypes";
 import { initialAlerts } from "../machine/model/alertState";
-import { currentRoom, type State } from "../machine/model/state";
+import { currentRoom, isWatched, type State } from "../machine/model/state";
 import { openRoom } from "../machine/rooms/rooms";
 import * as check from "../protocol/checks";
 import { NAMESPACE, serverUrl } from "../transport/address";
+import { notifySetting } from "./notifyPermission";
 import { keepTextChoice, repairPush, showPush, startPush, stopPush, unsubscribeAtSignOut } from "./push";
 import type { Chat } from "./runtime";
 import { closeNotifications, requestPermission, showNotification } from "./showNotification";
@@ -30,11 +32,15 @@ const isSaved = check.objectOf({ uid: check.text, stored: isSettings, local: isS
 
 export function watchAlerts(chat: Chat): void {
   chat.run(({ state }) => (state.pageUrl = serverUrl("./")));
+  chat.run(({ state }) => (state.isPhone = matchMedia("(pointer: coarse)").matches));
   followStorage(chat);
   useWorker(chat);
   keepPushWorking(chat);
   closeReadNotifications(chat.state);
+  const onPageHide = () => chat.run(endOwnAway);
+  addEventListener("pagehide", onPageHide);
   onCleanup(() => {
+    removeEventListener("pagehide", onPageHide);
     saveValue("alerts", null);
     void unsubscribeAtSignOut(chat);
     void closeNotifications(() => true);
@@ -76,10 +82,13 @@ function followStorage(chat: Chat): void {
   onCleanup(() => removeEventListener("storage", onStorage));
 }
 
-function useWorker({ run }: Chat): void {
+function useWorker(chat: Chat): void {
   if (!navigator.serviceWorker) return;
-  navigator.serviceWorker.onmessage = ({ data }: MessageEvent<{ room?: unknown }>) => {
-    if (typeof data?.room === "string") run(openRoom, data.room);
+  navigator.serviceWorker.onmessage = ({
+    data,
+  }: MessageEvent<{ room?: unknown; isPushRenewed?: unknown }>) => {
+    if (typeof data?.room === "string") chat.run(openRoom, data.room);
+    if (data?.isPushRenewed === true) void repairPush(chat, false);
   };
   // The page works without the worker, and the next start tries again.
   const timer = setTimeout(() => registerWorker().catch(() => undefined), REGISTER_AFTER_MS);
@@ -87,19 +96,38 @@ function useWorker({ run }: Chat): void {
 }
 
 /**
- * Repairs the subscription once after the start or a sign-in. A mere reconnect must not bring back a target that the
- * user has removed on another device.
+ * Repairs the subscription after each sign-in and reconnect, and whenever the user returns to the page. A reconnect
+ * that nobody watches must not bring back a target that the user has removed on another device.
  */
 function keepPushWorking(chat: Chat): void {
   const { state } = chat;
   let repairedFor: string | undefined;
+  let isRepairing = false;
+  let isDue = false;
   const repair = async () => {
-    const uid = state.me?.uid;
-    if (state.connection.phase === "up" && uid !== repairedFor && (await repairPush(chat))) repairedFor = uid;
+    isDue = true;
+    if (isRepairing) return;
+    isRepairing = true;
+    while (isDue && state.connection.phase === "up") {
+      isDue = false;
+      const uid = state.me?.uid;
+      chat.run(rereadPermission);
+      if (await repairPush(chat, uid !== repairedFor || isWatched(state)).catch(() => false))
+        repairedFor = uid;
+    }
+    isRepairing = false;
   };
   createEffect(on(() => state.sessionCount, repair));
+  const isLooking = createMemo(() => isWatched(state));
+  createEffect(on(isLooking, (is) => is && void repair(), { defer: true }));
   const texts = () => state.alerts.targets.map(({ text }) => text).join();
   createEffect(on(texts, () => keepTextChoice(chat, state.alerts.targets)));
+}
+
+/** The user may have changed the permission in the browser's settings, of which the page gets no event. */
+function rereadPermission({ state }: { state: State }): void {
+  const isWanted = state.notify === "on" || state.alerts.push?.problem !== undefined;
+  if (state.notify !== "unavailable") state.notify = notifySetting(isWanted);
 }
 
 function closeReadNotifications(state: State): void {

@@ -35,6 +35,26 @@ export function redeemCode(
 }
 
 /**
+ * Accepts an invitation. A team's link is also the address that members open on their next device, so a member's name
+ * with its password signs in, and leaves the invitation unused.
+ */
+export async function joinOrSignIn(
+  ticket: string,
+  name: string,
+  password: string,
+): Promise<Answer<"session">> {
+  const joined = await redeemCode(ticket, { name, password });
+  if (joined.type !== "error" || !joined.member) return joined;
+  const signedIn = await ask("session", [{ type: "user_join", name, password }, { type: "quit" }]);
+  if (signedIn.type !== "error" || signedIn.code !== "bad_password") return signedIn;
+  const other = joined.suggestion ?? "another name";
+  return {
+    ...joined,
+    message: `${name} has an account with another password. If that is not you, take ${other}.`,
+  };
+}
+
+/**
  * Lets an account read the direct conversations of a guest. `token` belongs to the account, and `guestToken` to the
  * guest. Both are the same person, who chatted as a guest in this browser before signing in to the account.
  */

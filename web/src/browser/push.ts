@@ -1,15 +1,16 @@
 /**
  * Subscribes this browser to Web Push, so that nodes reach it while the page is closed. The user asks for that with a
- * click; the browser saves the wish, and each start of the page repairs the subscription.
+ * click; the browser saves the wish, and the page and its worker repair the subscription.
  */
 import type { Push } from "../machine/model/alertState";
 import { ask } from "../machine/people/accountRequests";
 import * as check from "../protocol/checks";
 import type { Frame } from "../protocol/frames";
-import { NAMESPACE, serverUrl } from "../transport/address";
+import { serverUrl } from "../transport/address";
+import { loadPushCopy, savePushCopy } from "./pushCopy";
 import type { Chat } from "./runtime";
 import { loadObject, saveValue } from "./storage";
-import { findWorker, registerWorker } from "./worker";
+import { findWorker, inTurn, registerWorker } from "./worker";
 
 /** A browser that cannot reach its push service may never answer. */
 const SUBSCRIBE_TIMEOUT_MS = 20_000;
@@ -33,20 +34,26 @@ export function needsHomeScreen(): boolean {
   return isApple && standalone !== true;
 }
 
+/** Returns whether the page runs as an installed app, and not in a browser's tab. */
+export function isInstalled(): boolean {
+  const { standalone } = navigator as Navigator & { standalone?: boolean };
+  return standalone === true || matchMedia("(display-mode: standalone)").matches;
+}
+
 export function startPush(chat: Chat): void {
   const uid = chat.state.me?.uid;
   if (uid === undefined || !hasPushApi()) return;
   if (loadPush()?.uid !== uid) savePush(chat, { uid });
-  void repairPush(chat);
+  void repairPush(chat, true);
 }
 
 export function stopPush(chat: Chat): Promise<void> {
-  return inTurn(() => endPush(chat));
+  return inTurn("push", () => endPush(chat));
 }
 
 /** Ends the subscription, but keeps the wish for the same user's next sign-in. The node removes the target itself. */
 export function unsubscribeAtSignOut(chat: Chat): Promise<void> {
-  return inTurn(async () => {
+  return inTurn("push", async () => {
     const saved = loadPush();
     if (!saved) return;
     savePush(chat, withoutTarget(saved));
@@ -57,16 +64,25 @@ export function unsubscribeAtSignOut(chat: Chat): Promise<void> {
 /**
  * Makes the browser's subscription and the node's target agree, because browsers drop subscriptions without a word, and
  * nodes remove a target that its service no longer knows. Returns false if it is worth trying again.
+ *
+ * A target is also missing after the user has removed it on another device. So unless `restoresTarget` is true, only a
+ * subscription that the browser has lost is replaced.
  */
-export function repairPush(chat: Chat): Promise<boolean> {
+export function repairPush(chat: Chat, restoresTarget: boolean): Promise<boolean> {
   const { state } = chat;
-  return inTurn(async () => {
+  return inTurn("push", async () => {
     const saved = loadPush();
     if (!saved || !state.me) return true;
-    if (saved.uid !== state.me.uid || state.notify !== "on") return endPush(chat).then(() => true);
+    if (saved.uid !== state.me.uid) return endPush(chat).then(() => true);
+    if (state.notify !== "on") {
+      // The wish outlasts a lost permission, so that the page says so until the user has answered.
+      if (globalThis.Notification?.permission === "granted") await endPush(chat);
+      else showPush(chat, "The browser no longer allows them.");
+      return true;
+    }
     if (!state.isMember) return false;
     try {
-      return await subscribe(chat, saved);
+      return await subscribe(chat, saved, restoresTarget);
     } catch (error) {
       savePush(chat, withoutTarget(saved), error instanceof Error ? error.message : String(error));
       return false;
@@ -74,32 +90,44 @@ export function repairPush(chat: Chat): Promise<boolean> {
   });
 }
 
-async function subscribe(chat: Chat, saved: Push): Promise<boolean> {
+async function subscribe(chat: Chat, saved: Push, restoresTarget: boolean): Promise<boolean> {
   const settings = await ask(chat.run, "notify", { type: "notify" });
   if (settings.type === "error" || settings.key === undefined || !settings.kinds.includes("web"))
     return false;
+  const { key } = settings;
   const { pushManager } = await registerWorker();
   const old = await pushManager.getSubscription();
-  const target = settings.targets.find(({ id }) => id === saved.id);
-  if (target && old?.endpoint === saved.endpoint) return true;
+  // The copy is newer if the worker has replaced the subscription.
+  const copy = await loadPushCopy();
+  const known = copy && copy.endpoint === old?.endpoint ? copy : saved;
+  const target = settings.targets.find(({ id }) => id === known.id);
+  const text = target?.text ?? saved.text ?? "all";
+  const keep = async (id: string, endpoint: string) => {
+    savePush(chat, { uid: saved.uid, id, endpoint, text });
+    const { token } = chat.state;
+    if (token !== null) await savePushCopy({ token, key, id, endpoint, text });
+    return true;
+  };
+  if (old && old.endpoint === known.endpoint) {
+    if (target) return keep(target.id, old.endpoint);
+    if (!restoresTarget) return true;
+  }
   // The service may have refused the old address, or it may belong to another key.
   await old?.unsubscribe();
-  const { endpoint = "", keys } = (await subscribeInTime(pushManager, settings.key)).toJSON();
+  const { endpoint = "", keys } = (await subscribeInTime(pushManager, key)).toJSON();
   if (target) await ask(chat.run, "notify", { type: "notify_target", id: target.id, on: false });
-  const text = target?.text ?? saved.text ?? "all";
   const answer = await ask(chat.run, "notify", {
     type: "notify_target",
     kind: "web",
     url: endpoint,
     p256dh: keys?.["p256dh"] ?? "",
     auth: keys?.["auth"] ?? "",
-    key: settings.key,
+    key,
     page: serverUrl("./"),
     text,
   });
   if (answer.type === "error") throw new Error(answer.message);
-  savePush(chat, { uid: saved.uid, id: answer.target ?? "", endpoint, text });
-  return true;
+  return keep(answer.target ?? "", endpoint);
 }
 
 function subscribeInTime(pushManager: PushManager, key: string): Promise<PushSubscription> {
@@ -122,6 +150,7 @@ async function endPush(chat: Chat): Promise<void> {
 }
 
 async function unsubscribe(): Promise<void> {
+  await savePushCopy(undefined);
   try {
     await (await (await findWorker())?.pushManager.getSubscription())?.unsubscribe();
   } catch {
@@ -129,16 +158,16 @@ async function unsubscribe(): Promise<void> {
   }
 }
 
-/** Runs one change of the subscription at a time, among all tabs. */
-function inTurn<T>(change: () => Promise<T>): Promise<T> {
-  return "locks" in navigator ? navigator.locks.request(`${NAMESPACE}push`, change) : change();
-}
-
 /** Saves which texts this browser's target gets, so that a new subscription shows no more than the old one. */
 export function keepTextChoice(chat: Chat, targets: Frame<"notify">["targets"]): void {
   const saved = loadPush();
   const text = targets.find(({ id }) => id === saved?.id)?.text;
-  if (saved && text !== undefined && text !== saved.text) savePush(chat, { ...saved, text });
+  if (!saved || text === undefined || text === saved.text) return;
+  savePush(chat, { ...saved, text });
+  void inTurn("push", async () => {
+    const copy = await loadPushCopy();
+    if (copy) await savePushCopy({ ...copy, text });
+  });
 }
 
 function withoutTarget({ uid, text }: Push): Push {

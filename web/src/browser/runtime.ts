@@ -150,6 +150,8 @@ export function startChat(): Chat {
     room: readHash(run, state),
     isSecure: isSecureContext,
   });
+  // A tab that opens in the background gets no `visibilitychange`.
+  if (document.visibilityState === "hidden") dispatch({ type: "visible", on: false });
   listTabs();
   return chat;
 }

@@ -8,7 +8,7 @@ import { openRoom } from "../machine/rooms/rooms";
 import type { NotifySetting } from "../machine/model/state";
 import { serverUrl } from "../transport/address";
 import { notifySetting } from "./notifyPermission";
-import { findWorker, registerWorker } from "./worker";
+import { findWorker, inTurn, registerWorker } from "./worker";
 
 type NotifyEffect = Extract<Effect, { type: "notify" }>;
 
@@ -43,7 +43,7 @@ export function showNotification(effect: NotifyEffect, run: Run): void {
     // The constructor throws in browsers in which only a service worker may show notifications. If the worker fails
     // too, the page changes the notification setting from "on" to "unavailable".
     registerWorker()
-      .then((worker) => worker.showNotification(effect.title, options))
+      .then((worker) => inTurn("notifications", () => worker.showNotification(effect.title, options)))
       .catch(() => run(onNotifyPermission, "unavailable"));
   }
 }
@@ -68,7 +68,9 @@ function notificationOptions({ body, tag, room }: NotifyEffect, now: number): No
 
 /** Closes the notifications of the rooms that `isRead` accepts, also the pushed ones. The room of a test is empty. */
 export async function closeNotifications(isRead: (room: string) => boolean): Promise<void> {
-  const ofWorker = await (await findWorker())?.getNotifications?.().catch(() => []);
+  const worker = await findWorker();
+  // Chromium forgets a notification if anybody lists the notifications while it appears.
+  const ofWorker = worker && (await inTurn("notifications", () => worker.getNotifications()).catch(() => []));
   for (const notification of [...shown.values(), ...(ofWorker ?? [])]) {
     if (!isRead((notification.data as { room?: string } | null)?.room ?? "")) continue;
     notification.close();

@@ -1,5 +1,5 @@
 /** Registers the service worker, `public/notify.js`. Browsers allow one only over https and on `localhost`. */
-import { serverUrl } from "../transport/address";
+import { NAMESPACE, serverUrl } from "../transport/address";
 
 /** Resolves when the worker is active. Rejects if the browser allows none, or if the worker cannot be installed. */
 export async function registerWorker(): Promise<ServiceWorkerRegistration> {
@@ -13,6 +13,11 @@ export async function registerWorker(): Promise<ServiceWorkerRegistration> {
     await new Promise((resolve) => worker.addEventListener("statechange", resolve, { once: true }));
   }
   return registration;
+}
+
+/** Runs one `act` at a time for each lock, among all tabs and the worker. */
+export function inTurn<T>(lock: "push" | "notifications", act: () => Promise<T>): Promise<T> {
+  return "locks" in navigator ? navigator.locks.request(NAMESPACE + lock, act) : act();
 }
 
 /** Returns this page's worker if it has one. A chat at a shorter path of the same host has another. */

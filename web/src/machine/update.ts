@@ -27,6 +27,7 @@ import { requestDueRooms } from "./rooms/roomPages";
 import { tickRooms } from "./rooms/rooms";
 import type { State } from "./model/state";
 import { UpdateContext } from "./model/updateContext";
+import { followVisibility } from "./session/hiddenPage";
 import { startPage } from "./session/startPage";
 import { requestStaleCounts } from "./rooms/unreadCounts";
 
@@ -37,6 +38,7 @@ export function update(state: State, action: Action, moment: Moment): Effect[] {
   handleAction(context, action);
   requestStaleCounts(context);
   requestDueRooms(context);
+  followVisibility(context);
   return context.effects;
 }
 

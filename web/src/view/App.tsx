@@ -1,5 +1,5 @@
 /** Shows the sign-in page until the user has signed in, and then the chat. */
-import { createEffect, createSignal, onCleanup, Show, type JSX } from "solid-js";
+import { createEffect, createSignal, on, onCleanup, Show, type JSX } from "solid-js";
 import type { Chat } from "../browser/runtime";
 import { unseenCount } from "../machine/attention/mentions";
 import { findRoom, isDirect, titleOf, unreadCount, type State } from "../machine/model/state";
@@ -10,7 +10,7 @@ import { SignInPage } from "./account/SignInPage";
 import { Toasts } from "./parts/Toasts";
 import { linkedMessage } from "../text/messageLink";
 import { showAppName } from "../browser/appName";
-import { showUnreadBadge } from "./status/badge";
+import { showAppBadge, showUnreadBadge } from "./status/badge";
 
 /**
  * The delay between opening a room and writing its name into the URL. Changing the URL is slow in Chromium, which even
@@ -40,6 +40,12 @@ export function App(props: { chat: Chat }): JSX.Element {
       unseenCount(state),
       state.rooms.some((room) => unreadCount(state, room) > 0),
     ),
+  );
+  // The worker sets this badge too. Its number stays while the page has no connection, and each return corrects it.
+  createEffect(
+    on([() => unseenCount(state), () => state.connection.phase, () => state.visible], ([count, phase]) => {
+      if (phase === "up" || !isSignedIn(state)) showAppBadge(count);
+    }),
   );
   createEffect(() => showAppName(state.teamName));
   let knownHash = location.hash;

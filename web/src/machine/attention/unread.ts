@@ -172,6 +172,7 @@ export function sendReadMarker(context: UpdateContext, room: Room): void {
 export function onRead(context: UpdateContext, frame: Frame<"read">): void {
   const room = findRoom(context.state, frame.room);
   if (!room) return;
+  if (!coversAll(room.readMarker, frame.since)) context.state.alerts.usedElsewhereAt = context.now;
   merge(room.readMarker, frame.since);
   const { source, isAsking } = context.state.counts;
   if (source !== "list") return room.unread > 0 || isAsking ? recount(context.state, room.name) : undefined;

@@ -40,6 +40,11 @@ export interface Alerts {
   push?: Push | undefined;
   /** Whether a mention or a direct message has arrived since the page was loaded. */
   wasCalled?: boolean;
+  /** When the page was hidden, and when the user last showed up in another client, in milliseconds. */
+  hiddenAt?: number | undefined;
+  usedElsewhereAt?: number;
+  /** Whether this page has set the user's away state. `shown`: the node has told of it since. */
+  ownAway?: "sent" | "shown" | undefined;
   /** The alerts that the node may still send to targets. `isSeen`: the user has pressed something since. */
   shown: { room: string; since: Vector; isSeen: boolean }[];
 }

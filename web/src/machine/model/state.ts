@@ -300,6 +300,8 @@ export interface State {
   lists: Lists;
   /** Whether this tab is visible, as opposed to being in the background. */
   visible: boolean;
+  /** Whether this is a phone or a tablet, which freezes a page soon after hiding it. */
+  isPhone: boolean;
   /** Whether the page's window has the keyboard focus. */
   focused: boolean;
   /** Whether the page has had any input within `UNATTENDED_MS`. */
@@ -427,6 +429,7 @@ export function initialState(): State {
     pageUrl: "",
     lists: { muted: [], ignored: [], keywords: [], unsent: [], owner: [] },
     visible: true,
+    isPhone: false,
     focused: true,
     attended: true,
     updatedAt: 0,

@@ -58,7 +58,10 @@ export function onUserListUpdate(context: UpdateContext, frame: Frame<"user_list
   const users = frame.users ? Roster.of(frame.users) : room.users;
   room.users = users.updated(frame.joined ?? [], frame.left ?? []);
   setPresence(context.state, frame.left ?? [], "offline");
-  setPresence(context.state, frame.joined?.map(({ uid }) => uid) ?? [], "online");
+  const joined = (isAway: boolean) =>
+    (frame.joined ?? []).filter(({ away = false }) => away === isAway).map(({ uid }) => uid);
+  setPresence(context.state, joined(false), "online");
+  setPresence(context.state, joined(true), "away");
   if (frame.members) changeMembers(context, room, frame.members);
 }
 

@@ -3,11 +3,12 @@
  * password. The form first asks the server which kind the code is, and redeems it only after the user has confirmed.
  */
 import { createEffect, createSignal, onCleanup, onMount, Show, type JSX } from "solid-js";
-import { lookUpCode, redeemCode, takeConversations } from "../../browser/codeRequests";
+import { joinOrSignIn, lookUpCode, redeemCode, takeConversations } from "../../browser/codeRequests";
 import { saveFormerUser } from "../../browser/formerUser";
 import { saveCode } from "../../browser/savedCode";
 import { whenConnected } from "../../browser/whenConnected";
 import { continueWithSession, reloadConversations } from "../../machine/session/codeSession";
+import { changeName } from "../../machine/session/session";
 import { saveFullName } from "../../machine/session/team";
 import type { Frame } from "../../protocol/frames";
 import { fullNameIn } from "../../text/nameProposal";
@@ -63,7 +64,10 @@ export function CodeForm(): JSX.Element {
   const redeem = async (choice: { name?: string; password?: string }, fullName?: string | null) => {
     const { me, token, isMember } = state;
     const guest = me && token !== null && !isMember && isSamePerson() ? { name: me.name, token } : null;
-    const session = await wait(redeemCode(code(), choice));
+    const { name = "", password = "" } = choice;
+    const session = await wait(
+      ticket()?.for === "invite" ? joinOrSignIn(code(), name, password) : redeemCode(code(), choice),
+    );
     if (session) {
       const isSame = guest !== null && session.uid !== me?.uid;
       const taken = isSame ? await takeConversations(session.token, guest.token) : null;
@@ -259,8 +263,30 @@ function PasswordStep(props: StepProps): JSX.Element {
           label={isOwnerLink() ? "Become the owner" : isInvitation() ? "Join" : "Sign in"}
           isBusy={props.isBusy}
         />
+        <Show when={props.ticket.for === "invite" && state.me === null}>
+          <SignInInstead name={name()} />
+        </Show>
       </form>
     </Show>
+  );
+}
+
+/** Leads from an invitation to the sign-in page, which also has single sign-on, and keeps the typed name. */
+function SignInInstead(props: { name: string }): JSX.Element {
+  const { run } = useChat();
+  const close = useClose();
+  const signIn = () => {
+    run(changeName, props.name);
+    close();
+  };
+  return (
+    <button
+      type="button"
+      class="text-sm text-muted underline hover:text-ink pointer-coarse:min-h-11"
+      onClick={signIn}
+    >
+      I have an account
+    </button>
   );
 }
 

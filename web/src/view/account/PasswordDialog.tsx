@@ -33,7 +33,7 @@ export function PasswordDialog(): JSX.Element {
     setAccepted(true);
     if (!hadPassword) run(showFirstRoom);
     // A new password ends all targets, also this browser's.
-    void repairPush(chat);
+    void repairPush(chat, true);
   };
   return (
     <AccountDialog title={hadPassword ? "Change your password" : "Set a password"}>

@@ -78,7 +78,7 @@ function HomeScreenSteps(): JSX.Element {
           </button>
           .
         </li>
-        <li>Turn on notifications there, in Settings.</li>
+        <li>Tap "Turn on notifications" there.</li>
       </ol>
     </div>
   );

@@ -27,6 +27,10 @@ export function showUnreadBadge(unseenCount: number, unread: boolean): void {
         : plainIcon;
   // Sets the icon only if it differs, because every change makes the browser fetch it again.
   if (icon && icon.getAttribute("href") !== wanted) icon.setAttribute("href", wanted);
+}
+
+/** Shows the number of mentions and direct messages on the installed app's icon. */
+export function showAppBadge(unseenCount: number): void {
   const badging: BadgeNavigator = navigator;
   const badged = unseenCount > 0 ? badging.setAppBadge?.(unseenCount) : badging.clearAppBadge?.();
   badged?.catch(() => undefined);

@@ -1,0 +1,58 @@
+/** Runs `public/notify.js` with stand-ins for the browser. */
+import { readFileSync } from "node:fs";
+import { runInNewContext } from "node:vm";
+import { expect, test, vi } from "vitest";
+
+const SOURCE = readFileSync(new URL("../../public/notify.js", import.meta.url), "utf8");
+
+function startWorker({ copy, locks }: { copy?: object; locks?: object } = {}) {
+  const listeners = new Map<string, (event: object) => void>();
+  const titles: string[] = [];
+  const setAppBadge = vi.fn(async (..._count: number[]) => undefined);
+  const subscribe = vi.fn(async () => ({ toJSON: () => ({ endpoint: "new", keys: {} }) }));
+  runInNewContext(SOURCE, {
+    URL,
+    AbortSignal,
+    location: { href: "https://chat.example/notify.js" },
+    addEventListener: listeners.set.bind(listeners),
+    setTimeout: (act: () => void) => act(),
+    navigator: { setAppBadge, locks },
+    caches: { match: async () => copy && Response.json(copy) },
+    fetch: async () => Response.json({ type: "error", code: "bad_token" }),
+    registration: {
+      pushManager: { getSubscription: async () => null, subscribe },
+      getNotifications: async () => [],
+      showNotification: async (title: string) => void titles.push(title),
+    },
+  });
+  const fire = (type: string, fields = {}) =>
+    new Promise((waitUntil) => listeners.get(type)?.({ ...fields, waitUntil }));
+  const push = (payload: object) => fire("push", { data: { json: () => payload } });
+  return { titles, setAppBadge, subscribe, fire, push };
+}
+
+test("a push puts its count on the app's icon, or a badge without a number; a test puts none", async () => {
+  const { push, setAppBadge } = startWorker();
+  const notification = { title: "bob", data: { room: "@bob" } };
+  for (const app_badge of [3, 0, undefined, -1, "many"]) await push({ notification, app_badge });
+  await push({ notification: { title: "Test" } });
+  expect(setAppBadge.mock.calls).toEqual([[3], [0], [], [], []]);
+});
+
+test("a push is shown although a frozen page holds the lock", async () => {
+  const { push, titles } = startWorker({ locks: { request: () => Promise.reject(new Error("timeout")) } });
+  await push({ notification: { title: "bob" } });
+  expect(titles).toEqual(["bob"]);
+});
+
+test("the worker says once that notifications have stopped if the node refuses the new subscription", async () => {
+  const { fire, titles } = startWorker({ copy: { token: "ended", endpoint: "old" } });
+  await fire("pushsubscriptionchange");
+  expect(titles).toEqual(["Notifications have stopped"]);
+});
+
+test("the worker does not subscribe for a user who has signed out", async () => {
+  const { fire, titles, subscribe } = startWorker();
+  await fire("pushsubscriptionchange");
+  expect([titles, subscribe.mock.calls]).toEqual([[], []]);
+});
