@@ -33,7 +33,7 @@ const LAYERS: &[(&str, &str)] = &[
     ),
     (
         "tui::model",
-        "ignored timeline draft unread directory device_settings room_details room quiet former_user event picker message_list files outcome held_back selection password_prompt reaction_picker search switcher monitor panel state unsent",
+        "ignored timeline draft unread directory device_settings room_details room quiet former_user event picker message_list files outcome held_back selection factor_prompt password_prompt reaction_picker search switcher monitor panel state unsent",
     ),
     (
         "tui::rows",
@@ -51,15 +51,15 @@ const LAYERS: &[(&str, &str)] = &[
     ("tui::people", "notify directory members groups team"),
     (
         "tui::dialogs",
-        "former_user key_question password_prompt reaction_picker search switcher message_list",
+        "former_user key_question factor_prompt password_prompt reaction_picker search switcher message_list",
     ),
     (
         "tui::commands",
-        "support administration messages people private_rooms retention rooms settings reading profile notifications",
+        "support administration account_security messages people private_rooms retention rooms settings reading profile notifications",
     ),
     (
         "tui::view",
-        "drawing picker files selected_message composer rooms messages people status heading command_list message_list help key_question link lost_room name_prompt reactions search switcher monitor",
+        "drawing picker files selected_message composer rooms messages people status heading command_list message_list help key_question link lost_room name_prompt factor_prompt reactions search switcher monitor",
     ),
     (
         "tui::controls",

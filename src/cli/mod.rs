@@ -23,7 +23,7 @@ use chat_client::bridge_stream;
 use clap::CommandFactory;
 
 use self::admin::machine;
-use self::admin::{backup, erase, files, import, import_files, manage_people, operator, team};
+use self::admin::{backup, files, import, import_files, manage_people, operator, team};
 use self::args::{
     AnyChat, AnyChatCommand, AnyImport, AnyOwner, ChatCommand, Common, FileOptions, Passed,
 };
@@ -196,7 +196,18 @@ fn run_any_command(chat: AnyChat) -> Result<(), ExitError> {
         AnyChatCommand::Signon(args) => {
             run_async(&args.shell.common, "warn", operator::sign_on_links(&args))
         }
-        AnyChatCommand::Erase(args) => run_async(&args.shell.common, "warn", erase::run(&args)),
+        AnyChatCommand::SecondFactor(args) => {
+            run_async(&args.shell.common, "warn", operator::second_factor(&args))
+        }
+        AnyChatCommand::EndAccess(args) => {
+            run_async(&args.shell.common, "warn", operator::end_access(&args))
+        }
+        AnyChatCommand::TestMail(args) => {
+            run_async(&args.shell.common, "warn", operator::test_mail(&args))
+        }
+        AnyChatCommand::Erase(args) => {
+            run_async(&args.shell.common, "warn", operator::erase(&args))
+        }
     }
 }
 

@@ -179,8 +179,9 @@ fn tls_config() -> io::Result<ClientConfig> {
             }
         }
         None => {
-            let found = rustls_native_certs::load_native_certs();
-            roots.add_parsable_certificates(found.certs);
+            roots.add_parsable_certificates(
+                chat_common::authorities::certificates().iter().cloned(),
+            );
         }
     }
     let provider = Arc::new(rustls::crypto::ring::default_provider());

@@ -1,5 +1,6 @@
 //! The helpers for the network and for files that nodes, bridges and clients share.
 
+pub mod authorities;
 mod deprecated_aliases;
 pub mod dial;
 pub mod host;

@@ -21,6 +21,7 @@ use std::sync::Arc;
 use std::time::Duration;
 
 use chat_protocol::Refusal;
+use chat_protocol::bridge::asks::ErasedUsers;
 use chat_protocol::bridge::asks::{Ask, SSH_KEY, SignOn, SignOnAnswer, SshKey, SshKeyAnswer};
 use chat_protocol::bridge::ssh_session::KeyFingerprint;
 use chat_protocol::public_url::PublicUrl;
@@ -89,6 +90,12 @@ impl Gateway {
             return Ok(false);
         }
         self.ask_about_key(key, Some(token)).await.map(|_| true)
+    }
+
+    /// Returns the erased users, unless their digest is `known`. Returns `None` if no linked node can tell.
+    pub async fn erased_users(&self, known: String) -> Option<ErasedUsers> {
+        let answer = self.switchboard.ask_node(Ask::Erased { known }).await;
+        serde_json::from_str(&answer.ok()?).ok()
     }
 
     async fn ask_about_key(

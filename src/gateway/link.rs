@@ -21,6 +21,7 @@ use chat_protocol::bridge::{
 use chat_protocol::cluster_secret::Secret;
 use chat_protocol::requests::answer_too_long;
 use chat_protocol::server::Connect;
+use chat_protocol::version::VERSION_MARK;
 use chat_protocol::{ErrorCode, Re, Refusal, ServerFrame};
 use tokio::io::{AsyncBufReadExt, AsyncRead, AsyncReadExt, AsyncWrite, AsyncWriteExt, BufReader};
 use tokio::time::{MissedTickBehavior, interval, timeout};
@@ -242,7 +243,8 @@ async fn open(gateway: &Gateway, address: &str, secret: &Secret) -> Result<OpenL
     // adds `TLS_MARK` to its name. A node that did offer TLS then knows that an attacker has removed the offer. A local
     // connection never gets `TLS_MARK`, even if the local port is a tunnel to another machine.
     let mark = if is_private { "" } else { TLS_MARK };
-    let name = format!("web-{}{ROOMS_MARK}{ACCESS_MARK}{mark}", std::process::id());
+    let (process, version) = (std::process::id(), env!("CARGO_PKG_VERSION"));
+    let name = format!("web-{process}{VERSION_MARK}{version}{ROOMS_MARK}{ACCESS_MARK}{mark}");
     let hello = BridgeHello::new(&name, LinkNonce::new(random));
     write_json(&mut writer, &hello).await?;
     let challenge: Challenge = read_json(&mut reader).await?;

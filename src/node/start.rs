@@ -268,10 +268,12 @@ fn open_blocking(
     let (mut store, commits) =
         Store::open(&config.data, &config.marks, &config.name, clock).map_err(in_folder)?;
     let accounts = AccountStore::load(&store).map_err(in_folder)?;
+    accounts.set_secret(&config.secret);
     // The record comes before the search index, which in a folder without a record means that the log is the node's own.
     let checked = record.check_log(&config.data, content_of(&store, &accounts), joins);
     checked.map_err(in_folder)?;
     store.start_search(&config.data).map_err(in_folder)?;
+    admin::end_with_former_secret(&config.data, &config.secret.fingerprint());
     let admin =
         AdminToken::load_or_make(&config.data).map_err(|reason| StartError::AdminToken {
             path: config.data.join(admin::FILE_NAME),

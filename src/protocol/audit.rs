@@ -90,6 +90,15 @@ pub enum Decision {
         issuer: String,
     },
     SignOnUnlinked,
+    SecondFactorReset,
+    SecondFactorRequired {
+        on: bool,
+    },
+    /// `version` is such as `version 0.4.0`.
+    VersionRequired {
+        version: String,
+    },
+    EverybodySignedOut,
     TeamStarted {
         name: String,
     },
@@ -182,6 +191,10 @@ impl Decision {
                 format!("ended the outgoing webhook {name}")
             }
             Decision::ImportUndone { run } => format!("set the import {run} to be undone"),
+            Decision::SecondFactorReset => format!("reset the two-factor authentication of {user}"),
+            Decision::EverybodySignedOut => {
+                "ended everybody's access, after a change of the secret".to_owned()
+            }
             // These phrases are good sentences.
             _ => self.released_phrase(user),
         }
@@ -242,6 +255,17 @@ impl Decision {
             }
             Decision::SignOnLinked { issuer } => format!("set {user} to sign on at {issuer}"),
             Decision::SignOnUnlinked => format!("set {user} to no longer use single sign-on"),
+            Decision::SecondFactorReset => {
+                format!("set {user} to have no two-factor authentication")
+            }
+            Decision::SecondFactorRequired { on } => {
+                let rule = if *on { "required" } else { "optional" };
+                format!("set two-factor authentication to be {rule}")
+            }
+            Decision::VersionRequired { version } => {
+                format!("set all nodes and bridges to need {version}")
+            }
+            Decision::EverybodySignedOut => "set everybody to be signed out".to_owned(),
             Decision::TeamStarted { name } => format!("set up the team {name}"),
             Decision::TeamSet { name, rooms } => {
                 let name = name

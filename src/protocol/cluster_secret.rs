@@ -109,6 +109,9 @@ pub trait SecretKeys {
     /// Returns the key with which the nodes sign the requests of the outgoing webhook `id`.
     fn webhook_key(&self, id: &str) -> [u8; 32];
 
+    /// Returns the key from which the seeds of second factors follow.
+    fn seed_key(&self) -> [u8; 32];
+
     /// Returns the secret itself, for a backup.
     fn as_bytes(&self) -> &[u8];
 }
@@ -137,6 +140,10 @@ impl SecretKeys for Secret {
     fn webhook_key(&self, id: &str) -> [u8; 32] {
         let key = self.derive("chat 2026 outgoing webhook v1");
         blake3::keyed_hash(&key, id.as_bytes()).into()
+    }
+
+    fn seed_key(&self) -> [u8; 32] {
+        self.derive("chat 2026 second factor v1")
     }
 
     fn as_bytes(&self) -> &[u8] {

@@ -69,6 +69,12 @@ pub enum ControlRequest {
     SignOns,
     /// Ends a member's links with providers. `user` is a name or `=` and an id. The answer is `Unlinked`.
     Unlink { user: String },
+    /// Links the members who sign on at `from` with the same people at `to`. The answer is `IssuerMoved`.
+    MoveIssuer { from: String, to: String },
+    /// Ends everybody's access, after a change of the secret. The answer is `AccessEnded`.
+    EndAccess { dry_run: bool },
+    /// Sends a mail with the node's settings. The answer is `Done`.
+    TestMail { to: String },
 }
 
 #[derive(Clone, Debug, PartialEq, Serialize, Deserialize)]
@@ -119,6 +125,26 @@ pub enum ControlAnswer {
     Unlinked {
         user: String,
     },
+    IssuerMoved {
+        moved: usize,
+        /// The members who stay behind, because they or their person are linked at the new issuer already.
+        skipped: Vec<String>,
+    },
+    AccessEnded(EndedAccess),
+}
+
+/// What ends when everybody's access does.
+#[derive(Clone, Debug, PartialEq, Serialize, Deserialize)]
+pub struct EndedAccess {
+    pub members: usize,
+    pub second_factors: usize,
+    pub apps: Vec<UserName>,
+    /// Each outgoing webhook as `NAME: ROOM to HOST`.
+    pub outgoing_webhooks: Vec<String>,
+    /// The owners and administrators, whom the operator should check.
+    pub administrators: Vec<UserName>,
+    /// The nodes that have not confirmed.
+    pub nodes: Vec<String>,
 }
 
 /// A message, an edit, a reaction or a topic from another chat, with its original time. `uid` and `nonce` must follow
@@ -210,6 +236,8 @@ pub enum SignOnState {
     Active,
     /// The member is removed until their next sign-on.
     Lapsed,
+    /// A new password has ended the link, and the last sign-on still runs out.
+    Unlinked,
     Banned,
 }
 

@@ -94,7 +94,13 @@ fn every_client_frame_has_a_golden_line_that_survives_decoding_and_encoding() {
             let Rule {
                 right, rate, relay, ..
             } = request.rule();
-            let for_anybody = ["keep_alive", "node_state", "team", "alarm_counts"];
+            let for_anybody = [
+                "keep_alive",
+                "node_state",
+                "team",
+                "alarm_counts",
+                "one_time_code",
+            ];
             // The operator of an invite-only chat may have no account. Their handlers check the rights.
             let for_anybody = [
                 &for_anybody[..],

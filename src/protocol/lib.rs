@@ -50,6 +50,7 @@ pub mod text;
 pub mod ticket_code;
 #[cfg(test)]
 mod typescript;
+pub mod version;
 
 pub use crate::deprecated_aliases::protocol::*;
 pub use accounts::AccessExt;

@@ -9,7 +9,9 @@ use std::time::{Duration, SystemTime};
 
 use chat_common::lock::lock;
 use chat_common::private_file::{self, OnDisk};
-use chat_protocol::bridge::ssh_session::{KeyFingerprint, TOKEN_FILE};
+use chat_gateway::Gateway;
+use chat_protocol::Uid;
+use chat_protocol::bridge::ssh_session::{KeyFingerprint, OWNER_FILE, TOKEN_FILE};
 
 /// Maximum number of folders. Beyond it, the one that has been unused for the longest time is removed.
 const FOLDERS_MAX: usize = 10_000;
@@ -18,6 +20,9 @@ const FOLDERS_MAX: usize = 10_000;
 const UNUSED_MAX: Duration = Duration::from_secs(30 * 24 * 60 * 60);
 
 const SWEEP_EVERY: Duration = Duration::from_secs(60 * 60);
+
+/// Pause between two questions for erased users.
+const ERASED_EVERY: Duration = Duration::from_secs(15);
 
 /// A folder's time of modification says when it was last used.
 #[derive(Debug)]
@@ -93,6 +98,44 @@ impl KeyFolders {
             let _ = tokio::task::spawn_blocking(sweep).await;
             tokio::time::sleep(SWEEP_EVERY).await;
         }
+    }
+
+    /// Removes the folders of erased people, with their drafts. Never returns.
+    pub(super) async fn follow_erasures(self: Arc<Self>, gateway: Arc<Gateway>) {
+        let mut known = String::new();
+        loop {
+            tokio::time::sleep(ERASED_EVERY).await;
+            let Some(erased) = gateway.erased_users(known.clone()).await else {
+                continue;
+            };
+            let folders = Arc::clone(&self);
+            let removing = move || erased.users.is_empty() || folders.remove_of(&erased.users);
+            if tokio::task::spawn_blocking(removing)
+                .await
+                .unwrap_or_default()
+            {
+                known = erased.digest;
+            }
+        }
+    }
+
+    /// Returns false if a session still has one of the folders, and may write to it again.
+    fn remove_of(&self, users: &[Uid]) -> bool {
+        let mut is_done = true;
+        for entry in fs::read_dir(&self.root).into_iter().flatten().flatten() {
+            let owner = fs::read_to_string(entry.path().join(OWNER_FILE)).unwrap_or_default();
+            if users
+                .iter()
+                .any(|uid| owner.split(' ').next() == Some(uid.as_str()))
+            {
+                let in_use = lock(&self.in_use);
+                match in_use.contains_key(&entry.path()) {
+                    true => is_done = false,
+                    false => remove(&entry.path()),
+                }
+            }
+        }
+        is_done
     }
 
     fn sweep(&self, now: SystemTime, folders_max: usize) {

@@ -78,7 +78,9 @@ pub fn serve(
         folders: Arc::new(KeyFolders::new(settings.folder)),
         downloads,
     });
-    let sweeping = Arc::clone(&server.folders).sweep_regularly();
+    let erasing = Arc::clone(&server.folders).follow_erasures(Arc::clone(&entrance.gateway));
+    let sweeping =
+        futures_util::future::join(Arc::clone(&server.folders).sweep_regularly(), erasing);
     (entrance.tasks).spawn_boxed(entrance.stop.clone().run_until_cancelled_owned(sweeping));
     let per_address = (Counts::default(), CONNECTIONS_PER_ADDRESS_MAX);
     entrance.accept(listener, per_address, move |stream, address| {

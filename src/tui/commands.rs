@@ -6,6 +6,7 @@ use self::support::{reject, split_word};
 pub use crate::deprecated_aliases::shared_type_names::commands::*;
 pub use crate::model::outcome::Outcome;
 use crate::model::state::State;
+mod account_security;
 
 mod administration;
 mod messages;
@@ -79,13 +80,14 @@ pub const COMMANDS: &[SlashCommand] = &[
     command(&["plain"], "", "show texts as they were typed; again: formatted", settings::plain),
     command(&["theme"], "[THEME]", "dark, light, or terminal: the terminal's own", settings::theme),
     command(&["password", "passwd"], "[undo]", "set a password, so that you have an account", settings::password),
-    command(&["signin", "login"], "NAME", "sign in to your account", administration::nick),
+    command(&["signin", "login"], "NAME", "sign in to your account", administration::sign_in),
     command(&["nick"], "NAME", "change your name", administration::nick),
     command(&["whoami"], "", "your name, your node and the connection", people::whoami),
     command(&["code"], "[CODE]", "a QR code that signs you in on another device; with a code, use it here", administration::code),
     command(&["codes"], "[off ID]", "codes and invitations that are valid; off ends one", administration::codes),
-    command(&["devices"], "", "where you are signed in", administration::devices),
-    command(&["signout"], "NUMBER|others", "sign out a device of /devices, or all others", administration::sign_out),
+    command(&["devices"], "", "where you are signed in, and all else that acts as you", account_security::devices),
+    command(&["signout"], "NUMBER|others|all", "end an entry of /devices, all other devices, or everything but this device", account_security::sign_out),
+    command(&["2fa"], "[on|off]", "two-factor authentication; owners: /2fa required", account_security::second_factor),
     command(&["former"], "", "be the guest again that you were before /code", administration::former),
     command(&["app", "apps"], "NAME ROOM…", "an app: a token with which a script sends to these rooms; /app NAME off revokes it", administration::app),
     command(&["hook", "webhook"], "NAME", "a webhook: an address with which other tools post to this room", administration::hook),
@@ -93,7 +95,7 @@ pub const COMMANDS: &[SlashCommand] = &[
     command(&["private"], "[NAME…]", "for administrators: make this open room private for these people", private_rooms::private),
     command(&["team"], "[name|rooms|invite]", "for administrators: the team's name, first rooms and invitation link", administration::team),
     command(&["people"], "", "for administrators: everybody of the last 30 days", administration::people),
-    command(&["rename"], "NAME NEWNAME", "for administrators: give somebody another name", administration::rename),
+    command(&["rename"], "NAME NEWNAME keep|free", "for administrators: give somebody another name", administration::rename),
     command(&["reset"], "NAME", "for administrators: a code with which somebody chooses a new password", administration::reset),
     command(&["ban"], "NAME [REASON]", "for administrators: keep somebody out of the chat", administration::ban),
     command(&["unban"], "NAME", "for administrators: let somebody in again", administration::unban),

@@ -284,7 +284,9 @@ impl TestClient {
                 serde_json::from_slice(&AnyRequest::from(request).encode(Some(Re::Number(re))))
                     .unwrap()
             }
-            command @ (AnyCommand::Released(_) | AnyCommand::Appear) => panic!("{command:?}"),
+            command @ (AnyCommand::Released(_)
+            | AnyCommand::Appear
+            | AnyCommand::OneTimeCode { .. }) => panic!("{command:?}"),
         }
     }
 

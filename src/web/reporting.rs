@@ -142,6 +142,7 @@ fn report(app: &App) -> Option<BridgeReport> {
                 .map(|port| port.kind.name().to_owned()),
         ),
         order,
+        issuer: app.signon.as_ref().map(|signon| signon.issuer().to_owned()),
         is_stopping: app.cluster.is_stopping.load(Ordering::Relaxed),
     })
 }

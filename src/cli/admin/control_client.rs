@@ -8,8 +8,8 @@ use chat_node::CONTROL_SOCKET;
 use chat_protocol::accounts::AccountRequest;
 use chat_protocol::checkup::Checkup;
 use chat_protocol::control::{ControlAnswer, ControlRequest};
-use chat_protocol::requests::{AnyFrame, AnyRequest};
-use chat_protocol::{ClientFrame, ServerFrame};
+use chat_protocol::requests::{AnyFrame, AnyRequest, ExtensionFrame, ExtensionRequest};
+use chat_protocol::{ClientFrame, ErrorCode, ServerFrame};
 use tokio::io::{AsyncBufReadExt, AsyncWriteExt, BufReader};
 use tokio::net::UnixStream;
 
@@ -51,6 +51,22 @@ impl ControlClient {
     /// Like [`ControlClient::ask_about_people`], for a request of either kind.
     pub(super) async fn ask_any(&mut self, request: AnyRequest) -> Result<AnyFrame, ExitError> {
         AnyFrame::decode(&self.exchange(&request.encode(None)).await?).map_err(failure)
+    }
+
+    /// Returns `None` if the node is too old for the request. A refusal becomes an error.
+    pub(super) async fn ask_extension(
+        &mut self,
+        request: ExtensionRequest,
+    ) -> Result<Option<ExtensionFrame>, ExitError> {
+        match self.ask_any(request.into()).await? {
+            AnyFrame::Extension(answer) => Ok(Some(answer)),
+            AnyFrame::Released(ServerFrame::Error(error))
+                if error.code != ErrorCode::UnknownType =>
+            {
+                Err(failure(error.message))
+            }
+            AnyFrame::Released(_) => Ok(None),
+        }
     }
 
     /// Sends a request, and returns the answer. A refusal becomes an error.

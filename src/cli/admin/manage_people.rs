@@ -32,11 +32,22 @@ pub(crate) async fn run(command: &PeopleCommand) -> Result<(), ExitError> {
         && !shell.json
         && let Some(log) = audit_sentences(&mut node, *lines).await?
     {
-        let lines = log.lines(local_time).into_iter();
-        return print_output(&String::from_iter(
-            lines.map(|line| clean(&line, false) + "\n"),
-        ))
-        .map(drop);
+        return print_lines(&log.lines(local_time));
+    }
+    if let AccountRequest::Remove {
+        user,
+        on: true,
+        why,
+    } = request(command)
+        && !shell.json
+        && let Some(answer) = node
+            .ask_extension(ExtensionRequest::Ban {
+                user,
+                why: Some(why),
+            })
+            .await?
+    {
+        return print_lines(&answer.body.lines(local_time));
     }
     let before = match command {
         PeopleCommand::Forget { .. } => node.checkup().await.ok(),
@@ -248,6 +259,13 @@ fn request(command: &PeopleCommand) -> AccountRequest {
             limit: Some(*lines),
         },
     }
+}
+
+pub(super) fn print_lines(lines: &[String]) -> Result<(), ExitError> {
+    print_output(&String::from_iter(
+        lines.iter().map(|line| clean(line, false) + "\n"),
+    ))
+    .map(drop)
 }
 
 /// Formats a time in this machine's time zone.

@@ -2,7 +2,6 @@
 
 pub(super) mod backup;
 pub(super) mod control_client;
-pub(crate) mod erase;
 pub(super) mod files;
 mod forget;
 pub(super) mod import;

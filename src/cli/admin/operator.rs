@@ -1,15 +1,20 @@
-//! `chat forward`, `chat claim` and `chat signon`. Each sends one request to a node on this machine, and prints the answer.
+//! The commands that send one request to a node on this machine, and print the answer: `chat forward`, `claim`, `signon`,
+//! `erase`, `2fa`, `end-access` and `test-mail`.
 
 use chat_protocol::account_text;
 use chat_protocol::accounts::AccountAnswer;
 use chat_protocol::control::{
-    ControlAnswer, ControlRequest, ForwardInfo, ImportedPersonInfo, SignOnInfo, SignOnState,
+    ControlAnswer, ControlRequest, EndedAccess, ForwardInfo, ImportedPersonInfo, SignOnInfo,
+    SignOnState,
 };
-use chat_protocol::text::clean;
+use chat_protocol::requests::ExtensionRequest;
 
 use super::control_client::ControlClient;
-use super::manage_people::local_time;
-use crate::cli::args::{ClaimArgs, ForwardArgs, Shell, SignOnLinksArgs};
+use super::manage_people::{local_time, print_lines};
+use crate::cli::args::{
+    ClaimArgs, EndAccessArgs, EraseArgs, ForwardArgs, SecondFactorArgs, Shell, SignOnLinksArgs,
+    TestMailArgs,
+};
 use crate::cli::process::exit_error::{ExitError, failure, print_output};
 
 pub(crate) async fn forward(args: &ForwardArgs) -> Result<(), ExitError> {
@@ -40,23 +45,122 @@ pub(crate) async fn claim(args: &ClaimArgs) -> Result<(), ExitError> {
 
 pub(crate) async fn sign_on_links(args: &SignOnLinksArgs) -> Result<(), ExitError> {
     let request = match args.unlink.as_ref().map(ToString::to_string) {
+        None if let [from, to] = &args.issuers[..] => ControlRequest::MoveIssuer {
+            from: from.clone(),
+            to: to.clone(),
+        },
         None => ControlRequest::SignOns,
         Some(user) => ControlRequest::Unlink { user },
     };
     run(&args.shell, &request).await
 }
 
+pub(crate) async fn erase(args: &EraseArgs) -> Result<(), ExitError> {
+    let (user, confirm) = (args.name.clone(), Some(!args.dry_run));
+    run_extension(&args.shell, ExtensionRequest::Erase { user, confirm }).await
+}
+
+pub(crate) async fn second_factor(args: &SecondFactorArgs) -> Result<(), ExitError> {
+    let request = ExtensionRequest::SecondFactorPolicy {
+        required: (args.required || args.optional).then_some(args.required),
+        reset: args.reset.clone(),
+    };
+    run_extension(&args.shell, request).await
+}
+
+pub(crate) async fn end_access(args: &EndAccessArgs) -> Result<(), ExitError> {
+    let request = ControlRequest::EndAccess { dry_run: !args.yes };
+    run_with(&args.shell, &request, |answer| match answer {
+        ControlAnswer::AccessEnded(ended) => ended_access_lines(&ended, args.yes),
+        other => lines(other),
+    })
+    .await
+}
+
+pub(crate) async fn test_mail(args: &TestMailArgs) -> Result<(), ExitError> {
+    let request = ControlRequest::TestMail {
+        to: args.to.clone(),
+    };
+    let taken = format!(
+        "the mail server has taken a mail to {}; see whether it arrives, also among the spam",
+        args.to
+    );
+    run_with(&args.shell, &request, |_| vec![taken]).await
+}
+
 async fn run(shell: &Shell, request: &ControlRequest) -> Result<(), ExitError> {
+    run_with(shell, request, lines).await
+}
+
+async fn run_with(
+    shell: &Shell,
+    request: &ControlRequest,
+    lines: impl FnOnce(ControlAnswer) -> Vec<String>,
+) -> Result<(), ExitError> {
     let mut node = ControlClient::connect(shell.data.as_ref()).await?;
     let answer = node.ask(request).await?;
-    let text: String = match shell.json {
-        true => serde_json::to_string(&answer).map_err(failure)? + "\n",
-        false => lines(answer)
-            .iter()
-            .map(|line| clean(line, false) + "\n")
-            .collect(),
+    match shell.json {
+        true => print_output(&(serde_json::to_string(&answer).map_err(failure)? + "\n")).map(drop),
+        false => print_lines(&lines(answer)),
+    }
+}
+
+async fn run_extension(shell: &Shell, request: ExtensionRequest) -> Result<(), ExitError> {
+    let mut node = ControlClient::connect(shell.data.as_ref()).await?;
+    let answer = node.ask_extension(request).await?;
+    let answer =
+        answer.ok_or_else(|| failure("the node has an older version: restart it with this one"))?;
+    match shell.json {
+        true => print_output(&String::from_utf8_lossy(&answer.encode())).map(drop),
+        false => print_lines(&answer.body.lines(local_time)),
+    }
+}
+
+fn ended_access_lines(ended: &EndedAccess, is_done: bool) -> Vec<String> {
+    let list = |names: &[chat_protocol::UserName]| {
+        Vec::from_iter(names.iter().map(|it| it.as_str())).join(", ")
     };
-    print_output(&text).map(drop)
+    let head = match is_done {
+        true => "ended:",
+        false => "with --yes, this ends:",
+    };
+    let mut lines = vec![
+        head.to_owned(),
+        format!(
+            "- the devices, SSH keys and notification targets of all {} members, who sign in again",
+            ended.members
+        ),
+        "- all invitations and codes; `chat team invite` makes a new link for the team".to_owned(),
+    ];
+    if ended.second_factors > 0 {
+        let count = ended.second_factors;
+        lines.push(format!(
+            "- the authenticator apps of {count} members, who sign in with a recovery code"
+        ));
+    }
+    if !ended.apps.is_empty() {
+        lines.push(format!(
+            "- these apps and webhooks, each an alarm until it is made again or revoked: {}",
+            list(&ended.apps)
+        ));
+    }
+    lines.extend(
+        ended
+            .outgoing_webhooks
+            .iter()
+            .map(|it| format!("- the outgoing webhook {it}")),
+    );
+    lines.push(format!(
+        "passwords and ranks stay; check these owners and administrators: {}",
+        list(&ended.administrators)
+    ));
+    lines.extend(
+        ended
+            .nodes
+            .iter()
+            .map(|node| format!("{node} has not confirmed; it follows when it is reached")),
+    );
+    lines
 }
 
 fn lines(answer: ControlAnswer) -> Vec<String> {
@@ -82,6 +186,14 @@ fn lines(answer: ControlAnswer) -> Vec<String> {
             format!("{user} no longer uses single sign-on; the account's devices stay signed in"),
             format!("a new password signs them out: chat reset-password {user}"),
         ],
+        ControlAnswer::IssuerMoved { moved, skipped } => {
+            let skipped = skipped.iter().map(|name| {
+                format!("{name} stays behind: the account or the person is linked at the new issuer already; chat signon --unlink NAME ends that link")
+            });
+            std::iter::once(format!("members moved: {moved}"))
+                .chain(skipped)
+                .collect()
+        }
         ControlAnswer::Ticket { ticket } => {
             account_text::lines(&AccountAnswer::Ticket(ticket), local_time)
         }
@@ -113,6 +225,7 @@ fn sign_on_line(link: &SignOnInfo) -> String {
     let state = match (link.state, link.until) {
         (SignOnState::Active, Some(until)) => format!("until {}", local_time(until)),
         (SignOnState::Active, None) => "no limit".to_owned(),
+        (SignOnState::Unlinked, _) => "has to link again".to_owned(),
         (SignOnState::Lapsed, _) => "has run out".to_owned(),
         (SignOnState::Banned, _) => "banned".to_owned(),
     };

@@ -2,11 +2,11 @@
 
 use std::io::{IsTerminal, Write};
 
+use chat_protocol::ServerFrame;
 use chat_protocol::accounts::{AccountAnswer, TicketInfo};
 use chat_protocol::control::{ControlAnswer, ControlRequest};
 use chat_protocol::requests::{AnyFrame, ExtensionBody, ExtensionRequest, team_request};
 use chat_protocol::text::clean;
-use chat_protocol::{ErrorCode, ServerFrame};
 
 use super::control_client::ControlClient;
 use super::manage_people::local_time;
@@ -20,13 +20,10 @@ pub(crate) async fn run(args: &TeamCommandArgs) -> Result<(), ExitError> {
     let words: Vec<&str> = args.words.iter().map(String::as_str).collect();
     let request = team_request("chat team", &words).map_err(usage_error)?;
     let mut node = ControlClient::connect(args.shell.data.as_ref()).await?;
-    let answer = match node.ask_any(request.into()).await? {
-        AnyFrame::Extension(answer) => answer,
-        AnyFrame::Released(ServerFrame::Error(error)) if error.code != ErrorCode::UnknownType => {
-            return Err(failure(error.message));
-        }
-        AnyFrame::Released(_) => return Err(failure(OLDER_NODE)),
-    };
+    let answer = node
+        .ask_extension(request)
+        .await?
+        .ok_or_else(|| failure(OLDER_NODE))?;
     if args.shell.json {
         print(&answer.encode());
         return Ok(());

@@ -4,6 +4,7 @@
 //! Every option `--some-thing` of a program also has an environment variable (`CHAT_NODE_SOME_THING`) and a key in the
 //! configuration file (`some-thing` in the table `[node]`). `config_layers` adds them.
 
+mod access;
 mod acme;
 mod backup;
 mod doctor;
@@ -33,6 +34,7 @@ use std::path::PathBuf;
 use chat_protocol::UserName;
 use clap::{Args, Parser, Subcommand};
 
+pub(crate) use self::access::{EndAccessArgs, SecondFactorArgs, TestMailArgs};
 pub(crate) use self::acme::AcmeArgs;
 pub use self::backup::{Backup, Restore};
 pub(crate) use self::doctor::DoctorArgs;
@@ -113,6 +115,10 @@ pub(crate) enum AnyChatCommand {
     #[command(display_order = 9)]
     Erase(EraseArgs),
     Signon(SignOnLinksArgs),
+    #[command(name = "2fa")]
+    SecondFactor(SecondFactorArgs),
+    EndAccess(EndAccessArgs),
+    TestMail(TestMailArgs),
     Doctor(DoctorArgs),
     Machine(MachineArgs),
     Get(GetArgs),

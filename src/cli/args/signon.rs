@@ -162,6 +162,18 @@ impl SignOnArgs {
                 "{rule} is not safe, because people choose their names: use a group, email=ADDRESS or sub=ID"
             ));
         }
+        let has_wildcard =
+            |rule: &&Rule| matches!(rule, Rule::Claim { value, .. } if value.contains('*'));
+        for rule in self
+            .signon_allow
+            .iter()
+            .chain(&self.signon_admin)
+            .filter(has_wildcard)
+        {
+            tracing::warn!(
+                "{rule} has no wildcard, and probably matches nobody: use a group, or with Google hd=DOMAIN"
+            );
+        }
         let scopes = self.oidc_scope.iter().flat_map(|s| s.split_whitespace());
         Ok(Source::Provider(Box::new(Provider::new(Client {
             issuer: issuer.clone(),

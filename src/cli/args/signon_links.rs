@@ -6,12 +6,15 @@ use clap::Args;
 use super::people::Shell;
 use crate::cli::settings::value_parsers::user;
 
-/// List the members who use single sign-on, or end a member's link with their provider
+/// List the members who use single sign-on, end a member's link, or move all links to a new issuer
 #[derive(Debug, Args)]
 pub(crate) struct SignOnLinksArgs {
     /// End this member's link; the account and its devices stay, and no longer run out
     #[arg(long, value_name = "NAME", value_parser = user)]
     pub unlink: Option<UserRef>,
+    /// The provider has a new issuer, and the same people: move the links there
+    #[arg(long = "move", num_args = 2, value_names = ["FROM", "TO"], conflicts_with = "unlink")]
+    pub issuers: Vec<String>,
     #[command(flatten)]
     pub shell: Shell,
 }

@@ -66,6 +66,13 @@ pub(crate) async fn choose_nodes(named: &[String]) -> NodeSearch {
     }
 }
 
+/// Returns the nodes of the default cluster, or else of the one that was found last.
+pub(crate) fn usual_nodes() -> Vec<String> {
+    let known = SavedNodes::read();
+    let default = Some(known.default_nodes()).filter(|nodes| !nodes.is_empty());
+    default.unwrap_or(known.latest_nodes()).to_vec()
+}
+
 /// Returns two lists of nodes for a web bridge: the nodes to try first, and the fallbacks. A node of the wrong cluster
 /// does no harm here, because it refuses a bridge that lacks its cluster's secret.
 pub(crate) fn bridge_nodes(named: &[String]) -> (Vec<String>, Vec<String>) {

@@ -7,9 +7,17 @@ use std::path::Path;
 
 /// Returns the command with which the user can run this program from the current folder.
 pub(crate) fn chat_command() -> String {
-    let (Ok(program), Ok(working)) = (env::current_exe(), env::current_dir()) else {
+    let (Ok(mut program), Ok(working)) = (env::current_exe(), env::current_dir()) else {
         return "chat".to_owned();
     };
+    // `chat-web` and the others lie beside `chat`, and lack its commands.
+    if program
+        .file_name()
+        .is_some_and(|name| name.as_encoded_bytes().starts_with(b"chat-"))
+        && program.with_file_name("chat").exists()
+    {
+        program.set_file_name("chat");
+    }
     command_for(&program, &working, &env::var_os("PATH").unwrap_or_default())
 }
 

@@ -2,6 +2,7 @@
 
 mod access_notice;
 mod bridge_setup;
+mod chat_folders;
 mod entrances;
 pub(super) mod monitor_output;
 pub(super) mod node;

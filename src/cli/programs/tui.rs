@@ -10,7 +10,7 @@ use chat_tui::input::keymap::Keymap;
 use chat_tui::runtime::Confinement;
 use chat_tui::tty::graphics::ImageSetting;
 
-use super::{monitor_output, tui_state};
+use super::{chat_folders, monitor_output, tui_state};
 use crate::cli::args::Tui;
 use crate::cli::discovery::identity::{SavedIdentity, login_name};
 use crate::cli::discovery::{local_nodes, node_choice};
@@ -34,6 +34,7 @@ pub(crate) async fn run(
         Some(name) => name,
         None => prompt_name(&mut std::io::stdin().lock(), std::io::stdin().is_terminal())?,
     };
+    let earlier = node_choice::usual_nodes();
     let mut search = node_choice::choose_nodes(&args.person.node).await;
     let mut identity = SavedIdentity::find(Some(name.clone()), &search.cluster_nodes());
     // Only a new user is asked for an address if no node answers. For a returning user, the client starts anyway, and
@@ -44,7 +45,8 @@ pub(crate) async fn run(
     }
     search.admin = true;
     let key = identity.name.key();
-    let saved = tui_state::load(&dirs::state_dir()?, key.as_str(), name, &args.room);
+    let folder = chat_folders::find(&dirs::state_dir()?, &search.cluster_nodes(), &earlier);
+    let saved = tui_state::load(&folder, key.as_str(), name, &args.room);
     let mut keeper = identity.clone();
     let config = chat_tui::Config {
         nodes: search.start_nodes.clone(),

@@ -32,7 +32,9 @@ const GROUPS: &[(&str, &[(&str, &str)])] = &[
         ("reset", "Let a person set a new password"),
         ("remove", "Ban a person from the chat"),
         ("erase", "Ban a person, and erase all their messages"),
-        ("signon", "List or unlink the members who use single sign-on"),
+        ("signon", "List, unlink or move the members who use single sign-on"),
+        ("2fa", "Require two-factor authentication, or reset a member's"),
+        ("end-access", "End everybody's access after an operator has left"),
         ("claim", "Give an imported person's messages to their account"),
         ("audit", "Show the audit log"),
     ]),
@@ -43,6 +45,7 @@ const GROUPS: &[(&str, &[(&str, &str)])] = &[
     ]),
     ("Nodes and data", &[
         ("doctor", "Check for common mistakes, and say how to fix them"),
+        ("test-mail", "Try the settings for e-mail"),
         ("status", "Show whether all nodes are up"),
         ("files", "Show the space that files take on a node"),
         ("backup", "Save a node's data in one file"),

@@ -7,13 +7,9 @@ use std::path::{Path, PathBuf};
 
 use chat_client::connection::new_nonce;
 use chat_common::private_file;
-use chat_protocol::bridge::ssh_session::TOKEN_FILE;
+use chat_protocol::bridge::ssh_session::{OWNER_FILE, TOKEN_FILE};
 
 use crate::cli::discovery::identity::{read_token, token_user, write_token};
-
-/// Has the id of the token's user, a space, and the name of their subfolder. The client opens its files before a new
-/// user has an id.
-const OWNER_FILE: &str = "owner";
 
 pub(super) struct KeyFolder {
     path: PathBuf,

@@ -173,6 +173,12 @@ impl Machine {
         token.is_some_and(|token| token.starts_with(APP_TOKEN_PREFIX))
     }
 
+    pub(super) fn send_one_time_code(&mut self) {
+        if let Some(request) = self.one_time_code.take() {
+            self.send_request(RequestPurpose::Ignored, request);
+        }
+    }
+
     /// Sends `user_join` to open a session. The user is identified by a ticket, else by a token, else by name.
     pub(super) fn open_session(&mut self, node: String, suggestions_taken: u32) {
         let admin = self.admin_token_key(&node);
@@ -198,6 +204,7 @@ impl Machine {
             node,
             suggestions_taken,
         };
+        self.send_one_time_code();
         self.send_request(
             RequestPurpose::OpenSession,
             ClientFrame::user_join(claim, admin, self.brief, self.device.clone()),

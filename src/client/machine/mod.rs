@@ -22,6 +22,7 @@ use std::collections::BTreeMap;
 use chat_protocol::accounts::TicketCode;
 use chat_protocol::error::ErrorCode;
 use chat_protocol::password::Password;
+use chat_protocol::requests::ExtensionRequest;
 use chat_protocol::requests::{AnyRequest, Rate, Relay, RoomUse};
 use chat_protocol::server::ErrorFrame;
 use chat_protocol::{ClientFrame, Nonce, Re, Refusal, RoomRef, Uid, UserName};
@@ -60,6 +61,8 @@ pub struct Machine {
     password: Option<Password>,
     /// The sign-in code or invitation code with which to open the next session.
     ticket: Option<TicketCode>,
+    /// The `one_time_code` that goes before the next request with a password.
+    one_time_code: Option<ExtensionRequest>,
     /// The previous user's name and token, kept while the client tries to sign in as another user. If that fails, the
     /// client signs in with these again.
     fallback: Option<(UserName, Option<String>)>,
@@ -149,6 +152,7 @@ impl Machine {
             device: None,
             password: None,
             ticket: None,
+            one_time_code: None,
             fallback: None,
             stays_after_removal: false,
             phase: ClientPhase::Waiting { until_ms: 0 },
@@ -202,6 +206,12 @@ impl Machine {
             AnyInput::Released(input) => self.handle_input(input),
             AnyInput::Ask { re, request } => self.send_user_request(re, request.into()),
             AnyInput::Appear => self.appear(),
+            AnyInput::OneTimeCode { code, setup } => {
+                self.one_time_code = Some(ExtensionRequest::OneTimeCode { code, setup });
+                if self.is_online() {
+                    self.send_one_time_code();
+                }
+            }
             AnyInput::Frame(frame) => self.handle_extension_frame(frame),
         }
         self.check_deadlines();

@@ -58,7 +58,8 @@ impl Machine {
 
     /// Reports a frame that came after version 0.2.0, unless it answers the state machine's own request.
     pub(super) fn handle_extension_frame(&mut self, frame: Box<ExtensionFrame>) {
-        if !self.is_online() {
+        let asks_for_code = matches!(frame.body, ExtensionBody::SecondFactorNeeded { .. });
+        if !self.is_online() && !asks_for_code {
             return self.handle_unknown_line();
         }
         self.note_activity();

@@ -1,8 +1,9 @@
 //! HTTP requests to other services: outgoing webhooks, notifications, single sign-on and certificates.
 //!
-//! Reading order: `destination` (which addresses are allowed), `request` (one request and its answer), `proxy`.
+//! Reading order: `destination` (which addresses are allowed), `request` (one request and its answer), `pool`, `proxy`.
 
 mod destination;
+mod pool;
 mod proxy;
 mod request;
 mod stream;

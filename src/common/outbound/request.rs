@@ -3,11 +3,10 @@
 use std::net::SocketAddr;
 use std::time::{Duration, SystemTime};
 
+use super::pool::{self, Connection, Route};
 use bytes::Bytes;
 use chat_protocol::text::clean;
-use http::header::{
-    AUTHORIZATION, CONNECTION, DATE, HOST, PROXY_AUTHORIZATION, RETRY_AFTER, USER_AGENT,
-};
+use http::header::{AUTHORIZATION, DATE, HOST, PROXY_AUTHORIZATION, RETRY_AFTER, USER_AGENT};
 use http::{HeaderMap, HeaderValue, Request, Response, StatusCode};
 use http_body_util::{BodyExt, Full, Limited};
 use hyper::body::Incoming;
@@ -20,9 +19,12 @@ use super::proxy::{NoTunnel, Proxy};
 use super::stream::{self, BoxError, Stream};
 use crate::dial;
 
-/// Maximum bytes that are read of a refusal's body, and how long they may take. Services name their reason first.
+/// Maximum bytes that are kept of a refusal's body. Services name their reason first.
 const REASON_BYTES_MAX: usize = 200;
-const REASON_WAIT: Duration = Duration::from_millis(250);
+
+/// Maximum bytes that [`send`] reads of a body, and how long they may take. Beyond that, it gives up the connection.
+const SHORT_BYTES_MAX: usize = 16 * 1024;
+const SHORT_WAIT: Duration = Duration::from_millis(250);
 
 /// Maximum bytes of the body that [`fetch`] reads, and how long the whole request may take.
 const FETCH_BYTES_MAX: usize = 1 << 20;
@@ -43,8 +45,7 @@ pub fn post(destination: &Destination) -> http::request::Builder {
     let url = &destination.url;
     let request = Request::post(&url[Position::BeforePath..Position::AfterQuery])
         .header(HOST, &url[Position::BeforeHost..Position::AfterPort])
-        .header(USER_AGENT, AGENT)
-        .header(CONNECTION, "close");
+        .header(USER_AGENT, AGENT);
     match &destination.login {
         Some(login) => request.header(AUTHORIZATION, login),
         None => request,
@@ -52,25 +53,34 @@ pub fn post(destination: &Destination) -> http::request::Builder {
 }
 
 /// Sends the request. Does not follow redirects, because their targets have not been checked.
-pub async fn send(
-    destination: &Destination,
-    mut request: Request<Bytes>,
-) -> Result<Answer, BoxError> {
-    let stream = connect(destination, &mut request).await?;
-    exchange(stream, request, short_answer).await
-}
-
-async fn short_answer(response: Response<Incoming>) -> Result<Answer, BoxError> {
-    let (head, body) = response.into_parts();
-    let reason = match head.status.is_client_error() {
-        true => timeout(REASON_WAIT, reason_in(body)).await.ok().flatten(),
-        false => None,
-    };
+pub async fn send(destination: &Destination, request: Request<Bytes>) -> Result<Answer, BoxError> {
+    let (response, lease) = exchange(destination, request).await?;
+    let (head, mut body) = response.into_parts();
+    let mut bytes = Vec::new();
+    if timeout(SHORT_WAIT, read_short(&mut body, &mut bytes)).await == Ok(true) {
+        lease.give_back();
+    }
+    bytes.truncate(if head.status.is_client_error() {
+        REASON_BYTES_MAX
+    } else {
+        0
+    });
     Ok(Answer {
         status: head.status,
         retry_after: retry_after(&head.headers, SystemTime::now()),
-        reason: reason.unwrap_or_default(),
+        reason: clean(String::from_utf8_lossy(&bytes).trim(), false),
     })
+}
+
+/// Returns whether the body has come to its end.
+async fn read_short(body: &mut Incoming, bytes: &mut Vec<u8>) -> bool {
+    while bytes.len() <= SHORT_BYTES_MAX {
+        match body.frame().await {
+            Some(Ok(frame)) => bytes.extend(frame.into_data().unwrap_or_default()),
+            end => return end.is_none(),
+        }
+    }
+    false
 }
 
 /// Sends a request that has a whole URL, and returns the whole response. It may go to any address, so the URL must be
@@ -86,32 +96,71 @@ pub async fn fetch(mut request: Request<Bytes>) -> Result<Response<Bytes>, BoxEr
         url[Position::BeforeHost..Position::AfterPort].parse()?,
     );
     headers.insert(USER_AGENT, HeaderValue::from_static(AGENT));
-    headers.insert(CONNECTION, HeaderValue::from_static("close"));
     let whole = async {
-        let stream = connect(&destination, &mut request).await?;
-        exchange(stream, request, whole_response).await
+        let (response, lease) = exchange(&destination, request).await?;
+        let (head, body) = response.into_parts();
+        let body = Limited::new(body, FETCH_BYTES_MAX).collect().await?;
+        lease.give_back();
+        Ok(Response::from_parts(head, body.to_bytes()))
     };
     let too_late = |_| format!("no answer within {} seconds", FETCH_WAIT.as_secs());
     timeout(FETCH_WAIT, whole).await.map_err(too_late)?
 }
 
-async fn whole_response(response: Response<Incoming>) -> Result<Response<Bytes>, BoxError> {
-    let (head, body) = response.into_parts();
-    let body = Limited::new(body, FETCH_BYTES_MAX).collect().await?;
-    Ok(Response::from_parts(head, body.to_bytes()))
+/// A connection whose response is being read. Dropping it closes the connection.
+struct Lease(Option<Route>, Connection);
+
+impl Lease {
+    fn give_back(self) {
+        if let Lease(Some(route), connection) = self {
+            pool::put(route, connection);
+        }
+    }
 }
 
-/// Opens the connection for a request, and adapts the request if a proxy is to follow its URL.
-async fn connect(
+/// Checks the addresses, also if a connection is open, and sends the request.
+async fn exchange(
     destination: &Destination,
-    request: &mut Request<Bytes>,
-) -> Result<Stream, BoxError> {
-    let (url, proxy) = (&destination.url, Proxy::from_environment(destination)?);
-    let is_unchecked = proxy.is_some() && destination.allows_all();
-    let mut addresses = match is_unchecked {
+    mut request: Request<Bytes>,
+) -> Result<(Response<Incoming>, Lease), BoxError> {
+    let proxy = Proxy::from_environment(destination)?;
+    let addresses = match proxy.is_some() && destination.allows_all() {
         true => Vec::new(),
         false => destination.resolve().await?,
     };
+    let mut route = Route {
+        origin: destination.url.origin(),
+        addresses: addresses.clone(),
+    };
+    route.addresses.sort_unstable();
+    // The service may just have closed the connection. Then a new one takes the request.
+    if let Some(mut connection) = pool::take(&route)
+        && connection.ready().await.is_ok()
+        && let Ok(response) = connection
+            .send_request(request.clone().map(Full::new))
+            .await
+    {
+        return Ok((response, Lease(Some(route), connection)));
+    }
+    let stream = connect(destination, proxy, addresses, &mut request).await?;
+    let (mut connection, driver) =
+        hyper::client::conn::http1::handshake(TokioIo::new(stream)).await?;
+    tokio::spawn(driver);
+    // A request with a whole URL was adapted to a proxy, and the next one would not be.
+    let route = request.uri().scheme().is_none().then_some(route);
+    let response = connection.send_request(request.map(Full::new)).await?;
+    Ok((response, Lease(route, connection)))
+}
+
+/// Opens the connection for a request, and adapts the request if a proxy is to follow its URL. Without `addresses`, the
+/// proxy looks the name up.
+async fn connect(
+    destination: &Destination,
+    proxy: Option<Proxy>,
+    mut addresses: Vec<SocketAddr>,
+    request: &mut Request<Bytes>,
+) -> Result<Stream, BoxError> {
+    let (url, is_unchecked) = (&destination.url, addresses.is_empty());
     let is_plain = url.scheme() == "http";
     let is_name = matches!(url.host(), Some(Host::Domain(_)));
     let stream: Stream = match proxy.filter(|proxy| proxy.can_reach(&addresses)) {
@@ -160,29 +209,6 @@ async fn without_tunnel(
         headers.insert(PROXY_AUTHORIZATION, login.clone());
     }
     proxy.connect().await
-}
-
-/// Sends the request, and keeps the connection going while `read` takes the response.
-async fn exchange<T, F: Future<Output = Result<T, BoxError>>>(
-    stream: Stream,
-    request: Request<Bytes>,
-    read: fn(Response<Incoming>) -> F,
-) -> Result<T, BoxError> {
-    let (mut sender, connection) =
-        hyper::client::conn::http1::handshake(TokioIo::new(stream)).await?;
-    let mut answer =
-        std::pin::pin!(async { read(sender.send_request(request.map(Full::new)).await?).await });
-    tokio::select! {
-        answer = &mut answer => answer,
-        // The connection has ended. It may have delivered the answer just before.
-        _ = connection => answer.await,
-    }
-}
-
-async fn reason_in(mut body: Incoming) -> Option<String> {
-    let first = body.frame().await?.ok()?.into_data().ok()?;
-    let text = String::from_utf8_lossy(&first[..first.len().min(REASON_BYTES_MAX)]);
-    Some(clean(text.trim(), false))
 }
 
 /// Reads the header `Retry-After`, which has seconds or a date. A date counts from the answer's own `Date`, because the

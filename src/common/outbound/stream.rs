@@ -2,25 +2,15 @@
 
 use std::sync::{Arc, LazyLock};
 
+use crate::authorities;
 use rustls::pki_types::ServerName;
-use rustls::{ClientConfig, RootCertStore};
 use tokio::io::{AsyncRead, AsyncWrite};
 use tokio_rustls::TlsConnector;
 
 use crate::dial::explain_certificate;
 
-/// Trusts the system's certificate authorities, or those in the file `$SSL_CERT_FILE`.
-static TLS: LazyLock<TlsConnector> = LazyLock::new(|| {
-    let mut roots = RootCertStore::empty();
-    roots.add_parsable_certificates(rustls_native_certs::load_native_certs().certs);
-    let provider = Arc::new(rustls::crypto::ring::default_provider());
-    let config = ClientConfig::builder_with_provider(provider)
-        .with_safe_default_protocol_versions()
-        .expect("ring supports the default versions of TLS")
-        .with_root_certificates(roots)
-        .with_no_client_auth();
-    Arc::new(config).into()
-});
+static TLS: LazyLock<TlsConnector> =
+    LazyLock::new(|| Arc::new(authorities::client_config()).into());
 
 pub type BoxError = Box<dyn std::error::Error + Send + Sync>;
 

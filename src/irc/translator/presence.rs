@@ -3,6 +3,7 @@
 use std::collections::HashSet;
 use std::time::{Duration, Instant};
 
+use crate::names::SERVICE;
 use chat_protocol::accounts::AccountRequest;
 use chat_protocol::server::{MemberInfo, UserInfo, UserListUpdate};
 use chat_protocol::{ClientFrame, RoomRef, Uid, UserName};
@@ -42,6 +43,13 @@ impl Translator {
             Ok(name) => name,
             Err(refusal) => return self.refuse_nick(nick, &refusal),
         };
+        // A member's nick is the name of their account, and clients send `NICK` by themselves.
+        if self.is_member() {
+            let text = format!(
+                "Your nick is the name of your account. To rename that for everybody: /msg {SERVICE} rename {name}"
+            );
+            return self.numeric(NONICKCHANGE, &[], &text);
+        }
         let (nick, user) = (name.to_string(), None);
         self.own_change = Some(OwnChange::Nick);
         let request = ClientFrame::Account(AccountRequest::Nick { name, user });

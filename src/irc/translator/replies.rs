@@ -49,6 +49,7 @@ pub(super) mod numeric {
     pub const UNKNOWNCOMMAND: &str = "421";
     pub const NONICKNAMEGIVEN: &str = "431";
     pub const ERRONEUSNICKNAME: &str = "432";
+    pub const NONICKCHANGE: &str = "447";
     pub const NICKNAMEINUSE: &str = "433";
     pub const UNAVAILRESOURCE: &str = "437";
     pub const NOTONCHANNEL: &str = "442";

@@ -1,8 +1,11 @@
 //! `*chat`, the nick of the gateway itself. It takes the requests for which IRC has no command.
 
 use chat_protocol::accounts::{AccountRequest, UserRef};
+use chat_protocol::requests::{AnyFrame, ExtensionRequest};
 use chat_protocol::server::{Results, UserListUpdate};
-use chat_protocol::{ClientFrame, ErrorCode, Refusal, RoomRef, ServerFrame, account_text};
+use chat_protocol::{
+    ClientFrame, ErrorCode, Refusal, RoomRef, ServerFrame, UserName, account_text,
+};
 
 use super::Translator;
 use super::channels::Joining;
@@ -27,6 +30,7 @@ struct Row(
 const COMMANDS: &[Row] = &[
     Row("help", Translator::service_help, "lists these commands"),
     Row("token", Translator::show_token, "shows this device's token, to save as your client's password"),
+    Row("rename NAME", Translator::rename_account, "gives your account another name, for everybody"),
     Row("create &room", Translator::create_room, "creates a private room; /invite adds people"),
     Row("who &room", Translator::show_readers, "lists who can read a private room"),
     Row("search WORDS", Translator::search, "finds messages; from:NICK, in:ROOM and before:DATE narrow it"),
@@ -79,6 +83,26 @@ impl Translator {
             self.service_reply(&token);
             self.keep_receipts_for_token();
         }
+        Ok(())
+    }
+
+    fn rename_account(&mut self, name: &str) -> Result<(), Refusal> {
+        let (name, user) = (UserName::parse(name)?, None);
+        let done = format!(
+            "You are {name} now. Save that name in your IRC clients: the former one signs in for 90 days."
+        );
+        let nick = name.to_string();
+        self.ask(
+            ClientFrame::Account(AccountRequest::Nick { name, user }),
+            move |this, answer| match (answer, &this.me) {
+                (Ok(_), Some(me)) => {
+                    this.renamed(&me.uid.clone(), &me.name.clone(), &nick);
+                    this.service_reply(&done);
+                }
+                (Ok(_), None) => {}
+                (Err(refusal), _) => this.service_reply(&refusal.message),
+            },
+        );
         Ok(())
     }
 
@@ -145,8 +169,24 @@ impl Translator {
     fn set_ban(&mut self, arguments: &str, on: bool) -> Result<(), Refusal> {
         let (nick, why) = next_word(arguments);
         let (user, why) = (UserRef::parse(nick)?, why.to_owned());
-        let request = AccountRequest::Remove { user, on, why };
-        self.ask_for_service(ClientFrame::Account(request), String::new());
+        let request = ExtensionRequest::Ban {
+            user: user.clone(),
+            why: Some(why.clone()),
+        };
+        let released = ClientFrame::Account(AccountRequest::Remove { user, on, why });
+        if !on {
+            self.ask_for_service(released, String::new());
+            return Ok(());
+        }
+        self.ask_any(request.into(), move |this, answer| match answer {
+            Ok(AnyFrame::Extension(frame)) => {
+                this.service_reply(&frame.body.lines(|ts| this.time_text(ts)).join("\n"))
+            }
+            Err(refusal) if refusal.code != ErrorCode::UnknownType => {
+                this.service_reply(&refusal.message)
+            }
+            Ok(AnyFrame::Released(_)) | Err(_) => this.ask_for_service(released, String::new()),
+        });
         Ok(())
     }
 

@@ -8,11 +8,14 @@ use std::future::Future;
 use std::sync::atomic::{AtomicBool, AtomicU64, Ordering};
 use std::sync::{Arc, Mutex};
 
+use crate::support::version_gate::VersionGate;
 use affected_users::{AffectedUsers, affects_nobody};
 use chat_common::lock::lock;
+use chat_protocol::cluster_secret::Secret;
+use chat_protocol::fact::extensions::ExtensionChange;
 use chat_protocol::fact::index::IndexedFact;
 use chat_protocol::fact::{Author, Change, Fact};
-use chat_protocol::{Origin, Ts, Uid, VersionVector};
+use chat_protocol::{ChangeExt, Origin, Ts, Uid, VersionVector};
 pub(crate) use fact_repair::DAMAGED_FACTS;
 use fact_repair::{FactPool, FactRepair};
 use tokio::sync::{Notify, watch};
@@ -102,6 +105,8 @@ pub struct AccountStore {
     repair: watch::Sender<Option<FactRepair>>,
     /// Whether the disk has facts in the form of an earlier version.
     has_old_rows: AtomicBool,
+    /// It rises before another node can get the fact that raises it.
+    pub(crate) gate: Arc<VersionGate>,
 }
 
 impl AccountStore {
@@ -116,6 +121,7 @@ impl AccountStore {
         if !stored.damaged.is_empty() || lock(&accounts.facts).all().len() < stored.intact.len() {
             tracing::error!("{DAMAGED_FACTS}");
             accounts = AccountStore::default();
+            accounts.raise_gate(&stored.intact);
             let repair = FactRepair::new(stored.intact, stored.damaged);
             accounts.repair.send_replace(Some(repair));
         } else {
@@ -127,8 +133,23 @@ impl AccountStore {
     /// Calculates the accounts from all facts on the disk.
     pub fn new(stored: Vec<Arc<Fact>>) -> AccountStore {
         let accounts = AccountStore::default();
+        accounts.raise_gate(&stored);
         lock(&accounts.facts).add(stored);
         accounts
+    }
+
+    /// Names the secret of this node. From then on, only the ways in count that it trusts.
+    pub(crate) fn set_secret(&self, secret: &Secret) {
+        lock(&self.facts).set_secret(secret);
+    }
+
+    fn raise_gate(&self, facts: &[Arc<Fact>]) {
+        let of_nodes = facts.iter().filter(|fact| fact.by == Author::Machine);
+        for change in of_nodes.flat_map(|fact| &fact.changes) {
+            if let Some(ExtensionChange::VersionRequired(requirement)) = change.extension() {
+                self.gate.raise(requirement);
+            }
+        }
     }
 
     /// Passes the accounts to the callback `look`, and holds their lock until the callback returns.
@@ -206,6 +227,7 @@ impl AccountStore {
 
     /// Adds facts, which are already on the disk, to the accounts in memory. The caller must hold the lock `writing`.
     async fn add(&self, new: Vec<IndexedFact>) {
+        self.raise_gate(&plain(&new));
         let known = {
             let mut facts = lock(&self.facts);
             if facts.apply(&new) {

@@ -9,10 +9,23 @@ use std::path::Path;
 /// The name of the file with the administrator's token, in the node's data folder.
 pub const FILE_NAME: &str = "admin-token";
 
+/// The file beside it with the fingerprint of the secret that the node had at its last start.
+const FINGERPRINT_FILE: &str = "admin-token-for";
+
 const TOKEN_BYTES: usize = 32;
 
 /// The administrator's token as text. The node compares it in constant time and never prints or logs it.
 pub struct AdminToken(String);
+
+/// Replaces the token if the cluster's secret has changed, because whoever knew that may know the token too.
+pub(crate) fn end_with_former_secret(folder: &Path, fingerprint: &str) {
+    let path = folder.join(FINGERPRINT_FILE);
+    let before = fs::read_to_string(&path).unwrap_or_default();
+    if before != fingerprint && (before.is_empty() || AdminToken::make(folder).is_ok()) {
+        // A node must start on a full disk, and the next start tries again.
+        let _ = chat_common::private_file::replace(&path, fingerprint);
+    }
+}
 
 impl AdminToken {
     /// Reads the token from the node's data folder, or creates one.

@@ -66,8 +66,14 @@ pub(crate) fn check(
         Limit::Decisions if is_guest => (GUEST_DECISIONS_PER_DAY, "changes by a guest"),
         Limit::Decisions => (MEMBER_DECISIONS_PER_DAY, "changes by one person"),
     };
+    let not_mailed = [ExtensionChange::CodeNotMailed { uid: uid.clone() }.into_change()];
+    let refunds = today
+        .iter()
+        .filter(|fact| limit == Limit::MailCodes && fact.changes == not_mailed);
+    let refunds = std::cell::Cell::new(refunds.count());
     check_count(today, now, max, what, |by, fact| {
-        by == uid && limit_of(&fact.changes) == Some(limit)
+        let counts = by == uid && limit_of(&fact.changes) == Some(limit);
+        counts && refunds.replace(refunds.get().saturating_sub(1)) == 0
     })?;
     if !is_guest {
         return Ok(());
@@ -119,6 +125,16 @@ fn limit_of(changes: &[Change]) -> Option<Limit> {
             }
         )
     };
+    let names_secret = |last: &Change| {
+        matches!(
+            last.extension(),
+            Some(ExtensionChange::MadeWithSecret { .. })
+        )
+    };
+    let changes = match changes {
+        [others @ .., last] if names_secret(last) => others,
+        all => all,
+    };
     match changes {
         _ if changes.iter().any(is_unlimited) => None,
         _ if changes.iter().any(is_password_change) => Some(Limit::PasswordChanges),
@@ -138,15 +154,17 @@ fn limit_of(changes: &[Change]) -> Option<Limit> {
 /// Returns whether the change takes access away, or completes an earlier fact that has been counted. No limit refuses
 /// it: otherwise a thief with one of the user's devices could use up the limit, and so stay in.
 fn is_unlimited(change: &Change) -> bool {
-    let removes_target = matches!(
+    let ends_target_or_link = matches!(
         change.extension(),
-        Some(ExtensionChange::NotifyTarget {
-            to: None,
-            mails_code: false,
-            ..
-        })
+        Some(
+            ExtensionChange::NotifyTarget {
+                to: None,
+                mails_code: false,
+                ..
+            } | ExtensionChange::SignOnUnlinked { .. }
+        )
     );
-    removes_target
+    ends_target_or_link
         || matches!(
             change,
             Change::RoomRole {

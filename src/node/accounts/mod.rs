@@ -14,6 +14,6 @@ use std::sync::LazyLock;
 
 use chat_protocol::Uid;
 
-/// The app that tells the owners of alarms. No other user has this id, because theirs have 12 characters.
+/// The app that sends alarms and reminders. No other user has this id, because theirs have 12 characters or more.
 pub(crate) static ALARMS_APP: LazyLock<Uid> =
     LazyLock::new(|| Uid::parse("alarms").expect("a constant of the right form"));

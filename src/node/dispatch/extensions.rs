@@ -1,10 +1,14 @@
 //! Selects the handler of a request that came after version 0.2.0. The table of requests has admitted it already.
 
+use std::net::IpAddr;
 use std::sync::Arc;
 
+use super::accounts::second_factor::{self, FactorRequest};
+use super::accounts::ways_in;
 use chat_protocol::notify::{NotifyChange, TargetChange};
 use chat_protocol::requests::{ExtensionBody, ExtensionFrame, ExtensionRequest};
-use chat_protocol::{ErrorCode, Re, Refusal};
+use chat_protocol::text::parse_reason;
+use chat_protocol::{ErrorCode, Re, Refusal, UserName};
 
 use super::team::{conversations, directory, receipts, room_members, settings, targets};
 use super::unread::{self, MessageFilter};
@@ -12,22 +16,19 @@ use super::{
     Actor, RequestContext, RequestError, accounts, health, message_links, node_status, pins,
     room_list, search, threads,
 };
-use crate::session::{Handling, NodeSession, PendingReply, Reply, Rights};
+use crate::session::{CodeExchange, Handling, NodeSession, PendingReply, Reply, Rights};
 use crate::shared::Shared;
 
 /// Runs the request, and returns the frame that answers it.
 async fn answer(
     context: &RequestContext,
     request: ExtensionRequest,
-    is_secure: bool,
+    (is_secure, from): (bool, IpAddr),
 ) -> Result<ExtensionBody, RequestError> {
     match request {
         ExtensionRequest::ListRooms { after } => room_list::page(context, after, None).await,
         ExtensionRequest::BrowseRooms { counts, after } => {
             room_list::page(context, after, Some(counts)).await
-        }
-        ExtensionRequest::ListDevices { after } => {
-            Ok(accounts::devices_page(context, after).await?)
         }
         ExtensionRequest::Unread {
             room,
@@ -75,18 +76,39 @@ async fn answer(
         ExtensionRequest::ExtraFigures {} => Ok(health::extra_figures(context).await?),
         ExtensionRequest::Health {} => Ok(health::health(context).await?),
         ExtensionRequest::LoadHistory { node } => Ok(health::load_history(context, node).await?),
-        ExtensionRequest::TeamInvitation { .. } if !is_secure => Err(accounts::not_secure().into()),
-        request @ (ExtensionRequest::ListPeople { .. }
-        | ExtensionRequest::Team {}
-        | ExtensionRequest::SetTeam { .. }
-        | ExtensionRequest::TeamInvitation { .. }
-        | ExtensionRequest::NodeState {}
-        | ExtensionRequest::AlarmCounts {}
-        | ExtensionRequest::AuditLog { .. }
-        | ExtensionRequest::KeepAlive {}
-        | ExtensionRequest::Erase { .. }) => {
-            Ok(administrate_extension(&context.shared, &Actor::of(context), request).await?)
+        request => Ok(answer_about_accounts(context, request, is_secure, from).await?),
+    }
+}
+
+async fn answer_about_accounts(
+    context: &RequestContext,
+    request: ExtensionRequest,
+    is_secure: bool,
+    from: IpAddr,
+) -> Result<ExtensionBody, Refusal> {
+    match request {
+        ExtensionRequest::TeamInvitation { .. }
+        | ExtensionRequest::SecondFactor {
+            action: Some(_), ..
+        } if !is_secure => Err(accounts::not_secure()),
+        ExtensionRequest::ListDevices { after } => accounts::devices_page(context, after).await,
+        ExtensionRequest::WaysIn { after } => ways_in::page(context, after),
+        ExtensionRequest::EndAccess { id } => ways_in::end(context, id).await,
+        ExtensionRequest::SecondFactor {
+            action,
+            setup,
+            code,
+            password,
+        } => {
+            let request = FactorRequest {
+                action,
+                setup,
+                code,
+                password,
+            };
+            second_factor::change(context, request, from).await
         }
+        request => administrate_extension(&context.shared, &Actor::of(context), request).await,
     }
 }
 
@@ -189,6 +211,30 @@ pub(crate) async fn administrate_extension(
         ExtensionRequest::Erase { user, confirm } => {
             accounts::erase(shared, actor, &user, confirm == Some(true)).await
         }
+        ExtensionRequest::Ban { user, why } => {
+            let why = parse_reason(&why.unwrap_or_default())?;
+            accounts::remove(shared, actor, &user, true, &why)
+                .await
+                .map(ExtensionBody::Banned)
+        }
+        ExtensionRequest::Rename {
+            user,
+            name,
+            keep_former,
+        } => {
+            accounts::rename(
+                shared,
+                actor,
+                UserName::parse(&name)?,
+                Some(&user),
+                keep_former,
+            )
+            .await?;
+            Ok(ExtensionBody::Done {})
+        }
+        ExtensionRequest::SecondFactorPolicy { required, reset } => {
+            second_factor::policy(shared, actor, required, reset).await
+        }
         _ => Err(Refusal::new(
             ErrorCode::UnknownType,
             "this request needs a session",
@@ -209,7 +255,12 @@ pub(super) fn handle(
     let is_person = session
         .user()
         .is_some_and(|user| user.rights == Rights::Everything);
-    let for_anybody = match request {
+    let for_anybody = match &request {
+        ExtensionRequest::OneTimeCode { code, setup } => {
+            let exchange = CodeExchange::with(code.0.clone(), setup.clone());
+            session.code_exchange = Some(Arc::new(exchange));
+            Some(ExtensionBody::Done {})
+        }
         ExtensionRequest::NodeState {} => Some(session.shared().node_state()),
         ExtensionRequest::AlarmCounts {} => Some(health::alarm_counts(session.shared())),
         ExtensionRequest::Team {} if !is_person => {
@@ -226,9 +277,9 @@ pub(super) fn handle(
     };
     let shared = Arc::clone(session.shared());
     let context = RequestContext { shared, user, re };
-    let is_secure = session.is_secure();
+    let connection = (session.is_secure(), session.address());
     PendingReply::Extension(Box::pin(async move {
-        match answer(&context, request, is_secure).await {
+        match answer(&context, request, connection).await {
             Ok(body) => Reply::Extension(Box::new(ExtensionFrame {
                 body,
                 re: context.re,

@@ -1,18 +1,23 @@
 //! Incoming lines of a session: parses them into requests, and enforces the limits.
 
+use std::sync::Arc;
+
 use chat_protocol::accounts::{Access, AccountRequest};
 use chat_protocol::decode::{Rejected, before_user_join};
 use chat_protocol::fact::Rank;
 use chat_protocol::presence::LeaveReason;
-use chat_protocol::requests::{AnyRequest, Rate, Right, Rule};
+use chat_protocol::requests::{AnyRequest, ExtensionFrame, ExtensionRequest, Rate, Right, Rule};
 use chat_protocol::server::CloseReason;
 use chat_protocol::{
-    ClientFrame, ClientFrameExt, ErrorCode, Re, Refusal, Request, RoomKey, RoomRef, ServerFrame,
+    Claim, ClientFrame, ClientFrameExt, ErrorCode, Re, Refusal, Request, RoomKey, RoomRef,
+    ServerFrame,
 };
 
 use super::extensions;
 use super::node_status::stats;
-use crate::session::{Answer, Handling, Kind, NodeSession, PendingReply, StatsEvery, Verdict};
+use crate::session::{
+    Answer, Handling, Kind, NodeSession, PendingReply, Reply, StatsEvery, Verdict,
+};
 
 /// Parses one line and handles the request in it.
 pub(crate) fn handle_line(session: &mut NodeSession, line: &str) -> PendingReply {
@@ -21,16 +26,59 @@ pub(crate) fn handle_line(session: &mut NodeSession, line: &str) -> PendingReply
             if session.is_new() && says_no_token(line) {
                 session.set_keeps_no_token();
             }
+            if takes_code(&frame) {
+                return handle_with_code(session, Request { re, frame });
+            }
             handle_request(session, Request { re, frame })
         }
         Ok((re, AnyRequest::Extension(request))) => {
-            match admit(session, &re, &request.rule(), false) {
+            let revokes = matches!(
+                request,
+                ExtensionRequest::Ban { .. } | ExtensionRequest::EndAccess { .. }
+            );
+            match admit(session, &re, &request.rule(), revokes) {
                 Ok(()) => return extensions::handle(session, re, request),
                 Err(refused) => refused,
             }
         }
         Err(rejected) => handle_rejected(session, line, rejected),
     })
+}
+
+/// Returns whether the request shows or sets a password, and so may need the code of a second factor.
+fn takes_code(frame: &ClientFrame) -> bool {
+    match frame {
+        ClientFrame::UserJoin { claim, .. } | ClientFrame::UserJoinWithDevice { claim, .. } => {
+            matches!(
+                claim,
+                Claim::Name {
+                    password: Some(_),
+                    ..
+                } | Claim::Ticket {
+                    password: Some(_),
+                    ..
+                }
+            )
+        }
+        frame => matches!(frame, ClientFrame::Account(AccountRequest::Password { .. })),
+    }
+}
+
+/// If the handler asks for a code, its question precedes the error.
+fn handle_with_code(session: &mut NodeSession, request: Request) -> PendingReply {
+    let exchange = Arc::clone(session.code_exchange.get_or_insert_default());
+    let handling = handle_request(session, request);
+    session.code_exchange = None;
+    let Handling::Alone(answering) = handling else {
+        return PendingReply::Released(handling);
+    };
+    PendingReply::Extension(Box::pin(async move {
+        let answer = answering.await;
+        match exchange.take_question() {
+            Some(body) => Reply::Explained(Box::new(ExtensionFrame { body, re: None }), answer),
+            None => Reply::Released(answer),
+        }
+    }))
 }
 
 /// Reads `no_token` of a `user_join`, for which the public type has no field.

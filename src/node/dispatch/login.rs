@@ -14,15 +14,15 @@ use chat_protocol::{Claim, ErrorCode, Re, Refusal, ServerFrame, Ts, Uid, UserNam
 
 use super::accounts::{
     WRONG_TICKET_PAUSE, app_of_token, check_secure, look_up, make_room_for_device, random_uid,
-    redeem, return_to_guest, returning_guest, undo_until, when_queue_has_room,
+    redeem, return_to_guest, returning_guest, second_factor, undo_until, when_queue_has_room,
 };
 use crate::accounts::facts::{Accounts, DeviceSignIn, SignedOut};
 use crate::accounts::tokens::TokenUser;
-use crate::online::names::Stay;
+use crate::online::names::{Stay, UID_CHARS};
 use crate::rooms::ChannelKey;
 use crate::session::{
-    Answer, Effect, Handling, Identity, NodeSession, Rights, SignIn, User, VerifiedUser,
-    signed_out_message,
+    Answer, CodeExchange, Effect, Handling, Identity, NodeSession, Rights, SignIn, User,
+    VerifiedUser, signed_out_message,
 };
 use crate::shared::Shared;
 use crate::{SharedCatchUp, SharedTeam};
@@ -50,6 +50,7 @@ pub(super) fn user_join(
     }
     let stay = if brief { Stay::Brief } else { Stay::Kept };
     let admin = admin.is_some();
+    let exchange = session.code_exchange.clone().unwrap_or_default();
     let identity = match claim {
         Claim::Name {
             name,
@@ -59,7 +60,8 @@ pub(super) fn user_join(
             let (shared, from) = (Arc::clone(session.shared()), session.address());
             let checking = async move {
                 let password = password?.ok_or_else(Refusal::not_joined)?;
-                check_password(&shared, name, password, from).await
+                let member = check_password(&shared, name, password, from).await?;
+                admit_member(&shared, member, &exchange).await
             };
             return sign_in_after(checking, session, re, admin, stay);
         }
@@ -72,7 +74,7 @@ pub(super) fn user_join(
             let (shared, from) = (Arc::clone(session.shared()), session.address());
             let checking = async move {
                 shared.wait_for_sign_in(from).await?;
-                redeem(&shared, &ticket, name, password?, from).await
+                redeem(&shared, &ticket, name, password?, from, &exchange).await
             };
             return sign_in_after(checking, session, re, admin, stay);
         }
@@ -224,7 +226,10 @@ pub(super) async fn check_password(
         .wait_for_sign_in(from)
         .await
         .inspect_err(not_checked)?;
-    let candidates = shared.accounts.look(|accounts| accounts.candidates(&key));
+    let now = shared.now();
+    let candidates = shared
+        .accounts
+        .look(|accounts| accounts.sign_in_candidates(&key, now));
     let hashes: Vec<_> = candidates.iter().map(|(_, hash, _)| hash.clone()).collect();
     let checking = when_queue_has_room(|| {
         shared
@@ -241,11 +246,6 @@ pub(super) async fn check_password(
         ));
     };
     shared.end_sign_in(&key);
-    let sign_outs = make_room_for_device(shared, &uid).await?;
-    if !sign_outs.is_empty() {
-        let by = Author::Self_ { uid: uid.clone() };
-        shared.decide(by, "", sign_outs).await?;
-    }
     Ok(VerifiedUser {
         uid,
         name,
@@ -253,6 +253,28 @@ pub(super) async fn check_password(
         password_at,
         rooms: Vec::new(),
     })
+}
+
+/// Checks the second factor of a member who knows the password, and makes room for one more device.
+async fn admit_member(
+    shared: &Shared,
+    member: VerifiedUser,
+    exchange: &CodeExchange,
+) -> Result<VerifiedUser, Refusal> {
+    let uid = &member.uid;
+    let sign_in = DeviceSignIn {
+        at: Ts(i64::MAX),
+        password_at: member.password_at,
+    };
+    check_sign_in(shared, uid, sign_in)?;
+    let mut changes = second_factor::at_sign_in(shared, uid, &member.name, exchange).await?;
+    changes.extend(make_room_for_device(shared, uid).await?);
+    if !changes.is_empty() {
+        shared
+            .decide(Author::Self_ { uid: uid.clone() }, "", changes)
+            .await?;
+    }
+    Ok(member)
 }
 
 fn open(session: &mut NodeSession, request: SignIn) -> Result<Answer, Refusal> {
@@ -411,7 +433,11 @@ fn identify(
             Identity::Guest(name) => {
                 let uid = guest_uid;
                 let claimed = match session.text_mode_address() {
-                    Some(from) => names.claim_in_text_mode(&uid, &name, from, presence, now),
+                    Some(from) => {
+                        let of_address = |uid: &Uid| signed_for_address(shared, uid, from);
+                        names.recognise_address(&name, from, |uid| of_address(uid) == *uid);
+                        names.claim_in_text_mode(&of_address(&uid), &name, from, presence, now)
+                    }
                     None => names.claim(&uid, &name, stay, presence, now),
                 };
                 let sign_in = DeviceSignIn {
@@ -462,13 +488,23 @@ fn identify(
     })
 }
 
+/// Returns the id of a guest who keeps no token: the random part of `uid`, and a signature of their address. By that, any
+/// node gives them their name again, also after a restart.
+fn signed_for_address(shared: &Shared, uid: &Uid, from: IpAddr) -> Uid {
+    let random = uid.as_str().get(..UID_CHARS).unwrap_or(uid.as_str());
+    let key = shared.config.secret.ticket_key();
+    let signature = blake3::keyed_hash(&key, format!("guest {random} at {from}").as_bytes());
+    Uid::parse(&format!("{random}{}", &signature.to_hex()[..6])).unwrap_or_else(|_| uid.clone())
+}
+
 /// Checks that the user was not removed, and that the device was not signed out.
 pub(super) fn check_device(shared: &Shared, user: TokenUser) -> Result<TokenUser, Refusal> {
-    let check = shared
-        .accounts
-        .look(|accounts| accounts.check_device(&user.uid, user.sign_in));
-    match check {
-        Ok(()) => Ok(user),
+    check_sign_in(shared, &user.uid, user.sign_in).map(|()| user)
+}
+
+fn check_sign_in(shared: &Shared, uid: &Uid, sign_in: DeviceSignIn) -> Result<(), Refusal> {
+    match shared.accounts.look(|it| it.check_device(uid, sign_in)) {
+        Ok(()) => Ok(()),
         Err(why) => {
             let code = match why {
                 SignedOut::Removed => ErrorCode::Forbidden,
@@ -479,7 +515,7 @@ pub(super) fn check_device(shared: &Shared, user: TokenUser) -> Result<TokenUser
                 | SignedOut::PasswordUndone
                 | SignedOut::AppRevoked => ErrorCode::BadToken,
             };
-            let advice = shared.accounts.look(|it| it.sign_on_advice(&user.uid, why));
+            let advice = shared.accounts.look(|it| it.sign_on_advice(uid, why));
             let message = advice.unwrap_or_else(|| signed_out_message(why).to_owned());
             Err(Refusal::new(code, message))
         }

@@ -34,7 +34,9 @@ use std::sync::Arc;
 use accounts::deleter;
 pub use accounts::team::owner_link;
 pub(super) use accounts::{Actor, administrate, claim, import_people, imported_people, random_uid};
-pub(super) use accounts::{sign_on, sign_on_links, ssh_key, unlink};
+pub(super) use accounts::{
+    end_everybodys, move_issuer, short_id, sign_on, sign_on_links, ssh_key, unlink,
+};
 use chat_protocol::accounts::AccountRequest;
 use chat_protocol::server::{CloseReason, Done};
 use chat_protocol::{
@@ -47,6 +49,7 @@ pub(crate) use incoming::{
 pub(super) use login::sign_in;
 pub(crate) use node_status::pong_frame;
 pub(super) use rooms::{leave_room, resume};
+pub(super) use unread::count_calls;
 
 use super::online::people::RoomView;
 use super::session::{Answer, Handling, NodeSession, User};

@@ -98,8 +98,7 @@ fn listed_rooms(
     counter: &Counter<'_>,
     counts: Option<RoomCounts>,
 ) -> Result<Vec<ListedRoom>, StoreError> {
-    let (reader, shared, user) = (counter.reader, counter.shared, counter.user);
-    let uid = &user.uid;
+    let (reader, shared, uid) = (counter.reader, counter.shared, counter.uid);
     let mut rooms = reader.rooms_and(|room| online_count(&shared.people(), room) > 0)?;
     rooms.retain(|room| shared.may_see(&room.room, uid));
     rooms.sort_by_key(|room| Reverse(room.last));
@@ -119,7 +118,7 @@ fn listed_rooms(
             counter.count_after_marker(room.room.clone())?
         } else if (counts.is_none() && rank < COUNTED_ROOMS_MAX)
             || is_visited
-            || name.is_some_and(|name| user.is_in(name))
+            || name.is_some_and(|name| counter.joined.contains(name))
         {
             reader.unread_after_marker(&room.room, uid, &marker, counter.logs, UNREAD_MAX)?
         } else {
@@ -142,10 +141,7 @@ fn listed_conversation(
 ) -> Result<ListedRoom, StoreError> {
     let (mut unread, mut last) = (0, Ts(0));
     if counts == Some(RoomCounts::None) {
-        let stored_rooms = counter
-            .shared
-            .people()
-            .stored_rooms(&room, &counter.user.uid);
+        let stored_rooms = counter.shared.people().stored_rooms(&room, counter.uid);
         for stored in stored_rooms {
             last = last.max(counter.reader.newest_time(&stored)?);
         }

@@ -30,7 +30,12 @@ fn begin(session: &mut NodeSession, line: &str) -> AnswerFuture {
     match handle_line(session, line) {
         PendingReply::Released(Handling::Now(answer)) => Box::pin(async { answer }),
         PendingReply::Released(Handling::Stored(answer) | Handling::Alone(answer)) => answer,
-        PendingReply::Extension(_) => panic!("{line} is no released request"),
+        PendingReply::Extension(reply) => Box::pin(async {
+            match reply.await {
+                crate::session::Reply::Released(answer) => answer,
+                other => panic!("{other:?} answers no released request"),
+            }
+        }),
     }
 }
 

@@ -248,6 +248,7 @@ impl Roster {
         let member = Member {
             address: or_known(&seen.address, &known.address),
             peer_address: or_known(&seen.peer_address, &known.peer_address),
+            server: or_known(&seen.server, &known.server),
             seen_at: known.seen_at,
             absence: None,
             ..if seen.host.is_empty() { known } else { seen }.clone()

@@ -9,6 +9,7 @@ use chat_protocol::bridge::entrances::EntranceFigures;
 use chat_protocol::health::BridgeReport;
 use chat_protocol::public_url::PublicUrl;
 use chat_protocol::stats::BridgeFigures;
+use chat_protocol::version::{VERSION_MARK, Version};
 
 /// The web bridges that are linked with this node. Clones share one list.
 #[derive(Clone, Debug, Default)]
@@ -26,6 +27,7 @@ struct ListedBridge {
     public_url: Option<PublicUrl>,
     entrances: Vec<EntranceFigures>,
     report: Option<BridgeReport>,
+    version: Version,
 }
 
 /// One web bridge's entry in the list; dropping it removes the entry.
@@ -41,7 +43,7 @@ impl LinkedBridges {
         list.last_number += 1;
         let number = list.last_number;
         let figures = BridgeFigures {
-            name: name.to_owned(),
+            name: name.split(VERSION_MARK).next().unwrap_or(name).to_owned(),
             address: address.to_owned(),
             certificate_expires: None,
         };
@@ -50,6 +52,7 @@ impl LinkedBridges {
             public_url: None,
             entrances: Vec::new(),
             report: None,
+            version: Version::of_bridge(name),
         };
         list.bridges.insert(number, bridge);
         LinkedBridge {
@@ -89,6 +92,16 @@ impl LinkedBridges {
             .values()
             .filter(|bridge| bridge.report.is_none());
         old.map(|bridge| bridge.figures.clone()).collect()
+    }
+
+    /// Returns the addresses of the bridges that are too old to say their version.
+    pub(crate) fn without_version(&self) -> Vec<String> {
+        let list = lock(&self.0);
+        let old = list
+            .bridges
+            .values()
+            .filter(|it| it.version == Version::default());
+        old.map(|bridge| bridge.figures.address.clone()).collect()
     }
 
     /// Returns the URL at which people open the chat's web page, or `None` if no linked bridge has announced one.

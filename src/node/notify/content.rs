@@ -3,7 +3,7 @@
 use chat_markup::plain_text;
 use chat_protocol::notify::TargetText;
 use chat_protocol::text::clean;
-use chat_protocol::{RoomKey, Uid};
+use chat_protocol::{MessageId, RoomKey, Uid};
 use percent_encoding::{AsciiSet, NON_ALPHANUMERIC, utf8_percent_encode};
 
 use crate::accounts::ALARMS_APP;
@@ -23,6 +23,7 @@ pub enum Content {
 }
 
 pub struct Excerpt {
+    pub id: MessageId,
     pub author: String,
     pub author_uid: Uid,
     pub room: RoomKey,
@@ -115,6 +116,7 @@ pub(super) mod tests {
 
     pub fn excerpt(label: &str, text: &str) -> Excerpt {
         Excerpt {
+            id: MessageId::parse("p3x9q8hd72nb:1").unwrap(),
             author: "bob".to_owned(),
             author_uid: Uid::parse("p3x9q8hd72nb").unwrap(),
             room: RoomKey::Room(RoomName::parse("ops").unwrap()),

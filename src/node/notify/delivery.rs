@@ -10,7 +10,6 @@ use http::StatusCode;
 use tokio::time::timeout;
 
 use super::content::Content;
-use super::options::MAIL_PATIENCE;
 use super::{Notifier, mail, ntfy, web_push};
 
 /// The pause for a push service that throttles without saying how long, as Google asks for it.
@@ -24,6 +23,8 @@ pub struct Sending<'a> {
     pub page: Option<String>,
     /// The key that a Web Push target names.
     pub key: Option<PushKey>,
+    /// The number on the app's icon, if it was counted.
+    pub unread: Option<u32>,
     pub now: Ts,
 }
 
@@ -82,13 +83,8 @@ impl Notifier {
     /// Returns the service's answer, in the form for users.
     pub async fn send(&self, sending: &Sending<'_>) -> Result<String, Failure> {
         let (options, address) = (self.options(), &sending.target.address);
-        let mut limit = options.waits.request;
         if let (TargetAddress::Mail { to, .. }, Some(mail)) = (address, &options.mail) {
-            // A person waits for a test or a code, but not for this.
-            if matches!(sending.content, Content::Messages(_)) {
-                limit *= MAIL_PATIENCE;
-            }
-            return within(limit, mail::send(mail, to, sending, limit)).await;
+            return mail::send(mail, to, sending).await;
         }
         let destination = Destination::of_member(address.as_str(), &options.allow);
         let mut destination = destination.map_err(Failure::unsendable)?;
@@ -99,7 +95,7 @@ impl Notifier {
             _ => web_push::request(&mut destination, sending, self),
         };
         let request = request.map_err(Failure::unsendable)?;
-        within(limit, async {
+        within(options.waits.request, async {
             let answer = outbound::send(&destination, request).await;
             let answer = answer.map_err(Failure::unreachable)?;
             judge(answer, address.kind(), destination.url.path())

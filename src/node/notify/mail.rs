@@ -4,14 +4,16 @@ use std::fmt;
 use std::str::FromStr;
 use std::time::Duration;
 
-use chat_common::dial::is_loopback;
+use chat_common::authorities;
+use chat_common::dial::{explain_certificate, is_loopback};
 use chat_common::outbound::BoxError;
 use chat_protocol::Refusal;
+use chat_protocol::notify::TargetText;
 use chat_protocol::text::clean;
 use lettre::message::Mailbox;
 use lettre::message::header::{ContentType, HeaderName, HeaderValue};
 use lettre::transport::smtp::authentication::Credentials;
-use lettre::transport::smtp::client::{Tls, TlsParameters};
+use lettre::transport::smtp::client::{Certificate, CertificateStore, Tls, TlsParameters};
 use lettre::transport::smtp::extension::ClientId;
 use lettre::transport::smtp::{self, SmtpTransport};
 use lettre::{Address, Message, Transport};
@@ -31,6 +33,13 @@ const ADDRESS_BYTES_MAX: usize = 254;
 /// The codes by which a server asks for a login, or refuses it.
 const LOGIN_CODES: [u16; 3] = [530, 534, 535];
 
+/// The time for each step of a mail. RFC 5321 (4.5.3.2) asks for five minutes, and for ten after the text: a client
+/// that gives up then has sent the mail, and sends it again.
+const STEP_LIMIT: Duration = Duration::from_secs(600);
+
+/// The same for the operator's test, who waits for it. Postfix may hold its greeting back for six seconds.
+const TEST_STEP_LIMIT: Duration = Duration::from_secs(20);
+
 #[derive(Clone)]
 pub struct MailServer {
     host: String,
@@ -43,6 +52,9 @@ pub struct MailServer {
 enum Encryption {
     FromTheStart,
     StartTls,
+    /// For a server on this machine, which may take a login only by STARTTLS. Nobody can be in between, so any
+    /// certificate will do.
+    IfOffered,
     None,
 }
 
@@ -57,6 +69,10 @@ impl FromStr for MailServer {
         let (encryption, port) = match (url.scheme(), url.query()) {
             ("smtps", None) => (Encryption::FromTheStart, 465),
             ("smtp", None) if !is_loopback(&format!("{host}:25")) => (Encryption::StartTls, 587),
+            ("smtp", Some("tls=required")) => (Encryption::StartTls, 587),
+            ("smtp", None) if url.password().is_some() || url.port() == Some(587) => {
+                (Encryption::IfOffered, 25)
+            }
             ("smtp", None | Some("tls=off")) => (Encryption::None, 25),
             _ => return Err(wrong),
         };
@@ -112,11 +128,39 @@ impl MailServer {
         })
     }
 
+    /// Describes an error for the operator.
+    fn explain(&self, error: &smtp::Error) -> String {
+        let hint = match (self.encryption, self.port) {
+            _ if error.status().is_some() => "",
+            (Encryption::FromTheStart, 25 | 587) => {
+                "; this port usually needs smtp://, and not smtps://"
+            }
+            (Encryption::FromTheStart, _) => "",
+            (_, 465) => "; port 465 usually needs smtps://",
+            _ => "",
+        };
+        let text = match error.is_timeout() {
+            true => "the server does not answer in time".to_owned(),
+            false => clean(&explain_certificate(&error.to_string()), false),
+        };
+        text + hint
+    }
+
     fn transport(&self, own_domain: String, limit: Duration) -> Result<SmtpTransport, smtp::Error> {
-        let parameters = || TlsParameters::new(self.host.clone());
+        let parameters = || {
+            let mut builder =
+                TlsParameters::builder(self.host.clone()).certificate_store(CertificateStore::None);
+            for root in authorities::certificates() {
+                builder = builder.add_root_certificate(Certificate::from_der(root.to_vec())?);
+            }
+            builder
+                .dangerous_accept_invalid_certs(self.encryption == Encryption::IfOffered)
+                .build()
+        };
         let tls = match self.encryption {
             Encryption::FromTheStart => Tls::Wrapper(parameters()?),
             Encryption::StartTls => Tls::Required(parameters()?),
+            Encryption::IfOffered => Tls::Opportunistic(parameters()?),
             Encryption::None => Tls::None,
         };
         let mut transport = SmtpTransport::builder_dangerous(&self.host)
@@ -145,33 +189,62 @@ pub fn check_mail_address(text: &str) -> Result<String, Refusal> {
 
 /// Connects and signs in, but sends nothing. An error comes with whether trying again is of no use.
 pub async fn check_server(options: &MailOptions, limit: Duration) -> Result<(), (String, bool)> {
+    let checking =
+        move |server: &MailServer, domain| server.transport(domain, limit)?.test_connection();
+    match in_thread(options, checking).await {
+        Ok(Err(error)) => Err((options.server.explain(&error), error.is_permanent())),
+        Ok(Ok(_)) | Err(_) => Ok(()),
+    }
+}
+
+/// Sends a test. The error has the server's own words.
+pub async fn send_test(options: &MailOptions, to: &str) -> Result<(), String> {
+    let mail = compose(&options.from, to, &Content::Test, (TargetText::None, None))
+        .map_err(|it| it.to_string())?;
+    let sent = in_thread(options, move |server, domain| {
+        server.send(&mail, domain, TEST_STEP_LIMIT)
+    })
+    .await;
+    let server = &options.server;
+    sent.map_err(|it| it.to_string())?.map_err(|(error, _)| {
+        format!(
+            "{}:{} has not taken the mail: {}",
+            server.host,
+            server.port,
+            server.explain(&error)
+        )
+    })
+}
+
+/// Runs a conversation with the server. It may take minutes, and a stopping node would wait for a thread of tokio.
+async fn in_thread<T: Send + 'static>(
+    options: &MailOptions,
+    talk: impl FnOnce(&MailServer, String) -> T + Send + 'static,
+) -> Result<T, BoxError> {
     let (server, domain) = (
         options.server.clone(),
         options.from.email.domain().to_owned(),
     );
-    let checking = move || server.transport(domain, limit)?.test_connection();
-    match tokio::task::spawn_blocking(checking).await {
-        Ok(Err(error)) => Err((clean(&error.to_string(), false), error.is_permanent())),
-        Ok(Ok(_)) | Err(_) => Ok(()),
-    }
+    let (done, result) = tokio::sync::oneshot::channel();
+    std::thread::Builder::new().spawn(move || drop(done.send(talk(&server, domain))))?;
+    Ok(result.await?)
 }
 
 pub async fn send(
     options: &MailOptions,
     to: &str,
     sending: &Sending<'_>,
-    limit: Duration,
 ) -> Result<String, Failure> {
-    let mail = compose(&options.from, to, sending).map_err(Failure::unsendable)?;
-    let (server, domain) = (
-        options.server.clone(),
-        options.from.email.domain().to_owned(),
-    );
-    let sent = tokio::task::spawn_blocking(move || server.send(&mail, domain, limit)).await;
+    let shown = (sending.target.text, sending.page.as_deref());
+    let mail = compose(&options.from, to, sending.content, shown).map_err(Failure::unsendable)?;
+    let sent = in_thread(options, move |server, domain| {
+        server.send(&mail, domain, STEP_LIMIT)
+    })
+    .await;
     let Err((error, refuses_chat)) = sent.map_err(Failure::unsendable)? else {
         return Ok("the mail server has taken it".to_owned());
     };
-    let detail = clean(&error.to_string(), false).replace(to, "…");
+    let detail = options.server.explain(&error).replace(to, "…");
     let Some(code) = error.status().map(u16::from) else {
         return Err(Failure::unreachable(detail));
     };
@@ -186,10 +259,25 @@ pub async fn send(
     })
 }
 
-fn compose(from: &Mailbox, to: &str, sending: &Sending<'_>) -> Result<Message, BoxError> {
-    let (subject, text) = subject_and_text(sending);
-    let random = getrandom::u64().map_err(|error| error.to_string())?;
-    let id = format!("<{}.{random:x}@{}>", sending.now.0, from.email.domain());
+/// How much of a message the reader may get, and the page's address.
+type Shown<'a> = (TargetText, Option<&'a str>);
+
+fn compose(
+    from: &Mailbox,
+    to: &str,
+    content: &Content,
+    shown: Shown<'_>,
+) -> Result<Message, BoxError> {
+    let (subject, text) = subject_and_text(content, shown);
+    // Each attempt of each node has the same id for the same messages, so mail programs show one of them.
+    let about = match content {
+        Content::Messages(all) => String::from_iter(all.iter().map(|it| format!("{} ", it.id))),
+        Content::Code(_) | Content::Test => {
+            getrandom::u64().map_err(|it| it.to_string())?.to_string()
+        }
+    };
+    let hash = blake3::hash(format!("{to} {about}").as_bytes());
+    let id = format!("<{}@{}>", &hash.to_hex()[..32], from.email.domain());
     // It keeps absence notices from answering (RFC 3834).
     let automatic = HeaderName::new_from_ascii_str("Auto-Submitted");
     let mail = Message::builder()
@@ -206,8 +294,8 @@ fn compose(from: &Mailbox, to: &str, sending: &Sending<'_>) -> Result<Message, B
     Ok(mail.body(text)?)
 }
 
-fn subject_and_text(sending: &Sending<'_>) -> (String, String) {
-    let all = match sending.content {
+fn subject_and_text(content: &Content, (allowed, page): Shown<'_>) -> (String, String) {
+    let all = match content {
         Content::Messages(all) => all,
         // The address is not confirmed, so the mail has nothing that the member has chosen.
         Content::Code(code) => {
@@ -225,8 +313,8 @@ fn subject_and_text(sending: &Sending<'_>) -> (String, String) {
     let unlisted = all.len().saturating_sub(LISTED_MAX);
     let mut parts = Vec::from_iter((unlisted > 0).then(|| format!("{unlisted} earlier, and:")));
     for excerpt in &all[unlisted..] {
-        let alert = excerpt.alert(sending.target.text);
-        let link = sending.page.as_ref().map(|page| alert.link(page));
+        let alert = excerpt.alert(allowed);
+        let link = page.map(|page| alert.link(page));
         let quoted = alert
             .body
             .map(|body| format!("> {}", body.replace('\n', "\n> ")));
@@ -252,6 +340,8 @@ mod tests {
             ("smtps://mail.example/", "mail.example:465 FromTheStart"),
             ("smtp://mail.example?tls=off", "mail.example:25 None"),
             ("smtp://localhost", "localhost:25 None"),
+            ("smtp://localhost:587", "localhost:587 IfOffered"),
+            ("smtp://localhost?tls=required", "localhost:587 StartTls"),
             ("smtp://[::1]:2525", "::1:2525 None"),
         ] {
             assert_eq!(format!("{:?}", url.parse::<MailServer>().unwrap()), server);

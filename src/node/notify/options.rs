@@ -9,7 +9,7 @@ use lettre::message::Mailbox;
 
 use super::mail::MailServer;
 
-/// Mail servers are slower than push services. Requests and turns for mail last this many times as long.
+/// Mail servers are slower than push services. Turns for mail last this many times as long.
 pub const MAIL_PATIENCE: u32 = 6;
 
 #[derive(Clone, Default)]

@@ -86,7 +86,11 @@ pub fn request(
         .tokens
         .get(key, &service.ascii_serialization(), contact, sending.now);
     destination.login = Some(token.ok_or("cannot sign with the target's key")?);
-    let payload = payload(sending.content.alert(sending.target.text), page);
+    let payload = payload(
+        sending.content.alert(sending.target.text),
+        page,
+        sending.unread,
+    );
     let body = subscription.encrypt(payload.as_bytes());
     // There is no `Topic`, with which a service would replace a waiting push by the next: Google delays replaceable
     // messages after a burst of 20, and keeps only four of them for a device that is off.
@@ -99,7 +103,7 @@ pub fn request(
 }
 
 /// Returns the payload in the declarative form, which Safari shows without the page's service worker.
-fn payload(mut alert: Alert, page: Option<&str>) -> String {
+fn payload(mut alert: Alert, page: Option<&str>, unread: Option<u32>) -> String {
     loop {
         // Safari on macOS plays a sound only if `silent` is given.
         let mut shown = json!({"title": alert.title, "tag": alert.tag, "silent": false});
@@ -112,7 +116,13 @@ fn payload(mut alert: Alert, page: Option<&str>) -> String {
         if let Some(label) = &alert.label {
             shown["data"] = json!({"room": label});
         }
-        let payload = json!({"web_push": 8030, "notification": shown}).to_string();
+        let mut payload = json!({"web_push": 8030, "notification": shown});
+        if let Some(unread) = unread.map(|count| count.max(1)) {
+            // The standard has it here. Safari 18 reads it from the notification.
+            payload["app_badge"] = json!(unread);
+            payload["notification"]["app_badge"] = json!(unread.to_string());
+        }
+        let payload = payload.to_string();
         let body = alert.body.as_mut().filter(|body| body.chars().count() > 1);
         let Some(body) = body.filter(|_| payload.len() > PAYLOAD_BYTES_MAX) else {
             return payload;
@@ -287,7 +297,7 @@ mod tests {
         let mut longest = excerpt(&"𠀀".repeat(48), &"𠀀".repeat(300));
         longest.author = "𠀀".repeat(32);
         let page = format!("https://chat.example/{}/", "a".repeat(178));
-        let payload = payload(longest.alert(TargetText::All), Some(&page));
+        let payload = payload(longest.alert(TargetText::All), Some(&page), None);
         assert!(payload.len() <= PAYLOAD_BYTES_MAX && payload.contains("𠀀…"));
     }
 }

@@ -11,6 +11,7 @@ use std::collections::BTreeMap;
 use std::net::SocketAddr;
 use std::sync::Arc;
 
+use crate::support::version_gate::VersionGate;
 use chat_protocol::fact::Fact;
 use chat_protocol::health::Alarm;
 use chat_protocol::peer::Incarnation;
@@ -430,6 +431,10 @@ impl NodeHandle {
     /// to the other nodes when a link opens, and again after each change.
     pub fn facts_held(&self) -> VersionVector {
         self.shared.accounts.held()
+    }
+
+    pub(crate) fn version_gate(&self) -> &Arc<VersionGate> {
+        &self.shared.accounts.gate
     }
 
     /// Returns a number that grows with each change of the facts on this node.

@@ -17,6 +17,8 @@ pub const IN_FLIGHT_MAX: usize = 256;
 pub(crate) enum Reply {
     Released(Answer),
     Extension(Box<ExtensionFrame>),
+    /// The frame comes first, and says what a released error cannot.
+    Explained(Box<ExtensionFrame>, Answer),
 }
 
 /// The result of starting a request of either kind.
@@ -70,7 +72,7 @@ impl AnswerQueue {
     /// Returns the next response if it is ready. Otherwise, registers the waker of `context`.
     pub fn poll_next(&mut self, context: &mut Context<'_>) -> Poll<Answer> {
         self.poll_reply(context).map(|reply| match reply {
-            Reply::Released(answer) => answer,
+            Reply::Released(answer) | Reply::Explained(_, answer) => answer,
             // Callers of the public methods cannot queue such a reply.
             Reply::Extension(_) => Answer::none(),
         })

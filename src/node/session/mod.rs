@@ -9,6 +9,7 @@
 //! The connection must call [`NodeSession::close`] when the session ends, for whatever reason.
 
 mod answer_queue;
+mod code_exchange;
 mod limits;
 mod response;
 mod rights;
@@ -17,6 +18,7 @@ use std::net::{IpAddr, Ipv4Addr};
 use std::sync::atomic::{AtomicBool, AtomicU8, Ordering};
 use std::sync::{Arc, Mutex};
 
+pub(crate) use self::code_exchange::CodeExchange;
 pub use answer_queue::{AnswerQueue, IN_FLIGHT_MAX};
 pub(crate) use answer_queue::{PendingReply, Reply};
 use chat_common::lock::lock;
@@ -71,6 +73,8 @@ pub struct NodeSession {
     accounts_checked: u64,
     /// The number of wrong tickets that the client has sent.
     wrong_tickets: Arc<AtomicU8>,
+    /// Set from `one_time_code` until the request that takes the code has started.
+    pub(crate) code_exchange: Option<Arc<CodeExchange>>,
     state: SessionState,
 }
 
@@ -129,6 +133,7 @@ impl NodeSession {
             device_name: Box::default(),
             accounts_checked: 0,
             wrong_tickets: Arc::default(),
+            code_exchange: None,
             state: SessionState::New,
         }
     }

@@ -24,7 +24,7 @@ use chat_protocol::{
 use super::Shared;
 use crate::accounts::account_store::DecideError;
 use crate::accounts::daily_limits;
-use crate::accounts::facts::Accounts;
+use crate::accounts::facts::{Accounts, name_secret};
 use crate::accounts::failed_sign_ins::password_change_key;
 use crate::rooms::ChannelKey;
 
@@ -63,8 +63,9 @@ impl Shared {
         &self,
         by: Author,
         why: &str,
-        changes: Vec<Change>,
+        mut changes: Vec<Change>,
     ) -> Result<Arc<Fact>, Refusal> {
+        name_secret(&mut changes, &self.config.secret);
         let stopping = || Refusal::new(ErrorCode::Unavailable, "the node is stopping");
         let (shared, why) = (self.to_arc().ok_or_else(stopping)?, why.to_owned());
         let deciding = self.tasks.spawn_boxed(async move {

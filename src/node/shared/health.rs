@@ -52,6 +52,7 @@ impl Shared {
         alarms.extend(clock.map(|text| Alarm::new(AlarmKind::Clock, text)));
         alarms.extend(self.catch_up.alarm());
         alarms.extend(self.files.alarm());
+        alarms.extend(self.accounts.gate.alarms());
         self.sweep_target_problems();
         alarms.extend(self.notifier.health.alarms(self.now()));
         alarms.extend(self.health.job_alarms());
@@ -86,6 +87,7 @@ impl Shared {
             node: Member {
                 name: self.config.name.clone(),
                 host: HOST.clone(),
+                server: SERVER.to_owned(),
                 started: self.health.started(),
                 process: self.health.options().process,
                 address: self.listen.to_string(),
@@ -100,6 +102,7 @@ impl Shared {
             alarms,
             linked: linked.map(|node| node.name).collect(),
             bridges: self.metrics.bridges.reports(),
+            old_bridges: self.metrics.bridges.without_version(),
             figures: Some(self.extra_figures()),
             disk_bytes: self.files.disk_bytes(),
             last_backup: backup::last_time(&self.config.data),
@@ -238,6 +241,10 @@ impl Shared {
                 name: node.name.clone(),
                 address: node.address.clone(),
                 peer_address: peer.map(|peer| peer.address.clone()).unwrap_or_default(),
+                server: peer
+                    .map(|it| it.server.clone())
+                    .or(report.map(|it| it.server.clone()))
+                    .unwrap_or_default(),
                 ..report.map(|report| report.node.clone()).unwrap_or_default()
             });
         }
@@ -262,6 +269,7 @@ impl Shared {
             for bridge in &report.bridges {
                 let member = Member {
                     node: report.node.name.clone(),
+                    server: bridge.server.clone(),
                     ..bridge.bridge.clone()
                 };
                 match bridge.is_stopping {

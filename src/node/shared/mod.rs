@@ -8,6 +8,7 @@ mod erasing;
 mod health;
 mod marked;
 mod notifications;
+mod own_messages;
 pub(super) mod own_rooms;
 pub(super) mod readiness;
 pub(super) mod replicator_trait;
@@ -17,6 +18,7 @@ mod short_vectors;
 mod sign_on_notices;
 mod team;
 mod tuning;
+mod versions;
 pub(super) mod watchers;
 
 use std::collections::{HashMap, HashSet};

@@ -9,19 +9,21 @@ use chat_protocol::notify::{NotifySettings, TargetInfo};
 use chat_protocol::register::Preference;
 use chat_protocol::requests::{ExtensionBody, IgnoredUser};
 use chat_protocol::soft::SoftRow;
-use chat_protocol::{Ts, Uid};
+use chat_protocol::{ErrorCode, Refusal, Ts, Uid};
 
 use super::Shared;
 use crate::notify::MailOptions;
-use crate::notify::{Content, Failure, FailureKind, QuietTime, Sending};
+use crate::notify::{
+    Content, Failure, FailureKind, QuietTime, Sending, check_mail_address, send_test,
+};
 
 impl Shared {
     /// `device` is the sign-in time of the device that asks.
     pub(crate) fn notify_settings(&self, uid: &Uid, device: Option<Ts>) -> NotifySettings {
         let (settings, targets, key) = self.accounts.look(|accounts| {
             let key = accounts
-                .push_keys
-                .first()
+                .push_keys()
+                .next()
                 .filter(|_| !accounts.is_guest(uid));
             let key = key.map(|key| key.public.clone());
             (accounts.settings(uid), accounts.targets(uid), key)
@@ -112,11 +114,11 @@ impl Shared {
         uid: &Uid,
         (id, target): (&TargetId, &Target),
         content: &Content,
+        unread: Option<u32>,
     ) -> Result<String, Failure> {
         let key = self.accounts.look(|accounts| match &target.address {
             TargetAddress::Web { key, .. } => accounts
-                .push_keys
-                .iter()
+                .push_keys()
                 .find(|known| known.public == *key)
                 .cloned(),
             TargetAddress::Ntfy { .. } | TargetAddress::Mail { .. } => None,
@@ -127,6 +129,7 @@ impl Shared {
             content,
             page: page.or_else(|| Some(self.public_url()?.to_string())),
             key,
+            unread,
             now: self.now(),
         };
         let (sent, health) = (self.notifier.send(&sending).await, &self.notifier.health);
@@ -147,6 +150,21 @@ impl Shared {
             tracing::warn!(%uid, host, answer, detail = failure.detail, "cannot send a notification");
         }
         sent
+    }
+
+    /// Tries the mail settings for the operator, who may see all that the server says.
+    pub(crate) async fn send_test_mail(&self, to: &str) -> Result<(), Refusal> {
+        let refused = |message: String| Refusal::new(ErrorCode::Unavailable, message);
+        let no_server = || {
+            refused(
+                "this node sends no mail: it needs --smtp and --mail-from, and no --no-push"
+                    .to_owned(),
+            )
+        };
+        let options = self.mail_options().ok_or_else(no_server)?;
+        send_test(options, &check_mail_address(to)?)
+            .await
+            .map_err(refused)
     }
 
     pub(crate) fn mail_options(&self) -> Option<&MailOptions> {

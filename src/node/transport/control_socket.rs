@@ -180,6 +180,14 @@ impl ControlConnection {
                 offset,
                 bytes,
             } => self.file.take(&shared.files, file, offset, bytes).await?,
+            request => return self.administrate(request).await,
+        })
+    }
+
+    /// Executes the requests that are not about imports.
+    async fn administrate(&self, request: ControlRequest) -> Result<ControlAnswer, Refusal> {
+        let shared = &self.shared;
+        Ok(match request {
             ControlRequest::ImportedPeople => ControlAnswer::ImportedPeople {
                 people: dispatch::imported_people(shared),
             },
@@ -212,6 +220,22 @@ impl ControlConnection {
             ControlRequest::Unlink { user } => {
                 dispatch::unlink(shared, &UserRef::parse(&user)?).await?;
                 ControlAnswer::Unlinked { user }
+            }
+            ControlRequest::MoveIssuer { from, to } => {
+                dispatch::move_issuer(shared, &from, &to).await?
+            }
+            ControlRequest::EndAccess { dry_run } => {
+                ControlAnswer::AccessEnded(dispatch::end_everybodys(shared, dry_run).await?)
+            }
+            ControlRequest::TestMail { to } => {
+                shared.send_test_mail(&to).await?;
+                ControlAnswer::Done
+            }
+            _ => {
+                return Err(Refusal::new(
+                    ErrorCode::Internal,
+                    "this request is about imports",
+                ));
             }
         })
     }

@@ -17,14 +17,15 @@ use super::lines::{after_space, frame, parse_head};
 use super::ssh_session::KeyFingerprint;
 use crate::health::{BridgeReport, ClusterView};
 use crate::server::ErrorFrame;
-use crate::{ErrorCode, Refusal, ServerFrame};
+use crate::{ErrorCode, Refusal, ServerFrame, Uid};
 
 const SIGN_ON: &str = "sign_on";
 pub const SSH_KEY: &str = "ssh_key";
 const REPORT: &str = "report";
+const ERASED: &str = "erased";
 
 /// The questions that this version answers.
-pub(crate) const ASKS: [&str; 3] = [SIGN_ON, SSH_KEY, REPORT];
+pub(crate) const ASKS: [&str; 4] = [SIGN_ON, SSH_KEY, REPORT, ERASED];
 
 /// Maximum questions of one link that wait for their answers.
 pub const OPEN_ASKS_MAX: usize = 256;
@@ -48,6 +49,11 @@ pub enum Ask {
         /// Whether the node first asks all other nodes for their reports.
         fresh: bool,
     },
+    /// Asks for the erased users, whose files the bridge removes. The answer is an [`ErasedUsers`].
+    Erased {
+        /// The `digest` of the last answer.
+        known: String,
+    },
 }
 
 /// Somebody has signed with this SSH key. With a token, the key is tied to the token's device. Without one, the answer has
@@ -63,6 +69,13 @@ pub struct SshKey {
 pub struct SshKeyAnswer {
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub token: Option<String>,
+}
+
+#[derive(Serialize, Deserialize)]
+pub struct ErasedUsers {
+    pub digest: String,
+    /// Empty if the bridge knows them already.
+    pub users: Vec<Uid>,
 }
 
 /// A provider or a proxy has vouched for a person, who needs a token.
@@ -98,7 +111,13 @@ pub struct SignOn {
 #[serde(untagged)]
 pub enum SignOnChoice {
     /// The member with this name. It stands before `Name`, which would match its fields too.
-    Password { name: String, password: String },
+    Password {
+        name: String,
+        password: String,
+        /// The code of the member's second factor.
+        #[serde(default, skip_serializing_if = "Option::is_none")]
+        code: Option<String>,
+    },
     /// The guest with this token.
     Guest { token: String },
     /// A new member.
@@ -113,6 +132,8 @@ pub enum SignOnAnswer {
         name: String,
         taken: bool,
     },
+    /// The password is right, and the person has to choose again with the right code. The text says what was wrong.
+    CodeNeeded(String),
 }
 
 impl<'a> AskLine<'a> {
@@ -138,6 +159,7 @@ impl Ask {
             Ask::SignOn(_) => SIGN_ON,
             Ask::SshKey(_) => SSH_KEY,
             Ask::Report { .. } => REPORT,
+            Ask::Erased { .. } => ERASED,
         }
     }
 
@@ -175,6 +197,7 @@ impl SignOnAnswer {
         match self {
             SignOnAnswer::Token(token) => json!({"token": token}),
             SignOnAnswer::New { name, taken } => json!({"new": true, "name": name, "taken": taken}),
+            SignOnAnswer::CodeNeeded(message) => json!({"code_needed": message}),
         }
         .to_string()
     }
@@ -187,10 +210,12 @@ impl SignOnAnswer {
         enum Fields {
             Token { token: String },
             New { name: String, taken: bool },
+            CodeNeeded { code_needed: String },
         }
         match serde_json::from_str(json) {
             Ok(Fields::Token { token }) => Ok(SignOnAnswer::Token(token)),
             Ok(Fields::New { name, taken }) => Ok(SignOnAnswer::New { name, taken }),
+            Ok(Fields::CodeNeeded { code_needed }) => Ok(SignOnAnswer::CodeNeeded(code_needed)),
             Err(_) => Err(decode_refusal(json)),
         }
     }
@@ -247,6 +272,7 @@ impl fmt::Debug for SignOnAnswer {
         match self {
             SignOnAnswer::Token(_) => f.write_str("Token(…)"),
             SignOnAnswer::New { name, taken } => write!(f, "New({name:?}, taken: {taken})"),
+            SignOnAnswer::CodeNeeded(_) => f.write_str("CodeNeeded"),
         }
     }
 }

@@ -18,6 +18,10 @@ pub const START_VARIABLE: &str = "CHAT_SSH_SESSION";
 /// The file in [`Start::folder`] with the token that the key signs in with.
 pub const TOKEN_FILE: &str = "token";
 
+/// The file in [`Start::folder`] with the id of the token's user, a space, and the name of their subfolder. The client
+/// opens its files before a new user has an id.
+pub const OWNER_FILE: &str = "owner";
+
 /// Characters of a SHA-256 hash in base64 without padding.
 const HASH_CHARS: usize = 43;
 

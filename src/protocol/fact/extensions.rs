@@ -1,6 +1,7 @@
 //! The kinds of change that came after version 0.2.0. [`Change`] is public and gets no new variant, so they travel in
 //! [`Change::Unknown`], which older nodes store and pass on.
 
+use crate::version::Requirement;
 use serde::{Deserialize, Serialize};
 
 use super::targets::{PushKey, Target, TargetId};
@@ -91,6 +92,59 @@ pub enum ExtensionChange {
         device: Ts,
         password_at: Ts,
     },
+    /// The unlink in the same fact is the member's own doing, so their last sign-on still runs out.
+    SignOnLimitKept {
+        uid: Uid,
+    },
+    /// The name that an administrator takes from the user in the same fact stays reserved.
+    FormerNameKept {
+        uid: Uid,
+    },
+    /// The mail server has not taken a code, which so does not count towards the daily limit.
+    CodeNotMailed {
+        uid: Uid,
+    },
+    /// The ways in of the same fact were made while the cluster had the secret with this fingerprint.
+    MadeWithSecret {
+        secret: String,
+    },
+    /// A node had both secrets, so the operator trusts what was made with the former one. `seed_key` is the former
+    /// secret's key for the seeds of second factors, encrypted with the new secret.
+    SecretReplaced {
+        former: String,
+        secret: String,
+        seed_key: [u8; 32],
+    },
+    /// Somebody knows the former secrets, so nothing counts that was made with a secret before this fact.
+    SecretsRetired {},
+    /// Older nodes and bridges get no link from now on.
+    VersionRequired(Requirement),
+    /// The seed follows from the salt and the cluster's secret. `recovery` has the hashes of the recovery codes.
+    SecondFactor {
+        uid: Uid,
+        salt: String,
+        recovery: Vec<String>,
+    },
+    SecondFactorUsed {
+        uid: Uid,
+        code: UsedCode,
+    },
+    SecondFactorRemoved {
+        uid: Uid,
+    },
+    SecondFactorRequired {
+        on: bool,
+    },
+}
+
+/// A code of a second factor, which works once.
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+#[serde(rename_all = "snake_case")]
+pub enum UsedCode {
+    /// The code of this time step (RFC 6238).
+    Step(i64),
+    /// The recovery code with this hash.
+    Recovery(String),
 }
 
 /// The person whom `issuer` knows as `subject` has signed on as the member `uid`.
@@ -113,6 +167,9 @@ pub struct SignedOn {
     /// With `links`: a keyed hash of issuer and subject. A ban holds by it, also once the subject is erased.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub person_hash: Option<String>,
+    /// Set if nobody has signed on, but the operator has moved the link from this issuer.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub moved_from: Option<String>,
 }
 
 /// An import is taken out again. The first change for a log has no people and no rooms. They follow in others, because a

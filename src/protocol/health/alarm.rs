@@ -63,6 +63,7 @@ pub enum AlarmKind {
     NoSecondCopy,
     OneEngineOnly,
     OtherSecret,
+    TooOld,
     DuplicateName,
     LogsDiffer,
     LogRolledBack,
@@ -76,6 +77,8 @@ pub enum AlarmKind {
     SignOnFails,
     NotificationsFail,
     WebhookStopped,
+    LinkUsedTwice,
+    IssuerChanged,
     CertificateExpires,
     SlowCommits,
     SlowDeliveries,
@@ -213,6 +216,9 @@ impl AlarmKind {
             K::SignOnFails => "single sign-on fails",
             K::NotificationsFail => "notifications fail",
             K::WebhookStopped => "webhook stopped",
+            K::LinkUsedTwice => "link used twice",
+            K::IssuerChanged => "sign-on provider changed",
+            K::TooOld => "version too old",
             K::SlowDeliveries => "slow deliveries",
             K::PeerBehind => "node behind",
             K::BusyProcessor => "processor busy",
@@ -261,6 +267,9 @@ impl AlarmKind {
             K::OtherSecret => {
                 "give all nodes and bridges the same secret file (packages: /etc/chat/secret), and restart them"
             }
+            K::TooOld => "upgrade it, or stop it: see \"Upgrade\" in OPERATING.md",
+            K::LinkUsedTwice => "chat audit-log",
+            K::IssuerChanged => "chat signon",
             K::DuplicateName => "give each node its own --name, and restart it",
             K::LogRolledBack => "systemctl restart chat-node     # on that machine, ends the alarm",
             K::TooManyOrigins => "keep /dev/shm between the starts of the nodes",

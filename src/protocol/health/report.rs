@@ -16,6 +16,8 @@ pub struct NodeReport {
     /// The nodes to which it has a link.
     pub linked: Vec<String>,
     pub bridges: Vec<BridgeReport>,
+    /// The addresses of the linked bridges that are too old to say their version.
+    pub old_bridges: Vec<String>,
     /// The nodes and bridges that it misses.
     pub absent: Vec<Member>,
     pub forgotten: Vec<Forgotten>,
@@ -35,6 +37,8 @@ pub struct BridgeReport {
     /// Such as `SSH`.
     pub entrances: Vec<String>,
     pub order: Option<CertificateOrder>,
+    /// Who vouches for people at single sign-on.
+    pub issuer: Option<String>,
     /// True in the last report before a planned stop.
     pub is_stopping: bool,
 }
@@ -47,6 +51,8 @@ pub struct Member {
     pub name: String,
     /// The host name of its machine.
     pub host: String,
+    /// The program and its version; empty if it has not said them.
+    pub server: String,
     pub started: Ts,
     /// The same for all that one command has started in one process. They never miss each other.
     pub process: Option<u64>,

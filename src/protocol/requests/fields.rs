@@ -4,7 +4,7 @@ use std::collections::BTreeMap;
 
 use serde_json::value::RawValue;
 
-use super::{InvitationAction, RoomCounts, RoomReceipts};
+use super::{FactorAction, Hidden, InvitationAction, RoomCounts, RoomReceipts};
 use crate::accounts::UserRef;
 use crate::decode::{not_json, required, time};
 use crate::notify::{NotifyLevel, TargetKind, TargetText};
@@ -69,6 +69,8 @@ fields! {
     u32: |name, value| required(name, value);
     String: |name, value| required(name, value);
     InvitationAction: |name, value| required(name, value);
+    FactorAction: |name, value| required(name, value);
+    Hidden: |name, value| required(name, value);
     NotifyLevel: |name, value| required(name, value);
     RoomCounts: |name, value| required(name, value);
     RoomReceipts: |name, value| required(name, value);

@@ -5,8 +5,8 @@ use std::collections::BTreeMap;
 use serde::{Deserialize, Serialize};
 
 use super::{
-    NamedUser, PeopleList, Person, RoomUnread, TeamInfo, TeamInvitation, ThreadSummary,
-    devices_answer,
+    Banned, EndedInvitations, FactorPolicy, FactorSetup, FactorStatus, NamedUser, PeopleList,
+    Person, RoomUnread, TeamInfo, TeamInvitation, ThreadSummary, WayIn, devices_answer,
 };
 use crate::accounts::{Access, DeviceInfo, PersonInfo, UnconfirmedNode};
 use crate::audit::AuditRecord;
@@ -193,6 +193,26 @@ pub enum ExtensionBody {
         entries: Vec<AuditRecord>,
         more: bool,
     },
+    /// Answers `ban`.
+    Banned(Banned),
+    /// Answers `ways_in`, in the order of the ids.
+    WaysIn {
+        ways: Vec<WayIn>,
+        #[serde(skip_serializing_if = "Option::is_none", default)]
+        next: Option<String>,
+    },
+    /// Answers `end_access`, with the texts of the first entries that have ended.
+    AccessEnded { ended: Vec<String>, more: u32 },
+    /// Answers `second_factor`.
+    SecondFactor(Box<FactorStatus>),
+    /// Answers `second_factor_policy`.
+    SecondFactorPolicy(FactorPolicy),
+    /// Precedes the error of a `user_join` or `password` that lacks only the right `one_time_code`.
+    SecondFactorNeeded {
+        /// Present if the chat requires a second factor, and the person has none yet.
+        #[serde(skip_serializing_if = "Option::is_none", default)]
+        setup: Option<Box<FactorSetup>>,
+    },
     /// Answers `locate`.
     Located {
         room: String,
@@ -218,6 +238,9 @@ pub struct Erased {
     pub done: bool,
     /// The nodes that have not confirmed the decision. They erase their copies when they learn of it.
     pub nodes: Vec<UnconfirmedNode>,
+    #[serde(skip_serializing_if = "Option::is_none", default)]
+    #[cfg_attr(test, ts(optional))]
+    pub invitations: Option<EndedInvitations>,
 }
 
 impl Erased {
@@ -240,6 +263,7 @@ impl Erased {
             let former = self.former.join(", ");
             lines.push(format!("that includes the former accounts {former}"));
         }
+        lines.extend(self.invitations.iter().flat_map(|it| it.lines(&self.user)));
         let later = |node: &UnconfirmedNode| {
             format!(
                 "{} has not confirmed; it erases its copy when it is reached",
@@ -276,6 +300,16 @@ impl ExtensionBody {
             ExtensionBody::Team(team) => team.lines(),
             ExtensionBody::TeamInvitation(invitation) => invitation.lines(None, time),
             ExtensionBody::Erased(erased) => erased.lines(),
+            ExtensionBody::Banned(banned) => banned.lines(time),
+            ExtensionBody::WaysIn { ways, .. } => ways.iter().map(|way| way.line(&time)).collect(),
+            ExtensionBody::AccessEnded { ended, more } => {
+                let lines = ended.iter().map(|text| format!("ended: {text}"));
+                lines
+                    .chain((*more > 0).then(|| format!("and {more} more")))
+                    .collect()
+            }
+            ExtensionBody::SecondFactor(status) => status.lines(),
+            ExtensionBody::SecondFactorPolicy(policy) => policy.lines(),
             ExtensionBody::Expired { room, before } => {
                 let room = room.as_deref().unwrap_or("the chat");
                 vec![format!(
@@ -313,6 +347,7 @@ impl ExtensionBody {
             | ExtensionBody::LoadHistory { .. }
             | ExtensionBody::Receipts { .. }
             | ExtensionBody::AlarmCounts { .. }
+            | ExtensionBody::SecondFactorNeeded { .. }
             | ExtensionBody::Located { .. } => Vec::new(),
         }
     }

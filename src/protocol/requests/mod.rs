@@ -8,6 +8,7 @@
 //! - `frames` has the frames of the extensions.
 //! - `entries` has the items of the lists in these frames.
 //! - `lists` joins the pages of long lists.
+//! - `second_factor` and `ways_in` have the frames about two-factor authentication, and about all that acts as a person.
 //! - `team` has the team's settings and its invitation.
 //! - `fields` parses the fields of an extension request.
 
@@ -15,18 +16,22 @@ mod entries;
 mod fields;
 mod frames;
 mod lists;
+mod second_factor;
 #[macro_use]
 mod table_macro;
 mod table;
 mod team;
+mod ways_in;
 
 use serde::Serialize;
 
 pub use self::entries::*;
 pub use self::frames::*;
 pub use self::lists::*;
+pub use self::second_factor::*;
 pub use self::table::*;
 pub use self::team::*;
+pub use self::ways_in::*;
 use super::decode::{Rejected, decode};
 use super::{ClientFrame, ErrorCode, Re, RoomName, RoomRef, ServerFrame};
 use crate::ServerFrameExt;

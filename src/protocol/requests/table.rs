@@ -7,7 +7,9 @@
 use super::Relay::Forward;
 use super::RoomUse::{Joined, Names, NoRoom};
 use super::fields::{Field, Fields};
-use super::{InvitationAction, Rate, Relay, Right, RoomCounts, RoomReceipts, Rule};
+use super::{
+    FactorAction, Hidden, InvitationAction, Rate, Relay, Right, RoomCounts, RoomReceipts, Rule,
+};
 use crate::ClientFrame::*;
 use crate::accounts::{AccountRequest as A, UserRef};
 use crate::notify::{NotifyLevel, TargetKind, TargetText};
@@ -137,6 +139,23 @@ requests! {
         "audit_log" AuditLog { room: Option<RoomRef>, before: Option<Ts>, limit: Option<u32> } => Person, Other, NoRoom, Forward;
         /// Asks how many alarms there are of each kind.
         "alarm_counts" AlarmCounts {} => Anybody, Other, NoRoom, Forward;
+        /// Bans a person as `remove` does, and tells all that has ended with it.
+        "ban" Ban { user: UserRef, why: Option<String> } => Person, Other, NoRoom, Forward;
+        /// Gives somebody another name as `nick` does, and says whether the former one stays theirs for 90 days.
+        "rename" Rename { user: UserRef, name: String, keep_former: bool } => Person, Other, NoRoom, Forward;
+        /// Lists all that acts as the user beside their devices, in pages.
+        "ways_in" WaysIn { after: Option<String> } => Person, Other, NoRoom, Forward;
+        /// Ends one entry of `ways_in`. Without `id`, ends all of them and all other devices, after a new password.
+        "end_access" EndAccess { id: Option<String> } => Person, Other, NoRoom, Forward;
+        /// Asks for the user's second factor, after the action if there is one.
+        "second_factor" SecondFactor {
+            action: Option<FactorAction>, setup: Option<String>, code: Option<Hidden>, password: Option<Hidden>
+        } => Person, Other, NoRoom, Forward;
+        /// Gives the code for the next `user_join` or `password`. `setup` is the `id` of the setup that the code is from.
+        "one_time_code" OneTimeCode { code: Hidden, setup: Option<String> } => Anybody, Other, NoRoom, Forward;
+        /// Asks who has a second factor. An owner can require one, and a shell can `reset` a member's.
+        "second_factor_policy" SecondFactorPolicy { required: Option<bool>, reset: Option<UserRef> }
+            => Person, Other, NoRoom, Forward;
     }
 }
 

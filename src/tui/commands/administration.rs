@@ -7,7 +7,7 @@ use chat_protocol::requests::{ExtensionRequest, PeopleList, team_request};
 use chat_protocol::{ClientFrame, Refusal, RoomName, RoomRef, UserName};
 
 use super::support::{reject, send_if_online, split_word};
-use crate::dialogs::former_user;
+use crate::dialogs::{former_user, password_prompt};
 use crate::model::event::Effect;
 use crate::model::outcome::Outcome;
 use crate::model::state::extensions::{Asked, Purpose};
@@ -68,14 +68,47 @@ pub(super) fn nick(state: &mut State, arguments: &str) -> Outcome {
     )])
 }
 
+pub(super) fn sign_in(state: &mut State, arguments: &str) -> Outcome {
+    let name = UserName::parse(arguments).map_err(|refusal| refusal.message)?;
+    if state
+        .me
+        .as_ref()
+        .is_some_and(|me| me.member && me.name == name.as_str())
+    {
+        return reject("you are signed in to that account");
+    }
+    password_prompt::ask_to_sign_in(state, name)?;
+    Ok(Vec::new())
+}
+
 pub(super) fn rename(state: &mut State, arguments: &str) -> Outcome {
-    let (user, name) = parse_user(state, arguments)?;
+    let (user, rest) = parse_user(state, arguments)?;
+    let (name, former) = split_word(&rest);
     if name.is_empty() {
         return reject("which new name? /rename NAME NEWNAME");
     }
-    let name = UserName::parse(&name).map_err(|refusal| refusal.message)?;
-    let user = Some(user);
-    ask(state, AccountRequest::Nick { name, user })
+    let name = UserName::parse(name).map_err(|refusal| refusal.message)?;
+    match former {
+        "free" => ask(
+            state,
+            AccountRequest::Nick {
+                name,
+                user: Some(user),
+            },
+        ),
+        "keep" => {
+            let (name, keep_former) = (name.to_string(), true);
+            state.ask_extension(
+                Purpose::Show,
+                ExtensionRequest::Rename {
+                    user,
+                    name,
+                    keep_former,
+                },
+            )
+        }
+        _ => reject("does the former name stay theirs for 90 days? Add keep, or free"),
+    }
 }
 
 pub(super) fn invite(state: &mut State, arguments: &str) -> Outcome {
@@ -95,34 +128,6 @@ pub(super) fn team(state: &mut State, arguments: &str) -> Outcome {
 pub(super) fn reset(state: &mut State, arguments: &str) -> Outcome {
     let (user, _) = parse_user(state, arguments)?;
     ask(state, AccountRequest::Ticket(NewTicket::Password { user }))
-}
-
-pub(super) fn devices(state: &mut State, _: &str) -> Outcome {
-    if !state.extensions.are_sent {
-        return ask(state, AccountRequest::Devices);
-    }
-    state.ask_extension(
-        Purpose::Devices { so_far: Vec::new() },
-        ExtensionRequest::ListDevices { after: None },
-    )
-}
-
-pub(super) fn sign_out(state: &mut State, arguments: &str) -> Outcome {
-    if arguments == "others" {
-        let (device, others) = (None, true);
-        return ask(state, AccountRequest::SignOut { device, others });
-    }
-    let number = arguments.parse::<usize>().ok();
-    let chosen = number.and_then(|number| state.devices.get(number.checked_sub(1)?).cloned());
-    match chosen {
-        Some(device) => {
-            let (device, others) = (Some(device), false);
-            ask(state, AccountRequest::SignOut { device, others })
-        }
-        None => reject(
-            "which device? /devices numbers them; /signout others signs out all but this one",
-        ),
-    }
 }
 
 pub(super) fn app(state: &mut State, arguments: &str) -> Outcome {
@@ -224,7 +229,15 @@ pub(super) fn unban(state: &mut State, arguments: &str) -> Outcome {
 
 fn remove(state: &mut State, arguments: &str, on: bool) -> Outcome {
     let (user, why) = parse_user(state, arguments)?;
-    ask(state, AccountRequest::Remove { user, on, why })
+    let request = ExtensionRequest::Ban {
+        user: user.clone(),
+        why: Some(why.clone()),
+    };
+    let released = AccountRequest::Remove { user, on, why };
+    match on && state.has_current_node() {
+        true => state.ask_extension(Purpose::ShowOr(released), request),
+        false => ask(state, released),
+    }
 }
 
 /// Counts what would be erased. With `confirm` behind the name, erases it.

@@ -1,6 +1,6 @@
 //! Passes the user's input to the open [`Panel`].
 
-use crate::dialogs::{key_question, message_list};
+use crate::dialogs::{factor_prompt, key_question, message_list};
 use crate::files::reading;
 use crate::input::keys::{Action, ListAction};
 use crate::model::event::Effect;
@@ -9,7 +9,9 @@ use crate::model::state::State;
 
 /// Handles the keys that close, quit and redraw in every panel, and leaves all other input to the panel's handler.
 pub(crate) fn handle(state: &mut State, input: PanelInput<'_>) -> Vec<Effect> {
-    if let PanelInput::Key(key) = input {
+    if let PanelInput::Key(key) = input
+        && !matches!(state.panel, Some(Panel::SecondFactor(_)))
+    {
         match (state.keys.choice(key), state.keys.action(key)) {
             (Some(ListAction::Leave), _) | (None, Some(Action::Cancel | Action::Interrupt)) => {
                 state.panel = state.panel.take().and_then(Panel::below);
@@ -24,6 +26,7 @@ pub(crate) fn handle(state: &mut State, input: PanelInput<'_>) -> Vec<Effect> {
         None => Vec::new(),
         Some(Panel::Image(_)) => reading::handle_in_viewer(state, input),
         Some(Panel::KeyQuestion(..)) => key_question::handle(state, input),
+        Some(Panel::SecondFactor(_)) => factor_prompt::handle(state, input),
         Some(Panel::Messages(_)) => message_list::handle(state, input),
     }
 }

@@ -32,7 +32,7 @@ pub fn submit(state: &mut State) -> Vec<Effect> {
         .is_some_and(is_password)
     {
         state.composer_mut().reset();
-        state.flash_news("that was your new password: it was not sent, and once was enough");
+        state.flash_news("that was your new password: it was not sent");
         return Vec::new();
     }
     let composer = state.composer_mut();

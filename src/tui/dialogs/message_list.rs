@@ -74,7 +74,7 @@ fn shown(state: &mut State) -> Option<&mut MessageList> {
     match state.panel.as_mut()? {
         Panel::Messages(list) => Some(list),
         Panel::Image(viewer) => viewer.list.as_deref_mut(),
-        Panel::KeyQuestion(..) => None,
+        Panel::KeyQuestion(..) | Panel::SecondFactor(_) => None,
     }
 }
 

@@ -1,5 +1,6 @@
 //! Handlers for the panels and prompts over the chat.
 
+pub(crate) mod factor_prompt;
 pub(super) mod former_user;
 pub(super) mod key_question;
 pub(super) mod message_list;

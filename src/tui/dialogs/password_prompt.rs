@@ -1,10 +1,14 @@
 //! The prompt for a password: to sign in as a member, or to choose a new password. The screen shows a dot for each
 //! character. The client does not write the text into the input history, a draft or a file.
 
+use super::factor_prompt;
+use crate::model::factor_prompt::FactorPurpose;
+use crate::model::state::extensions::Purpose;
 use chat_client::Command;
 use chat_protocol::accounts::{AccountRequest, TicketCode};
 use chat_protocol::error::ErrorCode;
 use chat_protocol::password::{PASSWORD_CHARS_MIN, Password};
+use chat_protocol::requests::ExtensionRequest;
 use chat_protocol::server::{ErrorFrame, Session};
 use chat_protocol::{ClientFrame, UserName};
 
@@ -24,7 +28,15 @@ pub fn ask_after_refusal(state: &mut State, name: &UserName, error: &ErrorFrame)
     if error.code == ErrorCode::BadToken {
         state.ticket = None;
     }
-    let purpose = match (&state.ticket, error.code) {
+    if factor_prompt::ask_after_refusal(state, &error.message) {
+        return true;
+    }
+    // A member who has opened an invitation signs in, and keeps the invitation only for another name.
+    let attempt = state.extensions.factor.attempt.take();
+    let signs_in =
+        error.member || matches!(attempt, Some(FactorPurpose::SignIn(Command::SignIn { .. })));
+    let ticket = state.ticket.clone().filter(|_| !signs_in);
+    let purpose = match (&ticket, error.code) {
         (Some(ticket), ErrorCode::BadPassword) => PasswordPurpose::Ticket {
             ticket: ticket.clone(),
             name: name.clone(),
@@ -55,7 +67,7 @@ pub fn ask_after_refusal(state: &mut State, name: &UserName, error: &ErrorFrame)
         ErrorCode::NameTaken => {
             format!("{name} belongs to somebody with a password. If that is you, sign in.")
         }
-        _ if state.ticket.is_none() => {
+        _ if ticket.is_none() => {
             format!(
                 "{}. This is for the password of {name}; Ctrl+C is for another name. A code works too: /code CODE",
                 error.message
@@ -67,6 +79,49 @@ pub fn ask_after_refusal(state: &mut State, name: &UserName, error: &ErrorFrame)
     prompt.is_ready = is_ready;
     state.overlay = Overlay::Password(prompt);
     true
+}
+
+/// Asks for the password of this account. Whatever the answer, the present user keeps their name.
+pub(crate) fn ask_to_sign_in(state: &mut State, name: UserName) -> Result<(), String> {
+    if !state.is_secure {
+        return Err(
+            "others could read a password on the way to this node; sign in with a code: /code CODE"
+                .to_owned(),
+        );
+    }
+    state.ticket = None;
+    let (why, free) = (
+        format!("The password of {name}. A code works too: /code CODE"),
+        name.clone(),
+    );
+    state.overlay = Overlay::Password(PasswordPrompt::new(
+        PasswordPurpose::SignIn { name, free },
+        why,
+    ));
+    Ok(())
+}
+
+/// Handles `/signout all`: ends everything but this device, after a new password if the member has one.
+pub(crate) fn secure_account(state: &mut State, has_password: bool) {
+    if !has_password {
+        return end_access(state);
+    }
+    match ask_for_new(state) {
+        Ok(()) => state.extensions.is_securing_account = true,
+        Err(why) => state.flash_error(why),
+    }
+    if let Overlay::Password(prompt) = &mut state.overlay {
+        prompt.why = format!(
+            "This ends your other devices, apps, webhooks and links, and takes a new password. {}",
+            prompt.why
+        );
+    }
+}
+
+fn end_access(state: &mut State) {
+    if let Err(why) = state.ask_extension(Purpose::Show, ExtensionRequest::EndAccess { id: None }) {
+        state.flash_error(why);
+    }
 }
 
 /// Returns the code in a line like `/code K7QF2M4Z`, or in a link with a code. The user can type such a line into the
@@ -119,6 +174,7 @@ pub fn use_code_at_start(state: &mut State, ticket: TicketCode, name: UserName) 
 /// # Errors
 /// The reason why the user cannot choose a password now.
 pub fn ask_for_new(state: &mut State) -> Result<(), String> {
+    state.extensions.is_securing_account = false;
     state.check_online()?;
     if !state.is_secure {
         return Err(NOT_SECURE.to_owned());
@@ -225,24 +281,29 @@ fn submit(state: &mut State) -> Vec<Effect> {
             return Vec::new();
         }
     };
+    if !is_confirmed(prompt, &password) {
+        return Vec::new();
+    }
     match &prompt.purpose {
         PasswordPurpose::SignIn { name, .. } => {
             let name = name.clone();
-            state.overlay = Overlay::None;
-            vec![Effect::Net(Command::SignIn { name, password })]
+            sign_in(state, Command::SignIn { name, password })
         }
         PasswordPurpose::Ticket { ticket, name } => {
-            let (ticket, name) = (ticket.clone(), name.clone());
-            state.overlay = Overlay::None;
-            vec![Effect::Net(Command::UseTicket {
-                ticket,
-                name,
-                password: Some(password),
-            })]
+            let (ticket, name, password) = (ticket.clone(), name.clone(), Some(password));
+            sign_in(
+                state,
+                Command::UseTicket {
+                    ticket,
+                    name,
+                    password,
+                },
+            )
         }
         PasswordPurpose::Current => {
             let old = Some(password);
-            let why = "The new password. It signs out your other devices.";
+            let why =
+                "The new password. It signs out your other devices, and ends your invitations.";
             *prompt = PasswordPrompt::new(PasswordPurpose::New { old }, why);
             Vec::new()
         }
@@ -250,12 +311,39 @@ fn submit(state: &mut State) -> Vec<Effect> {
             let (new, old) = (password, old.clone());
             state.overlay = Overlay::None;
             state.chosen_password = Some(new.clone());
+            factor_prompt::remember(state, FactorPurpose::LostPassword(new.clone()));
             vec![state.send_request(
                 PendingRequest::Password,
                 ClientFrame::Account(AccountRequest::Password { new, old }),
             )]
         }
     }
+}
+
+/// A new password is typed twice, because a typo in it would lock the user out.
+fn is_confirmed(prompt: &mut PasswordPrompt, password: &Password) -> bool {
+    if matches!(
+        prompt.purpose,
+        PasswordPurpose::SignIn { .. } | PasswordPurpose::Current
+    ) {
+        return true;
+    }
+    let why = match prompt.first.take() {
+        Some(first) if first == *password => return true,
+        Some(_) => "The two differ. Choose the password again; Tab shows it.",
+        None => {
+            prompt.first = Some(password.clone());
+            "Type it once more, to rule out a typo."
+        }
+    };
+    why.clone_into(&mut prompt.why);
+    false
+}
+
+fn sign_in(state: &mut State, command: Command) -> Vec<Effect> {
+    state.overlay = Overlay::None;
+    factor_prompt::remember(state, FactorPurpose::SignIn(command.clone()));
+    vec![Effect::Net(command)]
 }
 
 /// Handles the node's confirmation that it has stored the new password.
@@ -267,12 +355,21 @@ pub fn stored(state: &mut State, session: &Session) {
         "{} is yours now: sign in with this password on your other devices",
         session.user
     ));
+    state.extensions.factor = Default::default();
+    if std::mem::take(&mut state.extensions.is_securing_account) {
+        end_access(state);
+    }
 }
 
 /// Asks for a new password again, because the node has refused the one that the user has just chosen.
 pub fn refused(state: &mut State, error: &ErrorFrame) {
+    if factor_prompt::ask_after_refusal(state, &error.message) {
+        return;
+    }
+    let is_securing_account = state.extensions.is_securing_account;
     match ask_for_new(state) {
         Ok(()) => {
+            state.extensions.is_securing_account = is_securing_account;
             if let Overlay::Password(prompt) = &mut state.overlay {
                 prompt.why.clone_from(&error.message);
             }

@@ -41,7 +41,7 @@ fn chosen_files(state: &State) -> Result<Vec<FileLink>, &'static str> {
         (Some(Panel::Messages(shown)), _) => shown.list.chosen().map_or(Vec::new(), files_of),
         (None, Some(SelectedMessage::Post(post))) => files_of(&post.message),
         (None, Some(SelectedMessage::Pending(_))) => return Err("no node has it yet"),
-        (None, None) | (Some(Panel::KeyQuestion(..)), _) => Vec::new(),
+        (None, None) | (Some(Panel::KeyQuestion(..) | Panel::SecondFactor(_)), _) => Vec::new(),
     };
     match (state.extensions.are_sent, files.is_empty()) {
         (false, _) => Err("this program cannot fetch files"),
@@ -110,7 +110,7 @@ pub(crate) fn view(state: &mut State) -> Outcome {
     }
     let list = match state.panel.take() {
         Some(Panel::Messages(list)) => Some(list),
-        Some(Panel::Image(_) | Panel::KeyQuestion(..)) | None => None,
+        Some(Panel::Image(_) | Panel::KeyQuestion(..) | Panel::SecondFactor(_)) | None => None,
     };
     let at = 0;
     state.panel = Some(Panel::Image(Viewer { images, at, list }));

@@ -4,6 +4,7 @@ pub(crate) mod device_settings;
 pub(crate) mod directory;
 pub(crate) mod draft;
 pub mod event;
+pub(crate) mod factor_prompt;
 pub(crate) mod files;
 pub(crate) mod former_user;
 pub(crate) mod held_back;

@@ -1,6 +1,7 @@
 //! The panels of later features. [`Overlay`](super::state::Overlay) is public, and a new variant would break programs
 //! that match on it.
 
+use super::factor_prompt::FactorPrompt;
 use chat_protocol::Uid;
 use chat_protocol::bridge::ssh_session::KeyFingerprint;
 use crossterm::event::KeyEvent;
@@ -17,6 +18,7 @@ pub(crate) enum Panel {
     Image(Viewer),
     /// Asks whether this SSH key shall sign this user in from now on.
     KeyQuestion(KeyFingerprint, Uid),
+    SecondFactor(Box<FactorPrompt>),
 }
 
 impl Panel {
@@ -24,7 +26,7 @@ impl Panel {
     pub(crate) fn below(self) -> Option<Panel> {
         match self {
             Panel::Image(viewer) => viewer.list.map(Panel::Messages),
-            Panel::Messages(_) | Panel::KeyQuestion(..) => None,
+            Panel::Messages(_) | Panel::KeyQuestion(..) | Panel::SecondFactor(_) => None,
         }
     }
 }

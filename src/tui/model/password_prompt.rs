@@ -20,6 +20,8 @@ pub struct PasswordPrompt {
     /// False if the prompt has appeared unexpectedly, so that the user may still be typing a message. The prompt then
     /// ignores all characters until Enter, so that the message does not become a password.
     pub(crate) is_ready: bool,
+    /// A new password that has been typed once.
+    pub(crate) first: Option<Password>,
 }
 
 /// The purpose of the typed password.
@@ -44,6 +46,7 @@ impl PasswordPrompt {
             typed: String::new(),
             is_readable: false,
             is_ready: true,
+            first: None,
         })
     }
 

@@ -126,6 +126,7 @@ fn connected(state: &mut State, session: Session) -> Vec<Effect> {
     state.node_key = session.node_key;
     state.rank = session.rank;
     state.ticket = None;
+    state.extensions.factor = Default::default();
     if matches!(state.overlay, Overlay::Name { .. } | Overlay::Password(_)) {
         state.overlay = Overlay::None;
     }

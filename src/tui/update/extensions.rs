@@ -1,6 +1,8 @@
 //! Handles the answers to the requests of [`State::ask_extension`], and the frames that came after version 0.2.0.
 
+use crate::dialogs::{factor_prompt, password_prompt};
 use chat_protocol::accounts::AccountRequest;
+use chat_protocol::requests::WayIn;
 use chat_protocol::requests::{
     AnyFrame, AnyRequest, Erased, ExtensionBody, ExtensionFrame, ExtensionRequest, devices_answer,
     may_be_cut,
@@ -29,6 +31,10 @@ pub(super) fn handle_frame(state: &mut State, frame: ExtensionFrame) -> Vec<Effe
     }
     if let ExtensionBody::SignOnDue { until, .. } = &frame.body {
         remind_of_sign_on(state, &frame.body, until.is_some());
+        return Vec::new();
+    }
+    if let ExtensionBody::SecondFactorNeeded { setup } = frame.body {
+        factor_prompt::needed(state, setup.map(|it| *it));
         return Vec::new();
     }
     match state.take_purpose(frame.re.as_ref()) {
@@ -92,7 +98,11 @@ pub(super) fn answer(state: &mut State, purpose: Purpose, frame: AnyFrame) -> Ve
                 return ask_next(state, Purpose::Devices { so_far }, request);
             }
             responses::account_answer(state, &devices_answer(so_far, undo_until));
-            Vec::new()
+            ask_next(
+                state,
+                Purpose::WaysIn { so_far: Vec::new() },
+                ExtensionRequest::WaysIn { after: None },
+            )
         }
         (Purpose::Audit(_), body) => {
             if let ExtensionBody::AuditLog { entries, more } = &body {
@@ -106,11 +116,50 @@ pub(super) fn answer(state: &mut State, purpose: Purpose, frame: AnyFrame) -> Ve
             Vec::new()
         }
         (Purpose::Team(asked), body) => team::answer(state, asked, body),
+        (purpose, body) => answer_about_account(state, purpose, body),
+    }
+}
+
+fn answer_about_account(state: &mut State, purpose: Purpose, body: ExtensionBody) -> Vec<Effect> {
+    match (purpose, body) {
+        (Purpose::WaysIn { mut so_far }, ExtensionBody::WaysIn { ways, next }) => {
+            so_far.extend(ways);
+            if next.is_some() {
+                return ask_next(
+                    state,
+                    Purpose::WaysIn { so_far },
+                    ExtensionRequest::WaysIn { after: next },
+                );
+            }
+            show_ways_in(state, so_far);
+        }
+        (Purpose::SecureAccount, ExtensionBody::SecondFactor(status)) => {
+            password_prompt::secure_account(state, status.has_password)
+        }
+        (_, ExtensionBody::SecondFactor(status)) if let Some(setup) = status.setup.clone() => {
+            factor_prompt::set_up(state, setup, status.has_password, None);
+        }
+        (_, ExtensionBody::Done {}) => state.show_flash("done"),
         (_, body) => {
+            if matches!(body, ExtensionBody::AccessEnded { .. }) {
+                state.show_flash("done");
+            }
             show(state, &body);
-            Vec::new()
         }
     }
+    Vec::new()
+}
+
+/// Continues the numbers of the devices for all that `/signout` can end.
+fn show_ways_in(state: &mut State, ways: Vec<WayIn>) {
+    let (numbered, others): (Vec<_>, Vec<_>) = ways.into_iter().partition(|way| way.can_end);
+    let line = |way: &WayIn| way.line(|ts| state.format_time(ts, "%Y-%m-%d %H:%M"));
+    let numbers = (state.devices.len() + 1..).zip(&numbered);
+    let mut lines = Vec::from_iter(numbers.map(|(number, way)| format!("{number}  {}", line(way))));
+    lines.extend(others.iter().map(|way| format!("-  {}", line(way))));
+    lines.push("/signout NUMBER ends one; /signout all ends everything but this device".to_owned());
+    state.extensions.ways_in = numbered.into_iter().map(|way| way.id).collect();
+    show_lines(state, &lines);
 }
 
 fn remind_of_sign_on(state: &mut State, body: &ExtensionBody, is_due: bool) {
@@ -149,7 +198,15 @@ fn show(state: &mut State, body: &ExtensionBody) {
     if let ExtensionBody::AuditLog { more: true, .. } = body {
         lines.push("/audit older shows them".to_owned());
     }
-    if let Some(room) = state.room().map(|room| room.name.clone()) {
+    show_lines(state, &lines);
+}
+
+fn show_lines(state: &mut State, lines: &[String]) {
+    if let Some(room) = state
+        .room()
+        .filter(|_| !lines.is_empty())
+        .map(|room| room.name.clone())
+    {
         state.add_note(&room, sanitize_text(&lines.join("\n"), true));
     }
 }
@@ -157,7 +214,18 @@ fn show(state: &mut State, body: &ExtensionBody) {
 fn released_answer(state: &mut State, purpose: Purpose, frame: ServerFrame) -> Vec<Effect> {
     match (purpose, frame) {
         (Purpose::Monitor(request), _) => monitor::take_refusal(state, &request),
-        (Purpose::Audit(request), ServerFrame::Error(error))
+        (Purpose::WaysIn { .. }, ServerFrame::Error(error))
+            if error.code == ErrorCode::UnknownType => {}
+        (
+            Purpose::TurnFactorOn {
+                setup,
+                has_password,
+            },
+            ServerFrame::Error(error),
+        ) if error.code == ErrorCode::BadPassword => {
+            factor_prompt::set_up(state, setup, has_password, Some(&error.message));
+        }
+        (Purpose::Audit(request) | Purpose::ShowOr(request), ServerFrame::Error(error))
             if error.code == ErrorCode::UnknownType =>
         {
             return ask_next(state, Purpose::Show, ClientFrame::Account(request));

@@ -327,6 +327,13 @@ fn show_account_answer(state: &mut State, answer: &AccountAnswer) {
     let mut lines = account_lines(state, answer);
     if let AccountAnswer::Ticket(ticket) = answer {
         lines.extend(former_user::explain(state, ticket));
+        let is_looked_up = ticket.ticket.is_none() && ticket.r#for == "invite";
+        if let Some(me) = state.me.as_ref().filter(|me| me.member && is_looked_up) {
+            let name = &me.name;
+            lines = vec![format!(
+                "you are signed in as {name}, and need no invitation; /code with it once more makes a second account"
+            )];
+        }
     }
     if let AccountAnswer::Audit { more: true, .. } = answer {
         lines.push("/audit older shows them".to_owned());

@@ -19,7 +19,7 @@ const MARGIN: i32 = 2;
 
 /// A QR code with its margin. A cell of the terminal is about twice as high as wide, so it shows two modules, one above
 /// the other.
-struct QrPicture(QrCode);
+pub(super) struct QrPicture(QrCode);
 
 pub fn draw(state: &State, link: &NewLink, screen: Rect, buffer: &mut Buffer) {
     let width = screen.width.min(COLUMNS_MAX);
@@ -58,7 +58,7 @@ pub fn draw(state: &State, link: &NewLink, screen: Rect, buffer: &mut Buffer) {
 
 impl QrPicture {
     /// Encodes the text, or returns `None` if it is too long for a QR code.
-    fn new(text: &str) -> Option<QrPicture> {
+    pub(super) fn new(text: &str) -> Option<QrPicture> {
         let code = QrCode::encode_text(text, QrCodeEcc::Low);
         code.ok().map(QrPicture)
     }
@@ -68,16 +68,16 @@ impl QrPicture {
         self.0.size() + 2 * MARGIN
     }
 
-    fn columns(&self) -> u16 {
+    pub(super) fn columns(&self) -> u16 {
         u16::try_from(self.side()).unwrap_or(u16::MAX)
     }
 
-    fn rows(&self) -> u16 {
+    pub(super) fn rows(&self) -> u16 {
         self.columns().div_ceil(2)
     }
 
     /// Draws the code in black on white, because some cameras do not read inverted ones.
-    fn draw(&self, left: u16, top: u16, buffer: &mut Buffer) {
+    pub(super) fn draw(&self, left: u16, top: u16, buffer: &mut Buffer) {
         let colour = |x: i32, y: i32| match self.0.get_module(x - MARGIN, y - MARGIN) {
             true => Color::Black,
             false => Color::White,

@@ -4,6 +4,7 @@
 mod command_list;
 mod composer;
 mod drawing;
+mod factor_prompt;
 mod files;
 mod heading;
 pub mod help;
@@ -73,6 +74,9 @@ fn draw_overlay(state: &State, cursor: Option<Position>, frame: &mut Frame<'_>) 
         Some(Panel::KeyQuestion(key, _)) => {
             key_question::draw(state, key, frame.area(), frame.buffer_mut());
             None
+        }
+        Some(Panel::SecondFactor(prompt)) => {
+            factor_prompt::draw(state, prompt, frame.area(), frame.buffer_mut())
         }
         Some(Panel::Messages(list)) => {
             message_list::draw(state, list, frame.buffer_mut());

@@ -59,6 +59,7 @@ pub fn draw_password(
     buffer: &mut Buffer,
 ) -> Option<Position> {
     let titles = match prompt.purpose {
+        _ if prompt.first.is_some() => ("the same password again", "goes on", "cancels"),
         PasswordPurpose::SignIn { .. } => ("password", "signs in", "cancels"),
         PasswordPurpose::Current => ("current password", "goes on", "cancels"),
         PasswordPurpose::Ticket { .. } => ("choose a password", "joins", "cancels"),
@@ -73,7 +74,7 @@ pub fn draw_password(
 
 /// Draws a prompt with the explanation `why` above the input line. The parameters `send` and `interrupt` describe what
 /// Enter and Ctrl+C do. `cursor_cell` is the cursor's position in the text `typed`.
-fn draw_prompt(
+pub(super) fn draw_prompt(
     state: &State,
     (title, send, interrupt): (&str, &str, &str),
     why: &str,

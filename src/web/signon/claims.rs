@@ -51,7 +51,7 @@ impl Rules {
         let is_subject = |text: &&str| {
             (1..=SUBJECT_BYTES_MAX).contains(&text.len()) && !text.contains(char::is_control)
         };
-        let subject = claims.values("sub").next().filter(is_subject);
+        let subject = claims.texts("sub").next().filter(is_subject);
         let subject = subject.ok_or_else(|| {
             Failure::untrusted(format!(
                 "the user's id must be one line of 1 to {SUBJECT_BYTES_MAX} bytes"
@@ -62,7 +62,18 @@ impl Rules {
             .or_else(|| claims.proposal("email"))
             .unwrap_or_default();
         let matches = |rules: &[Rule]| rules.iter().any(|rule| rule.matches(claims));
+        let left_out = |rules: &[Rule]| {
+            let mut names = rules.iter().filter_map(Rule::claim);
+            names
+                .find(|name| claims.leaves_out(name))
+                .map(str::to_owned)
+        };
         if !matches(&self.allow) {
+            if let Some(claim) = left_out(&self.allow) {
+                return Err(Failure::untrusted(format!(
+                    "the provider leaves out this person's {claim}, as Entra does beyond 200; a rule for a role avoids that"
+                )));
+            }
             let has = self.compared_claims(claims);
             tracing::info!(subject, user = name, has, "no --signon-allow matches");
             return Err(Failure::not_allowed(&name));
@@ -71,13 +82,15 @@ impl Rules {
             subject: subject.to_owned(),
             name,
             full_name: claims.proposal("name"),
-            admin: (!self.admin.is_empty()).then(|| matches(&self.admin)),
+            // An unknown list is not an empty one, and demotes nobody.
+            admin: Some(matches(&self.admin))
+                .filter(|is| *is || (!self.admin.is_empty() && left_out(&self.admin).is_none())),
         })
     }
 
     /// Returns whether the set has every claim that a rule reads.
     pub fn can_judge(&self, set: &ClaimSet) -> bool {
-        let has = |name: &str| set.get(name).is_some_and(|value| !value.is_null());
+        let has = |name: &str| claim(set, name).is_some_and(|value| !value.is_null());
         let mut names = self.allow.iter().chain(&self.admin).filter_map(Rule::claim);
         names.all(|name| has(name) && (name != "email" || has("email_verified")))
     }
@@ -88,7 +101,7 @@ impl Rules {
         names.sort_unstable();
         names.dedup();
         let listed = names.into_iter().map(|name| {
-            let mut values: Vec<&str> = claims.values(name).collect();
+            let mut values: Vec<String> = claims.values(name).collect();
             values.sort_unstable();
             values.dedup();
             let is_unverified = name == "email" && !claims.0.iter().any(has_verified_email);
@@ -115,7 +128,7 @@ impl Rule {
                 let mut addresses = verified.flat_map(|set| values_in(set, "email"));
                 addresses.any(|address| address.eq_ignore_ascii_case(value))
             }
-            Rule::Claim { name, value } => claims.values(name).any(|has| has == value),
+            Rule::Claim { name, value } => claims.values(name).any(|has| has == *value),
         }
     }
 }
@@ -148,24 +161,55 @@ impl fmt::Display for Rule {
 }
 
 impl Claims {
-    fn values<'a>(&'a self, name: &'a str) -> impl Iterator<Item = &'a str> {
+    fn values<'a>(&'a self, name: &'a str) -> impl Iterator<Item = String> {
         self.0.iter().flat_map(move |set| values_in(set, name))
     }
 
+    fn texts<'a>(&'a self, name: &'a str) -> impl Iterator<Item = &'a str> {
+        self.0.iter().filter_map(move |set| set.get(name)?.as_str())
+    }
+
+    /// Returns whether the provider only points to the claim (OpenID Connect Core, 5.6.2).
+    fn leaves_out(&self, name: &str) -> bool {
+        let points = |set: &ClaimSet| {
+            set.get("_claim_names")
+                .is_some_and(|names| names.get(name).is_some())
+                || (name == "groups" && set.contains_key("hasgroups"))
+        };
+        self.0.iter().any(points) && self.0.iter().all(|set| claim(set, name).is_none())
+    }
+
     fn proposal(&self, name: &str) -> Option<String> {
-        let mut texts = self.values(name).map(|text| clean(text.trim(), false));
+        let mut texts = self.texts(name).map(|text| clean(text.trim(), false));
         texts.find(|text| (1..=PROPOSAL_BYTES_MAX).contains(&text.len()))
     }
 }
 
-/// A claim is a string or a list of strings.
-fn values_in<'a>(set: &'a ClaimSet, name: &'a str) -> impl Iterator<Item = &'a str> {
-    let values: &[Value] = match set.get(name) {
-        Some(Value::Array(list)) => list,
-        Some(one) => std::slice::from_ref(one),
-        None => &[],
+/// Finds a claim by its name, or else by a path such as Keycloak's `realm_access.roles`. Names may have dots too.
+fn claim<'a>(set: &'a ClaimSet, name: &str) -> Option<&'a Value> {
+    set.get(name).or_else(|| {
+        let mut dots = name.match_indices('.').map(|(at, _)| at);
+        dots.find_map(|at| claim(set.get(&name[..at])?.as_object()?, &name[at + 1..]))
+    })
+}
+
+/// A claim is one value, a list of them, or an object whose keys are the values, as Zitadel's roles are.
+fn values_in(set: &ClaimSet, name: &str) -> Vec<String> {
+    let text = |value: &Value| match value {
+        Value::String(text) => Some(text.clone()),
+        Value::Bool(_) | Value::Number(_) => Some(value.to_string()),
+        Value::Null | Value::Array(_) | Value::Object(_) => None,
     };
-    values.iter().filter_map(Value::as_str)
+    match claim(set, name) {
+        Some(Value::Array(list)) => list.iter().filter_map(text).collect(),
+        Some(Value::Object(entries)) => {
+            let held = entries
+                .iter()
+                .filter(|(_, value)| !matches!(value, Value::Null | Value::Bool(false)));
+            held.map(|(key, _)| key.clone()).collect()
+        }
+        one => Vec::from_iter(one.and_then(text)),
+    }
 }
 
 /// Some providers, such as Amazon Cognito, send the flag as a string.
@@ -196,7 +240,11 @@ mod tests {
             ("groups=staff", json!(["ops", 7, "staff"]), true),
             ("groups=cn=staff,dc=org", json!(["cn=staff,dc=org"]), true),
             ("groups=staff", json!(["Staff", "staff-alumni"]), false),
-            ("groups=staff", json!({"staff": true}), false),
+            ("groups=staff", json!({"staff": {"1": "example.org"}}), true),
+            ("groups=staff", json!({"staff": false}), false),
+            ("groups.a.b=staff", json!({"a.b": ["staff"]}), true),
+            ("groups=true", json!(true), true),
+            ("groups=true", json!(false), false),
             ("groups=staff", Value::Null, false),
             ("any", Value::Null, true),
         ] {
@@ -221,6 +269,14 @@ mod tests {
         assert_eq!(admin(&[]).unwrap().admin, None);
         assert_eq!(admin(&["roles=b"]).unwrap().admin, Some(false));
         assert_eq!(admin(&["roles=b", "roles=a"]).unwrap().admin, Some(true));
+    }
+
+    #[test]
+    fn groups_that_the_provider_only_points_to_demote_nobody_and_are_named_in_a_refusal() {
+        let sets = [json!({"sub": "1", "_claim_names": {"groups": "src1"}})];
+        assert_eq!(admit("any", &["groups=admins"], &sets).unwrap().admin, None);
+        let refusal = admit("groups=staff", &[], &sets).unwrap_err();
+        assert!(refusal.message.contains("leaves out this person's groups"));
     }
 
     #[test]

@@ -22,15 +22,39 @@ pub enum Stage {
     Started(Attempt),
     Admitted(Person),
     Failed(Failure),
+    /// The rules have refused an account, so the next start lets the person choose another.
+    Refused(Prompt),
+}
+
+/// How the provider is asked for another account: the values of `prompt` in OpenID Connect.
+#[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize)]
+pub enum Prompt {
+    SelectAccount,
+    /// For providers that refuse the other.
+    Login,
 }
 
 /// The random values that bind the provider's answer to the browser that has asked for it.
-#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+#[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
 pub struct Attempt {
     pub state: String,
     pub nonce: String,
     /// The code verifier of PKCE.
     pub verifier: String,
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub prompt: Option<Prompt>,
+    /// The attempts of other tabs, the newest first.
+    #[serde(default, skip_serializing_if = "Vec::is_empty")]
+    pub earlier: Vec<Attempt>,
+}
+
+impl Attempt {
+    /// Returns this attempt and the earlier ones.
+    pub fn into_all(mut self) -> Vec<Attempt> {
+        let mut all = std::mem::take(&mut self.earlier);
+        all.insert(0, self);
+        all
+    }
 }
 
 /// The nonce with which a cookie was sealed. No other cookie has it.
@@ -61,7 +85,7 @@ impl Cookies {
     /// Returns the value of `Set-Cookie`. `id` must be random, and `now` is in seconds since 1970.
     pub fn seal(&self, scheme: Scheme, stage: &Stage, id: CookieId, now: u64) -> String {
         let seconds = match stage {
-            Stage::Started(_) => STARTED_SECONDS,
+            Stage::Started(_) | Stage::Refused(_) => STARTED_SECONDS,
             Stage::Admitted(_) | Stage::Failed(_) => RESULT_SECONDS,
         };
         let mut bytes = serde_json::to_vec(&(now + seconds, stage)).expect("plain data");
@@ -153,6 +177,7 @@ mod tests {
             state: "s".to_owned(),
             nonce: "n".to_owned(),
             verifier: "v".to_owned(),
+            ..Attempt::default()
         });
         for (stage, seconds) in [(admitted("a"), 300), (started, 600)] {
             let headers = sent(&cookies().seal(Scheme::Https, &stage, [7; 12], NOW));

@@ -8,7 +8,7 @@ use url::{Host, Url};
 /// Maximum bytes of an issuer, as in the node.
 const ISSUER_BYTES_MAX: usize = 512;
 
-/// A provider's name. Providers compare it letter by letter, so it stays as the operator has written it.
+/// A provider's name, as the operator has written it. The provider's own spelling may differ by a last slash.
 #[derive(Clone, Debug)]
 pub struct Issuer {
     text: String,
@@ -23,12 +23,15 @@ pub struct Document {
     token_endpoint: String,
     jwks_uri: String,
     userinfo_endpoint: Option<String>,
+    prompt_values_supported: Option<Vec<String>>,
     token_endpoint_auth_methods_supported: Option<Vec<String>>,
     authorization_response_iss_parameter_supported: Option<bool>,
 }
 
 #[derive(Debug)]
 pub struct Endpoints {
+    /// As the provider spells it, also in its tokens.
+    pub issuer: String,
     pub authorization: Url,
     pub token: Url,
     pub keys: Url,
@@ -37,6 +40,8 @@ pub struct Endpoints {
     pub logins: Vec<ClientLogin>,
     /// Whether each callback names the issuer (RFC 9207).
     pub names_issuer: bool,
+    /// Whether it may know `prompt=select_account`. Few providers say.
+    pub selects_accounts: bool,
 }
 
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
@@ -84,7 +89,13 @@ impl Issuer {
 
     /// Checks the document. Its endpoints may be on other hosts, as those of Google and Entra are.
     pub fn endpoints(&self, document: &Document) -> Result<Endpoints, String> {
-        if document.issuer != self.text {
+        if document.issuer.contains("{tenantid}") {
+            return Err(
+                "--oidc-issuer needs the id of your tenant, and not common or organizations"
+                    .to_owned(),
+            );
+        }
+        if document.issuer.trim_end_matches('/') != self.text.trim_end_matches('/') {
             return Err(format!(
                 "--oidc-issuer is {}, but the provider calls itself {}",
                 self.text, document.issuer
@@ -112,11 +123,16 @@ impl Issuer {
         }
         let userinfo = document.userinfo_endpoint.as_deref();
         Ok(Endpoints {
+            issuer: document.issuer.clone(),
             authorization: endpoint(&document.authorization_endpoint)?,
             token: endpoint(&document.token_endpoint)?,
             keys: endpoint(&document.jwks_uri)?,
             userinfo: userinfo.map(endpoint).transpose()?,
             logins,
+            selects_accounts: document
+                .prompt_values_supported
+                .as_ref()
+                .is_none_or(|all| all.iter().any(|it| it == "select_account")),
             names_issuer: document.authorization_response_iss_parameter_supported == Some(true),
         })
     }

@@ -11,6 +11,9 @@ const REASON_CHARS_MAX: usize = 400;
 pub struct Failure {
     pub code: ErrorCode,
     pub message: String,
+    /// Whether another account of the same provider may get in.
+    #[serde(default)]
+    pub is_of_account: bool,
 }
 
 impl Failure {
@@ -18,6 +21,7 @@ impl Failure {
     pub fn unavailable(reason: impl AsRef<str>) -> Failure {
         let reason = logged(reason.as_ref());
         Failure {
+            is_of_account: false,
             code: ErrorCode::Unavailable,
             message: format!(
                 "single sign-on does not work at the moment: {reason}. Passwords and sign-in codes still work."
@@ -29,6 +33,7 @@ impl Failure {
     pub fn untrusted(reason: impl AsRef<str>) -> Failure {
         let reason = logged(reason.as_ref());
         Failure {
+            is_of_account: false,
             code: ErrorCode::Forbidden,
             message: format!(
                 "single sign-on has failed: {reason}. If that happens again, tell the chat's operator."
@@ -39,6 +44,7 @@ impl Failure {
     /// The provider has turned the person away, or the person has cancelled.
     pub fn declined(reason: &str) -> Failure {
         Failure {
+            is_of_account: false,
             code: ErrorCode::Forbidden,
             message: format!("the provider did not sign you in: {}", logged(reason)),
         }
@@ -50,15 +56,17 @@ impl Failure {
             name => format!("your account {name}"),
         };
         Failure {
+            is_of_account: true,
             code: ErrorCode::Forbidden,
             message: format!(
-                "{account} is not among those that may use this chat. Ask an administrator."
+                "{account} is not among those that may use this chat. Sign in again to choose another account, or ask an administrator."
             ),
         }
     }
 
     pub fn too_many() -> Failure {
         Failure {
+            is_of_account: false,
             code: ErrorCode::RateLimited,
             message: "too many sign-ins have come from your network. Try again in a minute."
                 .to_owned(),

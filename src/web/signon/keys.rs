@@ -21,6 +21,8 @@ static RING: CryptoProvider = CryptoProvider {
 /// The document at the provider's `jwks_uri`.
 #[derive(Deserialize)]
 pub struct KeyDocument {
+    /// Authentik without a signing key publishes `{}`.
+    #[serde(default)]
     keys: Vec<Value>,
 }
 

@@ -67,6 +67,10 @@ impl SignOn {
             used: Mutex::default(),
         }
     }
+
+    pub(crate) fn issuer(&self) -> &str {
+        self.settings.source.issuer()
+    }
 }
 
 impl Settings {

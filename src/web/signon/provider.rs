@@ -8,7 +8,7 @@ use base64::engine::general_purpose::{STANDARD, URL_SAFE_NO_PAD};
 use bytes::Bytes;
 use chat_common::lock::lock;
 use chat_common::outbound;
-use http::header::{ACCEPT, AUTHORIZATION, CONTENT_TYPE};
+use http::header::{ACCEPT, AUTHORIZATION, CONTENT_TYPE, LOCATION};
 use http::{Method, Request, Response, StatusCode};
 use percent_encoding::{AsciiSet, NON_ALPHANUMERIC, utf8_percent_encode};
 use ring::digest::{SHA256, digest};
@@ -17,7 +17,7 @@ use serde::de::DeserializeOwned;
 use url::Url;
 
 use super::claims::{ClaimSet, Claims, Rules};
-use super::cookie::Attempt;
+use super::cookie::{Attempt, Prompt};
 use super::discovery::{ClientLogin, Endpoints, Issuer};
 use super::failure::Failure;
 use super::id_token::{self, BadToken, Expected};
@@ -33,6 +33,8 @@ const KEPT_MAX: Duration = Duration::from_secs(600);
 
 /// The pause between two reloads of the keys for tokens with an unknown key.
 const KEY_RELOAD_PAUSE: Duration = Duration::from_secs(60);
+
+const REDIRECTS_MAX: usize = 3;
 
 /// RFC 6749 wants the id and the secret form-encoded inside Basic authentication. Some providers do not decode them, so
 /// all characters that may stay, stay: the secrets that providers generate then look the same either way.
@@ -98,7 +100,12 @@ impl Provider {
 
     /// Returns the provider's page to which the browser goes.
     pub async fn authorization_url(&self, attempt: &Attempt) -> Result<Url, Failure> {
-        let mut url = self.endpoints(ENDPOINTS_FRESH).await?.authorization.clone();
+        let endpoints = self.endpoints(ENDPOINTS_FRESH).await?;
+        let mut url = endpoints.authorization.clone();
+        let prompt = attempt.prompt.map(|prompt| match prompt {
+            Prompt::SelectAccount if endpoints.selects_accounts => ("prompt", "select_account"),
+            Prompt::SelectAccount | Prompt::Login => ("prompt", "login"),
+        });
         let mut scopes = vec!["openid", "profile", "email"];
         for scope in &self.client.scopes {
             if !scopes.contains(&scope.as_str()) {
@@ -114,7 +121,8 @@ impl Provider {
             .append_pair("state", &attempt.state)
             .append_pair("nonce", &attempt.nonce)
             .append_pair("code_challenge", &challenge)
-            .append_pair("code_challenge_method", "S256");
+            .append_pair("code_challenge_method", "S256")
+            .extend_pairs(prompt);
         Ok(url)
     }
 
@@ -127,7 +135,7 @@ impl Provider {
     ) -> Result<Claims, Failure> {
         let endpoints = self.endpoints(KEPT_MAX).await?;
         let is_from_provider = match &back.iss {
-            Some(issuer) => issuer == self.client.issuer.as_str(),
+            Some(issuer) => *issuer == endpoints.issuer,
             None => !endpoints.names_issuer,
         };
         if !is_from_provider {
@@ -151,7 +159,9 @@ impl Provider {
         };
         let bearer = format!("Bearer {}", tokens.access_token);
         let answer = fetch(url, Some(bearer), None).await;
-        let more: ClaimSet = match answer.and_then(|answer| read_json(url, &answer)) {
+        let more: ClaimSet = match answer
+            .and_then(|answer| read_json(url, &without_signature(answer)))
+        {
             Ok(more) => more,
             // The ID token alone proves who the person is. But a claim that it lacks must not count as empty: that
             // would turn people away, and demote administrators.
@@ -230,7 +240,7 @@ impl Provider {
     ) -> Result<ClaimSet, Failure> {
         let check = |keys: &KeySet| {
             let expected = Expected {
-                issuer: self.client.issuer.as_str(),
+                issuer: &endpoints.issuer,
                 client_id: &self.client.id,
                 nonce: &attempt.nonce,
                 now: jsonwebtoken::get_current_timestamp(),
@@ -286,6 +296,16 @@ impl Client {
     }
 }
 
+impl Callback {
+    /// Returns whether the provider may have refused the request for its `prompt`.
+    pub fn refuses_prompt(&self) -> bool {
+        matches!(
+            self.error.as_deref(),
+            Some("invalid_request" | "account_selection_required")
+        )
+    }
+}
+
 impl OAuthError {
     fn of(answer: &Response<Bytes>) -> Option<OAuthError> {
         serde_json::from_slice(answer.body()).ok()
@@ -320,8 +340,44 @@ impl<T> Cached<T> {
     }
 }
 
-/// Sends a `GET`, or a `POST` with the form.
+/// Sends a `GET`, or a `POST` with the form. A `GET` follows redirects within its origin, which Nextcloud needs.
 async fn fetch(
+    url: &Url,
+    authorization: Option<String>,
+    form: Option<String>,
+) -> Result<Response<Bytes>, Failure> {
+    let mut at = url.clone();
+    let mut answer = fetch_once(url, authorization.clone(), form.clone()).await?;
+    for _ in 0..REDIRECTS_MAX {
+        let location = answer
+            .headers()
+            .get(LOCATION)
+            .filter(|_| answer.status().is_redirection() && form.is_none());
+        match location.and_then(|it| at.join(it.to_str().ok()?).ok()) {
+            Some(next) if next.origin() == url.origin() => at = next,
+            Some(_) | None => break,
+        }
+        answer = fetch_once(&at, authorization.clone(), None).await?;
+    }
+    Ok(answer)
+}
+
+/// Takes the claims out of a signed userinfo. They count for as much as plain ones, which have come the same way.
+fn without_signature(answer: Response<Bytes>) -> Response<Bytes> {
+    let kind = answer.headers().get(CONTENT_TYPE);
+    let is_signed = kind.is_some_and(|kind| kind.as_bytes().starts_with(b"application/jwt"));
+    let payload = answer
+        .body()
+        .split(|byte| *byte == b'.')
+        .nth(1)
+        .filter(|_| is_signed);
+    match payload.and_then(|it| URL_SAFE_NO_PAD.decode(it).ok()) {
+        Some(claims) => answer.map(|_| claims.into()),
+        None => answer,
+    }
+}
+
+async fn fetch_once(
     url: &Url,
     authorization: Option<String>,
     form: Option<String>,

@@ -18,7 +18,7 @@ use jsonwebtoken::get_current_timestamp as now;
 use serde_json::{Map, Value, json};
 
 use super::claims::{Claims, Person};
-use super::cookie::{Attempt, Scheme, Stage};
+use super::cookie::{Attempt, Prompt, Scheme, Stage};
 use super::failure::Failure;
 use super::provider::Callback;
 use super::{SignOn, Source};
@@ -32,6 +32,9 @@ const PAGE: &str = "../#signon";
 
 /// Maximum bytes of the body of `/signon/finish`: a name and a password, or a token.
 const CHOICE_BYTES_MAX: usize = 8 * 1024;
+
+/// Maximum sign-ons that other tabs of the browser have begun. Each adds to the cookie.
+const OTHER_TABS_MAX: usize = 4;
 
 type Answer = Result<Response<Body>, HttpError>;
 
@@ -82,7 +85,15 @@ async fn start(
     if let Err(failure) = visit.count() {
         return visit.back_to_page(Err(failure));
     }
+    let (prompt, mut earlier) = match visit.signon.cookies.open(visit.scheme, &headers, now()) {
+        Some((_, Stage::Refused(prompt))) => (Some(prompt), Vec::new()),
+        Some((_, Stage::Started(attempt))) => (attempt.prompt, attempt.into_all()),
+        _ => (None, Vec::new()),
+    };
+    earlier.truncate(OTHER_TABS_MAX);
     let attempt = Attempt {
+        prompt,
+        earlier,
         state: random_text()?,
         nonce: random_text()?,
         verifier: random_text()?,
@@ -103,11 +114,20 @@ async fn callback(
     // A repeated parameter makes the whole query count as empty.
     let back = Query::<Callback>::try_from_uri(&uri).map(|query| query.0);
     let back = back.unwrap_or_default();
-    let cookie = visit.signon.cookies.open(visit.scheme, &headers, now());
-    match (&visit.signon.settings.source, cookie) {
-        (Source::Provider(provider), Some((_, Stage::Started(attempt))))
-            if back.state.as_ref() == Some(&attempt.state) =>
+    let attempts = match visit.signon.cookies.open(visit.scheme, &headers, now()) {
+        Some((_, Stage::Started(attempt))) => attempt.into_all(),
+        _ => Vec::new(),
+    };
+    let attempt = attempts
+        .into_iter()
+        .find(|it| back.state.as_ref() == Some(&it.state));
+    match (&visit.signon.settings.source, attempt) {
+        (_, Some(attempt))
+            if attempt.prompt == Some(Prompt::SelectAccount) && back.refuses_prompt() =>
         {
+            visit.redirect("start", Some(Stage::Refused(Prompt::Login)))
+        }
+        (Source::Provider(provider), Some(attempt)) => {
             let rules = &visit.signon.settings.rules;
             let claims = match visit.count() {
                 Ok(()) => provider.identify(&attempt, back, rules).await,
@@ -131,10 +151,23 @@ async fn finish(
     let clear = [(header::SET_COOKIE, visit.scheme.clear_cookie())];
     let (id, person) = match visit.signon.cookies.open(visit.scheme, &headers, now()) {
         Some((id, Stage::Admitted(person))) => (id, person),
-        Some((_, Stage::Failed(Failure { code, message }))) => {
-            return Ok((clear, HttpError::new(code, message)).into_response());
+        Some((_, Stage::Failed(failure))) => {
+            let cookie = match failure.is_of_account {
+                true => visit.signon.cookies.seal(
+                    visit.scheme,
+                    &Stage::Refused(Prompt::SelectAccount),
+                    random()?,
+                    now(),
+                ),
+                false => visit.scheme.clear_cookie(),
+            };
+            return Ok((
+                [(header::SET_COOKIE, cookie)],
+                HttpError::new(failure.code, failure.message),
+            )
+                .into_response());
         }
-        Some((_, Stage::Started(_))) | None => return Err(not_started()),
+        Some((_, Stage::Started(_) | Stage::Refused(_))) | None => return Err(not_started()),
     };
     if !lock(&visit.signon.used).take(id, now()) {
         return Err(not_started());

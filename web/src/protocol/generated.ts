@@ -209,6 +209,19 @@ export type AwayChanged = { room: string,
 user: string, uid: Uid, on: boolean, };
 
 /**
+ * The result of a ban.
+ */
+export type Banned = { user: string, 
+/**
+ * Whether the chat is open, so that the person can come back under another name.
+ */
+open: boolean, invitations: EndedInvitations, 
+/**
+ * The person's webhooks that go on. The person knows their addresses, so somebody should replace them.
+ */
+apps: Array<string>, stopped_apps: Array<string>, nodes: Array<UnconfirmedNode>, };
+
+/**
  * A web bridge (`chat-web`), which connects browsers with this node.
  */
 export type BridgeFigures = { name: string, 
@@ -315,6 +328,11 @@ export type Done = { re?: Re,
 ts?: Ts, origin?: Origin, seq?: number, };
 
 /**
+ * The invitations that have ended because a person knows them.
+ */
+export type EndedInvitations = { team_link: boolean, others: number, };
+
+/**
  * The result of erasing a person, or of the dry run.
  */
 export type Erased = { user: string, uid: Uid, 
@@ -329,7 +347,7 @@ done: boolean,
 /**
  * The nodes that have not confirmed the decision. They erase their copies when they learn of it.
  */
-nodes: Array<UnconfirmedNode>, };
+nodes: Array<UnconfirmedNode>, invitations?: EndedInvitations, };
 
 /**
  * The codes of `error` frames; `docs/PROTOCOL.md` says when each is used.
@@ -437,7 +455,11 @@ alarms: Array<AlarmCount>,
 /**
  * The kinds of this node's own alarms.
  */
-own: Array<string>, } | { "type": "audit_log", entries: Array<AuditRecord>, more: boolean, } | { "type": "located", room: string, id: MessageId, 
+own: Array<string>, } | { "type": "audit_log", entries: Array<AuditRecord>, more: boolean, } | { "type": "banned" } & Banned | { "type": "ways_in", ways: Array<WayIn>, next?: string, } | { "type": "access_ended", ended: Array<string>, more: number, } | { "type": "second_factor" } & FactorStatus | { "type": "second_factor_policy" } & FactorPolicy | { "type": "second_factor_needed", 
+/**
+ * Present if the chat requires a second factor, and the person has none yet.
+ */
+setup?: FactorSetup, } | { "type": "located", room: string, id: MessageId, 
 /**
  * The link to the message; absent if no bridge has told the nodes the page's address.
  */
@@ -446,13 +468,58 @@ url?: string, };
 /**
  * A request that came after version 0.2.0. An older node answers it with `unknown_type`.
  */
-export type ExtensionRequest = { "type": "list_rooms", after?: string, } | { "type": "browse_rooms", counts: RoomCounts, after?: string, } | { "type": "list_people", after?: string, guests?: boolean, } | { "type": "list_devices", after?: string, } | { "type": "keep_alive", } | { "type": "node_state", } | { "type": "erase", user: UserRef, confirm?: boolean, } | { "type": "unread", room?: RoomRef, after?: string, words?: Array<string>, ignore?: Array<UserRef>, } | { "type": "mark_unread", room: RoomRef, id: MessageId, } | { "type": "mark_read", room?: RoomRef, } | { "type": "mentions", before?: Ts, words?: Array<string>, ignore?: Array<UserRef>, } | { "type": "notify", words?: Array<string>, ignore?: Array<UserRef>, room?: RoomRef, level?: NotifyLevel, pause?: number, quiet?: string, zone?: string, } | { "type": "notify_target", kind?: TargetKind, url?: string, p256dh?: string, auth?: string, key?: string, page?: string, token?: string, to?: string, text?: TargetText, id?: string, code?: string, on?: boolean, test?: boolean, } | { "type": "seen", room: RoomRef, since: VersionVector, } | { "type": "team", } | { "type": "set_team", name?: string, rooms?: Array<RoomRef>, welcomed?: boolean, } | { "type": "team_invitation", action?: InvitationAction, } | { "type": "directory", after?: string, } | { "type": "profile", full_name?: string, status?: string, } | { "type": "room_members", room: RoomRef, after?: string, } | { "type": "add_member", room: RoomRef, user?: UserRef, } | { "type": "conversation", users: Array<UserRef>, } | { "type": "threads", room: RoomRef, ids: Array<MessageId>, } | { "type": "thread", room: RoomRef, id: MessageId, after?: Ts, } | { "type": "pins", room: RoomRef, before?: Ts, } | { "type": "unpin", room: RoomRef, id: MessageId, } | { "type": "locate", id: MessageId, } | { "type": "room_files", room: RoomRef, before?: Ts, } | { "type": "extra_figures", } | { "type": "receipts", client: string, rooms?: { [key in string]: VersionVector }, } | { "type": "health", } | { "type": "load_history", node: string, } | { "type": "audit_log", room?: RoomRef, before?: Ts, limit?: number, } | { "type": "alarm_counts", };
+export type ExtensionRequest = { "type": "list_rooms", after?: string, } | { "type": "browse_rooms", counts: RoomCounts, after?: string, } | { "type": "list_people", after?: string, guests?: boolean, } | { "type": "list_devices", after?: string, } | { "type": "keep_alive", } | { "type": "node_state", } | { "type": "erase", user: UserRef, confirm?: boolean, } | { "type": "unread", room?: RoomRef, after?: string, words?: Array<string>, ignore?: Array<UserRef>, } | { "type": "mark_unread", room: RoomRef, id: MessageId, } | { "type": "mark_read", room?: RoomRef, } | { "type": "mentions", before?: Ts, words?: Array<string>, ignore?: Array<UserRef>, } | { "type": "notify", words?: Array<string>, ignore?: Array<UserRef>, room?: RoomRef, level?: NotifyLevel, pause?: number, quiet?: string, zone?: string, } | { "type": "notify_target", kind?: TargetKind, url?: string, p256dh?: string, auth?: string, key?: string, page?: string, token?: string, to?: string, text?: TargetText, id?: string, code?: string, on?: boolean, test?: boolean, } | { "type": "seen", room: RoomRef, since: VersionVector, } | { "type": "team", } | { "type": "set_team", name?: string, rooms?: Array<RoomRef>, welcomed?: boolean, } | { "type": "team_invitation", action?: InvitationAction, } | { "type": "directory", after?: string, } | { "type": "profile", full_name?: string, status?: string, } | { "type": "room_members", room: RoomRef, after?: string, } | { "type": "add_member", room: RoomRef, user?: UserRef, } | { "type": "conversation", users: Array<UserRef>, } | { "type": "threads", room: RoomRef, ids: Array<MessageId>, } | { "type": "thread", room: RoomRef, id: MessageId, after?: Ts, } | { "type": "pins", room: RoomRef, before?: Ts, } | { "type": "unpin", room: RoomRef, id: MessageId, } | { "type": "locate", id: MessageId, } | { "type": "room_files", room: RoomRef, before?: Ts, } | { "type": "extra_figures", } | { "type": "receipts", client: string, rooms?: { [key in string]: VersionVector }, } | { "type": "health", } | { "type": "load_history", node: string, } | { "type": "audit_log", room?: RoomRef, before?: Ts, limit?: number, } | { "type": "alarm_counts", } | { "type": "ban", user: UserRef, why?: string, } | { "type": "rename", user: UserRef, name: string, keep_former: boolean, } | { "type": "ways_in", after?: string, } | { "type": "end_access", id?: string, } | { "type": "second_factor", action?: FactorAction, setup?: string, code?: Hidden, password?: Hidden, } | { "type": "one_time_code", code: Hidden, setup?: string, } | { "type": "second_factor_policy", required?: boolean, reset?: UserRef, };
 
 export type ExtraFigures = { node: string, files: number, bytes: number, 
 /**
  * The files that the node lacks.
  */
 wanted: number, free_bytes: number, notifications: NotifyFigures, };
+
+export type FactorAction = "begin" | "on" | "off";
+
+/**
+ * Who has a second factor, and whether everybody must.
+ */
+export type FactorPolicy = { required: boolean, 
+/**
+ * How many members have one, and how many have only a password.
+ */
+with: number, without: number, 
+/**
+ * The first names of those without.
+ */
+names: Array<string>, };
+
+/**
+ * All that a person needs to set up an authenticator app. It counts once a code of that app has come back with `id`.
+ */
+export type FactorSetup = { id: string, 
+/**
+ * The seed in Base32, for people who cannot scan.
+ */
+key: string, 
+/**
+ * The `otpauth:` address for the QR code.
+ */
+url: string, recovery_codes: Array<string>, };
+
+/**
+ * A member's own second factor.
+ */
+export type FactorStatus = { on: boolean, recovery_codes_left: number, 
+/**
+ * Whether the member should set it up: the chat requires it, or their seed has ended with the cluster's secret.
+ */
+due: boolean, 
+/**
+ * False for a member who has only ever used single sign-on.
+ */
+has_password: boolean, 
+/**
+ * Answers the action `begin`.
+ */
+setup?: FactorSetup, };
 
 export type FirstUnread = { id: MessageId, ts: Ts, };
 
@@ -476,6 +543,11 @@ events: Array<HealthEvent>, };
  * An alarm has begun or ended.
  */
 export type HealthEvent = { at: Ts, node: string, level: AlarmLevel, text: string, is_over: boolean, };
+
+/**
+ * A password or a code in a request. `Debug` hides it, so that no log contains it.
+ */
+export type Hidden = string;
 
 export type History = { re?: Re, room: string, 
 /**
@@ -1304,6 +1376,23 @@ export type UserRef = string;
  */
 export type VersionVector = Record<string, number>;
 
+/**
+ * Something other than a device that acts as a member, or gets their messages.
+ */
+export type WayIn = { id: string, 
+/**
+ * `password`, `second_factor`, `sign_on`, `invitation`, `code`, `app` or `target`; later versions may add others.
+ */
+kind: string, 
+/**
+ * For people. Clients show this, so they need not know the kind.
+ */
+text: string, until?: Ts, 
+/**
+ * Whether `end_access` takes its id.
+ */
+can_end: boolean, };
+
 const isLimits = check.objectOf({ line: check.number, text: check.number, name: check.number, room: check.number, history: check.number });
 const isRe = check.oneOf(check.number, check.text);
 const isUserInfo = check.objectOf({ name: check.text, uid: check.text, away: check.optional(check.boolean) });
@@ -1319,6 +1408,7 @@ const isDeviceInfo = check.objectOf({ device: check.text, name: check.text, addr
 const isPersonInfo = check.objectOf({ name: check.text, uid: check.text, rank: check.optional(check.text), removed: check.optional(check.boolean), app: check.optional(check.boolean), script: check.optional(check.boolean), muted: check.optional(check.number), seen: check.number });
 const isUnconfirmedNode = check.objectOf({ name: check.text, down_s: check.number });
 const isAuditEntry = check.objectOf({ ts: check.number, by: check.oneOf(check.text, check.isNull), did: check.text, user: check.optional(check.text), node: check.text, why: check.optional(check.text), void: check.optional(check.boolean) });
+const isEndedInvitations = check.objectOf({ team_link: check.boolean, others: check.number });
 const isFirstUnread = check.objectOf({ id: check.text, ts: check.number });
 const isNamedUser = check.objectOf({ name: check.text, uid: check.text });
 const isRoomUnread = check.objectOf({ room: check.text, membership: check.text, count: check.number, mentions: check.number, first: check.optional(isFirstUnread), last: check.number, people: check.optional(check.arrayOf(isNamedUser)) });
@@ -1336,6 +1426,8 @@ const isHealthEvent = check.objectOf({ at: check.number, node: check.text, level
 const isLoadSample = check.objectOf({ at: check.number, messages_per_s: check.number, deliveries_per_s: check.number, sessions: check.number, cpu_ms: check.number, memory_bytes: check.number, store_bytes: check.number, commit_p99_us: check.number, delivery_p99_us: check.number, late: check.number, merged: check.number, refused: check.number, throttled: check.number, faults: check.number });
 const isAlarmCount = check.objectOf({ kind: check.text, level: check.text, count: check.number });
 const isAuditRecord = check.objectOf({ ts: check.number, by: check.optional(check.text), user: check.optional(check.text), node: check.text, why: check.text, void: check.boolean, text: check.text });
+const isWayIn = check.objectOf({ id: check.text, kind: check.text, text: check.text, until: check.optional(check.number), can_end: check.boolean });
+const isFactorSetup = check.objectOf({ id: check.text, key: check.text, url: check.text, recovery_codes: check.arrayOf(check.text) });
 
 /** The check of each frame from a node, by its type. */
 export const FRAME_CHECKS = {
@@ -1385,7 +1477,7 @@ export const FRAME_CHECKS = {
   people_page: check.objectOf({ people: check.arrayOf(isPersonInfo), access: check.text, next: check.optional(check.text), re: check.optional(isRe) }),
   devices_page: check.objectOf({ devices: check.arrayOf(isDeviceInfo), undo_until: check.optional(check.number), next: check.optional(check.text), re: check.optional(isRe) }),
   node_state: check.objectOf({ node: check.text, serves: check.boolean, note: check.optional(check.text), behind: check.arrayOf(check.text), re: check.optional(isRe) }),
-  erased: check.objectOf({ user: check.text, uid: check.text, former: check.arrayOf(check.text), messages: check.number, reactions: check.number, devices: check.number, done: check.boolean, nodes: check.arrayOf(isUnconfirmedNode), re: check.optional(isRe) }),
+  erased: check.objectOf({ user: check.text, uid: check.text, former: check.arrayOf(check.text), messages: check.number, reactions: check.number, devices: check.number, done: check.boolean, nodes: check.arrayOf(isUnconfirmedNode), invitations: check.optional(isEndedInvitations), re: check.optional(isRe) }),
   expired: check.objectOf({ room: check.optional(check.text), before: check.number, re: check.optional(isRe) }),
   sign_on_due: check.objectOf({ until: check.optional(check.number), url: check.optional(check.text), re: check.optional(isRe) }),
   done: check.objectOf({ re: check.optional(isRe) }),
@@ -1410,5 +1502,11 @@ export const FRAME_CHECKS = {
   load_history: check.objectOf({ node: check.text, time: check.number, samples: check.arrayOf(isLoadSample), re: check.optional(isRe) }),
   alarm_counts: check.objectOf({ node: check.text, alarms: check.arrayOf(isAlarmCount), own: check.arrayOf(check.text), re: check.optional(isRe) }),
   audit_log: check.objectOf({ entries: check.arrayOf(isAuditRecord), more: check.boolean, re: check.optional(isRe) }),
+  banned: check.objectOf({ user: check.text, open: check.boolean, invitations: isEndedInvitations, apps: check.arrayOf(check.text), stopped_apps: check.arrayOf(check.text), nodes: check.arrayOf(isUnconfirmedNode), re: check.optional(isRe) }),
+  ways_in: check.objectOf({ ways: check.arrayOf(isWayIn), next: check.optional(check.text), re: check.optional(isRe) }),
+  access_ended: check.objectOf({ ended: check.arrayOf(check.text), more: check.number, re: check.optional(isRe) }),
+  second_factor: check.objectOf({ on: check.boolean, recovery_codes_left: check.number, due: check.boolean, has_password: check.boolean, setup: check.optional(isFactorSetup), re: check.optional(isRe) }),
+  second_factor_policy: check.objectOf({ required: check.boolean, with: check.number, without: check.number, names: check.arrayOf(check.text), re: check.optional(isRe) }),
+  second_factor_needed: check.objectOf({ setup: check.optional(isFactorSetup), re: check.optional(isRe) }),
   located: check.objectOf({ room: check.text, id: check.text, url: check.optional(check.text), re: check.optional(isRe) }),
 };

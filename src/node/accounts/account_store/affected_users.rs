@@ -52,6 +52,13 @@ pub(super) fn affects_nobody(change: &Change) -> bool {
                 | ExtensionChange::SshKey { .. }
                 | ExtensionChange::Unpinned { .. }
                 | ExtensionChange::Lapsed { .. }
+                | ExtensionChange::SignOnLimitKept { .. }
+                | ExtensionChange::FormerNameKept { .. }
+                | ExtensionChange::CodeNotMailed { .. }
+                | ExtensionChange::MadeWithSecret { .. }
+                | ExtensionChange::SecondFactorUsed { .. }
+                | ExtensionChange::SecondFactor { .. }
+                | ExtensionChange::SecondFactorRemoved { .. }
         )
     )
 }

@@ -3,14 +3,17 @@
 use std::collections::{BTreeMap, BTreeSet, HashMap};
 use std::sync::Arc;
 
+use super::second_factors::SecondFactors;
+use super::secrets::{Made, Secrets};
+use super::tickets::{Ticket, TicketEnding};
+use super::ways_in::Way;
 use chat_protocol::accounts::Access;
+use chat_protocol::fact::extensions::ExtensionChange;
 use chat_protocol::fact::targets::PushKey;
-use chat_protocol::fact::{
-    Author, Change, Fact, Forward, PasswordHash, Rank, TicketId, TicketPurpose, TokenId,
-};
-use chat_protocol::{AccessExt, NameKey, RoomName, TicketIdExt, Ts, Uid, UserName};
+use chat_protocol::fact::{Author, Change, Fact, Forward, PasswordHash, Rank, TicketId, TokenId};
+use chat_protocol::{NameKey, RoomName, Ts, Uid, UserName};
 
-use super::decide::{Decision, Decisions, author_of};
+use super::decide::{Decision, Decisions};
 use super::erasures::Erasures;
 use super::former_users::FormerUserRecords;
 use super::imported_people::ImportedPeople;
@@ -51,6 +54,8 @@ pub struct Account {
     /// `name` then holds a substitute.
     pub chosen_name: Option<UserName>,
     pub rank: Rank,
+    /// When somebody last changed the rank; 0 if never.
+    pub(super) rank_set_at: Ts,
     pub removed: bool,
     /// Whether the user is removed only because their sign-on has run out.
     pub(super) has_lapsed: bool,
@@ -80,6 +85,15 @@ pub struct AppAccount {
     pub rooms: Vec<RoomName>,
     /// Whether the app may also read these rooms.
     pub read: bool,
+    pub(super) made: Made,
+}
+
+/// Why an app has stopped.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub(crate) enum AppStop {
+    /// Its maker is banned, or no longer in its private room.
+    Maker,
+    FormerSecret,
 }
 
 impl Account {
@@ -89,26 +103,6 @@ impl Account {
     pub(super) fn password_at(&self) -> Ts {
         self.password_set_at.max(self.sign_outs.before)
     }
-}
-
-/// A ticket: a secret with which somebody can sign in another device, join the chat, or choose a new password.
-#[derive(Clone, Debug, PartialEq)]
-pub struct Ticket {
-    pub purpose: TicketPurpose,
-    pub expires: Ts,
-    /// The user who created the ticket; `None` if an operator created it from a shell on a node's machine.
-    pub by: Option<Uid>,
-    pub uses_left: u32,
-    made: Arc<Fact>,
-}
-
-/// The tickets that a decision invalidates.
-#[derive(Debug, PartialEq, Eq, Hash)]
-enum TicketEnding {
-    /// The user's tickets for signing in another device or for choosing a new password.
-    OfUser(Uid),
-    OfInvitations,
-    Of(TicketId),
 }
 
 #[derive(Debug, Default, PartialEq)]
@@ -124,8 +118,8 @@ pub struct Accounts {
     access: Access,
     /// Guests who stay signed in while the chat is closed.
     kept: BTreeSet<Uid>,
-    tickets: HashMap<TicketId, Ticket>,
-    ticket_endings: HashMap<TicketEnding, Vec<Arc<Fact>>>,
+    pub(super) tickets: HashMap<TicketId, Ticket>,
+    pub(super) ticket_endings: HashMap<TicketEnding, Vec<Arc<Fact>>>,
     pub rooms: PrivateRooms,
     /// When each mute ends, by user and room. If the room is `None`, the user is muted in the whole chat.
     muted: HashMap<(Uid, Option<RoomName>), Ts>,
@@ -137,8 +131,10 @@ pub struct Accounts {
     pub(crate) sign_ons: SignOns,
     pub(super) ssh_keys: SshKeys,
     pub(super) settings: HashMap<Uid, PersonalSettings>,
-    /// The oldest is offered to browsers.
-    pub(crate) push_keys: Vec<PushKey>,
+    /// The oldest first.
+    pub(super) push_keys: Vec<(PushKey, Made)>,
+    pub(crate) secrets: Secrets,
+    pub(crate) second_factors: SecondFactors,
     /// For each app, all rooms to which it could ever send.
     pub(super) rooms_of_apps: BTreeMap<Uid, BTreeSet<RoomName>>,
     /// The outgoing webhooks, with their names.
@@ -185,21 +181,7 @@ impl Accounts {
                 self.access = *access;
                 self.kept = kept.iter().cloned().collect();
             }
-            Change::Ticket {
-                id,
-                purpose,
-                expires,
-                uses,
-            } => {
-                let ticket = Ticket {
-                    purpose: purpose.clone(),
-                    expires: *expires,
-                    by: author_of(&decision.fact).cloned(),
-                    uses_left: *uses,
-                    made: Arc::clone(&decision.fact),
-                };
-                self.tickets.insert(id.clone(), ticket);
-            }
+            Change::Ticket { .. } => self.add_ticket(decision),
             Change::Muted { uid, until, room } => {
                 self.muted.insert((uid.clone(), room.clone()), *until);
             }
@@ -210,86 +192,27 @@ impl Accounts {
         }
     }
 
-    /// Counts the uses of each ticket. During a network partition, a ticket for signing in a device can be used more
-    /// often than allowed. All devices that used such a ticket are signed out, because one of them may be a stranger's.
-    pub(super) fn count_ticket_uses(&mut self, uses: &[Decision]) {
-        let mut by_ticket: HashMap<&TicketId, Vec<(&Uid, Ts)>> = HashMap::new();
-        for used in uses {
-            if let Change::TicketUsed { id, uid } = used.change() {
-                by_ticket.entry(id).or_default().push((uid, used.fact.ts));
-            }
-        }
-        for (id, used) in by_ticket {
-            let Some(ticket) = self.tickets.get_mut(id) else {
-                continue;
-            };
-            let count = u32::try_from(used.len()).unwrap_or(u32::MAX);
-            let is_overused = count > ticket.uses_left;
-            ticket.uses_left = ticket.uses_left.saturating_sub(count);
-            if is_overused && matches!(ticket.purpose, TicketPurpose::Device { .. }) {
-                for (uid, signed_in_at) in used {
-                    let account = self.users.entry(uid.clone()).or_default();
-                    account.sign_outs.used_ticket_twice.insert(signed_in_at);
-                }
-            }
-        }
-    }
-
-    /// Finds the decisions that invalidate tickets. For example, a new password invalidates the user's earlier tickets,
-    /// because strangers may have them, and closing the chat invalidates all invitations.
-    pub(super) fn find_ticket_endings(&mut self, decisions: &Decisions) {
-        let mut endings: HashMap<TicketEnding, Vec<Arc<Fact>>> = HashMap::new();
-        for decision in decisions.current.values().chain(&decisions.additions) {
-            let ending = match decision.change() {
-                Change::Password { uid, .. }
-                | Change::PasswordUndone { uid, .. }
-                | Change::DeviceSignedOut { uid, .. }
-                | Change::OtherDevicesSignedOut { uid, .. } => TicketEnding::OfUser(uid.clone()),
-                Change::Access { access, .. } if !access.is_open() => TicketEnding::OfInvitations,
-                Change::TicketRevoked { id } => TicketEnding::Of(id.clone()),
-                _ => continue,
-            };
-            let facts = endings.entry(ending).or_default();
-            facts.push(Arc::clone(&decision.fact));
-        }
-        self.ticket_endings.extend(endings);
-    }
-
-    /// Returns whether a decision has invalidated the ticket. A ticket stays valid only if its node had already
-    /// received the decision when it created the ticket.
-    fn is_ended(&self, id: &TicketId, ticket: &Ticket) -> bool {
-        let of_purpose = match &ticket.purpose {
-            TicketPurpose::Device { uid } | TicketPurpose::Password { uid } => {
-                TicketEnding::OfUser(uid.clone())
-            }
-            // Several nodes may close a new chat at the same time, which must not end their links.
-            TicketPurpose::Invite { .. } if id.is_of_owner_link() => TicketEnding::Of(id.clone()),
-            TicketPurpose::Invite { .. } => TicketEnding::OfInvitations,
-        };
-        let endings = [TicketEnding::Of(id.clone()), of_purpose];
-        let facts = endings.iter().filter_map(|it| self.ticket_endings.get(it));
-        facts.flatten().any(|fact| !ticket.made.knew(fact))
-    }
-
-    /// Returns whether the fact creates a ticket whose id is in use.
-    pub(super) fn has_ticket_of(&self, fact: &Fact) -> bool {
-        let mut changes = fact.changes.iter();
-        changes.any(|it| matches!(it, Change::Ticket { id, .. } if self.tickets.contains_key(id)))
-    }
-
-    /// Returns whether the user may see the room. An app sees the same rooms as the user who made it, but loses the
-    /// private ones when that user is banned or, if it can read, has lapsed. An app that an operator created from a shell may post to
-    /// the private rooms in `app.rooms`, but only if it is write-only.
+    /// Returns whether the user may see the room. An app sees the same rooms as the user who made it, but may lose
+    /// the private ones when that user is removed. An app that an operator created from a shell may post to the private
+    /// rooms in `app.rooms`, but only if it is write-only.
     pub fn may_see(&self, room: &RoomName, uid: &Uid) -> bool {
         let only_writes =
             |app: &AppAccount| app.maker.is_none() && !app.read && app.rooms.contains(room);
         let by_maker = self.maker_of(uid);
-        let reads = || {
-            self.get(uid)
+        let is_shut_out = |maker| {
+            let reads = self
+                .get(uid)
                 .and_then(|it| it.app.as_ref())
-                .is_some_and(|app| app.read)
+                .is_some_and(|app| app.read);
+            self.is_stopped(
+                if reads {
+                    Way::ReadingApps
+                } else {
+                    Way::PrivateWebhooks
+                },
+                maker,
+            )
         };
-        let is_shut_out = |maker| self.is_removed(maker) && (self.is_banned(maker) || reads());
         let is_lost = by_maker.is_some_and(is_shut_out) && self.rooms.is_private(room);
         (self.rooms.may_see(room, by_maker.unwrap_or(uid)) && !is_lost)
             || self
@@ -355,42 +278,6 @@ impl Accounts {
         self.access
     }
 
-    /// Returns the ticket with this id, if it can still be used.
-    pub fn ticket(&self, id: &TicketId, now: Ts) -> Option<&Ticket> {
-        let ticket = self.tickets.get(id)?;
-        self.is_valid(id, ticket, now).then_some(ticket)
-    }
-
-    /// Returns all tickets that can still be used.
-    pub fn tickets(&self, now: Ts) -> impl Iterator<Item = (&TicketId, &Ticket)> {
-        let tickets = self.tickets.iter();
-        tickets.filter(move |(id, ticket)| self.is_valid(id, ticket, now))
-    }
-
-    fn is_valid(&self, id: &TicketId, ticket: &Ticket, now: Ts) -> bool {
-        now < ticket.expires
-            && ticket.uses_left > 0
-            && !self.is_ended(id, ticket)
-            && self.may_still(ticket)
-            && (!id.is_of_owner_link() || self.awaits_owner(&ticket.made))
-    }
-
-    /// Returns whether the creator of the ticket would still be allowed to create it now.
-    fn may_still(&self, ticket: &Ticket) -> bool {
-        let Some(by) = &ticket.by else {
-            return true;
-        };
-        let rank = self.rank(by);
-        !self.is_removed(by)
-            && match &ticket.purpose {
-                TicketPurpose::Device { uid } => uid == by,
-                TicketPurpose::Invite { .. } => rank >= Rank::Administrator,
-                TicketPurpose::Password { uid } => {
-                    rank >= Rank::Administrator && rank > self.rank(uid)
-                }
-            }
-    }
-
     /// Returns the accounts of all users about whom a decision is stored, such as a password or a removal.
     pub fn users(&self) -> impl Iterator<Item = (&Uid, &Account)> {
         self.users.iter()
@@ -419,8 +306,11 @@ impl Accounts {
                 let names = self.former_names.entry(uid.clone()).or_default();
                 let key = name.key();
                 names.retain(|former| former.key != key);
-                // A name that an administrator has taken away is free at once.
-                if matches!(decision.fact.by, Author::Self_ { .. }) {
+                // A name that an administrator has taken away is free at once, unless they have said otherwise.
+                let kept = ExtensionChange::FormerNameKept { uid: uid.clone() }.into_change();
+                if matches!(decision.fact.by, Author::Self_ { .. })
+                    || decision.fact.changes.contains(&kept)
+                {
                     names.push(FormerName {
                         name: former.clone(),
                         key: former.key(),
@@ -487,6 +377,23 @@ impl Accounts {
             .collect()
     }
 
+    /// Like [`Accounts::candidates`], but a former name counts too while it is reserved: clients have it saved.
+    pub(crate) fn sign_in_candidates(
+        &self,
+        name: &NameKey,
+        now: Ts,
+    ) -> Vec<(Uid, PasswordHash, Ts)> {
+        let candidates = self.candidates(name);
+        let mut former = self.former_names(now).filter(|(former, _)| *former == name);
+        match former
+            .next()
+            .and_then(|(_, uid)| self.get(uid)?.name.as_ref())
+        {
+            Some(present) if candidates.is_empty() => self.candidates(&present.key()),
+            Some(_) | None => candidates,
+        }
+    }
+
     /// Returns the apps that this user has made and that may still sign in.
     pub fn apps_of(&self, maker: &Uid) -> impl Iterator<Item = &Account> {
         let is_of = |account: &&Account| {
@@ -496,17 +403,37 @@ impl Accounts {
         self.users.values().filter(is_of)
     }
 
-    /// Returns the apps that have a token, but may send to none of their rooms.
-    pub(crate) fn stopped_apps(&self) -> Vec<UserName> {
-        let is_stopped = |(uid, account): &(&Uid, &Account)| {
-            let app = account.app.as_ref().filter(|app| app.token.is_some());
-            !account.removed
-                && app.is_some_and(|app| !app.rooms.iter().any(|it| self.may_see(it, uid)))
-        };
-        let stopped = self.users.iter().filter(is_stopped);
-        stopped
-            .filter_map(|(_, account)| account.name.clone())
-            .collect()
+    /// Returns the user's apps that have a token, whether it works or not.
+    pub(crate) fn apps_made_by<'a>(
+        &'a self,
+        maker: &'a Uid,
+    ) -> impl Iterator<Item = (&'a Uid, &'a AppAccount)> {
+        self.apps()
+            .filter(move |(_, app)| app.maker.as_ref() == Some(maker))
+    }
+
+    /// Returns the apps that have a token, and that nobody has banned.
+    pub(crate) fn apps(&self) -> impl Iterator<Item = (&Uid, &AppAccount)> {
+        let users = self.users.iter().filter(|(_, account)| !account.removed);
+        let apps = users.filter_map(|(uid, account)| Some((uid, account.app.as_ref()?)));
+        apps.filter(|(_, app)| app.token.is_some())
+    }
+
+    /// Returns why an app that has a token can send to none of its rooms.
+    pub(crate) fn why_stopped(&self, uid: &Uid, app: &AppAccount) -> Option<AppStop> {
+        if !self.secrets.can_recognise(&app.made) {
+            return Some(AppStop::FormerSecret);
+        }
+        let sends = self.may_run(app) && app.rooms.iter().any(|room| self.may_see(room, uid));
+        // Its maker's next sign-on brings an app back that reads.
+        let is_paused = app.read && app.maker.as_ref().is_some_and(|it| self.has_lapsed(it));
+        (!sends && !is_paused).then_some(AppStop::Maker)
+    }
+
+    /// Returns the name of a member or an app.
+    pub(crate) fn name_of(&self, uid: &Uid) -> String {
+        let name = self.get(uid).and_then(|account| account.name.as_ref());
+        name.map_or_else(|| format!("={uid}"), ToString::to_string)
     }
 
     /// Returns the app with this token.

@@ -21,6 +21,9 @@ pub(super) enum Subject {
     Settings(Uid),
     SignOns(Uid),
     SshKeys(Uid),
+    SecondFactor(Uid),
+    SecondFactorRequired,
+    Secrets,
     PushKeys,
     Team,
     Successors,
@@ -131,27 +134,7 @@ fn subjects(change: &Change) -> impl Iterator<Item = Subject> + use<> {
         Change::Retention { .. } => Some(Subject::Retention),
         Change::Forward { .. } => Some(Subject::Forwards),
         Change::Imported { .. } => Some(Subject::Imports),
-        Change::Unknown(_) => match change.extension() {
-            Some(ExtensionChange::ImportUndone(_)) => Some(Subject::Imports),
-            Some(ExtensionChange::Erased { .. }) => Some(Subject::Erasures),
-            Some(
-                ExtensionChange::Profile { uid, .. }
-                | ExtensionChange::NotifySettings { uid, .. }
-                | ExtensionChange::NotifyTarget { uid, .. },
-            ) => Some(Subject::Settings(uid)),
-            Some(
-                ExtensionChange::TeamStarted { .. }
-                | ExtensionChange::Team { .. }
-                | ExtensionChange::TeamInvitation { .. },
-            ) => Some(Subject::Team),
-            Some(ExtensionChange::SshKey { uid, .. }) => Some(Subject::SshKeys(uid)),
-            Some(ExtensionChange::PushKey(_)) => Some(Subject::PushKeys),
-            Some(
-                ExtensionChange::SignOn(SignedOn { uid, .. })
-                | ExtensionChange::SignOnUnlinked { uid },
-            ) => Some(Subject::SignOns(uid)),
-            Some(ExtensionChange::Unpinned { .. } | ExtensionChange::Lapsed { .. }) | None => None,
-        },
+        Change::Unknown(_) => change.extension().and_then(subject_of_extension),
         Change::MessageDeleted { .. } => None,
     };
     let second = match change {
@@ -161,4 +144,31 @@ fn subjects(change: &Change) -> impl Iterator<Item = Subject> + use<> {
         _ => None,
     };
     first.into_iter().chain(second)
+}
+
+fn subject_of_extension(change: ExtensionChange) -> Option<Subject> {
+    use ExtensionChange as E;
+    Some(match change {
+        E::ImportUndone(_) => Subject::Imports,
+        E::Erased { .. } => Subject::Erasures,
+        E::Profile { uid, .. } | E::NotifySettings { uid, .. } | E::NotifyTarget { uid, .. } => {
+            Subject::Settings(uid)
+        }
+        E::TeamStarted { .. } | E::Team { .. } | E::TeamInvitation { .. } => Subject::Team,
+        E::SshKey { uid, .. } => Subject::SshKeys(uid),
+        E::PushKey(_) => Subject::PushKeys,
+        E::SignOn(SignedOn { uid, .. }) | E::SignOnUnlinked { uid } => Subject::SignOns(uid),
+        E::SecondFactor { uid, .. }
+        | E::SecondFactorUsed { uid, .. }
+        | E::SecondFactorRemoved { uid } => Subject::SecondFactor(uid),
+        E::SecondFactorRequired { .. } => Subject::SecondFactorRequired,
+        E::SecretReplaced { .. } | E::SecretsRetired {} => Subject::Secrets,
+        E::Unpinned { .. }
+        | E::Lapsed { .. }
+        | E::SignOnLimitKept { .. }
+        | E::FormerNameKept { .. }
+        | E::CodeNotMailed { .. }
+        | E::MadeWithSecret { .. }
+        | E::VersionRequired(_) => return None,
+    })
 }

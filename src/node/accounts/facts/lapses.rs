@@ -1,6 +1,7 @@
 //! A member who has not signed on for too long *lapses*: a node removes them, and their next sign-on lifts that. Only
 //! somebody else's sign-on causes a lapse, so nobody is removed while the provider is down.
 
+use super::sign_ons::is_same_issuer;
 use chat_protocol::fact::extensions::ExtensionChange;
 use chat_protocol::fact::{Change, Rank};
 use chat_protocol::{ChangeErasure, Ts, Uid};
@@ -56,7 +57,7 @@ impl Accounts {
     /// Returns `None` for a user who cannot lapse. The time counts from the last sign-on, or from when somebody has let
     /// the user in again. A lowered limit leaves time for the whole warning.
     pub(crate) fn sign_on_limit(&self, uid: &Uid) -> Option<SignOnLimit> {
-        let link = self.sign_on_links(uid).max_by_key(|link| link.last())?;
+        let link = self.lasting_link(uid)?;
         let account = self.get(uid).filter(|it| it.rank != Rank::Owner)?;
         let terms = self.sign_ons.terms(&link.issuer);
         let terms = terms.filter(|terms| terms.days > 0)?;
@@ -80,10 +81,13 @@ impl Accounts {
     /// Returns the members who lapse because somebody has signed on at this issuer now.
     pub(crate) fn lapsing(&self, issuer: &str, now: Ts) -> Vec<Uid> {
         let is_over = |uid| self.sign_on_limit(uid).is_some_and(|it| it.until < now);
-        let links = self.all_sign_on_links();
-        let over = links
-            .filter(|&(uid, link)| link.issuer == issuer && !self.is_removed(uid) && is_over(uid));
-        let over: Vec<Uid> = over.map(|(uid, _)| uid.clone()).collect();
+        let is_of_issuer = |uid| {
+            self.lasting_link(uid)
+                .is_some_and(|it| is_same_issuer(&it.issuer, issuer))
+        };
+        let users = self.sign_ons.links.keys();
+        let over = users.filter(|&uid| is_of_issuer(uid) && !self.is_removed(uid) && is_over(uid));
+        let over: Vec<Uid> = over.cloned().collect();
         match over.is_empty() || self.is_recovering(issuer, now) {
             true => Vec::new(),
             false => over,
@@ -93,7 +97,7 @@ impl Accounts {
     /// Returns whether the issuer may have had an outage that has ended only a short time ago.
     fn is_recovering(&self, issuer: &str, now: Ts) -> bool {
         let links = self.sign_ons.links.values().flatten();
-        let links = links.filter(|link| link.issuer == issuer);
+        let links = links.filter(|link| is_same_issuer(&link.issuer, issuer));
         let mut times: Vec<Ts> = links.flat_map(|link| link.times.iter().copied()).collect();
         times.push(now);
         times.sort_unstable();

@@ -20,6 +20,8 @@ mod personal_settings;
 mod private_rooms;
 mod retention;
 mod room_roles;
+mod second_factors;
+mod secrets;
 mod sign_ons;
 mod sign_outs;
 mod spent_passwords;
@@ -27,12 +29,16 @@ mod ssh_keys;
 mod team;
 #[cfg(test)]
 mod tests;
+mod tickets;
 mod update;
+mod ways_in;
 
 use std::collections::HashMap;
 use std::sync::Arc;
 
-pub use accounts::{Account, Accounts, Ticket};
+pub(crate) use accounts::AppStop;
+pub use accounts::{Account, Accounts};
+use chat_protocol::cluster_secret::Secret;
 use chat_protocol::fact::index::{FactIndex, IndexedFact, is_short_form};
 use chat_protocol::fact::{Author, Change, Fact};
 use chat_protocol::{Origin, Ts, Uid, VersionVector, VersionVectorExt};
@@ -45,8 +51,13 @@ pub use lost_passwords::NotReplaced;
 pub(crate) use personal_settings::PersonalSettings;
 pub use private_rooms::{PrivateRoom, PrivateRoomMember, PrivateRooms};
 pub use retention::{Retention, RetentionLimit};
+pub(crate) use second_factors::SecondFactor;
+pub(crate) use secrets::{SeedKey, name_secret};
+pub(crate) use sign_ons::is_same_issuer;
 pub use sign_outs::{DeviceSignIn, SignedOut};
 pub use team::AccountsExt;
+pub use tickets::Ticket;
+pub(crate) use ways_in::{Occasion, Way, app_ending, link_ending};
 
 /// Maximum facts that are applied one by one. That happens under the lock of the accounts, a recalculation does not.
 const STEPS_MAX: usize = 500;
@@ -104,6 +115,10 @@ impl Facts {
     /// Returns the accounts, which are calculated from all facts.
     pub fn accounts(&self) -> &Accounts {
         &self.state.accounts
+    }
+
+    pub(super) fn set_secret(&mut self, secret: &Secret) {
+        self.state.accounts.secrets.set_own(secret);
     }
 
     /// Clones the facts, but not the accounts that are calculated from them. The next call of [`Facts::add`] with a
@@ -235,8 +250,9 @@ impl Facts {
 
     /// Adds the facts together with the state that follows from them. Returns the former state, which takes time to
     /// drop.
-    pub(super) fn add_calculated(&mut self, new: &[IndexedFact], state: State) -> State {
+    pub(super) fn add_calculated(&mut self, new: &[IndexedFact], mut state: State) -> State {
         self.insert(new);
+        state.accounts.secrets.copy_own(&self.accounts().secrets);
         std::mem::replace(&mut self.state, state)
     }
 

@@ -2,6 +2,7 @@
 
 use std::sync::Arc;
 
+use super::secrets::Made;
 use chat_protocol::fact::Change;
 use chat_protocol::fact::extensions::{ExtensionChange, Ignored};
 use chat_protocol::fact::targets::{PushKey, Target, TargetId};
@@ -26,7 +27,7 @@ pub(crate) struct PersonalSettings {
     /// When one of the last four has changed.
     pub notify_changed: Ts,
     /// The oldest first. [`Accounts::targets`] leaves out those that have ended with their device.
-    targets: Vec<(TargetId, Arc<Target>)>,
+    targets: Vec<(TargetId, Arc<Target>, Made)>,
 }
 
 impl PersonalSettings {
@@ -55,15 +56,15 @@ impl PersonalSettings {
                     settings.notify_changed = decision.fact.ts;
                 }
                 Some(ExtensionChange::NotifyTarget { id, to, .. }) => {
-                    settings.targets.retain(|(known, _)| *known != id);
+                    settings.targets.retain(|(known, ..)| *known != id);
                     settings
                         .targets
-                        .extend(to.map(|target| (id, Arc::from(target))));
+                        .extend(to.map(|target| (id, Arc::from(target), Made::by(&decision.fact))));
                 }
                 _ => {}
             }
         }
-        settings.targets.sort_by_key(|(_, target)| target.added);
+        settings.targets.sort_by_key(|(_, target, _)| target.added);
         settings
     }
 
@@ -77,16 +78,23 @@ impl PersonalSettings {
 }
 
 /// Returns the keys for Web Push, the oldest first. There are several if nodes have made one without knowing of each other.
-pub(super) fn push_keys(decisions: &Decisions) -> Vec<PushKey> {
+pub(super) fn push_keys(decisions: &Decisions) -> Vec<(PushKey, Made)> {
     let keys = decisions.additions.iter();
     let keys = keys.filter_map(|decision| match decision.change().extension()? {
-        ExtensionChange::PushKey(key) => Some(key),
+        ExtensionChange::PushKey(key) => Some((key, Made::by(&decision.fact))),
         _ => None,
     });
     keys.collect()
 }
 
 impl Accounts {
+    /// Returns the keys for Web Push. The first is offered to browsers.
+    pub(crate) fn push_keys(&self) -> impl Iterator<Item = &PushKey> {
+        let keys = self.push_keys.iter();
+        keys.filter(|(_, made)| self.secrets.trusts(made))
+            .map(|(key, _)| key)
+    }
+
     /// Returns the users who have settings, each with them.
     pub(crate) fn all_settings(&self) -> impl Iterator<Item = (&Uid, &PersonalSettings)> {
         self.settings.iter()
@@ -100,8 +108,11 @@ impl Accounts {
     pub(crate) fn targets(&self, uid: &Uid) -> Vec<(TargetId, Arc<Target>)> {
         let all = self.settings.get(uid).into_iter();
         let all = all.flat_map(|settings| &settings.targets);
-        let live = all.filter(|(_, target)| self.check_device_of(uid, target).is_ok());
-        live.cloned().collect()
+        let live = all.filter(|(_, target, made)| {
+            self.check_device_of(uid, target).is_ok() && self.secrets.trusts(made)
+        });
+        live.map(|(id, target, _)| (id.clone(), Arc::clone(target)))
+            .collect()
     }
 
     pub(crate) fn target(&self, uid: &Uid, id: &str) -> Option<Arc<Target>> {
@@ -134,7 +145,7 @@ impl Facts {
         let is_kept = |id: &TargetId| {
             let targets = accounts.settings.get(uid).into_iter();
             let mut targets = targets.flat_map(|settings| &settings.targets);
-            targets.any(|(known, target)| {
+            targets.any(|(known, target, _)| {
                 known == id && accounts.check_device_of(uid, target) != Err(SignedOut::ByUser)
             })
         };

@@ -1,7 +1,7 @@
 //! The links between members and the people whom a provider of single sign-on knows. A person is an issuer and a
 //! subject. [`lapses`](super::lapses) says how long a sign-on lasts.
 
-use std::collections::BTreeMap;
+use std::collections::{BTreeMap, BTreeSet};
 
 use chat_protocol::fact::Change;
 use chat_protocol::fact::extensions::{ExtensionChange, SignedOn};
@@ -18,6 +18,8 @@ pub(crate) struct SignOns {
     /// The hashes of all people who were ever linked with each member.
     person_hashes: BTreeMap<Uid, Vec<String>>,
     terms: BTreeMap<String, IssuerTerms>,
+    /// Each issuer from which links were moved, with the one that got them.
+    moves: BTreeSet<(String, String)>,
 }
 
 /// The sign-ons of one person as one member.
@@ -28,8 +30,12 @@ pub(crate) struct SignOnLink {
     pub subject: String,
     /// The stored sign-ons, the oldest first. There is at least one.
     pub(super) times: Vec<Ts>,
-    /// Whether the operator has ended the link, or it has lost against a concurrent one of the same member and issuer.
-    is_ended: bool,
+    /// Whether the member's password has proved the link. Otherwise the link has made the member.
+    pub by_password: bool,
+    /// Whether the link was ended or moved, or has lost against a concurrent one of the same member and issuer.
+    pub is_ended: bool,
+    /// Whether the member lapses without a further sign-on. Only the operator ends that.
+    runs_out: bool,
 }
 
 /// What the bridge said at the newest sign-on of an issuer. So a new `--signon-days` applies to everybody.
@@ -63,6 +69,7 @@ impl SignOns {
     /// Calculates one user's links. An unlink ends every sign-on that did not know it.
     pub(super) fn update(&mut self, uid: &Uid, decisions: &Decisions) {
         let unlink = ExtensionChange::SignOnUnlinked { uid: uid.clone() }.into_change();
+        let limit_kept = ExtensionChange::SignOnLimitKept { uid: uid.clone() }.into_change();
         let all = &decisions.additions;
         let unlinks: Vec<&Decision> = all.iter().filter(|it| *it.change() == unlink).collect();
         let mut links: Vec<SignOnLink> = Vec::new();
@@ -74,20 +81,41 @@ impl SignOns {
             self.update_terms(fact.ts, &signed_on);
             person_hashes.extend(signed_on.person_hash.clone());
             let SignedOn {
-                issuer, subject, ..
+                issuer,
+                subject,
+                moved_from,
+                ..
             } = signed_on;
+            let sets_password = |change: &Change| matches!(change, Change::Password { .. });
+            let mut by_password = !fact.changes.iter().any(sets_password);
+            if let Some(from) = moved_from {
+                for moved in links
+                    .iter_mut()
+                    .filter(|it| it.issuer == from && !it.is_ended)
+                {
+                    (by_password, moved.is_ended, moved.runs_out) =
+                        (moved.by_password, true, false);
+                }
+                self.moves.insert((from, issuer.clone()));
+            }
             let is_rival =
                 |it: &SignOnLink| !it.is_ended && it.issuer == issuer && it.subject != subject;
-            let is_ended =
-                unlinks.iter().any(|unlink| !fact.knew(&unlink.fact)) || links.iter().any(is_rival);
-            let mut known = links.iter_mut();
-            match known.find(|link| link.is_of(&issuer, &subject) && link.is_ended == is_ended) {
+            let has_lost = links.iter().any(is_rival);
+            let mut endings = unlinks.iter().filter(|unlink| !fact.knew(&unlink.fact));
+            let is_ended = has_lost || endings.clone().next().is_some();
+            let runs_out = !has_lost && endings.all(|it| it.fact.changes.contains(&limit_kept));
+            let is_same = |it: &&mut SignOnLink| {
+                it.is_of(&issuer, &subject) && (it.is_ended, it.runs_out) == (is_ended, runs_out)
+            };
+            match links.iter_mut().find(is_same) {
                 Some(link) => link.times.push(fact.ts),
                 None => links.push(SignOnLink {
                     issuer,
                     subject,
                     times: vec![fact.ts],
+                    by_password,
                     is_ended,
+                    runs_out,
                 }),
             }
         }
@@ -112,9 +140,53 @@ impl SignOns {
     pub(crate) fn terms(&self, issuer: &str) -> Option<&IssuerTerms> {
         self.terms.get(issuer)
     }
+
+    /// Returns the issuers that differ from this one by a last slash at most. They have one discovery document.
+    pub(crate) fn spellings<'a>(&'a self, issuer: &'a str) -> impl Iterator<Item = &'a String> {
+        self.terms
+            .keys()
+            .filter(move |known| is_same_issuer(known, issuer))
+    }
+
+    /// Returns all names that this issuer has had.
+    pub(crate) fn names_of(&self, issuer: &str) -> Vec<String> {
+        let (mut names, mut at) = (vec![issuer.to_owned()], 0);
+        while let Some(name) = names.get(at).cloned() {
+            let moves = self.moves.iter().filter(|(_, to)| *to == name);
+            for other in self.spellings(&name).chain(moves.map(|(from, _)| from)) {
+                if !names.contains(other) {
+                    names.push(other.clone());
+                }
+            }
+            at += 1;
+        }
+        names
+    }
+}
+
+pub(crate) fn is_same_issuer(one: &str, other: &str) -> bool {
+    one.trim_end_matches('/') == other.trim_end_matches('/')
 }
 
 impl Accounts {
+    /// Returns the link whose last sign-on runs out. It may have ended.
+    pub(crate) fn lasting_link(&self, uid: &Uid) -> Option<&SignOnLink> {
+        let links = self.sign_ons.links.get(uid);
+        let links = links.filter(|_| !self.erased.contains(uid));
+        links?
+            .iter()
+            .filter(|link| link.runs_out)
+            .max_by_key(|link| link.last())
+    }
+
+    /// Returns the spelling of the issuer under which this person is known, or else under which others are.
+    pub(crate) fn known_issuer(&self, issuer: &str, subject: &str) -> String {
+        let spellings = self.sign_ons.spellings(issuer);
+        let best =
+            spellings.max_by_key(|it| (self.signs_on_as(it, subject).is_some(), *it == issuer));
+        best.map_or(issuer, String::as_str).to_owned()
+    }
+
     /// Returns the user's links that have not ended: one for each issuer at most.
     pub(crate) fn sign_on_links<'a>(
         &'a self,

@@ -3,6 +3,7 @@
 use std::collections::BTreeSet;
 use std::sync::Arc;
 
+use super::ways_in::Way;
 use chat_protocol::accounts::Access;
 use chat_protocol::fact::{Change, Fact};
 use chat_protocol::{Ts, Uid};
@@ -178,11 +179,18 @@ impl Accounts {
         }
     }
 
-    /// Returns whether the app may sign in. The app needs a token. An app that can read rooms is also refused if its
-    /// creator was removed from the chat, so that the creator cannot keep reading through it.
+    /// Returns whether the app may sign in. One that reads stops with its maker, who could otherwise read through it.
     pub(super) fn may_run(&self, app: &AppAccount) -> bool {
-        let maker = app.maker.as_ref();
-        app.token.is_some() && !(app.read && maker.is_some_and(|maker| self.is_removed(maker)))
+        let way = if app.read {
+            Way::ReadingApps
+        } else {
+            Way::OpenWebhooks
+        };
+        let is_stopped = app
+            .maker
+            .as_ref()
+            .is_some_and(|maker| self.is_stopped(way, maker));
+        app.token.is_some() && !is_stopped && self.secrets.can_recognise(&app.made)
     }
 }
 

@@ -2,11 +2,11 @@
 //! ends the key. A later tie of a key replaces an earlier one. Of concurrent ties for different users, none counts.
 
 use std::collections::BTreeMap;
-use std::sync::Arc;
 
+use super::secrets::Made;
 use chat_protocol::bridge::ssh_session::KeyFingerprint;
+use chat_protocol::fact::Change;
 use chat_protocol::fact::extensions::ExtensionChange;
-use chat_protocol::fact::{Change, Fact};
 use chat_protocol::{ChangeExt, Uid};
 
 use super::accounts::Accounts;
@@ -23,7 +23,7 @@ pub(crate) struct Tie {
     pub key: KeyFingerprint,
     pub uid: Uid,
     pub sign_in: DeviceSignIn,
-    fact: Arc<Fact>,
+    pub made: Made,
 }
 
 impl SshKeys {
@@ -45,7 +45,7 @@ impl SshKeys {
                     at: device,
                     password_at,
                 },
-                fact: Arc::clone(&decision.fact),
+                made: Made::by(&decision.fact),
             })
         });
         self.0.insert(uid.clone(), ties.collect());
@@ -80,10 +80,10 @@ impl Accounts {
         let mut all: Vec<&Tie> = all
             .filter(|tie| tie.key == *key && !self.erased.contains(&tie.uid))
             .collect();
-        all.sort_by(|one, other| one.fact.position().cmp(&other.fact.position()));
+        all.sort_by(|one, other| one.made.fact.position().cmp(&other.made.fact.position()));
         let mut latest: Vec<&Tie> = Vec::new();
         for tie in all {
-            latest.retain(|older| !tie.fact.knew(&older.fact));
+            latest.retain(|older| !tie.made.fact.knew(&older.made.fact));
             latest.push(tie);
         }
         latest
@@ -91,7 +91,9 @@ impl Accounts {
 
     /// A member is a guest again if their password turns out void.
     fn is_signed_in(&self, tie: &Tie) -> bool {
-        !self.is_guest(&tie.uid) && self.check_device(&tie.uid, tie.sign_in).is_ok()
+        !self.is_guest(&tie.uid)
+            && self.secrets.trusts(&tie.made)
+            && self.check_device(&tie.uid, tie.sign_in).is_ok()
     }
 }
 

@@ -71,6 +71,10 @@ impl Team {
         self.first_name.is_some()
     }
 
+    pub(crate) fn has_invitation(&self, id: &TicketId) -> bool {
+        self.invitations.iter().any(|(known, _)| known == id)
+    }
+
     pub(crate) fn has_had_owner(&self) -> bool {
         !self.owner_facts.is_empty()
     }

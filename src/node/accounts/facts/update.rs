@@ -3,6 +3,7 @@
 use std::collections::BTreeSet;
 use std::sync::Arc;
 
+use super::secrets::Made;
 use chat_protocol::fact::{Change, Rank};
 use chat_protocol::{FactExt, Ts, Uid, UserName};
 
@@ -53,6 +54,9 @@ impl Accounts {
                 }
                 Subject::SignOns(uid) => self.sign_ons.update(uid, &decisions),
                 Subject::SshKeys(uid) => self.ssh_keys.update(uid, &decisions),
+                Subject::SecondFactor(uid) => self.second_factors.update(uid, &decisions),
+                Subject::SecondFactorRequired => self.second_factors.update_requirement(&decisions),
+                Subject::Secrets => self.secrets.update(&decisions),
                 Subject::PushKeys => self.push_keys = push_keys(&decisions),
                 Subject::Team => self.team = Team::new(history.counted(&subject)),
                 Subject::Forwards => {
@@ -195,7 +199,9 @@ fn current_values(decisions: &Decisions) -> (Account, Option<(Ts, UserName)>) {
                 account.has_random_password = decision.fact.is_of_sign_on();
             }
             Change::Name { name, .. } => wanted = Some((decision.fact.ts, name.clone())),
-            Change::Rank { rank, .. } => account.rank = *rank,
+            Change::Rank { rank, .. } => {
+                (account.rank, account.rank_set_at) = (*rank, decision.fact.ts)
+            }
             Change::Removed { removed: true, .. } => account.removed = true,
             Change::Removed { removed: false, .. } => account.let_in_at = decision.fact.ts,
             Change::App {
@@ -206,6 +212,7 @@ fn current_values(decisions: &Decisions) -> (Account, Option<(Ts, UserName)>) {
                     token: token.clone(),
                     rooms: rooms.clone(),
                     read: *read,
+                    made: Made::by(&decision.fact),
                 });
                 account.sign_outs.before = decision.fact.ts;
             }

@@ -11,6 +11,7 @@ use chat_protocol::accounts::UnconfirmedNode;
 use chat_protocol::peer::{Hello, Piece};
 use chat_protocol::public_url::PublicUrl;
 use chat_protocol::stats::{NodeInfo, PeerFigures};
+use chat_protocol::version::Version;
 use chat_protocol::{Origin, Ts, VersionVector};
 use tokio::sync::Notify;
 
@@ -225,6 +226,14 @@ impl KnownNodes {
     /// Returns the links to nodes whose software version cannot store account facts.
     pub fn links_without_facts(&self) -> Vec<LinkId> {
         let old = self.nodes.values().filter(|known| !known.hello.facts);
+        old.flat_map(|known| known.links.keys().copied()).collect()
+    }
+
+    pub(crate) fn links_older_than(&self, version: Version) -> Vec<LinkId> {
+        let old = self
+            .nodes
+            .values()
+            .filter(|it| Version::of_server(&it.hello.server) < version);
         old.flat_map(|known| known.links.keys().copied()).collect()
     }
 

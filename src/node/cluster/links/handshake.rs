@@ -8,6 +8,7 @@ use chat_protocol::Origin;
 use chat_protocol::peer::{
     Hello, PEER_PROTOCOL, PEER_PROTOCOL_WITH_FACTS, PeerBuffer, PeerFrame, PeerFrameError,
 };
+use chat_protocol::version::{PEER_PROTOCOL_WITH_REQUIREMENT, Version};
 use tokio::io::{AsyncReadExt, AsyncWriteExt};
 use tokio::net::TcpStream;
 use tokio::time::timeout;
@@ -48,6 +49,8 @@ pub enum LinkError {
     Version(u32),
     #[error("{0} runs a version that knows no accounts: upgrade it")]
     WithoutFacts(String),
+    #[error("{0} is older than {1}, which this chat needs: upgrade it")]
+    TooOld(String, Version),
     #[error("{0} writes the same log as this node: one of the two folders is a copy")]
     SameLog(String),
     #[error("it is this node itself")]
@@ -72,6 +75,7 @@ impl LinkError {
             | LinkError::NotHello
             | LinkError::Version(_)
             | LinkError::WithoutFacts(_)
+            | LinkError::TooOld(..)
             | LinkError::SameLog(_) => true,
             LinkError::Connect(_)
             | LinkError::ThisNode
@@ -197,8 +201,23 @@ pub(super) fn admit_link(
     hello: &Hello,
 ) -> Result<(LinkId, CancellationToken), LinkError> {
     let me = &shared.me;
-    if ![PEER_PROTOCOL, PEER_PROTOCOL_WITH_FACTS].contains(&hello.protocol) {
+    if ![
+        PEER_PROTOCOL,
+        PEER_PROTOCOL_WITH_FACTS,
+        PEER_PROTOCOL_WITH_REQUIREMENT,
+    ]
+    .contains(&hello.protocol)
+    {
         return Err(LinkError::Version(hello.protocol));
+    }
+    if !shared.gate.admits(
+        &format!("the node {}", hello.node),
+        Version::of_server(&hello.server),
+    ) {
+        return Err(LinkError::TooOld(
+            hello.node.clone(),
+            shared.gate.required(),
+        ));
     }
     if shared.has_facts() && !hello.facts {
         return Err(LinkError::WithoutFacts(hello.node.clone()));

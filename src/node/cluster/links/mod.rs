@@ -22,11 +22,13 @@ use std::sync::atomic::{AtomicBool, AtomicU64, Ordering};
 use std::sync::{Arc, Mutex, MutexGuard, OnceLock};
 use std::time::Duration;
 
+use crate::support::version_gate::VersionGate;
 use chat_common::lock::lock;
 use chat_common::spawn::SpawnBoxed;
 use chat_protocol::peer::{
     Hello, Incarnation, PEER_PROTOCOL, PEER_PROTOCOL_WITH_FACTS, PeerFrame, PeerFrameError,
 };
+use chat_protocol::version::PEER_PROTOCOL_WITH_REQUIREMENT;
 use chat_protocol::{Origin, Ts};
 use dial::{AddressBook, DialSource, PeerIdentity};
 use handshake::LinkDirection;
@@ -134,6 +136,7 @@ pub struct Links {
 
 pub(super) struct LinksState {
     me: OwnNode,
+    gate: Arc<VersionGate>,
     /// The name of the log to which this node now writes its events.
     origin: Mutex<Origin>,
     peer_address: SocketAddr,
@@ -174,10 +177,32 @@ impl Links {
         events: mpsc::Sender<LinkEvent>,
         stop: CancellationToken,
     ) -> std::io::Result<Links> {
+        Links::start_gated(
+            (me, Arc::default()),
+            listener,
+            search,
+            tls,
+            refusals,
+            events,
+            stop,
+        )
+    }
+
+    /// Like [`Links::start`], and opens no link with a node that the gate keeps out.
+    pub(crate) fn start_gated(
+        (me, gate): (OwnNode, Arc<VersionGate>),
+        listener: TcpListener,
+        search: LinkSettings,
+        tls: PeerTls,
+        refusals: PeerPortRefusals,
+        events: mpsc::Sender<LinkEvent>,
+        stop: CancellationToken,
+    ) -> std::io::Result<Links> {
         let peer_address = listener.local_addr()?;
         let shared = Arc::new(LinksState {
             origin: Mutex::new(me.origin.clone()),
             me,
+            gate,
             peer_address,
             scans_ports: !search.ports.is_empty(),
             timing: search.timing,
@@ -313,7 +338,9 @@ impl LinksState {
         // locked below, because the lock order is `table`, then `origin`.
         let origin = lock(&self.origin).clone();
         Hello {
-            protocol: if self.has_facts() {
+            protocol: if self.gate.format() > 0 {
+                PEER_PROTOCOL_WITH_REQUIREMENT
+            } else if self.has_facts() {
                 PEER_PROTOCOL_WITH_FACTS
             } else {
                 PEER_PROTOCOL

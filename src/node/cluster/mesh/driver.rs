@@ -56,6 +56,8 @@ pub(super) struct Driver {
     /// True if this node stores any account facts, such as the removal of a user. It then refuses links to nodes of
     /// older versions that cannot store facts, because removed users could still sign in there.
     pub(super) has_facts: Arc<AtomicBool>,
+    /// The gate's format when the links were last checked against it.
+    checked_format: u8,
     /// The revision of this node's account facts that the driver has announced to the peers.
     announced_facts: u64,
     /// Tracks the tasks that the driver starts, so that the node waits for them when it stops.
@@ -119,6 +121,7 @@ impl Driver {
             acks,
             copies_requests: Vec::new(),
             has_facts,
+            checked_format: 0,
             tasks,
             started: Instant::now(),
             core,
@@ -145,7 +148,10 @@ impl Driver {
         loop {
             tokio::select! {
                 Some(event) = events.recv() => self.handle_link_event(event),
-                Some(input) = inputs.recv() => self.handle_input(input),
+                Some(input) = inputs.recv() => {
+                    self.end_outdated_links();
+                    self.handle_input(input);
+                }
                 _ = ticks.tick() => self.tick(),
                 () = stop.cancelled(), if leaves_by.is_none() => {
                     leaves_by = Some(self.now() + FACTS_WAIT_MAX);
@@ -258,9 +264,15 @@ impl Driver {
                 health,
             } => {
                 lock(&self.nodes).link_up(link, &hello, health);
+                // The gate may have risen since the handshake.
+                self.checked_format = 0;
+                self.end_outdated_links();
                 self.link_up(now, link, *hello, out);
             }
-            LinkEvent::Frame { link, frame } => self.handle_frame(now, link, frame),
+            LinkEvent::Frame { link, frame } => {
+                self.end_outdated_links();
+                self.handle_frame(now, link, frame);
+            }
             LinkEvent::Down { link } => self.link_down(now, link),
         }
     }

@@ -175,8 +175,8 @@ impl Mesh {
         nodes.seen = SeenNodes::load(&node.config().data, node.clock().now(), saved.names());
         let nodes = Arc::new(Mutex::new(nodes));
         let tls = PeerTls::new(secret)?;
-        let links = Links::start(
-            me.clone(),
+        let links = Links::start_gated(
+            (me.clone(), Arc::clone(node.version_gate())),
             peer.listener,
             search,
             tls,

@@ -4,6 +4,7 @@ use std::net::IpAddr;
 use std::sync::{Arc, Mutex};
 use std::time::{Duration, Instant};
 
+use super::subjects;
 use async_nats::connection::State;
 use async_nats::{Client, Request, RequestErrorKind, Subscriber};
 use chat_common::lock::lock;
@@ -38,7 +39,7 @@ pub struct Broker {
     pub client: Client,
     connector: Arc<Connector>,
     log: Arc<ConnectionLog>,
-    cipher: Cipher,
+    pub(super) cipher: Cipher,
     /// The servers' URLs without credentials, for messages to the operator.
     servers: Arc<str>,
     /// When the last message arrived that no node of this cluster has made.
@@ -166,7 +167,11 @@ impl Broker {
     /// Decrypts a message that has just been published. Raises an alarm if no node of this cluster has made it.
     pub fn open(&self, message: &async_nats::Message) -> Option<Vec<u8>> {
         let content = self.cipher.open(&message.subject, &message.payload);
-        if content.is_none() {
+        if content.is_none() && self.cipher.is_outdated(&message.subject, &message.payload) {
+            if let Some(sender) = subjects::sender(&message.subject) {
+                self.cipher.gate.note_refusal(&format!("the node {sender}"));
+            }
+        } else if content.is_none() {
             // Anybody on NATS can choose the subject, so it is shortened and escaped.
             let subject: String = message.subject.chars().take(SUBJECT_SHOWN_MAX).collect();
             if !self.has_foreign_messages() {

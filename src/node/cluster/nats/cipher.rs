@@ -4,6 +4,13 @@
 //! A message consists of a version byte, a random salt, and the content in ChaCha20-Poly1305. Each message has its own
 //! key, which is derived from the cluster's secret and the salt. With one key for all, random nonces of 96 bits would be
 //! safe for only 2^32 messages. The subject is authenticated too, so a message is valid on no other subject.
+//!
+//! Once the chat requires a version, the version byte is the data format, and a part of the key. So older nodes read
+//! nothing, and what they publish is dropped. A node that is new enough takes the format from the first such message.
+
+use crate::support::version_gate::VersionGate;
+use chat_protocol::version::NEWEST_FORMAT;
+use std::sync::Arc;
 
 use bytes::Bytes;
 use chat_protocol::SecretKeys;
@@ -14,22 +21,29 @@ const VERSION: u8 = 1;
 const SALT_BYTES: usize = 24;
 
 #[derive(Clone)]
-pub struct Cipher([u8; 32]);
+pub struct Cipher {
+    key: [u8; 32],
+    pub gate: Arc<VersionGate>,
+}
 
 impl Cipher {
     pub fn new(secret: &Secret) -> Cipher {
-        Cipher(secret.nats_key())
+        Cipher {
+            key: secret.nats_key(),
+            gate: Arc::default(),
+        }
     }
 
     /// Returns the message for this content; `None` if the system gives no random numbers.
     pub fn seal(&self, subject: &str, content: &[u8]) -> Option<Bytes> {
         let mut message =
             Vec::with_capacity(1 + SALT_BYTES + content.len() + CHACHA20_POLY1305.tag_len());
-        message.resize(1 + SALT_BYTES, VERSION);
+        let version = self.version();
+        message.resize(1 + SALT_BYTES, version);
         getrandom::fill(&mut message[1..]).ok()?;
         message.extend_from_slice(content);
         let (salt, content) = message[1..].split_at_mut(SALT_BYTES);
-        let key = self.message_key(salt)?;
+        let key = self.message_key(version, salt)?;
         let tag = key.seal_in_place_separate_tag(zero_nonce(), Aad::from(subject), content);
         message.extend_from_slice(tag.ok()?.as_ref());
         Some(message.into())
@@ -37,19 +51,41 @@ impl Cipher {
 
     /// Returns the content of a message; `None` unless a node of this cluster has made it for this subject.
     pub fn open(&self, subject: &str, message: &[u8]) -> Option<Vec<u8>> {
-        let (salt, sealed) = message
-            .strip_prefix(&[VERSION])?
-            .split_at_checked(SALT_BYTES)?;
+        let version = *message
+            .first()
+            .filter(|it| (self.version()..=NEWEST_FORMAT).contains(it))?;
+        let content = self.decrypt(subject, message)?;
+        if version > VERSION {
+            self.gate.raise_format(version);
+        }
+        Some(content)
+    }
+
+    /// Returns whether a node of this cluster has made the message, but has an older format.
+    pub fn is_outdated(&self, subject: &str, message: &[u8]) -> bool {
+        message.first() < Some(&self.version()) && self.decrypt(subject, message).is_some()
+    }
+
+    fn version(&self) -> u8 {
+        self.gate.format().max(VERSION)
+    }
+
+    fn decrypt(&self, subject: &str, message: &[u8]) -> Option<Vec<u8>> {
+        let (version, rest) = message.split_first()?;
+        let (salt, sealed) = rest.split_at_checked(SALT_BYTES)?;
         let mut content = sealed.to_vec();
-        let key = self.message_key(salt)?;
+        let key = self.message_key(*version, salt)?;
         let opened = key.open_in_place(zero_nonce(), Aad::from(subject), &mut content);
         let length = opened.ok()?.len();
         content.truncate(length);
         Some(content)
     }
 
-    fn message_key(&self, salt: &[u8]) -> Option<LessSafeKey> {
-        let key = blake3::keyed_hash(&self.0, salt);
+    fn message_key(&self, version: u8, salt: &[u8]) -> Option<LessSafeKey> {
+        let key = match version {
+            VERSION => blake3::keyed_hash(&self.key, salt),
+            _ => blake3::keyed_hash(&self.key, &[&[version], salt].concat()),
+        };
         let key = UnboundKey::new(&CHACHA20_POLY1305, key.as_bytes());
         key.ok().map(LessSafeKey::new)
     }

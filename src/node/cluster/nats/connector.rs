@@ -8,6 +8,7 @@ use std::time::Duration;
 use async_nats::{
     AuthError, Client, ConnectErrorKind, ConnectOptions, ReconnectToServer, Server, ServerAddr,
 };
+use chat_common::authorities;
 use chat_common::dial::explain_certificate;
 use chat_common::lock::lock;
 use futures_util::future::join_all;
@@ -191,6 +192,7 @@ impl Connector {
             .name(format!("chat-node {}", self.node))
             // All servers get the same login, so one `tls://` URL asks for TLS at all of them.
             .require_tls(self.addresses.iter().any(ServerAddr::tls_required))
+            .tls_client_config(authorities::client_config())
             // Servers advertise addresses that may not be reachable from here, and each wrong one delays a reconnect.
             .ignore_discovered_servers()
             .connection_timeout(CONNECT_TIMEOUT)

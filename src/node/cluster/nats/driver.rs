@@ -17,6 +17,7 @@ use chat_protocol::peer::{Hello, PEER_PROTOCOL_WITH_FACTS, PeerFrame};
 use chat_protocol::presence::PresenceChanges;
 use chat_protocol::soft::SoftRow;
 use chat_protocol::stats::NodeFigures;
+use chat_protocol::version::Version;
 use chat_protocol::{Origin, Ts, VersionVector};
 use futures_util::StreamExt;
 use presence::PeerPresence;
@@ -449,7 +450,11 @@ impl NatsDriver {
     }
 
     fn link_up(&mut self, id: LinkId, hello: &Hello) {
-        if self.peers.contains_key(&id) {
+        let (who, version) = (
+            format!("the node {}", hello.node),
+            Version::of_server(&hello.server),
+        );
+        if self.peers.contains_key(&id) || !self.parts.node.version_gate().admits(&who, version) {
             return;
         }
         let sender = self.senders.entry(id).or_default();

@@ -106,10 +106,11 @@ impl Engine for NatsEngine {
     }
 
     async fn start(mut self, node: NodeHandle) -> Result<Arc<dyn Replicator>, EngineError> {
-        let broker = match self.claimed.take() {
+        let mut broker = match self.claimed.take() {
             Some(broker) => broker,
             None => self.connect().await?,
         };
+        broker.cipher.gate = Arc::clone(node.version_gate());
         let id = LinkId(node.incarnation().0);
         let events = broker.subscribe(subjects::ALL_EVENTS.to_owned()).await?;
         let direct = broker.subscribe(subjects::all_direct(id)).await?;

@@ -50,6 +50,12 @@ pub fn direct(receiver: LinkId, sender: &str) -> String {
     format!("chat.main.to.{:016x}.{}", receiver.0, token(sender))
 }
 
+/// Returns the name of the node that has published on this subject, if the subject has it.
+pub fn sender(subject: &str) -> Option<&str> {
+    SubjectKind::of(subject).filter(|kind| *kind != SubjectKind::Events)?;
+    subject.rsplit('.').next()
+}
+
 /// Returns a subject to which no node subscribes.
 pub fn unused(sender: &str) -> String {
     format!("chat.main.nobody.{}", token(sender))

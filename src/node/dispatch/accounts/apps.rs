@@ -2,13 +2,14 @@
 
 use std::sync::Arc;
 
+use crate::accounts::facts::app_ending;
 use chat_protocol::accounts::{APP_TOKEN_PREFIX, AccountAnswer, TicketCode, UserRef};
 use chat_protocol::fact::{Author, Change, Rank, TokenId};
 use chat_protocol::limits::APP_ROOMS_MAX;
 use chat_protocol::presence::UserRecord;
 use chat_protocol::{ErrorCode, Refusal, RoomKey, RoomName, RoomNameExt, RoomRef, Uid, UserName};
 
-use super::moderation::wait_for_confirmations;
+use super::moderation::{end_access, wait_for_confirmations};
 use super::tickets::{hash_of, hashes_of, random_code, random_uid};
 use super::{AccountOutcome, Actor, find_user, forbidden};
 use crate::shared::Shared;
@@ -102,13 +103,7 @@ pub(super) async fn revoke(
     if is_revoked {
         return Ok(AccountOutcome::Done);
     }
-    let change = Change::App {
-        uid,
-        token: None,
-        rooms: Vec::new(),
-        read: false,
-    };
-    shared.decide(author(actor), "", vec![change]).await?;
+    end_access(shared, author(actor), vec![app_ending(&uid)]).await?;
     Ok(AccountOutcome::Done)
 }
 

@@ -154,6 +154,13 @@ fn is_about_chat(
         // The first owner has chosen the name, although the link makes the decision a shell's.
         Change::Name { .. } if fact.changes.iter().any(uses_ticket) => false,
         Change::TicketRevoked { id } if tickets.contains(id) => true,
+        _ if matches!(
+            change.extension(),
+            Some(ExtensionChange::SignOnUnlinked { .. })
+        ) =>
+        {
+            true
+        }
         _ => !matches!(fact.by, Author::Self_ { .. }) && !is_private(),
     }
 }
@@ -303,7 +310,25 @@ fn describe_extension(change: ExtensionChange) -> Option<(Decision, Option<Uid>)
             let rooms = rooms.map(with_first);
             Some((Decision::TeamSet { name, rooms }, None))
         }
+        ExtensionChange::SecondFactorRemoved { uid } => {
+            Some((Decision::SecondFactorReset, Some(uid)))
+        }
+        ExtensionChange::SecondFactorRequired { on } => {
+            Some((Decision::SecondFactorRequired { on }, None))
+        }
+        ExtensionChange::VersionRequired(it) => {
+            let version = it.version.to_string();
+            Some((Decision::VersionRequired { version }, None))
+        }
+        ExtensionChange::SecretsRetired {} => Some((Decision::EverybodySignedOut, None)),
         ExtensionChange::SignOn(_)
+        | ExtensionChange::SignOnLimitKept { .. }
+        | ExtensionChange::FormerNameKept { .. }
+        | ExtensionChange::CodeNotMailed { .. }
+        | ExtensionChange::MadeWithSecret { .. }
+        | ExtensionChange::SecretReplaced { .. }
+        | ExtensionChange::SecondFactor { .. }
+        | ExtensionChange::SecondFactorUsed { .. }
         | ExtensionChange::Lapsed { .. }
         | ExtensionChange::Team { .. }
         | ExtensionChange::TeamInvitation { .. }

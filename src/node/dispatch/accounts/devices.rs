@@ -2,6 +2,7 @@
 
 use std::time::Duration;
 
+use crate::accounts::facts::Occasion;
 use chat_protocol::accounts::DeviceInfo;
 use chat_protocol::fact::{Author, Change, Rank};
 use chat_protocol::limits::{ABANDONED_DEVICE_SIGN_INS, DEVICE_IN_USE_US, DEVICES_MAX};
@@ -146,8 +147,11 @@ pub(super) async fn sign_out(
         if u128::from(shared.now().0.abs_diff(last.0)) < SIGN_OUT_PAUSE.as_micros() {
             tokio::time::sleep(SIGN_OUT_PAUSE).await;
         }
-        let change = Change::OtherDevicesSignedOut { uid, kept: this };
-        end_access(shared, by, vec![change]).await?;
+        let now = shared.now();
+        let changes = shared
+            .accounts
+            .look(|it| it.endings(Occasion::SignOut, &uid, Some(this), now));
+        end_access(shared, by, changes).await?;
         return Ok(done);
     }
     let known = signed_in(&context).await?;

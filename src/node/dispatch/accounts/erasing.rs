@@ -1,8 +1,10 @@
 //! `erase`: removes a person, and erases their messages, reactions and devices on all nodes.
 
+use super::ways_in::removal_endings;
+use crate::accounts::facts::Occasion;
 use chat_protocol::accounts::UserRef;
 use chat_protocol::fact::{Change, Rank};
-use chat_protocol::requests::{Erased, ExtensionBody};
+use chat_protocol::requests::{EndedInvitations, Erased, ExtensionBody};
 use chat_protocol::{ChangeErasure, ErrorCode, Refusal, Uid};
 
 use super::moderation::wait_for_confirmations;
@@ -43,9 +45,11 @@ pub(in crate::dispatch) async fn erase(
         .store
         .read(move |reader| reader.traces(&counted))
         .await?;
-    let mut nodes = Vec::new();
+    let (mut nodes, mut invitations) = (Vec::new(), None);
     if is_confirmed {
-        decide_and_erase(shared, actor, accounts).await?;
+        let (endings, ended) = removal_endings(shared, Occasion::Erase, &uid);
+        decide_and_erase(shared, actor, accounts, endings).await?;
+        invitations = Some(ended).filter(|it| *it != EndedInvitations::default());
         nodes = wait_for_confirmations(shared).await;
     }
     let name_of = |uid: &Uid| {
@@ -63,6 +67,7 @@ pub(in crate::dispatch) async fn erase(
         devices: traces.devices,
         done: is_confirmed,
         nodes,
+        invitations,
     }))
 }
 
@@ -70,6 +75,7 @@ async fn decide_and_erase(
     shared: &Shared,
     actor: &Actor,
     accounts: Vec<Uid>,
+    endings: Vec<Change>,
 ) -> Result<(), Refusal> {
     let erased = shared.people_to_erase();
     let changes = accounts
@@ -82,7 +88,7 @@ async fn decide_and_erase(
             };
             [removal, Change::erase(uid.clone())]
         });
-    let changes: Vec<Change> = changes.collect();
+    let changes: Vec<Change> = changes.chain(endings).collect();
     if !changes.is_empty() {
         shared.decide(actor.author(), "", changes).await?;
     }

@@ -12,10 +12,12 @@ mod names;
 mod password;
 mod retention;
 mod rooms;
+pub(super) mod second_factor;
 mod sign_on;
 mod ssh_keys;
 pub(super) mod team;
 mod tickets;
+pub(super) mod ways_in;
 
 use std::sync::Arc;
 
@@ -28,14 +30,16 @@ pub(super) use devices::{devices_page, make_room_for_device};
 pub(super) use erasing::erase;
 pub(super) use former_user::{return_to_guest, returning_guest};
 pub(crate) use imported_people::{claim, import_people, imported_people};
-pub(super) use moderation::people_page;
+pub(super) use moderation::{people_page, remove};
 pub(super) use muting::deleter;
+pub(super) use names::rename;
 pub(super) use password::{check_secure, not_secure, undo_until, when_queue_has_room};
 pub(super) use rooms::set_member;
-pub(crate) use sign_on::{sign_on, sign_on_links, unlink};
+pub(crate) use sign_on::{move_issuer, sign_on, sign_on_links, unlink};
 pub(crate) use ssh_keys::ssh_key;
-pub(crate) use tickets::random_uid;
 pub(super) use tickets::{WRONG_TICKET_PAUSE, look_up, redeem};
+pub(crate) use tickets::{random_uid, short_id};
+pub(crate) use ways_in::end_everybodys;
 
 use super::{RequestContext, RequestError};
 use crate::session::{Answer, Handling, NodeSession};
@@ -129,7 +133,8 @@ pub(super) fn handle(
         AccountRequest::Password { new, old } => {
             check_secure(session)?;
             let from = session.address();
-            return Ok(context.run_alone(|context| context.set_password(new, old, from)));
+            let exchange = session.code_exchange.clone().unwrap_or_default();
+            return Ok(context.run_alone(|context| context.set_password(new, old, from, exchange)));
         }
         AccountRequest::UndoPassword { .. } => return Ok(context.run_alone(password::undo)),
         AccountRequest::SignOut { device, others } => {
@@ -207,14 +212,15 @@ pub async fn administrate(
         AccountRequest::TicketLookup { ticket } => tickets::look_up(shared, &ticket),
         AccountRequest::Tickets { revoke } => tickets::list(shared, actor, revoke).await,
         AccountRequest::Nick { name, user } => {
-            names::rename(shared, actor, name, user.as_ref()).await
+            names::rename(shared, actor, name, user.as_ref(), false).await
         }
         AccountRequest::People => moderation::people(shared, actor),
         AccountRequest::Rank { user, rank } => {
             moderation::set_rank(shared, actor, &user, rank).await
         }
         AccountRequest::Remove { user, on, why } => {
-            moderation::remove(shared, actor, &user, on, &why).await
+            let banned = moderation::remove(shared, actor, &user, on, &why).await?;
+            Ok(AccountOutcome::Answer(banned.into_released(on)))
         }
         AccountRequest::Access {
             access: Some(access),

@@ -4,17 +4,18 @@ use std::collections::HashSet;
 use std::sync::Arc;
 use std::time::Duration;
 
+use super::ways_in::removal_endings;
 use chat_protocol::accounts::{
     Access, AccountAnswer, NewTicket, PersonInfo, UnconfirmedNode, UserRef,
 };
 use chat_protocol::fact::{Author, Change, Rank};
 use chat_protocol::limits::SERVER_LINE_BYTES_MAX;
-use chat_protocol::requests::{ExtensionBody, sort_people};
+use chat_protocol::requests::{Banned, ExtensionBody, sort_people};
 use chat_protocol::{Refusal, Ts, Uid, UserName};
 
 use super::{AccountOutcome, Actor, find_person, find_user, forbidden, tickets};
 use crate::AccountsExt;
-use crate::accounts::facts::{Accounts, DeviceSignIn};
+use crate::accounts::facts::{Accounts, DeviceSignIn, Occasion};
 use crate::dispatch::managers::appoint_in_rooms_of;
 use crate::dispatch::pages::{self, Page};
 use crate::shared::Shared;
@@ -166,13 +167,13 @@ pub(super) fn check_not_removed(
     }
 }
 
-pub(super) async fn remove(
+pub(in crate::dispatch) async fn remove(
     shared: &Arc<Shared>,
     actor: &Actor,
     user: &UserRef,
     on: bool,
     why: &str,
-) -> Result<AccountOutcome, Refusal> {
+) -> Result<Banned, Refusal> {
     actor.require(Rank::Administrator, "remove people")?;
     let (uid, name) = match on {
         true => find_person(shared, user)?,
@@ -190,32 +191,33 @@ pub(super) async fn remove(
         )));
     }
     shared.check_facts_possible()?;
-    let maker = uid.clone();
-    let change = Change::Removed { uid, removed: on };
-    shared.decide(actor.author(), why, vec![change]).await?;
-    appoint_in_rooms_of(shared, std::slice::from_ref(&maker)).await;
-    Ok(AccountOutcome::Answer(AccountAnswer::Removed {
-        re: None,
-        user: name.to_string(),
-        removed: on,
-        open: shared.accounts.look(|accounts| accounts.access()) == Access::Open,
-        apps: if on {
-            apps_of(shared, &maker)
-        } else {
-            Vec::new()
+    let (mut changes, invitations) = match on {
+        true => removal_endings(shared, Occasion::Ban, &uid),
+        false => Default::default(),
+    };
+    changes.insert(
+        0,
+        Change::Removed {
+            uid: uid.clone(),
+            removed: on,
         },
+    );
+    shared.decide(actor.author(), why, changes).await?;
+    appoint_in_rooms_of(shared, std::slice::from_ref(&uid)).await;
+    let apps_that = |stop: bool| {
+        shared.accounts.look(|accounts| {
+            let apps = accounts.apps_made_by(&uid).filter(|_| on);
+            let apps = apps.filter(|(id, app)| accounts.why_stopped(id, app).is_some() == stop);
+            apps.map(|(id, _)| accounts.name_of(id)).collect()
+        })
+    };
+    Ok(Banned {
+        user: name.to_string(),
+        open: shared.accounts.look(|accounts| accounts.access()) == Access::Open,
+        invitations,
+        apps: apps_that(false),
+        stopped_apps: apps_that(true),
         nodes: wait_for_confirmations(shared).await,
-    }))
-}
-
-/// Returns the names of the user's apps that can still send.
-fn apps_of(shared: &Shared, maker: &Uid) -> Vec<String> {
-    shared.accounts.look(|accounts| {
-        let apps = accounts.apps_of(maker);
-        let stopped = accounts.stopped_apps();
-        let names = apps.filter_map(|account| account.name.as_ref());
-        let sending = names.filter(|name| !stopped.contains(name));
-        sending.map(ToString::to_string).collect()
     })
 }
 

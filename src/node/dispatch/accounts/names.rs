@@ -3,6 +3,7 @@
 use std::sync::Arc;
 
 use chat_protocol::accounts::UserRef;
+use chat_protocol::fact::extensions::ExtensionChange;
 use chat_protocol::fact::{Author, Change, Rank};
 use chat_protocol::soft::SoftRow;
 use chat_protocol::{Refusal, UserName};
@@ -10,12 +11,14 @@ use chat_protocol::{Refusal, UserName};
 use super::{AccountOutcome, Actor, find_user};
 use crate::shared::Shared;
 
-/// Gives a user another name. If `user` is `None`, renames the person who sent the request.
-pub(super) async fn rename(
+/// Gives a user another name. If `user` is `None`, renames the person who sent the request. A member who renames
+/// themselves always keeps the former name for a while; otherwise `keeps_former` decides.
+pub(in crate::dispatch) async fn rename(
     shared: &Arc<Shared>,
     actor: &Actor,
     name: UserName,
     user: Option<&UserRef>,
+    keeps_former: bool,
 ) -> Result<AccountOutcome, Refusal> {
     let own = actor.user.as_ref().map(|(uid, _)| uid.clone());
     let (uid, current) = match (user, &own) {
@@ -41,10 +44,13 @@ pub(super) async fn rename(
             true => Author::Self_ { uid: uid.clone() },
             false => actor.author(),
         };
-        let uid = uid.clone();
-        shared
-            .decide(by, "", vec![Change::Name { uid, name }])
-            .await?;
+        let kept = ExtensionChange::FormerNameKept { uid: uid.clone() }.into_change();
+        let mut changes = vec![Change::Name {
+            uid: uid.clone(),
+            name,
+        }];
+        changes.extend((keeps_former && !is_self).then_some(kept));
+        shared.decide(by, "", changes).await?;
     }
     // Reactions are shown under the stored name, which the node would otherwise save a moment after the answer.
     let record = shared.people().names.record(&uid).cloned();

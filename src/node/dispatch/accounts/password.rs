@@ -1,8 +1,10 @@
 //! `password`: a user chooses a password. A guest becomes a member by choosing one.
 
 use std::net::IpAddr;
+use std::sync::Arc;
 use std::time::Duration;
 
+use super::second_factor;
 use chat_protocol::fact::{Author, Change, PasswordHash};
 use chat_protocol::password::Password;
 use chat_protocol::{ErrorCode, Refusal, ServerFrame, Ts, UserName};
@@ -10,11 +12,11 @@ use chat_protocol::{PasswordExt, server};
 use tokio::time::{Instant, sleep};
 
 use super::moderation::{end_access, wait_for_confirmations};
-use crate::accounts::facts::NotReplaced;
+use crate::accounts::facts::{NotReplaced, Occasion};
 use crate::accounts::failed_sign_ins::password_change_key;
 use crate::dispatch::login::session_frame;
 use crate::dispatch::{RequestContext, RequestError};
-use crate::session::{Answer, NodeSession, User};
+use crate::session::{Answer, CodeExchange, NodeSession, User};
 use crate::shared::Shared;
 
 /// How long a request waits for a place in the queue of password checks. Clients give a sign-in five seconds.
@@ -98,6 +100,7 @@ impl RequestContext {
         new: Password,
         old: Option<Password>,
         from: IpAddr,
+        exchange: Arc<CodeExchange>,
     ) -> Result<Answer, RequestError> {
         let (shared, uid) = (&self.shared, &self.user.uid);
         shared.check_facts_possible()?;
@@ -107,33 +110,16 @@ impl RequestContext {
         });
         let name = self.reservable_name()?;
         let has_lost_old = current.is_some() && old.is_none();
-        if let Some(current) = &current {
-            // Limits the attempts to guess the current password. A request without the old password counts too, because
-            // its answer reveals whether `new` is the current password. Sign-in attempts have a separate counter, so
-            // that a stranger's failed sign-ins cannot block a password change.
-            let tries = password_change_key(uid);
-            shared.begin_sign_in(&tries)?;
-            // The client repeats a request if its answer was lost. In that case, the new password is already the
-            // current one.
-            let find = || {
-                shared
-                    .passwords
-                    .find(new.clone(), vec![current.clone()], from)
-            };
-            let repeated = when_queue_has_room(find).await?;
-            match old {
-                _ if repeated.is_some() => {}
-                Some(old) => self.check_old_password(old, current.clone(), from).await?,
-                None => self.check_replaceable().await?,
-            }
-            shared.end_sign_in(&tries);
-            if repeated.is_some() {
-                return self.member_session();
-            }
+        if let Some(current) = &current
+            && self.check_change(&new, old, current, from).await?
+        {
+            return self.member_session();
         }
         new.check_new_with(&name, shared.passwords.chars_min())?;
         if current.is_none() {
             shared.count_first_password(from)?;
+        } else if has_lost_old {
+            second_factor::check(shared, uid, &exchange).await?;
         }
         let hash = when_queue_has_room(|| shared.passwords.hash(new.clone(), from)).await?;
         let mut changes = vec![Change::Password {
@@ -144,6 +130,13 @@ impl RequestContext {
         if current.is_none() {
             let uid = uid.clone();
             changes.push(Change::Name { uid, name });
+        } else if !has_lost_old {
+            let now = shared.now();
+            changes.extend(
+                shared
+                    .accounts
+                    .look(|it| it.endings(Occasion::NewPassword, uid, None, now)),
+            );
         }
         let by = Author::Self_ { uid: uid.clone() };
         // Keeps this session open, although a password change signs out all devices (unless it replaces a lost
@@ -163,6 +156,58 @@ impl RequestContext {
         }
         shared.device_opened(self.user.session, self.user.device(shared.now()));
         self.member_session()
+    }
+
+    /// Checks that the member may change the password. Returns true if `new` is the current one: a client repeats a
+    /// request whose answer was lost.
+    async fn check_change(
+        &self,
+        new: &Password,
+        old: Option<Password>,
+        current: &PasswordHash,
+        from: IpAddr,
+    ) -> Result<bool, Refusal> {
+        // Limits the attempts to guess the current password. A request without the old password counts too, because
+        // its answer reveals whether `new` is the current password. Sign-in attempts have a separate counter, so
+        // that a stranger's failed sign-ins cannot block a password change.
+        let (shared, tries) = (&self.shared, password_change_key(&self.user.uid));
+        shared.begin_sign_in(&tries)?;
+        let find = || {
+            shared
+                .passwords
+                .find(new.clone(), vec![current.clone()], from)
+        };
+        let is_repeated = when_queue_has_room(find).await?.is_some();
+        match old {
+            _ if is_repeated => {}
+            Some(old) => self.check_old_password(old, current.clone(), from).await?,
+            None => self.check_replaceable().await?,
+        }
+        // Without the old password nothing is proved, and a second factor may yet refuse the change.
+        if is_repeated
+            || shared
+                .accounts
+                .look(|it| it.second_factor(&self.user.uid).is_none())
+        {
+            shared.end_sign_in(&tries);
+        }
+        Ok(is_repeated)
+    }
+
+    /// Checks that whoever uses this device knows the member's password.
+    pub(super) async fn check_current_password(
+        &self,
+        password: Password,
+        from: IpAddr,
+    ) -> Result<(), Refusal> {
+        let (shared, uid) = (&self.shared, &self.user.uid);
+        let current = shared.accounts.look(|it| it.get(uid)?.password.clone());
+        let current =
+            current.ok_or_else(|| Refusal::new(ErrorCode::BadPassword, "you have no password"))?;
+        shared.begin_sign_in(&password_change_key(uid))?;
+        self.check_old_password(password, current, from).await?;
+        shared.end_sign_in(&password_change_key(uid));
+        Ok(())
     }
 
     /// Checks that the user may choose a new password on this device without entering the current one.

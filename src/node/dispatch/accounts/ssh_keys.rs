@@ -50,7 +50,8 @@ async fn tie(shared: &Shared, key: &KeyFingerprint, token: &str) -> Result<(), R
     let (uid, sign_in) = (user.uid, user.sign_in);
     let (rank, is_tied, sign_outs) = shared.accounts.look(|accounts| {
         let current = accounts.ssh_key_tie(key);
-        let is_tied = current.is_some_and(|tie| tie.uid == uid && tie.sign_in == sign_in);
+        let is_tied = current
+            .is_some_and(|tie| tie.uid == uid && tie.sign_in == sign_in && tie.made.names_secret());
         let replaced = accounts.replaceable_ties(key).into_iter();
         let others = replaced.filter(|tie| tie.uid != uid || tie.sign_in.at != sign_in.at);
         let sign_outs = others.map(|tie| Change::DeviceSignedOut {

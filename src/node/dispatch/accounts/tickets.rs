@@ -17,14 +17,14 @@ use super::devices::make_room_for_device;
 use super::former_user::returns_as_guest;
 use super::moderation::{check_not_removed, end_access, wait_for_confirmations};
 use super::password::when_queue_has_room;
-use super::{AccountOutcome, Actor, find_user, forbidden};
+use super::{AccountOutcome, Actor, find_user, forbidden, second_factor};
 use crate::SharedTeam;
-use crate::accounts::facts::{Accounts, Ticket};
+use crate::accounts::facts::{Accounts, Occasion, Ticket};
 use crate::online::names::new_uid;
-use crate::session::VerifiedUser;
+use crate::session::{CodeExchange, VerifiedUser};
 use crate::shared::Shared;
 
-const MINUTE_US: i64 = 60 * 1_000_000;
+pub(super) const MINUTE_US: i64 = 60 * 1_000_000;
 pub(super) const DAY_US: i64 = 24 * 60 * MINUTE_US;
 
 /// Length of a ticket in characters: `TYPED_CHARS` if people may have to type it, `CLICKED_CHARS` if it appears only in
@@ -129,7 +129,14 @@ pub(super) async fn list(
     revoke: Option<String>,
 ) -> Result<AccountOutcome, Refusal> {
     if let Some(id) = revoke {
-        let listed = listed_tickets(shared, actor);
+        let mut listed = listed_tickets(shared, actor);
+        // Revoking a link that was used too often ends its alarm.
+        if actor.rank() == Rank::Owner {
+            let clone = |(id, ticket): (&TicketId, &Ticket)| (id.clone(), ticket.clone());
+            shared
+                .accounts
+                .look(|it| listed.extend(it.overused_tickets().map(clone)));
+        }
         let (id, ticket) = listed
             .into_iter()
             .find(|(known, _)| short_id(known) == id)
@@ -183,7 +190,7 @@ fn listed_tickets(shared: &Shared, actor: &Actor) -> Vec<(TicketId, Ticket)> {
 }
 
 /// Returns the part of a ticket's id that people see and type.
-fn short_id(id: &TicketId) -> &str {
+pub(crate) fn short_id(id: &TicketId) -> &str {
     id.0.get(..SHORT_ID_CHARS).unwrap_or(&id.0)
 }
 
@@ -230,12 +237,13 @@ pub(super) fn describe(
 ///
 /// # Errors
 /// `bad_token`, if the ticket is wrong, has expired or was used; `bad_password`; `name_taken`; `unavailable`.
-pub async fn redeem(
+pub(in crate::dispatch) async fn redeem(
     shared: &Arc<Shared>,
     code: &TicketCode,
     name: Option<UserName>,
     password: Option<Password>,
     from: IpAddr,
+    exchange: &CodeExchange,
 ) -> Result<VerifiedUser, Refusal> {
     let (id, ticket) = find(shared, code)?;
     let rooms = match &ticket.purpose {
@@ -252,23 +260,26 @@ pub async fn redeem(
         }
         TicketPurpose::Password { uid } => {
             let name = name_of(shared, &uid)?;
-            let changes = new_password(shared, &uid, &name, password, from).await?;
+            let (mut changes, now) = (
+                new_password(shared, &uid, &name, password, from).await?,
+                shared.now(),
+            );
+            changes.extend(second_factor::at_sign_in(shared, &uid, &name, exchange).await?);
+            changes.extend(
+                shared
+                    .accounts
+                    .look(|it| it.endings(Occasion::Reset, &uid, None, now)),
+            );
             (uid, name, changes)
         }
         TicketPurpose::Invite { .. } => {
-            let name = name.ok_or_else(|| Refusal::field("name", "is missing: choose one"))?;
-            let uid = random_uid()?;
-            {
-                let people = shared.people();
-                let now = shared.now();
-                people
-                    .names
-                    .check_free(&uid, &name, &people.presence, now)?;
-            }
+            let (uid, name) = (random_uid()?, name.ok_or_else(|| needs_name(shared))?);
+            shared.check_name_free(&uid, &name)?;
             if password.is_none() {
                 return Err(welcome(shared, &id, &name));
             }
-            let changes = new_password(shared, &uid, &name, password, from).await?;
+            let mut changes = new_password(shared, &uid, &name, password, from).await?;
+            changes.extend(second_factor::at_sign_in(shared, &uid, &name, exchange).await?);
             (uid, name, changes)
         }
     };
@@ -310,6 +321,18 @@ fn first_rooms(shared: &Shared, invited: &[RoomName]) -> Vec<RoomRef> {
     of_team.retain(|room| !invited.contains(room));
     let rooms = invited.iter().cloned().chain(of_team);
     rooms.map(RoomRef::Room).collect()
+}
+
+/// Telnet and IRC send an invitation without a name, and take no new password.
+fn needs_name(shared: &Shared) -> Refusal {
+    let place = shared
+        .public_url()
+        .map_or("in the chat's page".to_owned(), |page| format!("at {page}"));
+    let message = format!(
+        "this is an invitation, which needs a name and a new password: open it {place} or in the terminal client, \
+         and get a sign-in code there"
+    );
+    Refusal::new(ErrorCode::BadFrame, message)
 }
 
 /// Asks an invited person for a password, and says what the invitation leads to.

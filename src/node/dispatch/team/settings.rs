@@ -103,7 +103,8 @@ pub(in crate::dispatch) async fn seen(
 /// Returns the user's settings. The first member who asks makes the chat's key for Web Push.
 pub(super) async fn notify_answer(context: &RequestContext) -> Box<NotifySettings> {
     let (shared, uid) = (&context.shared, &context.user.uid);
-    let lacks_key = |accounts: &Accounts| accounts.push_keys.is_empty() && !accounts.is_guest(uid);
+    let lacks_key =
+        |accounts: &Accounts| accounts.push_keys().next().is_none() && !accounts.is_guest(uid);
     if !shared.notifier.options().is_off && shared.accounts.look(lacks_key) {
         let _alone = shared.redeeming.lock().await;
         if shared.accounts.look(lacks_key)

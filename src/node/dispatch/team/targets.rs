@@ -1,7 +1,10 @@
 //! The request `notify_target`, which adds, changes, tests and removes the addresses for a member's notifications.
 
 use std::sync::Arc;
+use std::time::Duration;
 
+use chat_common::spawn::SpawnBoxed;
+use chat_protocol::fact::Author;
 use chat_protocol::fact::extensions::ExtensionChange;
 use chat_protocol::fact::targets::{Target, TargetAddress, TargetId};
 use chat_protocol::limits::{TARGET_URL_BYTES_MAX, TARGETS_MAX};
@@ -17,6 +20,9 @@ use crate::notify::{Content, check_mail_address, check_subscription};
 
 /// Maximum bytes of an ntfy token. Those of ntfy itself have 32.
 const TOKEN_BYTES_MAX: usize = 256;
+
+/// How long the answer waits for a code or a test to be sent.
+const PERSON_WAIT: Duration = Duration::from_secs(15);
 
 const WHAT: &str = "notification targets";
 
@@ -103,14 +109,45 @@ async fn add(
     }
     drop(alone);
     if let Some(code) = code {
-        let content = Content::Code(code);
-        let sent = shared.send_to_target(&context.user.uid, (&id, &target), &content);
-        sent.await.map_err(|failure| {
-            let message = format!("cannot send the mail with the code: {}", failure.answer);
-            Refusal::new(ErrorCode::Unavailable, message)
-        })?;
+        send_while_waiting(context, &id, target.into(), Content::Code(code))
+            .await
+            .map_err(|answer| {
+                let message = format!("cannot send the mail with the code: {answer}");
+                Refusal::new(ErrorCode::Unavailable, message)
+            })?;
     }
     Ok(id)
+}
+
+/// Sends a code or a test, and returns the service's answer. A slow mail server goes on with it after the person's wait.
+async fn send_while_waiting(
+    context: &RequestContext,
+    id: &TargetId,
+    target: Arc<Target>,
+    content: Content,
+) -> Result<String, String> {
+    let (shared, uid, id) = (
+        Arc::clone(&context.shared),
+        context.user.uid.clone(),
+        id.clone(),
+    );
+    let sending = context.shared.tasks.spawn_boxed(async move {
+        let sending = shared.send_to_target(&uid, (&id, &target), &content, None);
+        let sent = shared.stop.run_until_cancelled(sending).await?;
+        if sent.is_err() && matches!(content, Content::Code(_)) {
+            let refund = ExtensionChange::CodeNotMailed { uid: uid.clone() }.into_change();
+            // It has a daily limit too, beyond which the code counts.
+            let _ = shared.decide(Author::Self_ { uid }, "", vec![refund]).await;
+        }
+        Some(sent.map_err(|failure| failure.answer))
+    });
+    match tokio::time::timeout(PERSON_WAIT, sending).await {
+        Ok(sent) => sent
+            .ok()
+            .flatten()
+            .unwrap_or_else(|| Err("the node is stopping".to_owned())),
+        Err(_) => Ok("the mail server is slow, and the node is still sending".to_owned()),
+    }
 }
 
 async fn checked_address(
@@ -142,8 +179,10 @@ async fn checked_address(
             let (p256dh, auth) = check_subscription(&p256dh, &auth)?;
             let key = change.key.clone().or(notify_answer(context).await.key);
             let key = needed("key", &key)?.trim_end_matches('=').to_owned();
-            let keys = shared.accounts.look(|accounts| accounts.push_keys.clone());
-            if keys.iter().all(|known| known.public != key) {
+            if shared
+                .accounts
+                .look(|it| it.push_keys().all(|known| known.public != key))
+            {
                 return Err(Refusal::field(
                     "key",
                     "is not this chat's: subscribe again with the key in `notify`",
@@ -244,12 +283,7 @@ async fn test(
     }
     let results = tested.iter().map(|(id, target)| async move {
         let sent = match check_offered(context, target.address.kind()) {
-            Ok(()) => {
-                let sent = shared
-                    .send_to_target(uid, (id, target), &Content::Test)
-                    .await;
-                sent.map_err(|failure| failure.answer)
-            }
+            Ok(()) => send_while_waiting(context, id, Arc::clone(target), Content::Test).await,
             Err(refusal) => Err(refusal.message),
         };
         let ok = sent.is_ok();

@@ -10,10 +10,11 @@ use std::ops::{ControlFlow, Range};
 use chat_protocol::limits::UNREAD_MAX;
 use chat_protocol::register::{Register, Switch, UnreadMarks};
 use chat_protocol::requests::{FirstUnread, Membership};
-use chat_protocol::{FIRST_ROOM, OriginExt, RoomKey, RoomName, RoomNameExt, Ts, VersionVector};
+use chat_protocol::{
+    FIRST_ROOM, OriginExt, RoomKey, RoomName, RoomNameExt, Ts, Uid, VersionVector,
+};
 
 use super::{MessageFilter, is_listed};
-use crate::session::User;
 use crate::shared::Shared;
 use crate::store::{HeldLogs, Reader, ScannedMessage, StoreError};
 
@@ -29,7 +30,9 @@ pub(super) const NEVER: Ts = Ts(i64::MAX);
 pub(in crate::dispatch) struct Counter<'a> {
     pub reader: &'a Reader,
     pub shared: &'a Shared,
-    pub user: &'a User,
+    pub uid: &'a Uid,
+    /// The open rooms that the asking session is in.
+    pub joined: &'a [RoomName],
     pub filter: &'a MessageFilter,
     pub logs: &'a HeldLogs,
 }
@@ -95,8 +98,8 @@ impl Counter<'_> {
     /// Returns the rooms in which the user is or was, and those that may have mentioned the user from this time on. No
     /// other room has anything unread.
     pub(super) fn rooms_of_concern(&self, mentioned_since: Ts) -> Result<Vec<RoomKey>, StoreError> {
-        let (reader, uid) = (self.reader, &self.user.uid);
-        let mut names = self.user.rooms();
+        let (reader, uid) = (self.reader, self.uid);
+        let mut names = self.joined.to_vec();
         names.extend(RoomName::parse(FIRST_ROOM));
         self.shared
             .accounts
@@ -118,7 +121,7 @@ impl Counter<'_> {
 
     /// Returns one direct conversation for each partner, even if the user had it under a former guest account.
     pub fn direct_conversations(&self) -> Result<BTreeSet<RoomKey>, StoreError> {
-        let (uid, mut found) = (&self.user.uid, BTreeSet::new());
+        let (uid, mut found) = (self.uid, BTreeSet::new());
         for identity in &self.filter.identities {
             for stored in self.reader.directs(identity)? {
                 let partner = stored.room.other_side(identity);
@@ -130,7 +133,7 @@ impl Counter<'_> {
     }
 
     pub fn count(&self, room: RoomKey) -> Result<Counted, StoreError> {
-        let stored_rooms = self.shared.people().stored_rooms(&room, &self.user.uid);
+        let stored_rooms = self.shared.people().stored_rooms(&room, self.uid);
         let mut counted = Counted::nothing(room);
         for stored in stored_rooms {
             let state = self.read_state(&counted.room, stored)?;
@@ -161,7 +164,7 @@ impl Counter<'_> {
         shown: &RoomKey,
         stored: RoomKey,
     ) -> Result<ReadState, StoreError> {
-        let (reader, uid) = (self.reader, &self.user.uid);
+        let (reader, uid) = (self.reader, self.uid);
         let (mut marker, own) = reader.read_marker_and_own_room(uid, shown)?;
         if let Some(guest) = shown
             .other_side(uid)
@@ -198,8 +201,11 @@ impl Counter<'_> {
         let RoomKey::Room(name) = room else {
             return (Membership::Member, Ts(0));
         };
-        let (is_in, recorded) = (self.user.is_in(name), marks.joined.max(marks.dismissed));
-        let added = self.shared.member_since(name, &self.user.uid);
+        let (is_in, recorded) = (
+            self.joined.contains(name),
+            marks.joined.max(marks.dismissed),
+        );
+        let added = self.shared.member_since(name, self.uid);
         let is_unrecorded = marker.is_empty() && recorded == Ts(0);
         let since = match added {
             // A room that was open before has members from that time too.

@@ -1,5 +1,6 @@
 //! Whose messages a user sees, and by which words others call the user.
 
+use crate::shared::Shared;
 use chat_markup::{Calls, group_words};
 use chat_protocol::accounts::UserRef;
 use chat_protocol::limits::{IGNORED_MAX, KEYWORD_CHARS_MAX, KEYWORDS_MAX};
@@ -21,7 +22,10 @@ pub(in crate::dispatch) struct MessageFilter {
 impl MessageFilter {
     /// Returns the session's user, with the settings that the node keeps.
     pub fn of(context: &RequestContext) -> MessageFilter {
-        let (shared, uid) = (&context.shared, &context.user.uid);
+        MessageFilter::of_user(&context.shared, &context.user.uid)
+    }
+
+    pub(super) fn of_user(shared: &Shared, uid: &Uid) -> MessageFilter {
         let settings = shared.accounts.look(|accounts| accounts.settings(uid));
         let ignored = settings.ignore.unwrap_or_default();
         let ignored_names = ignored.iter().filter_map(|ignored| ignored.name.as_ref());

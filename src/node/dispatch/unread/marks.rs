@@ -57,7 +57,7 @@ pub(in crate::dispatch) async fn mark_read(
             Some(room) => vec![counter.count(room)?],
             None => counter.count_all()?,
         };
-        let (uid, mut rows, mut read) = (&counter.user.uid, Vec::new(), Vec::new());
+        let (uid, mut rows, mut read) = (counter.uid, Vec::new(), Vec::new());
         for counted in counted.into_iter().filter(|counted| counted.count > 0) {
             let room = counted.room;
             rows.extend(clear_mark(counter.reader, uid, &room)?);

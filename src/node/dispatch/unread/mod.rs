@@ -12,7 +12,7 @@ mod mentions;
 use std::sync::Arc;
 
 use chat_protocol::requests::{ExtensionBody, Membership, RoomUnread};
-use chat_protocol::{ErrorCode, Refusal, RoomKey, RoomRef, VersionVector};
+use chat_protocol::{ErrorCode, Refusal, RoomKey, RoomRef, Uid, VersionVector};
 
 pub(super) use self::counter::Counter;
 pub(super) use self::filter::{MessageFilter, check_ignored, check_keywords};
@@ -20,7 +20,8 @@ pub(super) use self::marks::{clear_mark, mark_read, mark_unread};
 pub(super) use self::mentions::mentions;
 use super::pages::{self, Page};
 use super::{RequestContext, RequestError};
-use crate::store::StoreError;
+use crate::shared::Shared;
+use crate::store::{Reader, StoreError};
 
 /// Answers `unread`.
 pub(super) async fn counts(
@@ -66,6 +67,23 @@ pub(super) async fn counts(
     })
 }
 
+/// Counts the unread mentions and direct messages of a user who need not be online, for the icon of their app.
+pub(crate) fn count_calls(shared: &Shared, reader: &Reader, uid: &Uid) -> Result<u32, StoreError> {
+    let counter = Counter {
+        reader,
+        shared,
+        uid,
+        joined: &[],
+        filter: &MessageFilter::of_user(shared, uid),
+        logs: &shared.held_logs(Arc::new(shared.store.held())),
+    };
+    Ok(counter
+        .count_all()?
+        .iter()
+        .map(|counted| counted.mentions)
+        .sum())
+}
+
 /// Finds the room that a request names, which the session need not be in.
 pub(super) async fn existing_room(
     context: &RequestContext,
@@ -98,7 +116,8 @@ pub(super) async fn with_counter<T: Send + 'static>(
         work(&Counter {
             reader,
             shared: &own.shared,
-            user: &own.user,
+            uid: &own.user.uid,
+            joined: &own.user.rooms(),
             filter: &filter,
             logs: &logs,
         })

@@ -1,9 +1,11 @@
 //! Judges the chat's health each second, sends this node's report to the others, and saves what must outlast a restart.
-//! `owners` posts the messages about alarms, `webhooks` finds incoming webhooks that have stopped, and `mail` tries the mail server.
+//! `owners` posts the messages about alarms, and `reminders` those to single members. `ways_in` finds alarms in the
+//! accounts, and `mail` tries the mail server.
 
 mod mail;
 mod owners;
-mod webhooks;
+mod reminders;
+mod ways_in;
 
 use std::sync::Arc;
 use std::time::{Duration, Instant};
@@ -68,7 +70,8 @@ pub async fn run(shared: Arc<Shared>) {
             watch(&shared),
             keep_saved(&shared, &mut unsaved),
             follow_released_nodes(&shared),
-            webhooks::watch(&shared),
+            ways_in::watch(&shared),
+            reminders::send(&shared),
             mail::watch(&shared),
             owners::tell(&shared),
         )

@@ -1,21 +1,17 @@
 //! Tells the owners of alarms, by ordinary messages that the app `alarms` sends. They notify as any others do.
 
-use std::sync::LazyLock;
-
 use chat_common::lock::lock;
 use chat_markup::compose::{Document, Styled};
-use chat_protocol::fact::{Author, Change, Rank};
+use chat_protocol::fact::Rank;
 use chat_protocol::health::units::duration;
 use chat_protocol::health::{AlarmKind, Health, Presence, ToldAlarm};
-use chat_protocol::presence::UserRecord;
 use chat_protocol::text::clean;
-use chat_protocol::{Body, ErrorCode, Nonce, Refusal, RoomKey, RoomRef, Text, Uid, UserName};
+use chat_protocol::{Nonce, Refusal, RoomKey, RoomRef, Uid, UserName};
 use tokio::time::sleep;
 
 use crate::accounts::ALARMS_APP;
 use crate::health::{AlarmRoom, Notice, Turn};
 use crate::shared::Shared;
-use crate::store::{NewEvent, StoreError};
 
 /// A message explains this many alarms, and lists this many ends. Both fit into its 4,000 characters.
 const EXPLAINED_MAX: usize = 3;
@@ -23,15 +19,6 @@ const LISTED_MAX: usize = 8;
 
 /// Maximum owners that a message in a room mentions.
 const MENTIONED_MAX: usize = 10;
-
-/// The app has the first of these names that is free.
-static NAMES: LazyLock<Vec<UserName>> = LazyLock::new(|| {
-    let others = (2..100).map(|number| format!("alarms-{number}"));
-    let names = std::iter::once("alarms".to_owned()).chain(others);
-    names
-        .filter_map(|name| UserName::parse(&name).ok())
-        .collect()
-});
 
 /// Never returns.
 pub(super) async fn tell(shared: &Shared) {
@@ -65,7 +52,7 @@ pub(super) async fn tell(shared: &Shared) {
 }
 
 /// Nodes without a host are too old to tell.
-fn turn(own: &str, health: &Health) -> Turn {
+pub(super) fn turn(own: &str, health: &Health) -> Turn {
     let nodes = health.nodes.iter().filter(|node| node.name.as_str() < own);
     let able = nodes.filter(|node| node.state == Presence::Up && !node.host.is_empty());
     Turn(able.count())
@@ -84,7 +71,7 @@ async fn post(shared: &Shared, notice: &Notice, health: &Health) -> Result<bool,
     if owners.is_empty() {
         return Ok(false);
     }
-    let (name, mut text) = (app_name(shared).await?, compose(notice));
+    let mut text = compose(notice);
     let mut rooms = Vec::from_iter(owners.iter().map(|it| RoomKey::direct(&ALARMS_APP, &it.0)));
     if let AlarmRoom::Room(wanted) = &shared.health.options().room {
         match find_room(shared, wanted, &owners).await? {
@@ -103,19 +90,8 @@ async fn post(shared: &Shared, notice: &Notice, health: &Health) -> Result<bool,
         }
     }
     for room in rooms {
-        let event = NewEvent {
-            nonce: nonce(notice, &room, health, shared.health.options().minute_us())?,
-            room,
-            uid: ALARMS_APP.clone(),
-            name: name.clone(),
-            body: Body::Message {
-                text: Text::parse(&text)?,
-                reply_to: None,
-            },
-            after: None,
-        };
-        let slot = shared.store.reserve().await.map_err(unavailable)?;
-        slot.submit(event).await.map_err(unavailable)?;
+        let nonce = nonce(notice, &room, health, shared.health.options().minute_us())?;
+        shared.post_own_message(room, nonce, &text).await?;
     }
     Ok(true)
 }
@@ -132,45 +108,8 @@ async fn find_room(
     let Some(RoomKey::Room(name)) = found.next() else {
         return Ok(None);
     };
-    let exists =
-        shared.is_private(&name) || shared.room_exists(&name).await.map_err(unavailable)?;
+    let exists = shared.is_private(&name) || shared.room_exists(&name).await?;
     Ok(exists.then_some(RoomKey::Room(name)))
-}
-
-/// Creates the app at its first message. It has no token, and its name is reserved like that of any app.
-async fn app_name(shared: &Shared) -> Result<UserName, Refusal> {
-    let uid = &*ALARMS_APP;
-    if let Some(name) = shared
-        .accounts
-        .look(|accounts| accounts.get(uid)?.name.clone())
-    {
-        return Ok(name);
-    }
-    let name = NAMES
-        .iter()
-        .find(|name| shared.check_name_free(uid, name).is_ok());
-    let name =
-        name.ok_or_else(|| Refusal::new(ErrorCode::NameTaken, "all names for the app are taken"))?;
-    let changes = vec![
-        Change::App {
-            uid: uid.clone(),
-            token: None,
-            rooms: Vec::new(),
-            read: false,
-        },
-        Change::Name {
-            uid: uid.clone(),
-            name: name.clone(),
-        },
-    ];
-    let fact = shared.decide(Author::Machine, "", changes).await?;
-    shared.learn_of(UserRecord {
-        uid: uid.clone(),
-        name: name.clone(),
-        claimed_at: fact.ts,
-        last_seen: fact.ts,
-    });
-    Ok(name.clone())
 }
 
 /// The texts of alarms quote other services and members, so they stand as code, where they mention and link nothing.
@@ -231,8 +170,4 @@ fn nonce(
             .as_bytes(),
     );
     Nonce::parse(&hash.to_hex()[..24])
-}
-
-fn unavailable(error: StoreError) -> Refusal {
-    Refusal::new(ErrorCode::Unavailable, error.to_string())
 }

@@ -6,8 +6,9 @@ use std::sync::atomic::Ordering::Relaxed;
 use std::sync::{Arc, Mutex, Weak};
 use std::time::Duration;
 
+use crate::dispatch::count_calls;
 use chat_common::lock::lock;
-use chat_protocol::notify::NotifyLevel;
+use chat_protocol::notify::{NotifyLevel, TargetKind};
 use chat_protocol::register::Register;
 use chat_protocol::server::Message;
 use chat_protocol::soft::SoftRow;
@@ -31,6 +32,9 @@ const STOP_GRACE: Duration = Duration::from_secs(2);
 
 /// Maximum commits of results during one node's turn. A result so waits 200 ms at most, and the next node learns of it in time.
 const COMMITS_PER_TURN: u32 = 50;
+
+/// While more notifications wait, pushes have no number for the app's icon: counting would delay the others.
+const COUNTED_WHILE_WAITING_MAX: u64 = 200;
 
 struct Slots {
     requests: Semaphore,
@@ -142,6 +146,7 @@ async fn send(
             .accounts
             .look(|accounts| accounts.target(&uid, id.as_str()))
     };
+    let has_icon = find_target().is_some_and(|target| target.address.kind() == TargetKind::Web);
     let host = find_target().map(|target| shared.notifier.host_of(&target));
     let of_host = slots.of_host(host.unwrap_or_default());
     let permits = (of_host.acquire().await, slots.requests.acquire().await);
@@ -152,9 +157,14 @@ async fn send(
     let (node, mut checked, now) = (Arc::clone(shared), attempt.clone(), shared.now());
     let read = move |reader: &Reader| {
         let excerpts = check(&node, reader, &audience, &mut checked, now)?;
-        Ok((checked, excerpts))
+        let has_time = node.notifier.health.waiting.load(Relaxed) <= COUNTED_WHILE_WAITING_MAX;
+        let counts = has_icon && has_time && !excerpts.is_empty();
+        let unread = counts
+            .then(|| count_calls(&node, reader, &checked.key.uid))
+            .transpose()?;
+        Ok((checked, excerpts, unread))
     };
-    let (checked, excerpts) = shared.store.read(read).await?;
+    let (checked, excerpts, unread) = shared.store.read(read).await?;
     drop(reading);
     *attempt = checked;
     let Some(target) = find_target() else {
@@ -170,7 +180,9 @@ async fn send(
         return Ok(Vec::new());
     }
     let content = Content::Messages(excerpts);
-    let sent = shared.send_to_target(&uid, (&id, &target), &content).await;
+    let sent = shared
+        .send_to_target(&uid, (&id, &target), &content, unread)
+        .await;
     drop(permits);
     Ok(match sent.map_err(|failure| failure.kind) {
         Ok(_) => attempt.succeed(shared.now()),
@@ -231,6 +243,7 @@ fn check(
     let excerpts = notes.into_iter().filter_map(|note| {
         let message = messages.remove(&note.id)?;
         Some(Excerpt {
+            id: note.id.clone(),
             author: message.from,
             author_uid: message.uid,
             label: shared.room_label(&note.room, &uid),

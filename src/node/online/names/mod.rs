@@ -98,12 +98,15 @@ pub enum Stay {
     Brief,
 }
 
-/// Returns a random user id: 60 random bits as 12 characters.
+/// The characters of a random user id, each with five bits.
+pub(crate) const UID_CHARS: usize = 12;
+
+/// Returns a random user id.
 pub fn new_uid(random: [u8; 8]) -> Uid {
     const DIGITS: &[u8; 32] = b"abcdefghijklmnopqrstuvwxyz234567";
     let bits = u64::from_le_bytes(random);
     let digit = |at: u32| char::from(DIGITS[(bits >> (5 * at)) as usize & 31]);
-    let text: String = (0..12).map(digit).collect();
+    let text: String = (0..UID_CHARS as u32).map(digit).collect();
     Uid::parse(&text).expect("12 lower-case letters and digits")
 }
 
@@ -172,6 +175,20 @@ impl Names {
             known.text_mode_address = Some(from);
         }
         Ok(record)
+    }
+
+    /// Notes the address for those bearers of the name whom `is_from` knows to have come from there.
+    pub(crate) fn recognise_address(
+        &mut self,
+        name: &UserName,
+        from: IpAddr,
+        is_from: impl Fn(&Uid) -> bool,
+    ) {
+        for uid in self.by_key.get(&name.key()).into_iter().flatten() {
+            if let Some(known) = self.users.get_mut(uid).filter(|_| is_from(uid)) {
+                known.text_mode_address = Some(from);
+            }
+        }
     }
 
     fn claim_by(

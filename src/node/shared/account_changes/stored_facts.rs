@@ -4,7 +4,7 @@ use std::collections::HashSet;
 use std::sync::Arc;
 use std::time::Duration;
 
-use chat_protocol::fact::{Change, Fact};
+use chat_protocol::fact::{Author, Change, Fact};
 use chat_protocol::{ChangeErasure, ChangeExt, Ts, Uid};
 
 use crate::shared::Shared;
@@ -73,10 +73,21 @@ impl Shared {
                 tracing::warn!(%error, "cannot give the stored decisions their checksums yet");
             }
             self.confirmed().await;
+            self.record_former_secret().await;
             let missing = self.replicator().nodes_missing_facts(&self.accounts.held());
             self.erase_spent_hashes(None, self.may_expire() && missing.is_empty())
                 .await;
             tokio::time::sleep(TIDY_INTERVAL).await;
+        }
+    }
+
+    /// Lets SSH keys, notification targets and second factors outlast the day on which the former secret is left out.
+    async fn record_former_secret(&self) {
+        let missing = self.accounts.look(|it| it.secrets.missing_replacement());
+        if let Some(change) = missing.filter(|_| !self.accounts.held().is_empty())
+            && let Err(error) = self.decide(Author::Machine, "", vec![change]).await
+        {
+            tracing::warn!(%error, "cannot record the change of the secret yet");
         }
     }
 

@@ -7,6 +7,8 @@
 
 use std::sync::Arc;
 
+use chat_protocol::ChangeExt;
+use chat_protocol::fact::extensions::ExtensionChange;
 use chat_protocol::fact::index::FactIndex;
 use chat_protocol::fact::{Change, Fact};
 use chat_protocol::{ChangeDamage, Origin, Seq};
@@ -56,6 +58,11 @@ impl Log {
         raise_version(&self.conn, CHECKED_FACTS_VERSION)?;
         let mut has_replaced = false;
         for fact in facts {
+            for change in fact.changes.iter().filter_map(ChangeExt::extension) {
+                if let ExtensionChange::VersionRequired(requirement) = change {
+                    raise_version(&self.conn, requirement.format.into())?;
+                }
+            }
             let oid = self.interner.oid_or_new(&self.conn, &fact.origin)?;
             let json = encode(fact)?;
             let row = (oid, fact.seq as i64, json.as_str());

@@ -23,8 +23,8 @@ pub(crate) const EXPIRY_VERSION: i64 = 4;
 /// The version of a log whose facts have checksums and may be in the short form (see the module `fact_rows`).
 pub(super) const CHECKED_FACTS_VERSION: i64 = 5;
 
-/// The program refuses a log with a greater version.
-pub(crate) const NEWEST_VERSION: i64 = CHECKED_FACTS_VERSION;
+/// The program refuses a log with a greater version. Those above 5 come with the fact that requires a version.
+pub(crate) const NEWEST_VERSION: i64 = chat_protocol::version::NEWEST_FORMAT as i64;
 
 /// Earlier versions of SQLite can corrupt a write-ahead log.
 const SQLITE_VERSION_MIN: i32 = 3_051_003;

@@ -7,7 +7,9 @@ use std::task::Poll;
 
 use chat_common::lock::lock;
 use chat_common::spawn::SpawnBoxed;
-use chat_protocol::bridge::asks::{Ask, AskLine, OPEN_ASKS_MAX, encode_refusal, too_many_asks};
+use chat_protocol::bridge::asks::{
+    Ask, AskLine, ErasedUsers, OPEN_ASKS_MAX, encode_refusal, too_many_asks,
+};
 use chat_protocol::health::{AlarmCount, BridgeReport, ClusterView};
 use chat_protocol::health::{BridgeStatus, Presence};
 use chat_protocol::{ErrorCode, Refusal};
@@ -76,6 +78,13 @@ async fn answer(shared: Arc<Shared>, ask: Ask, is_link_secure: bool) -> Result<S
             "others could read a token on the way between the bridge and this node",
         )),
         Ask::SshKey(request) => Ok(dispatch::ssh_key(&shared, &request).await?.encode()),
+        Ask::Erased { known } => {
+            let mut users = Vec::from_iter(shared.people_to_erase().iter().cloned());
+            users.sort_unstable();
+            let digest = blake3::hash(serde_json::json!(users).to_string().as_bytes()).to_string();
+            users.retain(|_| digest != known);
+            Ok(serde_json::json!(ErasedUsers { digest, users }).to_string())
+        }
         Ask::Report { fresh, .. } => {
             Ok(serde_json::json!(cluster_view(&shared, fresh).await).to_string())
         }

@@ -8,6 +8,7 @@ use chat_common::starttls;
 use chat_protocol::bridge::handshake::{LINK_VERSION, TLS_MARK};
 use chat_protocol::bridge::{Auth, BridgeHello, BridgeReady, Challenge, LinkNonce};
 use chat_protocol::server::ErrorFrame;
+use chat_protocol::version::Version;
 use chat_protocol::{ErrorCode, Refusal, ServerFrame};
 use tokio::time::timeout;
 
@@ -33,6 +34,8 @@ pub enum HandshakeError {
     TlsRemoved,
     #[error("it speaks version {0} of the link, this node version {LINK_VERSION}")]
     Version(u32),
+    #[error("it is older than {0}, which this chat needs: upgrade it")]
+    TooOld(Version),
 }
 
 /// Makes the web bridge prove that it knows the cluster's secret, and proves the same to the web bridge. Returns any
@@ -81,6 +84,13 @@ async fn exchange_proofs(
     // means that a man in the middle has stripped the offer and could read everything.
     if hello.name.ends_with(TLS_MARK) {
         return Err(HandshakeError::TlsRemoved);
+    }
+    let (gate, from) = (&shared.accounts.gate, socket.tcp().peer_addr()?.ip());
+    if !gate.admits(
+        &format!("the bridge at {from}"),
+        Version::of_bridge(&hello.name),
+    ) {
+        return Err(HandshakeError::TooOld(gate.required()));
     }
     let ready = BridgeReady::new(secret, hello, &challenge, &shared.config.name);
     write(socket, &ready).await?;

@@ -17,6 +17,7 @@ use chat_protocol::bridge::handshake::{ACCESS_MARK, ROOMS_MARK, TLS_MARK};
 use chat_protocol::bridge::{BRIDGE_SILENCE_MAX_MS, LINK_LINE_BYTES_MAX, SessionId, ToBridge};
 use chat_protocol::presence::LeaveReason;
 use chat_protocol::stats::Stats;
+use chat_protocol::version::Version;
 use chat_protocol::{Refusal, ServerFrame};
 use tokio::time::{Instant, sleep_until, timeout};
 
@@ -128,7 +129,8 @@ pub(super) async fn run(shared: Arc<Shared>, socket: ClientSocket, input: Vec<u8
     link.knows_access = full_name != without_access;
     link.knows_private_rooms = without_access != name;
     link.input = input;
-    while link.step().await {}
+    let version = Version::of_bridge(name);
+    while version >= link.shared.accounts.gate.required() && link.step().await {}
     link.shutdown().await;
     tracing::info!(bridge = ?name, "a bridge's link has ended");
 }

@@ -213,6 +213,10 @@ impl BridgeLink {
             {
                 Poll::Ready(Reply::Released(answer)) => self.send_response(id, answer),
                 Poll::Ready(Reply::Extension(frame)) => self.send_line(id, &frame.encode()),
+                Poll::Ready(Reply::Explained(frame, answer)) => {
+                    self.send_line(id, &frame.encode());
+                    self.send_response(id, answer);
+                }
                 Poll::Pending => {
                     if !bridged.responses.has_room() {
                         return;

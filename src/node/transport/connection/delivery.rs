@@ -91,6 +91,10 @@ impl Connection {
     fn send_reply(&mut self, reply: Reply) {
         match reply {
             Reply::Released(answer) => self.send_response(answer),
+            Reply::Explained(frame, answer) => {
+                self.send_reply(Reply::Extension(frame));
+                self.send_response(answer);
+            }
             Reply::Extension(frame) => {
                 let output = self.output.buffer();
                 let start = output.len();

@@ -4,13 +4,14 @@
 use std::collections::HashMap;
 use std::sync::Arc;
 
+use crate::model::factor_prompt::FactorExchange;
 use chat_client::Command;
 use chat_client::extensions::AnyCommand;
 use chat_protocol::accounts::AccountRequest;
 use chat_protocol::accounts::{DeviceInfo, PersonInfo};
 use chat_protocol::requests::{
-    AnyRequest, ExtensionBody, ExtensionRequest, NamedUser, PeopleList, Person, RoomCounts,
-    RoomUnread,
+    AnyRequest, ExtensionBody, ExtensionRequest, FactorSetup, NamedUser, PeopleList, Person,
+    RoomCounts, RoomUnread, WayIn,
 };
 use chat_protocol::server::RoomInfo;
 use chat_protocol::{ClientFrame, MessageId, Re, RoomRef, Ts, Uid, VersionVector};
@@ -38,6 +39,17 @@ pub(crate) enum Purpose {
     },
     /// Reads the user's devices to the end, and shows them.
     Devices { so_far: Vec<DeviceInfo> },
+    /// Reads to the end what else acts as the user, and shows it below the devices.
+    WaysIn { so_far: Vec<WayIn> },
+    /// Learns whether `/signout all` begins with a new password.
+    SecureAccount,
+    /// After a refusal, the same setup is shown again.
+    TurnFactorOn {
+        setup: FactorSetup,
+        has_password: bool,
+    },
+    /// Shows the answer. A node that is too old gets this request instead.
+    ShowOr(AccountRequest),
     /// Shows a page of the audit log. A node that is too old gets this request instead.
     Audit(AccountRequest),
     /// Brings the answer to this request into the monitoring pane.
@@ -144,6 +156,11 @@ pub(crate) struct Extensions {
     pub is_over_ssh: bool,
     /// The user who has just agreed that their SSH key is remembered, until the runtime passes that on.
     pub key_accepted_by: Option<Uid>,
+    pub factor: FactorExchange,
+    /// The ids of what `/devices` has numbered after the devices.
+    pub ways_in: Vec<String>,
+    /// Whether `end_access` follows the new password that the user is choosing.
+    pub is_securing_account: bool,
 }
 
 impl State {

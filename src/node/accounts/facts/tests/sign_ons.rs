@@ -17,6 +17,7 @@ pub(super) fn signed_on(uid: Uid, subject: &str, days: u32) -> Change {
         lowered_at: None,
         url: None,
         links: false,
+        moved_from: None,
         person_hash: Some(blake3::hash(subject.as_bytes()).to_string()),
     };
     ExtensionChange::SignOn(signed_on).into_change()

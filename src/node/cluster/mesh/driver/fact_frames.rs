@@ -75,6 +75,16 @@ impl Driver {
         }
     }
 
+    /// Ends the links that were open before the chat required a newer version. Call it before anything is sent.
+    pub(super) fn end_outdated_links(&mut self) {
+        let gate = self.node.version_gate();
+        if std::mem::replace(&mut self.checked_format, gate.format()) != gate.format() {
+            let required = gate.required();
+            let old = lock(&self.nodes).links_older_than(required);
+            old.into_iter().for_each(|link| self.links.end(link));
+        }
+    }
+
     /// Updates the `has_facts` flag. If this node stores any account facts, ends the links to nodes of older versions
     /// that cannot store facts, because removed users could still sign in there. The flag makes the handshake refuse
     /// new links to such nodes.

@@ -3,6 +3,8 @@
 
 use std::net::IpAddr;
 
+use crate::dispatch::accounts::second_factor;
+use crate::session::CodeExchange;
 use chat_protocol::bridge::asks::{SignOn, SignOnAnswer, SignOnChoice};
 use chat_protocol::cluster_secret::Secret;
 use chat_protocol::fact::PasswordHash;
@@ -53,13 +55,15 @@ pub(super) async fn verify(
     shared: &Shared,
     request: &SignOn,
     choice: &SignOnChoice,
+    exchange: &CodeExchange,
 ) -> Result<Claim, Refusal> {
     let from = request.address;
     let (uid, name) = match choice {
-        SignOnChoice::Password { name, password } => {
+        SignOnChoice::Password { name, password, .. } => {
             let (name, password) = (UserName::parse(name)?, Password::parse(password)?);
             let member = check_password(shared, name, password, from).await?;
             let (uid, password_at) = (member.uid, member.password_at);
+            second_factor::check(shared, &uid, exchange).await?;
             return Ok(Claim::Member { uid, password_at });
         }
         SignOnChoice::Guest { token } => guest_of(shared, token)?,
@@ -102,8 +106,8 @@ fn uid_of_new(shared: &Shared, request: &SignOn) -> Uid {
 }
 
 /// Returns a hash that recognises the person, but names them only to somebody who has the cluster's secret.
-pub(super) fn person_hash(secret: &Secret, request: &SignOn) -> String {
-    let person = format!("{}\n{}", request.issuer, request.subject);
+pub(super) fn person_hash(secret: &Secret, issuer: &str, subject: &str) -> String {
+    let person = format!("{issuer}\n{subject}");
     let hash = blake3::keyed_hash(&secret.sign_on_key(), person.as_bytes());
     hash.to_hex().to_string()
 }

@@ -81,6 +81,7 @@ pub(super) fn decide(
             url: request.url.clone(),
             links,
             person_hash: links.then(|| person_hash.to_owned()),
+            moved_from: None,
         };
         changes.push(ExtensionChange::SignOn(signed_on).into_change());
     }
@@ -121,8 +122,7 @@ fn link(accounts: &Accounts, request: &SignOn, claim: &Claim, now: Ts) -> Result
         return Err(banned());
     }
     if accounts.sign_on_link(uid, &request.issuer).is_some() {
-        let name = accounts.get(uid).and_then(|account| account.name.as_ref());
-        let name = name.map_or_else(|| format!("={uid}"), ToString::to_string);
+        let name = accounts.name_of(uid);
         return Err(forbidden(format!(
             "{name} already signs on as somebody else of this provider: the operator can end that with chat signon \
              --unlink {name}"

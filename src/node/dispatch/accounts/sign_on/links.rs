@@ -1,8 +1,9 @@
-//! Removes the members whose sign-on has run out, and lists and ends links for `chat signon`.
+//! Removes the members whose sign-on has run out, and lists, ends and moves links for `chat signon`.
 
+use crate::accounts::facts::{Accounts, is_same_issuer};
 use chat_protocol::accounts::UserRef;
-use chat_protocol::control::{SignOnInfo, SignOnState};
-use chat_protocol::fact::extensions::ExtensionChange;
+use chat_protocol::control::{ControlAnswer, SignOnInfo, SignOnState};
+use chat_protocol::fact::extensions::{ExtensionChange, SignedOn};
 use chat_protocol::fact::{Author, Change};
 use chat_protocol::{Refusal, Uid};
 
@@ -11,8 +12,8 @@ use crate::dispatch::accounts::{find_user, forbidden};
 use crate::dispatch::managers::appoint_in_rooms_of;
 use crate::shared::Shared;
 
-/// Maximum lapses in one fact, which has to fit into a frame between nodes.
-const LAPSES_PER_FACT: usize = 100;
+/// Maximum lapses or moved links in one fact, which has to fit into a frame between nodes.
+const MEMBERS_PER_FACT: usize = 100;
 
 /// The reason that the audit log gives.
 const WHY: &str = "sign-on has run out";
@@ -26,7 +27,7 @@ pub(super) async fn remove_lapsed(shared: &Shared, issuer: &str) {
         if users.is_empty() {
             return;
         }
-        users.truncate(LAPSES_PER_FACT);
+        users.truncate(MEMBERS_PER_FACT);
         let changes = users.iter().flat_map(lapse).collect();
         match shared.decide_unless_changed(revision, WHY, changes).await {
             Ok(true) => appoint_in_rooms_of(shared, &users).await,
@@ -61,10 +62,17 @@ fn knows_all_sign_ons(shared: &Shared) -> bool {
 /// Lists the links in the order of the members' names.
 pub(crate) fn sign_on_links(shared: &Shared) -> Vec<SignOnInfo> {
     let mut links: Vec<SignOnInfo> = shared.accounts.look(|accounts| {
-        let links = accounts.all_sign_on_links().filter_map(|(uid, link)| {
+        let lasting = accounts
+            .users()
+            .filter_map(|(uid, _)| Some((uid, accounts.lasting_link(uid)?)));
+        let links = accounts
+            .all_sign_on_links()
+            .chain(lasting.filter(|(_, link)| link.is_ended));
+        let links = links.filter_map(|(uid, link)| {
             let state = match (accounts.has_lapsed(uid), accounts.is_removed(uid)) {
                 (true, _) => SignOnState::Lapsed,
                 (false, true) => SignOnState::Banned,
+                (false, false) if link.is_ended => SignOnState::Unlinked,
                 (false, false) => SignOnState::Active,
             };
             Some(SignOnInfo {
@@ -89,7 +97,7 @@ pub(crate) fn sign_on_links(shared: &Shared) -> Vec<SignOnInfo> {
 /// `no_such_user`, `forbidden`, `unavailable`.
 pub(crate) async fn unlink(shared: &Shared, user: &UserRef) -> Result<(), Refusal> {
     let (uid, name) = find_user(shared, user)?;
-    if shared.accounts.look(|it| it.sign_on_links(&uid).count()) == 0 {
+    if shared.accounts.look(|it| it.lasting_link(&uid).is_none()) {
         return Err(forbidden(format!(
             "{name} does not use single sign-on; chat signon lists who does"
         )));
@@ -98,4 +106,80 @@ pub(crate) async fn unlink(shared: &Shared, user: &UserRef) -> Result<(), Refusa
     shared.decide(Author::Machine, "", vec![change]).await?;
     wait_for_confirmations(shared).await;
     Ok(())
+}
+
+/// Links the members who sign on at `from` with the same people at `to`. That counts as a sign-on, but lifts no removal.
+///
+/// # Errors
+/// `forbidden`, `bad_frame`, `unavailable`.
+pub(crate) async fn move_issuer(
+    shared: &Shared,
+    from: &str,
+    to: &str,
+) -> Result<ControlAnswer, Refusal> {
+    if is_same_issuer(from, to) {
+        return Err(forbidden(
+            "these are the same issuer; a last slash makes no difference".to_owned(),
+        ));
+    }
+    if !(1..=super::FIELD_BYTES_MAX).contains(&to.len()) || to.contains(char::is_whitespace) {
+        return Err(forbidden(format!(
+            "{to} is no issuer: copy it from --oidc-issuer"
+        )));
+    }
+    let _alone = shared.redeeming.lock().await;
+    let (changes, skipped) = shared.accounts.look(|it| moved_links(it, from, to));
+    if changes.is_empty() && skipped.is_empty() {
+        return Err(forbidden(format!(
+            "nobody signs on at {from}; chat signon lists the issuers"
+        )));
+    }
+    for changes in changes.chunks(MEMBERS_PER_FACT) {
+        shared
+            .decide(
+                Author::Machine,
+                &format!("moved from {from}"),
+                changes.to_vec(),
+            )
+            .await?;
+    }
+    wait_for_confirmations(shared).await;
+    Ok(ControlAnswer::IssuerMoved {
+        moved: changes.len(),
+        skipped,
+    })
+}
+
+/// Returns the new links, and the names of the members who cannot get one.
+fn moved_links(accounts: &Accounts, from: &str, to: &str) -> (Vec<Change>, Vec<String>) {
+    let (mut changes, mut skipped) = (Vec::new(), Vec::new());
+    for (uid, link) in accounts
+        .all_sign_on_links()
+        .filter(|(_, it)| is_same_issuer(&it.issuer, from))
+    {
+        let issuer = accounts.known_issuer(to, &link.subject);
+        let is_taken = accounts.sign_on_link(uid, &issuer).is_some()
+            || accounts.signs_on_as(&issuer, &link.subject).is_some();
+        let terms = accounts
+            .sign_ons
+            .terms(&issuer)
+            .or(accounts.sign_ons.terms(&link.issuer));
+        let Some(terms) = terms.filter(|_| !is_taken) else {
+            skipped.push(accounts.name_of(uid));
+            continue;
+        };
+        let moved = SignedOn {
+            uid: uid.clone(),
+            issuer,
+            subject: link.subject.clone(),
+            days: terms.days,
+            lowered_at: None,
+            url: terms.url.clone(),
+            links: true,
+            person_hash: None,
+            moved_from: Some(link.issuer.clone()),
+        };
+        changes.push(ExtensionChange::SignOn(moved).into_change());
+    }
+    (changes, skipped)
 }

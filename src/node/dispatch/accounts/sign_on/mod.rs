@@ -10,12 +10,13 @@ mod links;
 
 use std::sync::Arc;
 
-use chat_protocol::bridge::asks::{SignOn, SignOnAnswer};
+use crate::session::CodeExchange;
+use chat_protocol::bridge::asks::{SignOn, SignOnAnswer, SignOnChoice};
 use chat_protocol::presence::UserRecord;
 use chat_protocol::soft::DeviceRecord;
 use chat_protocol::text::device_name;
 use chat_protocol::{ErrorCode, Refusal, Ts, Uid};
-pub(crate) use links::{sign_on_links, unlink};
+pub(crate) use links::{move_issuer, sign_on_links, unlink};
 
 use self::claims::Claim;
 use super::devices::make_room_for_device;
@@ -39,29 +40,50 @@ pub(crate) async fn sign_on(
     check_request(request)?;
     shared.wait_until_current().await?;
     shared.check_facts_possible()?;
-    let secret = &shared.config.secret;
-    // Somebody who was banned and erased before a change of the secret is known only by the former hash.
-    for former in secret
-        .former()
-        .into_iter()
-        .map(|it| claims::person_hash(it, request))
-    {
-        shared
-            .accounts
-            .look(|accounts| decision::linked_member(accounts, request, &former))?;
-    }
-    let person_hash = claims::person_hash(secret, request);
-    let linked = shared
+    let issuer = shared
         .accounts
-        .look(|accounts| decision::linked_member(accounts, request, &person_hash))?;
-    let claim = match (linked, &request.choice) {
+        .look(|it| it.known_issuer(&request.issuer, &request.subject));
+    let request = &SignOn {
+        issuer,
+        ..request.clone()
+    };
+    let person_hash = claims::person_hash(&shared.config.secret, &request.issuer, &request.subject);
+    let claim = match (linked_member(shared, request)?, &request.choice) {
         (Some(uid), _) => Claim::Linked(uid),
-        (None, Some(choice)) => claims::verify(shared, request, choice).await?,
+        (None, Some(choice)) => {
+            let exchange = match choice {
+                SignOnChoice::Password {
+                    code: Some(code), ..
+                } => CodeExchange::with(code.clone(), None),
+                _ => CodeExchange::default(),
+            };
+            match claims::verify(shared, request, choice, &exchange).await {
+                Err(refusal) if exchange.take_question().is_some() => {
+                    return Ok(SignOnAnswer::CodeNeeded(refusal.message));
+                }
+                claim => claim?,
+            }
+        }
         (None, None) => return Ok(claims::proposal(shared, request)),
     };
     let uid = store(shared, request, &person_hash, &claim).await?;
     links::remove_lapsed(shared, &request.issuer).await;
     issue_token(shared, request, &uid).map(SignOnAnswer::Token)
+}
+
+/// Somebody who was banned and erased is known only by a hash, which may be of a former secret or a former issuer.
+fn linked_member(shared: &Shared, request: &SignOn) -> Result<Option<Uid>, Refusal> {
+    let secret = &shared.config.secret;
+    shared.accounts.look(|accounts| {
+        let mut linked = None;
+        for issuer in accounts.sign_ons.names_of(&request.issuer) {
+            for secret in std::iter::once(secret).chain(secret.former()) {
+                let hash = claims::person_hash(secret, &issuer, &request.subject);
+                linked = decision::linked_member(accounts, request, &hash)?;
+            }
+        }
+        Ok(linked)
+    })
 }
 
 fn check_request(request: &SignOn) -> Result<(), Refusal> {
@@ -92,8 +114,8 @@ async fn store(
     claim: &Claim,
 ) -> Result<Uid, Refusal> {
     let sign_outs = match claim {
-        Claim::Linked(uid) => make_room_for_device(shared, uid).await?,
-        Claim::Member { .. } | Claim::NewMember { .. } => Vec::new(),
+        Claim::Linked(uid) | Claim::Member { uid, .. } => make_room_for_device(shared, uid).await?,
+        Claim::NewMember { .. } => Vec::new(),
     };
     let _redeeming = shared.redeeming.lock().await;
     loop {

@@ -1,0 +1,215 @@
+//! Tickets: invitations, sign-in codes and reset links, with their uses and what ends them.
+
+use std::collections::{BTreeSet, HashMap};
+use std::sync::Arc;
+
+use chat_protocol::fact::{Change, Fact, Rank, TicketId, TicketPurpose};
+use chat_protocol::{AccessExt, TicketIdExt, Ts, Uid};
+
+use super::accounts::Accounts;
+use super::decide::{Decision, Decisions, author_of};
+use super::secrets::Made;
+use super::ways_in::Way;
+
+/// A ticket: a secret with which somebody can sign in another device, join the chat, or choose a new password.
+#[derive(Clone, Debug, PartialEq)]
+pub struct Ticket {
+    pub purpose: TicketPurpose,
+    pub expires: Ts,
+    /// The user who created the ticket; `None` if an operator created it from a shell on a node's machine.
+    pub by: Option<Uid>,
+    pub uses_left: u32,
+    pub(super) made: Made,
+    uses_allowed: usize,
+    /// The oldest first.
+    uses: Arc<[(Uid, Arc<Fact>)]>,
+}
+
+/// The tickets that a decision invalidates.
+#[derive(Debug, PartialEq, Eq, Hash)]
+pub(super) enum TicketEnding {
+    /// The user's tickets for signing in another device or for choosing a new password.
+    OfUser(Uid),
+    OfInvitations,
+    Of(TicketId),
+}
+
+impl Ticket {
+    /// Returns the user into whose account the ticket leads; `None` for an invitation.
+    pub(crate) fn user(&self) -> Option<&Uid> {
+        match &self.purpose {
+            TicketPurpose::Device { uid } | TicketPurpose::Password { uid } => Some(uid),
+            TicketPurpose::Invite { .. } => None,
+        }
+    }
+
+    pub(crate) fn uses(&self) -> &[(Uid, Arc<Fact>)] {
+        &self.uses
+    }
+
+    pub(super) fn was_used_by(&self, uid: &Uid) -> bool {
+        self.uses.iter().any(|(user, _)| user == uid)
+    }
+}
+
+impl Accounts {
+    pub(super) fn add_ticket(&mut self, decision: &Decision) {
+        if let Change::Ticket {
+            id,
+            purpose,
+            expires,
+            uses,
+        } = decision.change()
+        {
+            let ticket = Ticket {
+                purpose: purpose.clone(),
+                expires: *expires,
+                by: author_of(&decision.fact).cloned(),
+                uses_left: *uses,
+                made: Made::by(&decision.fact),
+                uses_allowed: *uses as usize,
+                uses: Arc::default(),
+            };
+            self.tickets.insert(id.clone(), ticket);
+        }
+    }
+
+    /// Counts the uses of each ticket. During a network partition, a ticket for signing in a device can be used more
+    /// often than allowed. All devices that used such a ticket are signed out, because one of them may be a stranger's.
+    pub(super) fn count_ticket_uses(&mut self, uses: &[Decision]) {
+        let mut by_ticket: HashMap<&TicketId, Vec<(Uid, Arc<Fact>)>> = HashMap::new();
+        for used in uses {
+            if let Change::TicketUsed { id, uid } = used.change() {
+                by_ticket
+                    .entry(id)
+                    .or_default()
+                    .push((uid.clone(), Arc::clone(&used.fact)));
+            }
+        }
+        for (id, used) in by_ticket {
+            let Some(ticket) = self.tickets.get_mut(id) else {
+                continue;
+            };
+            let count = u32::try_from(used.len()).unwrap_or(u32::MAX);
+            let is_overused = count > ticket.uses_left;
+            ticket.uses_left = ticket.uses_left.saturating_sub(count);
+            ticket.uses = used.as_slice().into();
+            if is_overused && matches!(ticket.purpose, TicketPurpose::Device { .. }) {
+                for (uid, fact) in used {
+                    let account = self.users.entry(uid).or_default();
+                    account.sign_outs.used_ticket_twice.insert(fact.ts);
+                }
+            }
+        }
+    }
+
+    /// Finds the decisions that invalidate tickets. For example, a new password invalidates the user's earlier tickets,
+    /// because strangers may have them, and closing the chat invalidates all invitations.
+    pub(super) fn find_ticket_endings(&mut self, decisions: &Decisions) {
+        let mut endings: HashMap<TicketEnding, Vec<Arc<Fact>>> = HashMap::new();
+        for decision in decisions.current.values().chain(&decisions.additions) {
+            let ending = match decision.change() {
+                Change::Password { uid, .. }
+                | Change::PasswordUndone { uid, .. }
+                | Change::DeviceSignedOut { uid, .. }
+                | Change::OtherDevicesSignedOut { uid, .. } => TicketEnding::OfUser(uid.clone()),
+                Change::Access { access, .. } if !access.is_open() => TicketEnding::OfInvitations,
+                Change::TicketRevoked { id } => TicketEnding::Of(id.clone()),
+                _ => continue,
+            };
+            let facts = endings.entry(ending).or_default();
+            facts.push(Arc::clone(&decision.fact));
+        }
+        self.ticket_endings.extend(endings);
+    }
+
+    /// Returns whether a decision has invalidated the ticket. A ticket stays valid only if its node had already
+    /// received the decision when it created the ticket.
+    fn is_ended(&self, id: &TicketId, ticket: &Ticket) -> bool {
+        let of_purpose = match &ticket.purpose {
+            TicketPurpose::Device { uid } | TicketPurpose::Password { uid } => {
+                TicketEnding::OfUser(uid.clone())
+            }
+            // Several nodes may close a new chat at the same time, which must not end their links.
+            TicketPurpose::Invite { .. } if id.is_of_owner_link() => TicketEnding::Of(id.clone()),
+            TicketPurpose::Invite { .. } => TicketEnding::OfInvitations,
+        };
+        let endings = [TicketEnding::Of(id.clone()), of_purpose];
+        let facts = endings.iter().filter_map(|it| self.ticket_endings.get(it));
+        facts.flatten().any(|fact| !ticket.made.fact.knew(fact))
+    }
+
+    /// Returns whether the fact creates a ticket whose id is in use.
+    pub(super) fn has_ticket_of(&self, fact: &Fact) -> bool {
+        let mut changes = fact.changes.iter();
+        changes.any(|it| matches!(it, Change::Ticket { id, .. } if self.tickets.contains_key(id)))
+    }
+
+    /// Returns the ticket with this id, if it can still be used.
+    pub fn ticket(&self, id: &TicketId, now: Ts) -> Option<&Ticket> {
+        let ticket = self.tickets.get(id)?;
+        self.is_valid(id, ticket, now).then_some(ticket)
+    }
+
+    /// Returns all tickets that can still be used.
+    pub fn tickets(&self, now: Ts) -> impl Iterator<Item = (&TicketId, &Ticket)> {
+        let tickets = self.tickets.iter();
+        tickets.filter(move |(id, ticket)| self.is_valid(id, ticket, now))
+    }
+
+    /// Like [`Accounts::tickets`], with those that would work again if their maker came back, or got a rank back.
+    pub(super) fn unspent_tickets(&self, now: Ts) -> impl Iterator<Item = (&TicketId, &Ticket)> {
+        let tickets = self.tickets.iter();
+        tickets.filter(move |(id, ticket)| self.is_unspent(id, ticket, now))
+    }
+
+    fn is_unspent(&self, id: &TicketId, ticket: &Ticket, now: Ts) -> bool {
+        now < ticket.expires && ticket.uses_left > 0 && !self.is_ended(id, ticket)
+    }
+
+    fn is_valid(&self, id: &TicketId, ticket: &Ticket, now: Ts) -> bool {
+        self.is_unspent(id, ticket, now)
+            && self.may_still(ticket)
+            && self.secrets.can_recognise(&ticket.made)
+            && (!id.is_of_owner_link() || self.awaits_owner(&ticket.made.fact))
+    }
+
+    /// Returns whether the creator of the ticket would still be allowed to create it now.
+    fn may_still(&self, ticket: &Ticket) -> bool {
+        let Some(by) = &ticket.by else {
+            return true;
+        };
+        let rank = self.rank(by);
+        let way = ticket.user().map_or(Way::OwnInvitations, |_| Way::Codes);
+        !self.is_stopped(way, by)
+            && match &ticket.purpose {
+                TicketPurpose::Device { uid } => uid == by,
+                TicketPurpose::Invite { .. } => rank >= Rank::Administrator,
+                TicketPurpose::Password { uid } => {
+                    rank >= Rank::Administrator && rank > self.rank(uid)
+                }
+            }
+    }
+
+    /// Returns the invitations and reset links that were used too often, at nodes that did not know of each other. One
+    /// is settled once few enough of its users are left, or the password is newer, or somebody has revoked it since.
+    pub(crate) fn overused_tickets(&self) -> impl Iterator<Item = (&TicketId, &Ticket)> {
+        let all = self.tickets.iter();
+        all.filter(|(_, it)| it.uses.len() > it.uses_allowed)
+            .filter(|(id, ticket)| {
+                let users = ticket.uses.iter().map(|(uid, _)| uid);
+                let left: BTreeSet<&Uid> = users.filter(|uid| !self.is_banned(uid)).collect();
+                let last = ticket.uses.last().map(|(_, fact)| fact.ts);
+                let is_open = match &ticket.purpose {
+                    TicketPurpose::Invite { .. } => left.len() > ticket.uses_allowed,
+                    TicketPurpose::Password { uid } => {
+                        !left.is_empty() && Some(self.password_at(uid)) <= last
+                    }
+                    TicketPurpose::Device { .. } => false,
+                };
+                let revocations = self.ticket_endings.get(&TicketEnding::Of((*id).clone()));
+                let mut revocations = revocations.into_iter().flatten();
+                is_open && !revocations.any(|it| ticket.uses.iter().all(|(_, used)| it.knew(used)))
+            })
+    }
+}

@@ -1,0 +1,197 @@
+//! Two-factor authentication: the requests `second_factor` and `second_factor_policy`.
+//!
+//! - `totp` makes and recognises codes.
+//! - `checking` asks for one at a sign-in, and sees that it works once.
+
+mod checking;
+mod totp;
+
+use std::net::IpAddr;
+
+use chat_protocol::accounts::UserRef;
+use chat_protocol::fact::extensions::ExtensionChange;
+use chat_protocol::fact::{Author, Change, Rank};
+use chat_protocol::password::Password;
+use chat_protocol::requests::{ExtensionBody, FactorAction, FactorPolicy, FactorStatus, Hidden};
+use chat_protocol::version::FOR_SECOND_FACTOR;
+use chat_protocol::{Refusal, Uid};
+pub(in crate::dispatch) use checking::{at_sign_in, check};
+
+use super::moderation::{end_access, wait_for_confirmations};
+use super::{Actor, find_user, forbidden};
+use crate::dispatch::RequestContext;
+use crate::session::CodeExchange;
+use crate::shared::Shared;
+
+const FEATURE: &str = "two-factor authentication";
+
+/// Maximum names in the answer to `second_factor_policy`.
+const NAMES_MAX: usize = 200;
+
+/// The fields of `second_factor`.
+pub(in crate::dispatch) struct FactorRequest {
+    pub action: Option<FactorAction>,
+    pub setup: Option<String>,
+    pub code: Option<Hidden>,
+    pub password: Option<Hidden>,
+}
+
+/// Answers `second_factor`.
+pub(in crate::dispatch) async fn change(
+    context: &RequestContext,
+    request: FactorRequest,
+    from: IpAddr,
+) -> Result<ExtensionBody, Refusal> {
+    let (shared, uid) = (&context.shared, &context.user.uid);
+    Actor::of(context).require_password("use two-factor authentication")?;
+    let mut setup = None;
+    match request.action {
+        None => {}
+        Some(FactorAction::Begin) => {
+            check_lacks_factor(shared, uid)?;
+            shared.check_versions(FOR_SECOND_FACTOR, FEATURE).await?;
+            let name = shared.accounts.look(|it| it.name_of(uid));
+            setup = Some(checking::new_setup(shared, &name)?);
+        }
+        Some(FactorAction::On) => turn_on(context, request, from).await?,
+        Some(FactorAction::Off) if shared.accounts.look(|it| it.second_factor(uid).is_none()) => {}
+        Some(FactorAction::Off) => {
+            let Hidden(code) = request.code.ok_or_else(|| missing("code"))?;
+            check(shared, uid, &CodeExchange::with(code, None)).await?;
+            end_access(
+                shared,
+                Author::Self_ { uid: uid.clone() },
+                vec![removal(uid)],
+            )
+            .await?;
+        }
+    }
+    let status = shared.accounts.look(|accounts| {
+        let factor = accounts.second_factor(uid);
+        FactorStatus {
+            on: factor.is_some(),
+            recovery_codes_left: factor.map_or(0, |it| it.recovery_codes_left() as u32),
+            due: accounts.is_second_factor_due(uid),
+            has_password: accounts.has_chosen_password(uid),
+            setup,
+        }
+    });
+    Ok(ExtensionBody::SecondFactor(Box::new(status)))
+}
+
+/// It needs the password, or a thief with a device could lock the member out.
+async fn turn_on(
+    context: &RequestContext,
+    request: FactorRequest,
+    from: IpAddr,
+) -> Result<(), Refusal> {
+    let (shared, uid) = (&context.shared, &context.user.uid);
+    let id = request.setup.ok_or_else(|| missing("setup"))?;
+    let Hidden(code) = request.code.ok_or_else(|| missing("code"))?;
+    let mut changes = checking::enrolment(shared, uid, &id, &code)?;
+    if shared.accounts.look(|it| it.has_chosen_password(uid)) {
+        let Hidden(password) = request.password.ok_or_else(|| missing("password"))?;
+        context
+            .check_current_password(Password::parse(&password)?, from)
+            .await?;
+    }
+    shared.require_versions(FOR_SECOND_FACTOR, FEATURE).await?;
+    let alone = shared.redeeming.lock().await;
+    check_lacks_factor(shared, uid)?;
+    if shared.accounts.look(|it| it.second_factor(uid).is_some()) {
+        changes.insert(0, removal(uid));
+    }
+    shared
+        .decide(Author::Self_ { uid: uid.clone() }, "", changes)
+        .await?;
+    drop(alone);
+    wait_for_confirmations(shared).await;
+    Ok(())
+}
+
+/// A factor whose seed has ended can be replaced.
+fn check_lacks_factor(shared: &Shared, uid: &Uid) -> Result<(), Refusal> {
+    match shared
+        .accounts
+        .look(|it| it.second_factor(uid).is_some() && !it.is_second_factor_due(uid))
+    {
+        true => Err(forbidden(format!(
+            "{FEATURE} is on already; for another phone, turn it off first"
+        ))),
+        false => Ok(()),
+    }
+}
+
+/// Answers `second_factor_policy`.
+pub(in crate::dispatch) async fn policy(
+    shared: &Shared,
+    actor: &Actor,
+    required: Option<bool>,
+    reset: Option<UserRef>,
+) -> Result<ExtensionBody, Refusal> {
+    actor.require(
+        Rank::Administrator,
+        "see who uses two-factor authentication",
+    )?;
+    if let Some(user) = reset {
+        reset_factor(shared, actor, &user).await?;
+    }
+    if let Some(on) = required {
+        set_required(shared, actor, on).await?;
+    }
+    Ok(ExtensionBody::SecondFactorPolicy(shared.accounts.look(
+        |accounts| {
+            let members = accounts
+                .users()
+                .filter(|(_, it)| !it.removed)
+                .map(|(uid, _)| uid);
+            let (with, others): (Vec<_>, Vec<_>) =
+                members.partition(|uid| accounts.second_factor(uid).is_some());
+            let without = others
+                .into_iter()
+                .filter(|uid| accounts.has_chosen_password(uid));
+            let mut names: Vec<String> = without.map(|uid| accounts.name_of(uid)).collect();
+            let without = names.len() as u32;
+            names.sort_unstable();
+            names.truncate(NAMES_MAX);
+            FactorPolicy {
+                required: accounts.second_factors.is_required,
+                with: with.len() as u32,
+                without,
+                names,
+            }
+        },
+    )))
+}
+
+/// Administrators make reset links, so they must not be able to take the second factor too.
+async fn reset_factor(shared: &Shared, actor: &Actor, user: &UserRef) -> Result<(), Refusal> {
+    if actor.user.is_some() {
+        return Err(forbidden(format!(
+            "{FEATURE} is reset on a node's own machine, by chat 2fa --reset NAME"
+        )));
+    }
+    let (uid, name) = find_user(shared, user)?;
+    if shared.accounts.look(|it| it.second_factor(&uid).is_none()) {
+        return Err(forbidden(format!("{name} has no {FEATURE}")));
+    }
+    end_access(shared, Author::Machine, vec![removal(&uid)]).await
+}
+
+async fn set_required(shared: &Shared, actor: &Actor, on: bool) -> Result<(), Refusal> {
+    actor.require(Rank::Owner, "require two-factor authentication")?;
+    if on == shared.accounts.look(|it| it.second_factors.is_required) {
+        return Ok(());
+    }
+    shared.require_versions(FOR_SECOND_FACTOR, FEATURE).await?;
+    let change = ExtensionChange::SecondFactorRequired { on }.into_change();
+    end_access(shared, actor.author(), vec![change]).await
+}
+
+fn removal(uid: &Uid) -> Change {
+    ExtensionChange::SecondFactorRemoved { uid: uid.clone() }.into_change()
+}
+
+fn missing(field: &str) -> Refusal {
+    Refusal::field(field, "is missing")
+}

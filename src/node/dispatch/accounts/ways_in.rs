@@ -1,0 +1,273 @@
+//! `ways_in` and `end_access`: all that acts as a member beside their devices, and its end. Also the end of everybody's
+//! access after an operator has left.
+
+use chat_common::outbound::Destination;
+use chat_protocol::control::EndedAccess;
+use chat_protocol::fact::extensions::ExtensionChange;
+use chat_protocol::fact::{Author, Change, Rank, TicketId, TicketPurpose};
+use chat_protocol::notify::TargetKind;
+use chat_protocol::requests::{EndedInvitations, ExtensionBody, WayIn};
+use chat_protocol::{Refusal, RoomKey, Ts, Uid};
+
+use super::moderation::{end_access, wait_for_confirmations};
+use super::tickets::{MINUTE_US, short_id};
+use super::{Actor, forbidden};
+use crate::accounts::facts::{Accounts, Occasion, Ticket, Way, app_ending, link_ending};
+use crate::dispatch::RequestContext;
+use crate::dispatch::pages::{self, Page};
+use crate::shared::Shared;
+
+/// `end_access` follows a new password within this many microseconds.
+const AFTER_PASSWORD_US: i64 = 10 * MINUTE_US;
+
+/// Maximum entries that the answer to `end_access` names.
+const NAMED_MAX: usize = 100;
+
+/// Maximum members in one fact, which has to fit into a frame between nodes.
+const PER_FACT_MAX: usize = 500;
+
+/// A way in, and the changes that end it.
+struct Entry(WayIn, Vec<Change>);
+
+impl Entry {
+    fn new(kind: &str, id: &str, text: String, ending: Vec<Change>) -> Entry {
+        let way = WayIn {
+            id: format!("{kind}:{id}"),
+            kind: kind.to_owned(),
+            text,
+            until: None,
+            can_end: !ending.is_empty(),
+        };
+        Entry(way, ending)
+    }
+}
+
+/// Answers `ways_in`.
+pub(in crate::dispatch) fn page(
+    context: &RequestContext,
+    after: Option<String>,
+) -> Result<ExtensionBody, Refusal> {
+    let all = entries(context)?.into_iter().map(|Entry(way, _)| way);
+    let Page { items, next } = pages::page(all.collect(), after, |way| &way.id);
+    Ok(ExtensionBody::WaysIn { ways: items, next })
+}
+
+/// Answers `end_access`.
+pub(in crate::dispatch) async fn end(
+    context: &RequestContext,
+    id: Option<String>,
+) -> Result<ExtensionBody, Refusal> {
+    let (shared, uid, mut before) = (&context.shared, &context.user.uid, entries(context)?);
+    let changes = match id {
+        Some(id) => {
+            let found = before
+                .iter()
+                .find(|Entry(way, _)| way.id == id && way.can_end);
+            let found = found
+                .ok_or_else(|| Refusal::field("id", "is nothing of yours that can be ended"))?;
+            found.1.clone()
+        }
+        None => all_endings(context)?,
+    };
+    end_access(shared, Author::Self_ { uid: uid.clone() }, changes).await?;
+    let left = entries(context)?;
+    before.retain(|Entry(way, _)| left.iter().all(|Entry(other, _)| other.id != way.id));
+    Ok(ExtensionBody::AccessEnded {
+        more: before.len().saturating_sub(NAMED_MAX) as u32,
+        ended: before
+            .into_iter()
+            .take(NAMED_MAX)
+            .map(|Entry(way, _)| way.text)
+            .collect(),
+    })
+}
+
+/// Without a new password, a client that has saved the former one would come straight back.
+fn all_endings(context: &RequestContext) -> Result<Vec<Change>, Refusal> {
+    let (uid, device, now) = (
+        &context.user.uid,
+        context.user.sign_in().at,
+        context.shared.now(),
+    );
+    context.shared.accounts.look(|accounts| {
+        if accounts.needs_new_password(Occasion::Secure, uid)
+            && now.0 - accounts.password_at(uid).0 > AFTER_PASSWORD_US
+        {
+            return Err(forbidden(
+                "choose a new password first, or whoever knows the present one can come back"
+                    .to_owned(),
+            ));
+        }
+        Ok(accounts.endings(Occasion::Secure, uid, Some(device), now))
+    })
+}
+
+fn entries(context: &RequestContext) -> Result<Vec<Entry>, Refusal> {
+    let (shared, uid, now) = (&context.shared, &context.user.uid, context.shared.now());
+    Actor::of(context).require_password("list what acts as them")?;
+    let (mut entries, apps) = shared.accounts.look(|accounts| {
+        let mut entries = credentials(accounts, uid);
+        let own = accounts
+            .tickets(now)
+            .filter(|(_, it)| it.by.as_ref() == Some(uid) || it.user() == Some(uid));
+        entries.extend(own.map(|(id, ticket)| ticket_entry(accounts, id, ticket)));
+        let apps = accounts.apps_made_by(uid);
+        let apps = apps.map(|(id, app)| (id.clone(), accounts.name_of(id), app.clone()));
+        (entries, Vec::from_iter(apps))
+    });
+    for (id, name, app) in apps {
+        let rooms = app.rooms.into_iter().map(RoomKey::Room);
+        let rooms = rooms.map(|room| match shared.may_see(&room, uid) {
+            true => context.room_label(&room),
+            false => "a room that you have left".to_owned(),
+        });
+        let rooms = Vec::from_iter(rooms).join(", ");
+        let text = match app.read {
+            true => format!("the app {name}, which reads and writes in {rooms}"),
+            false => format!("the webhook {name}, which writes in {rooms}"),
+        };
+        entries.push(Entry::new("app", id.as_str(), text, vec![app_ending(&id)]));
+    }
+    Ok(entries)
+}
+
+/// Returns the password, the second factor, the links with providers, and the notification targets.
+fn credentials(accounts: &Accounts, uid: &Uid) -> Vec<Entry> {
+    let mut entries = Vec::new();
+    if accounts.has_chosen_password(uid) {
+        let text =
+            "your password: a client that has saved it can sign in again, until you change it";
+        entries.push(Entry::new("password", "", text.to_owned(), Vec::new()));
+    }
+    if let Some(factor) = accounts.second_factor(uid) {
+        let text = format!(
+            "two-factor authentication; recovery codes left: {}",
+            factor.recovery_codes_left()
+        );
+        entries.push(Entry::new("second_factor", "", text, Vec::new()));
+    }
+    for link in accounts.sign_on_links(uid) {
+        let text = format!("single sign-on as {} at {}", link.subject, link.issuer);
+        let ending = Vec::from_iter(link_ending(uid).into_iter().filter(|_| link.by_password));
+        entries.push(Entry::new("sign_on", &link.issuer, text, ending));
+    }
+    for (id, target) in accounts.targets(uid) {
+        let kind = match target.address.kind() {
+            TargetKind::Web => "a browser",
+            TargetKind::Ntfy => "ntfy",
+            TargetKind::Mail => "e-mail",
+        };
+        let text = format!("notifications to {kind} ({})", target.address.short_name());
+        let ending = ExtensionChange::target_removed(uid.clone(), id.clone()).into_change();
+        entries.push(Entry::new("target", id.as_str(), text, vec![ending]));
+    }
+    entries
+}
+
+fn ticket_entry(accounts: &Accounts, id: &TicketId, ticket: &Ticket) -> Entry {
+    let (kind, text) = match &ticket.purpose {
+        TicketPurpose::Invite { .. } if accounts.team.has_invitation(id) => {
+            ("invitation", "the team's link".to_owned())
+        }
+        TicketPurpose::Invite { .. } => (
+            "invitation",
+            format!("an invitation; uses left: {}", ticket.uses_left),
+        ),
+        TicketPurpose::Device { .. } => ("code", "a sign-in code".to_owned()),
+        TicketPurpose::Password { uid } => (
+            "code",
+            format!("a reset link for {}", accounts.name_of(uid)),
+        ),
+    };
+    let ending = vec![Change::TicketRevoked { id: id.clone() }];
+    let mut entry = Entry::new(kind, short_id(id), text, ending);
+    entry.0.until = Some(ticket.expires);
+    entry
+}
+
+/// Returns the changes that go with a ban or an erasure, and the invitations that they end.
+pub(super) fn removal_endings(
+    shared: &Shared,
+    occasion: Occasion,
+    uid: &Uid,
+) -> (Vec<Change>, EndedInvitations) {
+    let now = shared.now();
+    shared.accounts.look(|accounts| {
+        let mut ended = EndedInvitations::default();
+        for (id, ticket) in accounts.tickets(now) {
+            match accounts.way_of_ticket(id, ticket, uid) {
+                None | Some(Way::Codes) => {}
+                Some(_) if accounts.team.has_invitation(id) => ended.team_link = true,
+                Some(_) => ended.others += 1,
+            }
+        }
+        (accounts.endings(occasion, uid, None, now), ended)
+    })
+}
+
+/// Ends all that somebody with the former secret can have made or copied.
+///
+/// # Errors
+/// `forbidden`, while the node has the former secret; `unavailable`.
+pub(crate) async fn end_everybodys(
+    shared: &Shared,
+    is_dry_run: bool,
+) -> Result<EndedAccess, Refusal> {
+    if shared.config.secret.former().is_some() {
+        let message = "this node still accepts the former secret: restart all nodes without --former-secret-file first";
+        return Err(forbidden(message.to_owned()));
+    }
+    shared.check_facts_possible()?;
+    let now = shared.now();
+    let (mut ended, facts) = shared
+        .accounts
+        .look(|it| (summary(it), everybodys_endings(it, now)));
+    if !is_dry_run {
+        for changes in facts {
+            shared
+                .decide(Author::Machine, "a new secret", changes)
+                .await?;
+        }
+        let nodes = wait_for_confirmations(shared).await.into_iter();
+        ended.nodes = nodes.map(|node| node.name).collect();
+    }
+    Ok(ended)
+}
+
+fn members(accounts: &Accounts) -> impl Iterator<Item = &Uid> {
+    let members = accounts.users().filter(|(_, it)| it.password.is_some());
+    members
+        .map(|(uid, _)| uid)
+        .filter(|uid| !accounts.erased.contains(uid))
+}
+
+/// Returns the changes of several facts.
+fn everybodys_endings(accounts: &Accounts, now: Ts) -> Vec<Vec<Change>> {
+    let mut groups = vec![vec![ExtensionChange::SecretsRetired {}.into_change()]];
+    groups
+        .extend(members(accounts).map(|uid| accounts.endings(Occasion::NewSecret, uid, None, now)));
+    // An outgoing webhook needs no secret to pass a room on.
+    let forwards = accounts.forwards.iter().map(|(name, _)| name.clone());
+    groups.extend(forwards.map(|name| vec![Change::Forward { name, to: None }]));
+    groups.chunks(PER_FACT_MAX).map(<[_]>::concat).collect()
+}
+
+fn summary(accounts: &Accounts) -> EndedAccess {
+    let name = |uid: &Uid| accounts.get(uid)?.name.clone();
+    let leaders = members(accounts)
+        .filter(|uid| accounts.rank(uid) >= Rank::Administrator && !accounts.is_removed(uid));
+    let forwards = accounts.forwards.iter().map(|(name, webhook)| {
+        let to = Destination::parse(&webhook.url, &[]).map(|it| it.host().to_owned());
+        format!("{name}: {} to {}", webhook.room, to.unwrap_or_default())
+    });
+    EndedAccess {
+        members: members(accounts).count(),
+        second_factors: members(accounts)
+            .filter(|uid| accounts.second_factor(uid).is_some())
+            .count(),
+        apps: accounts.apps().filter_map(|(uid, _)| name(uid)).collect(),
+        outgoing_webhooks: forwards.collect(),
+        administrators: leaders.filter_map(name).collect(),
+        nodes: Vec::new(),
+    }
+}

@@ -1,0 +1,84 @@
+//! Reminds members by a direct message, which reaches their phones too: of a sign-on that runs out, and of a second
+//! factor that they have to set up.
+
+use std::collections::HashMap;
+
+use chat_common::lock::lock;
+use chat_protocol::{Ts, Uid};
+use tokio::time::sleep;
+
+use super::owners::turn;
+use crate::accounts::facts::Accounts;
+use crate::shared::Shared;
+
+const DAY_US: i64 = 86_400_000_000;
+
+/// A second factor is asked for again after this many days.
+const FACTOR_DAYS: i64 = 3;
+
+struct Reminder {
+    /// A member gets one message for each topic.
+    topic: String,
+    text: String,
+}
+
+/// Never returns.
+pub(super) async fn send(shared: &Shared) {
+    shared.accounts.current().await;
+    let mut sent: HashMap<Uid, String> = HashMap::new();
+    loop {
+        sleep(shared.health.options().minute / 4).await;
+        let (health, now) = (lock(&shared.health.latest).clone(), shared.now());
+        if turn(&shared.config.name, &health).0 > 0 {
+            continue;
+        }
+        let due: Vec<(Uid, Reminder)> = shared.accounts.look(|accounts| {
+            let users = accounts.users().filter(|(_, account)| !account.removed);
+            let due = users.filter_map(|(uid, _)| {
+                let reminder = of_sign_on(accounts, uid, now)
+                    .or_else(|| of_second_factor(accounts, uid, now))?;
+                (sent.get(uid) != Some(&reminder.topic)).then(|| (uid.clone(), reminder))
+            });
+            due.collect()
+        });
+        for (uid, Reminder { topic, text }) in due {
+            match shared.tell_member(&uid, &topic, &text).await {
+                Ok(()) => drop(sent.insert(uid, topic)),
+                Err(error) => tracing::debug!(%uid, %error, "cannot send a reminder yet"),
+            }
+        }
+    }
+}
+
+/// One comes when the limit is near, and one on its last day.
+fn of_sign_on(accounts: &Accounts, uid: &Uid, now: Ts) -> Option<Reminder> {
+    let limit = accounts
+        .sign_on_limit(uid)
+        .filter(|limit| limit.is_near(now))?;
+    let when = if limit.until.0 - now.0 > DAY_US {
+        "three days"
+    } else {
+        "a day"
+    };
+    let place = limit
+        .url
+        .map_or("in the chat's page".to_owned(), |url| format!("at {url}"));
+    Some(Reminder {
+        topic: format!("sign-on {} {when}", limit.until.0),
+        text: format!(
+            "Your sign-on runs out within {when}. To stay in the chat and keep your notifications, sign on again {place}"
+        ),
+    })
+}
+
+fn of_second_factor(accounts: &Accounts, uid: &Uid, now: Ts) -> Option<Reminder> {
+    let why = match accounts.second_factor(uid) {
+        _ if !accounts.is_second_factor_due(uid) => return None,
+        Some(_) => "The codes of your authenticator app have ended with the chat's former secret",
+        None => "This chat requires two-factor authentication",
+    };
+    Some(Reminder {
+        topic: format!("second factor {}", now.0 / (FACTOR_DAYS * DAY_US)),
+        text: format!("{why}. To set it up, type `/2fa on`."),
+    })
+}

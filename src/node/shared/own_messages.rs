@@ -1,0 +1,93 @@
+//! The messages of the chat itself. The app `alarms` sends them, so they notify as any others do.
+
+use std::sync::LazyLock;
+
+use chat_protocol::fact::{Author, Change};
+use chat_protocol::presence::UserRecord;
+use chat_protocol::{Body, ErrorCode, Nonce, Refusal, RoomKey, Text, Uid, UserName};
+
+use super::Shared;
+use crate::accounts::ALARMS_APP;
+use crate::store::NewEvent;
+
+/// The app has the first of these names that is free.
+static NAMES: LazyLock<Vec<UserName>> = LazyLock::new(|| {
+    let others = (2..100).map(|number| format!("alarms-{number}"));
+    let names = std::iter::once("alarms".to_owned()).chain(others);
+    names
+        .filter_map(|name| UserName::parse(&name).ok())
+        .collect()
+});
+
+impl Shared {
+    /// `text` is Markdown. Messages with the same nonce are one, whichever nodes post them.
+    pub(crate) async fn post_own_message(
+        &self,
+        room: RoomKey,
+        nonce: Nonce,
+        text: &str,
+    ) -> Result<(), Refusal> {
+        let event = NewEvent {
+            nonce,
+            room,
+            uid: ALARMS_APP.clone(),
+            name: app_name(self).await?,
+            body: Body::Message {
+                text: Text::parse(text)?,
+                reply_to: None,
+            },
+            after: None,
+        };
+        self.store.reserve().await?.submit(event).await?;
+        Ok(())
+    }
+
+    /// Sends the member a direct message, unless one with this `topic` was sent before.
+    pub(crate) async fn tell_member(
+        &self,
+        uid: &Uid,
+        topic: &str,
+        text: &str,
+    ) -> Result<(), Refusal> {
+        let hash = blake3::hash(format!("{uid} {topic}").as_bytes());
+        let nonce = Nonce::parse(&hash.to_hex()[..24])?;
+        self.post_own_message(RoomKey::direct(&ALARMS_APP, uid), nonce, text)
+            .await
+    }
+}
+
+/// Creates the app at its first message. It has no token, and its name is reserved like that of any app.
+async fn app_name(shared: &Shared) -> Result<UserName, Refusal> {
+    let uid = &*ALARMS_APP;
+    if let Some(name) = shared
+        .accounts
+        .look(|accounts| accounts.get(uid)?.name.clone())
+    {
+        return Ok(name);
+    }
+    let name = NAMES
+        .iter()
+        .find(|name| shared.check_name_free(uid, name).is_ok());
+    let name =
+        name.ok_or_else(|| Refusal::new(ErrorCode::NameTaken, "all names for the app are taken"))?;
+    let changes = vec![
+        Change::App {
+            uid: uid.clone(),
+            token: None,
+            rooms: Vec::new(),
+            read: false,
+        },
+        Change::Name {
+            uid: uid.clone(),
+            name: name.clone(),
+        },
+    ];
+    let fact = shared.decide(Author::Machine, "", changes).await?;
+    shared.learn_of(UserRecord {
+        uid: uid.clone(),
+        name: name.clone(),
+        claimed_at: fact.ts,
+        last_seen: fact.ts,
+    });
+    Ok(name.clone())
+}

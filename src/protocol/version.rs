@@ -1,0 +1,80 @@
+//! The versions of nodes and bridges, and the version that a feature needs of all of them.
+
+use std::fmt;
+
+use serde::{Deserialize, Serialize};
+
+/// Precedes the version in the name that a bridge gives itself in its handshake.
+pub const VERSION_MARK: &str = "+v";
+
+/// The peer protocol that a node names once its chat requires a version. Nodes up to 0.3.0 refuse it, and log that.
+pub const PEER_PROTOCOL_WITH_REQUIREMENT: u32 = 3;
+
+/// Older nodes would let a password alone in.
+pub const FOR_SECOND_FACTOR: Requirement = Requirement {
+    version: Version(0, 4, 0),
+    format: 6,
+};
+
+/// The newest data format that this version reads.
+pub const NEWEST_FORMAT: u8 = FOR_SECOND_FACTOR.format;
+
+/// The default is older than all others, and stands for a program that does not say its version.
+#[derive(Clone, Copy, Debug, Default, PartialEq, Eq, PartialOrd, Ord, Serialize, Deserialize)]
+pub struct Version(u32, u32, u32);
+
+/// From a feature's first use on, all nodes and bridges need `version`, and the data has `format`.
+#[derive(Clone, Copy, Debug, Default, PartialEq, Eq, PartialOrd, Ord, Serialize, Deserialize)]
+pub struct Requirement {
+    pub version: Version,
+    pub format: u8,
+}
+
+impl Version {
+    /// Reads a text such as `chat/0.4.0`.
+    pub fn of_server(server: &str) -> Version {
+        Version::parse(server.split_once('/').unwrap_or_default().1)
+    }
+
+    /// Reads a name such as `web-7+v0.4.0+rooms`.
+    pub fn of_bridge(name: &str) -> Version {
+        Version::parse(name.split_once(VERSION_MARK).unwrap_or_default().1)
+    }
+
+    fn parse(text: &str) -> Version {
+        let mut numbers = text.split(['.', '-', '+', ' ']).map(str::parse);
+        match [numbers.next(), numbers.next(), numbers.next()] {
+            [Some(Ok(major)), Some(Ok(minor)), Some(Ok(patch))] => Version(major, minor, patch),
+            _ => Version::default(),
+        }
+    }
+}
+
+impl fmt::Display for Version {
+    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
+        match self {
+            Version(0, 0, 0) => f.write_str("an older version"),
+            Version(major, minor, patch) => write!(f, "version {major}.{minor}.{patch}"),
+        }
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn versions_compare_by_their_numbers_and_an_unknown_one_is_the_oldest() {
+        let ordered = [
+            "",
+            "chat/0.3.0",
+            "chat/0.4.0-rc1",
+            "chat/0.10.0",
+            "chat/1.0.0",
+        ];
+        assert!(ordered.map(Version::of_server).is_sorted_by(|a, b| a < b));
+        assert_eq!(Version::of_bridge("web-7+v0.4.1+rooms"), Version(0, 4, 1));
+        assert_eq!(Version::of_bridge("web-7+rooms"), Version::default());
+        assert!(Version::parse(env!("CARGO_PKG_VERSION")) >= FOR_SECOND_FACTOR.version);
+    }
+}

@@ -1,0 +1,209 @@
+//! Two-factor authentication: asks for a code at a sign-in, and sets up an authenticator app.
+
+use chat_client::Command;
+use chat_client::extensions::AnyCommand;
+use chat_protocol::ClientFrame;
+use chat_protocol::accounts::AccountRequest;
+use chat_protocol::password::Password;
+use chat_protocol::requests::{ExtensionRequest, FactorAction, FactorSetup, Hidden};
+
+use crate::input::keys::{Action, ListAction, TextEdit};
+use crate::model::event::Effect;
+use crate::model::factor_prompt::{FactorPrompt, FactorPurpose};
+use crate::model::panel::{Panel, PanelInput};
+use crate::model::state::extensions::Purpose;
+use crate::model::state::{ConnectionState, PendingRequest, State};
+
+/// Maximum characters of the input, which may be a password.
+const CHARS_MAX: usize = 200;
+
+const ASK_PASSWORD: &str = "To turn it on, first type your password.";
+const ASK_FIRST_CODE: &str = "Then type the code that the app shows.";
+const ASK_CODE: &str = "The code from your authenticator app, or a recovery code.";
+
+/// Handles `second_factor_needed`. After a wrong code it has no setup, and the earlier one still counts.
+pub(crate) fn needed(state: &mut State, setup: Option<FactorSetup>) {
+    let exchange = &mut state.extensions.factor;
+    exchange.is_asked = true;
+    exchange.setup = setup.or(exchange.setup.take());
+}
+
+/// Opens the prompt if the node has refused a password only for want of a code.
+pub(crate) fn ask_after_refusal(state: &mut State, message: &str) -> bool {
+    let exchange = &mut state.extensions.factor;
+    let is_asked = std::mem::take(&mut exchange.is_asked);
+    let Some(purpose) = exchange.attempt.take_if(|_| is_asked) else {
+        return false;
+    };
+    let setup = exchange.setup.take();
+    let why = match (std::mem::take(&mut exchange.has_sent_code), &setup) {
+        (true, _) => message,
+        (false, Some(_)) => ASK_FIRST_CODE,
+        (false, None) => ASK_CODE,
+    };
+    open(state, purpose, setup, why);
+    true
+}
+
+/// Remembers a request with a password, which the client repeats if it needs a code.
+pub(crate) fn remember(state: &mut State, attempt: FactorPurpose) {
+    state.extensions.factor = Default::default();
+    state.extensions.factor.attempt = Some(attempt);
+}
+
+/// Shows a new setup, or the same one again with the reason why the node has refused it.
+pub(crate) fn set_up(
+    state: &mut State,
+    setup: FactorSetup,
+    has_password: bool,
+    problem: Option<&str>,
+) {
+    let (purpose, ask) = match has_password {
+        true => (FactorPurpose::Password, ASK_PASSWORD),
+        false => (FactorPurpose::TurnOn(None), ASK_FIRST_CODE),
+    };
+    let why = problem.map_or(ask.to_owned(), |problem| format!("{problem}. {ask}"));
+    open(state, purpose, Some(setup), &why);
+}
+
+pub(crate) fn ask_to_turn_off(state: &mut State) {
+    open(state, FactorPurpose::TurnOff, None, ASK_CODE);
+}
+
+fn open(state: &mut State, purpose: FactorPurpose, setup: Option<FactorSetup>, why: &str) {
+    state.panel = Some(Panel::SecondFactor(Box::new(FactorPrompt {
+        purpose,
+        setup,
+        why: why.to_owned(),
+        typed: String::new(),
+    })));
+}
+
+pub(crate) fn handle(state: &mut State, input: PanelInput<'_>) -> Vec<Effect> {
+    let Some(Panel::SecondFactor(prompt)) = &mut state.panel else {
+        return Vec::new();
+    };
+    let mut insert = |text: &str| {
+        let room = CHARS_MAX.saturating_sub(prompt.typed.chars().count());
+        prompt
+            .typed
+            .extend(text.lines().next().unwrap_or_default().chars().take(room));
+    };
+    match input {
+        PanelInput::Paste(text) => insert(text),
+        PanelInput::Key(key) => match state.keys.action(key) {
+            Some(Action::Send) => return submit(state),
+            _ if state.keys.choice(key) == Some(ListAction::Take) => return submit(state),
+            Some(Action::Cancel | Action::Interrupt) => cancel(state),
+            Some(Action::Quit) => return vec![Effect::Quit],
+            Some(Action::Redraw) => return vec![Effect::Redraw],
+            Some(Action::Edit(TextEdit::Backspace)) => drop(prompt.typed.pop()),
+            Some(Action::Edit(TextEdit::DeleteWordBack | TextEdit::KillToStart)) => {
+                prompt.typed.clear()
+            }
+            Some(_) => {}
+            None => insert(&String::from_iter(crate::input::keys::typed(key))),
+        },
+        PanelInput::Wheel(_) | PanelInput::Click(_) => {}
+    }
+    Vec::new()
+}
+
+fn cancel(state: &mut State) {
+    state.panel = None;
+    if matches!(state.link, ConnectionState::NeedsName) {
+        let name = state.me.as_ref().map(|me| me.name.clone());
+        let name = name.or(state.refused_name.as_ref().map(ToString::to_string));
+        state.ask_name(
+            &name.unwrap_or_default(),
+            "Another name, or a code: /code CODE",
+        );
+    }
+}
+
+fn submit(state: &mut State) -> Vec<Effect> {
+    let has_input =
+        |panel: &mut Panel| matches!(panel, Panel::SecondFactor(it) if !it.typed.is_empty());
+    let Some(Panel::SecondFactor(prompt)) = state.panel.take_if(has_input) else {
+        return Vec::new();
+    };
+    let FactorPrompt {
+        purpose,
+        setup,
+        typed,
+        ..
+    } = *prompt;
+    let (code, id) = (Hidden(typed), setup.as_ref().map(|it| it.id.clone()));
+    let sent = match (purpose, setup) {
+        (FactorPurpose::Password, setup) => {
+            open(
+                state,
+                FactorPurpose::TurnOn(Password::parse(&code.0).ok()),
+                setup,
+                ASK_FIRST_CODE,
+            );
+            Ok(Vec::new())
+        }
+        (FactorPurpose::TurnOn(password), Some(setup)) => {
+            let has_password = password.is_some();
+            let request = ExtensionRequest::SecondFactor {
+                action: Some(FactorAction::On),
+                setup: id,
+                code: Some(code),
+                password: password.map(|it| Hidden(it.as_str().to_owned())),
+            };
+            state.ask_extension(
+                Purpose::TurnFactorOn {
+                    setup,
+                    has_password,
+                },
+                request,
+            )
+        }
+        (FactorPurpose::TurnOn(_) | FactorPurpose::TurnOff, _) => {
+            let request = ExtensionRequest::SecondFactor {
+                action: Some(FactorAction::Off),
+                setup: None,
+                code: Some(code),
+                password: None,
+            };
+            state.ask_extension(Purpose::Show, request)
+        }
+        (attempt, setup) => {
+            state
+                .extensions
+                .outgoing
+                .push(AnyCommand::OneTimeCode { code, setup: id });
+            let command = repeat(state, attempt.clone());
+            state
+                .extensions
+                .outgoing
+                .extend(command.map(AnyCommand::Released));
+            remember(state, attempt);
+            (
+                state.extensions.factor.setup,
+                state.extensions.factor.has_sent_code,
+            ) = (setup, true);
+            Ok(Vec::new())
+        }
+    };
+    sent.unwrap_or_else(|problem| {
+        state.flash_error(problem);
+        Vec::new()
+    })
+}
+
+/// Returns the request as a command, because it has to follow the code, and an effect would precede it.
+fn repeat(state: &mut State, attempt: FactorPurpose) -> Option<Command> {
+    match attempt {
+        FactorPurpose::SignIn(command) => Some(command),
+        FactorPurpose::LostPassword(new) => {
+            let request = ClientFrame::Account(AccountRequest::Password { new, old: None });
+            match state.send_request(PendingRequest::Password, request) {
+                Effect::Net(command) => Some(command),
+                _ => None,
+            }
+        }
+        FactorPurpose::Password | FactorPurpose::TurnOn(_) | FactorPurpose::TurnOff => None,
+    }
+}
