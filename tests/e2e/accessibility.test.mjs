@@ -8,6 +8,7 @@ import { after, before, test } from "node:test";
 import { FULL_CHROMIUM, join_as, launch, say, say_and_wait } from "./support/browser.mjs";
 import { account, in_settings, new_private_room, type_room } from "./support/page-checks.mjs";
 import { program, root, start, until, workspace } from "./support/programs.mjs";
+import { each_security_view } from "./support/second-factor.mjs";
 import { DESKTOP, each_team_view, team_at_work, TOUCH_PHONE } from "./support/team.mjs";
 import { each_welcome_view, new_team } from "./support/welcome.mjs";
 
@@ -183,6 +184,9 @@ test("signing in and out and choosing a password meet the accessibility rules", 
   await stranger.context().close();
   await ann.context().close();
 });
+
+test("the views that protect an account meet the accessibility rules", { timeout: 180_000 }, (t) =>
+  each_security_view(t, PHONE, assert_accessible));
 
 test("the dialogs of owners meet the accessibility rules", { timeout: 180_000 }, async () => {
   const owner = await join_as(browser, url, "olga", PHONE);

@@ -408,10 +408,11 @@ test("a member sees where they are signed in, and signs out a lost phone", async
   await account(laptop, "Devices");
   const dialog = laptop.getByRole("dialog");
   await dialog.getByText("this device").waitFor();
-  assert.equal(await dialog.getByRole("listitem").count(), 2);
+  const devices = dialog.getByRole("list", { name: "Devices" }).getByRole("listitem");
+  assert.equal(await devices.count(), 2);
   await dialog.getByRole("button", { name: "Sign out Chrome on Linux" }).click();
   await dialog.getByText("Chrome on Linux is signed out.").waitFor();
-  assert.equal(await dialog.getByRole("listitem").count(), 1);
+  assert.equal(await devices.count(), 1);
   await phone.getByText("you were signed out on this device").waitFor();
   await is(laptop, "online");
   await password_field(phone).fill("tea at four");
@@ -482,7 +483,7 @@ test("the menu on a person names them by their id, because somebody else may tak
   await owner.getByRole("textbox", { name: "Reason" }).press("Enter");
   await owner.getByRole("dialog").getByText("ralf is removed.").waitFor();
   const sent = await owner.evaluate(() => window.sent);
-  assert.match(sent.find((text) => text.includes('"remove"')), /"user":"=\w+"/);
+  assert.match(sent.find((text) => text.includes('"ban"')), /"user":"=\w+"/);
 });
 
 test("an owner removes somebody, lets them in again, and appoints an administrator", async () => {

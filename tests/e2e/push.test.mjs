@@ -144,6 +144,33 @@ test("a test shows the service's answer; after 410 the next start subscribes aga
   await until("the browser has unsubscribed", () => ended()[3]);
 });
 
+test("pushes go on after the chat's key has changed, and after the account was secured", async (t) => {
+  const { service, page } = await ann_and_bob(t);
+  await turn_on(page);
+  await page.evaluate(async () => {
+    const cache = await caches.open((await caches.keys()).find((name) => name.endsWith("push")));
+    const [address] = await cache.keys();
+    await cache.put(address, Response.json({ ...(await (await cache.match(address)).json()), key: "former" }));
+  });
+  await page.reload();
+  await until("the browser has subscribed again", () => service.subscriptions.length === 2);
+  await in_settings(page, is_pushing);
+
+  await say(page, "/signout all");
+  await page.getByLabel("Current password").fill("tea at four");
+  await page.getByLabel("New password").fill("coffee at nine");
+  await page.keyboard.press("Enter");
+  await page.getByRole("list", { name: "What has ended" }).getByText("notifications to a browser").waitFor();
+  await page.keyboard.press("Escape");
+  await until("the node has a target again", async () => {
+    await say(page, "/devices");
+    await page.getByText("your password:").waitFor();
+    const targets = await page.getByText("notifications to a browser").count();
+    await page.keyboard.press("Escape");
+    return targets === 1;
+  });
+});
+
 test("the page and the worker replace a lost subscription, and say when they cannot", async (t) => {
   const { service, bob, page, context, url } = await ann_and_bob(t);
   await turn_on(page);

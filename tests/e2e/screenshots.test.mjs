@@ -9,6 +9,7 @@ import { after, before, test } from "node:test";
 import { join_as, say } from "./support/browser.mjs";
 import { machines, owner_in } from "./support/machines.mjs";
 import { target } from "./support/programs.mjs";
+import { each_security_view } from "./support/second-factor.mjs";
 import { article, composer, stage } from "./support/stack.mjs";
 import { account, complaints, enter, new_private_room } from "./support/page-checks.mjs";
 import { DESKTOP, each_team_view, room_link, team_at_work, TOUCH_PHONE } from "./support/team.mjs";
@@ -223,6 +224,9 @@ test("the screens of a team's first day fit a desktop and a phone", { timeout: 2
     await each_welcome_view(await new_team(t), device, look);
   }
 });
+
+test("the views that protect an account fit a desktop and a phone", { timeout: 240_000 }, (t) =>
+  each_security_view(t, DESKTOP, (page, what) => check_fit(page, what.replaceAll(" ", "-"), ["wide", "phone", "small"])));
 
 test("the status of a chat that has lost a machine fits every screen size, and so do its alarms", async (t) => {
   const cluster = await machines(t, ["a", "b", "c"], ["--alarm-minute", "3000"]);

@@ -5,6 +5,7 @@ import { after, before, test } from "node:test";
 
 import { join_as, launch, room_is_open, say_and_wait } from "./support/browser.mjs";
 import { account, article, complaints, is } from "./support/page-checks.mjs";
+import { code_of, type_code } from "./support/second-factor.mjs";
 import { days_later, PASSWORD, real_provider, team_chat, visitor } from "./support/sign-on.mjs";
 
 let browser;
@@ -101,6 +102,22 @@ test("a member opens #terminal, links her account by its password, and gets a co
   await terminal.send("from the terminal");
   await article(page, "from the terminal").waitFor();
   await page.keyboard.press("Escape");
+  await is_user(page, "alice");
+});
+
+test("linking an account with two-factor authentication needs a code, and the password only once", async (t) => {
+  const { chat } = await chat_with_provider(t, { 1: staff("alice") }, { members: ["alice"] });
+  const alice = await chat.client({ name: "alice", password: PASSWORD });
+  const { setup } = await alice.expect({ type: "second_factor", action: "begin" });
+  await alice.expect({ type: "second_factor", action: "on", setup: setup.id, code: code_of(setup.key), password: PASSWORD });
+  const page = await open(t, chat.url);
+  await sign_on(page, "1");
+  await button(page, "I have an account already").click();
+  await page.getByLabel("Password", { exact: true }).fill(PASSWORD);
+  await button(page, "Sign in").click();
+  await type_code(page, code_of(setup.key, 5));
+  await page.getByRole("alert").getByText("That code is wrong").waitFor();
+  await type_code(page, code_of(setup.key, 1));
   await is_user(page, "alice");
 });
 

@@ -2,7 +2,7 @@
 // their rooms, and replaces a subscription that the browser has lost. It stores no messages.
 
 /** The build replaces this line: see `listFilesInWorker` in vite.config.ts. */
-const BUILD = {"hash":"650796c79de9b868","script":"assets/index-BEO3m05_.js","assets":["assets/Dialogs-DTsb5PLQ.js","assets/EmojiPicker-DwKBio4r.js","assets/SearchPanel-D0a79aD2.js","assets/ShortcutsHelp-BhUQ6LaB.js","assets/Switcher-CzSk41u7.js","assets/codeHighlight-DiM1bv1-.js","assets/emoji-DTyKG9Iy.js","assets/index-BEO3m05_.js","assets/index-Cp0yM8en.css","assets/qrCode-uTFMRd6U.js"]};
+const BUILD = {"hash":"9c4a7a0755fd24ed","script":"assets/index-CJ8iyWod.js","assets":["assets/Dialogs-CQHPpew6.js","assets/EmojiPicker-uy10jCys.js","assets/SearchPanel-bZtGOn7Q.js","assets/SetupSteps-DxJqiV0-.js","assets/ShortcutsHelp-vliyTQYT.js","assets/Switcher-BeMkU0Tj.js","assets/codeHighlight-DIQW8qjk.js","assets/emoji-wDa-QeaV.js","assets/index-CJ8iyWod.js","assets/index-DUVEOZHB.css","assets/qrCode-uTFMRd6U.js","assets/rolldown-runtime-XKyaHtl9.js"]};
 
 /** The page's address. A proxy may serve the chat below a path, beside other chats that share the browser's caches. */
 const PAGE = new URL("./", location.href);

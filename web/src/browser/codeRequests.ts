@@ -5,6 +5,7 @@
  * They go over separate HTTP requests, because the page's main connection may be signed in to a different account. That
  * account stays signed in until the person at the browser agrees to switch accounts.
  */
+import type { CodeQuestion } from "../machine/model/codeQuestion";
 import type { ClientFrame, Frame, ServerFrame } from "../protocol/frames";
 import { parseFrame } from "../protocol/parseFrame";
 import { bridgeUrl } from "../transport/bridges";
@@ -13,6 +14,10 @@ import { bridgeUrl } from "../transport/bridges";
 const TIMEOUT_MS = 15_000;
 
 type Answer<T extends ServerFrame["type"]> = Frame<T> | Frame<"error">;
+
+/** `asked` is set if the sign-in lacks only the right code of two-factor authentication. */
+type Refusal = Frame<"error"> & { asked?: CodeQuestion | undefined };
+type SignedIn = Frame<"session"> | Refusal;
 
 /** Asks the server what a sign-in code is for, such as an invitation to the chat. This does not use up the code. */
 export function lookUpCode(ticket: string): Promise<Answer<"ticket">> {
@@ -28,10 +33,9 @@ export function lookUpTeam(): Promise<Answer<"team">> {
 export function redeemCode(
   ticket: string,
   choice: { name?: string; password?: string },
-): Promise<Answer<"session">> {
-  // `quit` at once ends the session that this request opens. The page then signs in on its main connection with the
-  // returned token.
-  return ask("session", [{ type: "user_join", ticket, ...choice }, { type: "quit" }]);
+  oneTimeCode: ClientFrame | null,
+): Promise<SignedIn> {
+  return signIn({ type: "user_join", ticket, ...choice }, oneTimeCode);
 }
 
 /**
@@ -42,11 +46,12 @@ export async function joinOrSignIn(
   ticket: string,
   name: string,
   password: string,
-): Promise<Answer<"session">> {
-  const joined = await redeemCode(ticket, { name, password });
+  oneTimeCode: ClientFrame | null,
+): Promise<SignedIn> {
+  const joined = await redeemCode(ticket, { name, password }, oneTimeCode);
   if (joined.type !== "error" || !joined.member) return joined;
-  const signedIn = await ask("session", [{ type: "user_join", name, password }, { type: "quit" }]);
-  if (signedIn.type !== "error" || signedIn.code !== "bad_password") return signedIn;
+  const signedIn = await signIn({ type: "user_join", name, password }, oneTimeCode);
+  if (signedIn.type !== "error" || signedIn.code !== "bad_password" || signedIn.asked) return signedIn;
   const other = joined.suggestion ?? "another name";
   return {
     ...joined,
@@ -65,7 +70,14 @@ export function takeConversations(token: string, guestToken: string): Promise<An
 
 /** Signs in as the user of an earlier session, and returns the new session. */
 export function signInAgain(token: string): Promise<Answer<"session">> {
-  return ask("session", [{ type: "user_join", token }, { type: "quit" }]);
+  return signIn({ type: "user_join", token }, null);
+}
+
+function signIn(join: ClientFrame, oneTimeCode: ClientFrame | null): Promise<SignedIn> {
+  const frames = oneTimeCode ? [oneTimeCode, join] : [join];
+  // `quit` at once ends the session that this request opens. The page then signs in on its main connection with the
+  // returned token.
+  return ask("session", [...frames, { type: "quit" }], frames.length - 1);
 }
 
 /** Sends the frames, and returns the answer to the one at `index`. */
@@ -73,7 +85,7 @@ async function ask<T extends ServerFrame["type"]>(
   type: T,
   frames: ClientFrame[],
   index = 0,
-): Promise<Answer<T>> {
+): Promise<Frame<T> | Refusal> {
   try {
     const response = await fetch(await bridgeUrl("send"), {
       method: "POST",
@@ -82,10 +94,13 @@ async function ask<T extends ServerFrame["type"]>(
       signal: AbortSignal.timeout(TIMEOUT_MS),
       body: JSON.stringify(frames),
     });
-    const body = (await response.json()) as { frames?: unknown[] };
+    const body = (await response.json()) as { frames?: unknown[]; second_factor_needed?: unknown };
     // If the server refuses the first frame, the body may be the error itself, and not a list of answers.
     const answer = parseFrame(body.frames?.[index] ?? body);
-    if (answer?.type === type || answer?.type === "error") return answer as Answer<T>;
+    const asked = parseFrame(body.second_factor_needed);
+    if (answer?.type === "error")
+      return { ...answer, asked: asked?.type === "second_factor_needed" ? asked : undefined };
+    if (answer?.type === type) return answer as Answer<T>;
   } catch {
     // The request has failed. The function returns the error below, which the dialog shows.
   }

@@ -7,7 +7,7 @@ import { ask } from "../machine/people/accountRequests";
 import * as check from "../protocol/checks";
 import type { Frame } from "../protocol/frames";
 import { serverUrl } from "../transport/address";
-import { loadPushCopy, savePushCopy } from "./pushCopy";
+import { loadPushCopy, savePushCopy, type PushCopy } from "./pushCopy";
 import type { Chat } from "./runtime";
 import { loadObject, saveValue } from "./storage";
 import { findWorker, inTurn, registerWorker } from "./worker";
@@ -108,7 +108,7 @@ async function subscribe(chat: Chat, saved: Push, restoresTarget: boolean): Prom
     if (token !== null) await savePushCopy({ token, key, id, endpoint, text });
     return true;
   };
-  if (old && old.endpoint === known.endpoint) {
+  if (old && old.endpoint === known.endpoint && isForKey(old, copy, key)) {
     if (target) return keep(target.id, old.endpoint);
     if (!restoresTarget) return true;
   }
@@ -130,9 +130,19 @@ async function subscribe(chat: Chat, saved: Push, restoresTarget: boolean): Prom
   return keep(answer.target ?? "", endpoint);
 }
 
-function subscribeInTime(pushManager: PushManager, key: string): Promise<PushSubscription> {
+/** The chat's key changes with its secret, and a push service takes only the key with which the browser has subscribed. */
+function isForKey(subscription: PushSubscription, copy: PushCopy | undefined, key: string): boolean {
+  const own = subscription.options?.applicationServerKey;
+  return own ? new Uint8Array(own).join() === keyBytes(key).join() : (copy?.key ?? key) === key;
+}
+
+function keyBytes(key: string): Uint8Array<ArrayBuffer> {
   const bytes = atob(key.replaceAll("-", "+").replaceAll("_", "/"));
-  const applicationServerKey = Uint8Array.from(bytes, (byte) => byte.charCodeAt(0));
+  return Uint8Array.from(bytes, (byte) => byte.charCodeAt(0));
+}
+
+function subscribeInTime(pushManager: PushManager, key: string): Promise<PushSubscription> {
+  const applicationServerKey = keyBytes(key);
   return new Promise((resolve, reject) => {
     setTimeout(() => reject(new Error("The browser's push service did not answer.")), SUBSCRIBE_TIMEOUT_MS);
     pushManager.subscribe({ userVisibleOnly: true, applicationServerKey }).then(resolve, reject);

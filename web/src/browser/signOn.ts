@@ -16,7 +16,7 @@ import { linkedMessage, messageLink } from "../text/messageLink";
 import { asSentence } from "../text/sentence";
 import { NAMESPACE } from "../transport/address";
 import { signInAgain } from "./codeRequests";
-import { fetchProvider, finishSignOn, type Choice, type Provider } from "./signOnRequests";
+import { fetchProvider, finishSignOn, type Choice, type Provider, type Refusal } from "./signOnRequests";
 import { endToken } from "./signOut";
 import { loadSavedState } from "./storage";
 import { whenConnected } from "./whenConnected";
@@ -73,11 +73,7 @@ export function savedGuest(): { name: string; token: string } | null {
 }
 
 /** Tells the bridge who the unknown person is. Returns the refusal, if the person can choose again. */
-export async function choose(
-  page: Page,
-  choice: Choice,
-  fullName: string | null,
-): Promise<Frame<"error"> | null> {
+export async function choose(page: Page, choice: Choice, fullName: string | null): Promise<Refusal | null> {
   const answer = await finishSignOn(choice);
   if (answer.type === "token") {
     const hasPlace = pendingPlace !== "" && pendingPlace !== DEFAULT_ROOM;

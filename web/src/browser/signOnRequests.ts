@@ -15,10 +15,13 @@ export interface Provider {
 }
 
 /** Who a person is whom the chat does not know yet: a new member, a member with a password, or a guest. */
-export type Choice = { name: string; password?: string } | { token: string };
+export type Choice = { name: string; password?: string; code?: string } | { token: string };
 
 export type Finished =
-  { type: "token"; token: string } | { type: "new"; name: string; isTaken: boolean } | Frame<"error">;
+  { type: "token"; token: string } | { type: "new"; name: string; isTaken: boolean } | Refusal;
+
+/** `needsCode` is set if the choice lacks only the right code of two-factor authentication. */
+export type Refusal = Frame<"error"> & { needsCode?: boolean };
 
 /** Returns the provider, null if the chat has no single sign-on, or undefined if the bridge did not answer. */
 export async function fetchProvider(): Promise<Provider | null | undefined> {
@@ -46,7 +49,9 @@ export async function finishSignOn(choice?: Choice): Promise<Finished> {
     const body: unknown = await response.json();
     const frame = parseFrame(body);
     if (frame?.type === "error") return frame;
-    const { token, name, taken } = isObject(body) ? body : {};
+    const { token, name, taken, code_needed: why } = isObject(body) ? body : {};
+    if (typeof why === "string")
+      return { type: "error", code: "bad_password", message: why, needsCode: true };
     if (typeof token === "string") return { type: "token", token };
     if (typeof name === "string") return { type: "new", name, isTaken: taken === true };
   } catch {

@@ -11,7 +11,7 @@ import { onRead } from "./attention/unread";
 import { loseRoom, onExpelled, onMemberChanged, onRenamedRoom, openInBackground } from "./rooms/roomNotices";
 import { onRoomList, onRoomsPage } from "./rooms/roomPages";
 import { onJoinRefused, onRoom } from "./rooms/rooms";
-import { closeChat, onRenamed, onSession, onSessionRefused } from "./session/session";
+import { closeChat, onCodeNeeded, onRenamed, onSession, onSessionRefused } from "./session/session";
 import { ALL_ROOMS, findRoom, isPrivate, recount, type PendingRequest } from "./model/state";
 import { relistRooms } from "./model/roomListAge";
 import type { UpdateContext } from "./model/updateContext";
@@ -32,6 +32,8 @@ export function onFrame(context: UpdateContext, frame: ServerFrame): void {
       // After a sign-in, the node sends its reminder again if it is still due.
       if (request?.kind === "session") context.state.signOnDue = null;
       return onSession(context, frame, request?.kind === "session");
+    case "second_factor_needed":
+      return onCodeNeeded(context, frame);
     case "room":
       if (request?.kind !== "join") return;
       if (request.room === frame.room) return onRoom(context, frame, request.resumed);
@@ -144,7 +146,7 @@ function updateNodeReachable(context: UpdateContext, frame: ServerFrame): void {
 function onError(context: UpdateContext, error: Frame<"error">, request: PendingRequest | undefined): void {
   switch (request?.kind) {
     case "session":
-      return onSessionRefused(context, error, request.token);
+      return onSessionRefused(context, error, request);
     case "outbox_entry":
       return onEntryRefused(context, request.nonce, error);
     case "join":

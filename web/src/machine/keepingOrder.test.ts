@@ -130,17 +130,30 @@ describe("the commands of administrators", () => {
 
   test("/rename gives somebody another name, and a refusal is shown", () => {
     const client = TestClient.inLobby();
-    client.submitText("/rename @bob robert", "n1");
+    client.submitText("/rename @bob robert keep", "n1");
     const [request] = client.takeSent();
-    expect(request).toMatchObject({ type: "nick", user: "bob", name: "robert" });
-    client.receive({ type: "ok", re: request?.re ?? 0 });
-    client.submitText("/rename bob robert", "n2");
+    expect(request).toMatchObject({ type: "rename", user: "bob", name: "robert", keep_former: true });
+    client.receive({ type: "done", re: request?.re ?? 0 });
+    client.submitText("/rename bob robert free", "n2");
     const re = client.takeSent()[0]?.re ?? 0;
     client.receive({ type: "error", re, code: "forbidden", message: "bob is an owner" });
     const toasts = client.state.toasts.map(({ text }) => text);
     expect(toasts).toEqual(["bob is called robert now.", "bob is an owner"]);
     client.submitText("/rename bob", "n3");
     expect(client.lobby.note?.text).toContain("/rename NAME NEWNAME");
+  });
+
+  test("/rename asks about the former name, and says if an older node has freed it", () => {
+    const client = TestClient.inLobby();
+    client.submitText("/rename bob robert", "n1");
+    expect([client.takeSent(), client.lobby.draft.text]).toEqual([[], "/rename bob robert"]);
+    expect(client.lobby.note?.text).toMatch(/keep.*free/);
+    client.submitText("/rename bob robert keep", "n2");
+    client.receive({ type: "error", re: client.takeSent()[0]?.re ?? 0, code: "unknown_type", message: "" });
+    const [request] = client.takeSent();
+    expect(request).toMatchObject({ type: "nick", user: "bob", name: "robert" });
+    client.receive({ type: "ok", re: request?.re ?? 0 });
+    expect(client.state.toasts.at(-1)?.text).toContain("The former name is free");
   });
 
   test("/help lists the names that the terminal client has too", () => {

@@ -85,8 +85,10 @@ export class PollingConnection implements ServerConnection {
     if (this.sending) return;
     this.sending = true;
     while (this.queue.length > 0 && !this.abort.signal.aborted) {
-      // Until there is a session, the sign-in frame must be sent alone.
-      const count = this.session === null ? 1 : batchSize(this.queue);
+      // Until there is a session, a request has only the sign-in frame, and the code that precedes it.
+      const signInSize = this.queue[0]?.type === "one_time_code" ? 2 : 1;
+      const count = this.session === null ? signInSize : batchSize(this.queue);
+      if (count > this.queue.length) break;
       const batch = this.queue.splice(0, count);
       const answer = await this.request("send", SEND_TIMEOUT_MS, JSON.stringify(batch));
       if (!answer) {
@@ -94,8 +96,9 @@ export class PollingConnection implements ServerConnection {
         break;
       }
       // If the server refuses the sign-in, it answers with a single error that has no request id (`re`). The page
-      // copies the id from the sign-in frame into the error.
-      this.receive(answer["type"] === "error" ? [{ ...answer, re: batch[0]?.re }] : answer["frames"]);
+      // copies the id from the sign-in frame into the error. A question for a code is a field of that error.
+      const refusal = [answer["second_factor_needed"], { ...answer, re: batch.at(-1)?.re }];
+      this.receive(answer["type"] === "error" ? refusal : answer["frames"]);
     }
     this.sending = false;
   }

@@ -22,6 +22,8 @@ import { PeopleDialog } from "./admin/PeopleDialog";
 import { PersonActionDialog } from "./admin/PersonActionDialog";
 import { SignOnDialog } from "./signOn/SignOnDialog";
 import { SignOutDialog } from "./account/SignOutDialog";
+import { SecondFactorDialog } from "./account/SecondFactorDialog";
+import { SecureAccountDialog } from "./account/SecureAccountDialog";
 import { SettingsDialog } from "./account/SettingsDialog";
 import { CommandsDialog } from "./composer/CommandsDialog";
 import { ImageViewer } from "./files/ImageViewer";
@@ -61,6 +63,10 @@ function dialogFor(overlay: Overlay): JSX.Element {
       return <NameDialog />;
     case "devices":
       return <DevicesDialog />;
+    case "secure_account":
+      return <SecureAccountDialog />;
+    case "second_factor":
+      return <SecondFactorDialog turn={overlay.turn} />;
     case "device":
       return <DeviceDialog />;
     case "invite":

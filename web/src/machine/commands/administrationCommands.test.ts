@@ -26,7 +26,7 @@ function submitAndList(client: TestClient, line: string): void {
   client.receive({ type: "people", re: requests[0]?.re ?? 0, people: PEOPLE });
 }
 
-describe.each(["/rename @Bob robert", "/silence bob 60", "/unmute bob"])("%s names by uid", (line) => {
+describe.each(["/rename @Bob robert free", "/silence bob 60", "/unmute bob"])("%s names by uid", (line) => {
   const authors = [wireMessage(1, { uid: "oldbob" }), wireMessage(2, { uid: "newbob" })];
 
   test("the person in the room", () => {

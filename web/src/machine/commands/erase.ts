@@ -1,5 +1,6 @@
 /** The command `/erase`, with which an owner removes a person and erases what they have written. */
 import type { Frame } from "../../protocol/frames";
+import { endedInvitations } from "../../text/invitations";
 import { requestAnswer } from "../people/accountRequests";
 import { infoNote, warningNote } from "./commandParts";
 import { findRoom, type ComposerNote, type Room } from "../model/state";
@@ -18,11 +19,17 @@ export function erase(context: UpdateContext, { name }: Room, argument: string):
   return null;
 }
 
-function describe({ user, uid, former, messages, reactions, devices, done, nodes }: Frame<"erased">): string {
+function describe(answer: Frame<"erased">): string {
+  const { user, uid, former, messages, reactions, devices, done, nodes, invitations } = answer;
   const what = `${count(messages, "message")}, ${count(reactions, "reaction")} and ${count(devices, "device")}`;
   return [
     done ? `${user} is removed. Erased: ${what}.` : `This would remove ${user} and erase ${what}, for good.`,
     ...(former.length > 0 ? [`That includes the former accounts ${former.join(", ")}.`] : []),
+    ...(done && invitations ? endedInvitations(invitations, user) : []),
+    ...(done && invitations?.team_link ? ["/team makes a new link."] : []),
+    ...(!done && (invitations?.team_link || invitations?.others)
+      ? [`Invitations that ${user} knows would end too.`]
+      : []),
     ...nodes.map((node) => `${node.name} has not confirmed. It erases its copy when it is reached.`),
     ...(done ? [] : [`To do it, type /erase =${uid} confirm`]),
   ].join("\n");

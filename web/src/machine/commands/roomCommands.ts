@@ -3,6 +3,7 @@ import { requestAnswer } from "../people/accountRequests";
 import { hasName } from "../people/knownPeople";
 import { canClose, isManager } from "../people/personActions";
 import { resolveUser } from "../people/personLookup";
+import { renameMember } from "../people/renaming";
 import { leaveRoom } from "../rooms/rooms";
 import { momentText } from "../../text/time";
 import { roomNamed, warningNote, wordsOf } from "./commandParts";
@@ -122,10 +123,15 @@ function mutePerson(context: UpdateContext, room: Room, typed: string, minutes: 
 }
 
 export function renamePerson(context: UpdateContext, _room: Room, argument: string): ComposerNote | null {
-  const [oldName, name, ...rest] = wordsOf(argument).map((word) => word.replace(/^@/, ""));
-  if (!oldName || !name || rest.length > 0) return warningNote("Who gets which name? /rename NAME NEWNAME");
+  const [oldName, name, former, ...rest] = wordsOf(argument).map((word) => word.replace(/^@/, ""));
+  if (!oldName || !name || rest.length > 0)
+    return warningNote("Who gets which name? /rename NAME NEWNAME keep|free");
+  if (former !== "keep" && former !== "free")
+    return warningNote(
+      `Does the name ${oldName} stay theirs? Add keep: for 90 days it still reaches them and signs in. Or add free: anybody can take it.`,
+    );
   resolveUser(context, oldName, (user, context) =>
-    requestAnswer(context, { type: "nick", name, user }, (answer, context) => {
+    renameMember(context, { user, name, keepsFormer: former === "keep" }, (answer, context) => {
       if (answer.type === "error") context.showToast(answer.message, "warn");
       else context.showToast(`${oldName} is called ${name} now.`);
     }),

@@ -26,6 +26,7 @@ import { retain } from "./retention";
 import { takeReusedNameWarning } from "./reusedNames";
 import { requestRoomRemoval } from "../rooms/roomRemoval";
 import { closeRoom, createRoom, expel, makePrivate, renamePerson, silence, unmute } from "./roomCommands";
+import { secondFactor, signOutDevices } from "./securityCommands";
 import { leaveRoom, openRoom } from "../rooms/rooms";
 import {
   composerRoom,
@@ -204,6 +205,18 @@ export const COMMAND_GROUPS: { title: string; commands: Command[] }[] = [
         help: "where you are signed in, if you have a password",
         run: opensDialog("devices"),
       },
+      {
+        names: ["signout"],
+        arguments: "[all]",
+        help: "sign out other devices; all secures your account after somebody has used it",
+        run: signOutDevices,
+      },
+      {
+        names: ["2fa"],
+        arguments: "[on|off|who]",
+        help: "two-factor authentication; an owner can make it required or optional",
+        run: secondFactor,
+      },
       { names: ["help", "h", "?"], arguments: "", help: "these commands", run: opensDialog("commands") },
     ],
   },
@@ -248,8 +261,8 @@ export const COMMAND_GROUPS: { title: string; commands: Command[] }[] = [
       },
       {
         names: ["rename"],
-        arguments: "NAME NEWNAME",
-        help: "give somebody another name, as an administrator",
+        arguments: "NAME NEW keep|free",
+        help: "give somebody another name, and keep or free the former one, as an administrator",
         run: renamePerson,
       },
       {

@@ -1,5 +1,6 @@
 /** The state of the connection to the server, and the requests that wait for an answer on it. */
 import type { RoomInfo, ServerFrame } from "../../protocol/frames";
+import type { CodeQuestion } from "./codeQuestion";
 import type { UpdateContext } from "./updateContext";
 
 export type Transport = "ws" | "poll";
@@ -86,10 +87,10 @@ export interface Connection {
 export type PendingRequest = { sentAt: number } &
   /**
    * `token` is the token that the page sent in this request. It can differ from `state.token`, which another tab may
-   * have replaced since.
+   * have replaced since. `asked` is the question for a code, which arrives just before the refusal.
    */
   (
-    | { kind: "session"; token: string | null }
+    | { kind: "session"; token: string | null; asked?: CodeQuestion }
     | { kind: "join"; room: string; resumed: boolean }
     | {
         kind: "history";

@@ -2,11 +2,12 @@
  * The complete state of the page. It is plain data, except for the `onAnswer` callbacks of some pending requests. The
  * views read the state; only the function `update` changes it.
  */
-import type { Frame, Limits, RoomInfo, WireMessage } from "../../protocol/frames";
+import type { ClientFrame, Frame, Limits, RoomInfo, WireMessage } from "../../protocol/frames";
 import { DEFAULT_LIMITS } from "../../protocol/limits";
 import type { Attachment } from "../../text/fileLinks";
 import type { Person, TeamInfo } from "../../protocol/generated";
 import { initialAlerts, type Alerts, type NotifySetting } from "./alertState";
+import type { CodeQuestion } from "./codeQuestion";
 import type { Connection, PendingRequest } from "./connection";
 import { Directory } from "./directory";
 import type { OutboxEntry } from "./outboxEntry";
@@ -24,6 +25,8 @@ export interface SignInForm {
   member: string | null;
   /** Why the form asks for the password. */
   notice: string | null;
+  /** Set while the form asks for the code of two-factor authentication. */
+  question: CodeQuestion | null;
   busy: boolean;
   problem: string | null;
   suggestion: string | null;
@@ -124,6 +127,10 @@ export type Overlay =
   | { kind: "close_room"; room: string; names?: string[] }
   /** Lists the devices on which the user is signed in. */
   | { kind: "devices" }
+  /** Takes a new password, and ends all that acts as the user, except this device. */
+  | { kind: "secure_account" }
+  /** Shows the user's two-factor authentication. `turn` is what the user has already chosen to do. */
+  | { kind: "second_factor"; turn?: "on" | "off" }
   /** Shows a code with which the user can sign in on another device. */
   | { kind: "device" }
   /** Sets up the team: its name, its rooms and its invitation. */
@@ -230,6 +237,8 @@ export interface State {
   signOnDue: number | null;
   /** The password that the user has typed. The page keeps it only until the server has answered, and never saves it. */
   password: string | null;
+  /** The frame with the code of two-factor authentication that goes with `password`. */
+  oneTimeCode: ClientFrame | null;
   /**
    * The uid of the previous user, after the server has signed them out. It stays set while the page still holds that
    * user's rooms, drafts and unsent messages, which the page must not show to anybody else.
@@ -356,6 +365,7 @@ export function initialState(): State {
     undoShown: null,
     signOnDue: null,
     password: null,
+    oneTimeCode: null,
     formerUid: null,
     needsConversations: false,
     hasRoomList: false,
@@ -454,7 +464,7 @@ export function initialState(): State {
 }
 
 export function newSignInForm(name: string): SignInForm {
-  return { name, member: null, notice: null, busy: false, problem: null, suggestion: null };
+  return { name, member: null, notice: null, question: null, busy: false, problem: null, suggestion: null };
 }
 
 /**

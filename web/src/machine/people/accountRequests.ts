@@ -2,7 +2,7 @@
  * Sends the requests of the dialogs that manage users, for example to invite or remove somebody.
  */
 import type { ClientFrame, Frame, ServerFrame } from "../../protocol/frames";
-import type { DeviceInfo, PersonInfo } from "../../protocol/generated";
+import type { DeviceInfo, PersonInfo, WayIn } from "../../protocol/generated";
 import type { Run } from "../model/actionTypes";
 import type { UpdateContext } from "../model/updateContext";
 
@@ -13,6 +13,7 @@ export function requestAnswer(
   onAnswer: (answer: ServerFrame, context: UpdateContext) => void,
 ): void {
   if (frame.type === "devices") requestDevicePages(context, [], undefined, onAnswer);
+  else if (frame.type === "ways_in") requestWayPages(context, [], undefined, onAnswer);
   else requestOnce(context, frame, onAnswer);
 }
 
@@ -83,6 +84,21 @@ function requestDevicePages(
     devices.sort((one, other) => Number(!one.this) - Number(!other.this) || other.seen - one.seen);
     const undo = page.undo_until === undefined ? {} : { undo_until: page.undo_until };
     onAnswer({ type: "devices", devices, ...undo }, context);
+  });
+}
+
+/** Reads the pages of `ways_in` after `after`, and calls `onAnswer` with all of them as one. */
+function requestWayPages(
+  context: UpdateContext,
+  soFar: WayIn[],
+  after: string | undefined,
+  onAnswer: (answer: ServerFrame, context: UpdateContext) => void,
+): void {
+  requestOnce(context, { type: "ways_in", ...(after === undefined ? {} : { after }) }, (page, context) => {
+    if (page.type !== "ways_in") return onAnswer(page, context);
+    const ways = [...soFar, ...page.ways];
+    if (page.next === undefined) onAnswer({ type: "ways_in", ways }, context);
+    else requestWayPages(context, ways, page.next, onAnswer);
   });
 }
 

@@ -77,11 +77,12 @@ export function onConnectionOpened(context: UpdateContext): void {
 
 /** Signs in with the saved token or the chosen name, if there is one. */
 export function sendSignIn(context: UpdateContext): void {
-  const { token, name, password } = context.state;
+  const { token, name, password, oneTimeCode } = context.state;
   const request = { kind: "session" as const, token };
-  if (token !== null) context.request({ type: "user_join", token }, request);
-  else if (name !== null)
-    context.request({ type: "user_join", name, ...(password !== null ? { password } : {}) }, request);
+  if (token !== null) return context.request({ type: "user_join", token }, request);
+  if (name === null) return;
+  if (password !== null && oneTimeCode !== null) context.request(oneTimeCode, { kind: "other" });
+  context.request({ type: "user_join", name, ...(password !== null ? { password } : {}) }, request);
 }
 
 export function onConnectionData(context: UpdateContext): void {

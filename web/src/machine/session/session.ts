@@ -11,6 +11,7 @@ import { requestFirstCounts } from "../rooms/unreadCounts";
 import { requestDirectory } from "./directory";
 import { joinCurrentRoom, joinOtherRooms, openRoom } from "../rooms/rooms";
 import { ALL_ROOMS, initialState, newSignInForm, type State } from "../model/state";
+import { codeFrame, nextQuestion, type CodeQuestion } from "../model/codeQuestion";
 import type { UpdateContext } from "../model/updateContext";
 import {
   LONG_SPREAD_MS,
@@ -29,9 +30,9 @@ export function changeName(context: UpdateContext, text: string): void {
 
 /**
  * Signs in with the name and password that the user has typed. Without a password, the user becomes a guest with this
- * name, if the name is free.
+ * name, if the name is free. `code` answers the form's question for one.
  */
-export function chooseName(context: UpdateContext, name: string, password = ""): void {
+export function chooseName(context: UpdateContext, name: string, password = "", code = ""): void {
   const { signInForm, connection } = context.state;
   const trimmed = name.trim();
   signInForm.name = trimmed;
@@ -48,6 +49,7 @@ export function chooseName(context: UpdateContext, name: string, password = ""):
   signInForm.busy = true;
   context.state.name = trimmed;
   context.state.password = password === "" ? null : password;
+  context.state.oneTimeCode = signInForm.question && codeFrame(signInForm.question, code);
   if (connection.phase === "signing_in") sendSignIn(context);
   else if (connection.phase !== "opening") openConnection(context);
 }
@@ -60,6 +62,17 @@ export function chooseAnotherName({ state }: UpdateContext): void {
   state.signInForm = newSignInForm("");
   state.name = null;
   state.password = null;
+}
+
+/** Leads from the question for a code back to the name and the password. */
+export function leaveCodeQuestion({ state: { signInForm } }: UpdateContext): void {
+  signInForm.question = null;
+  signInForm.problem = null;
+}
+
+export function onCodeNeeded({ state }: UpdateContext, { setup }: Frame<"second_factor_needed">): void {
+  for (const request of Object.values(state.pendingRequests))
+    if (request.kind === "session") request.asked = { setup };
 }
 
 export function onSession(context: UpdateContext, frame: Frame<"session">, isSignInResponse: boolean): void {
@@ -76,6 +89,7 @@ export function onSession(context: UpdateContext, frame: Frame<"session">, isSig
   state.rank = frame.rank;
   if (state.password !== null) state.needsConversations = state.formerUid !== frame.uid;
   state.password = null;
+  state.oneTimeCode = null;
   state.formerUid = null;
   state.connection.node = frame.node;
   context.addEffect({ type: "save_value", key: "name", value: frame.user });
@@ -132,7 +146,7 @@ function takeOverLists(context: UpdateContext, { uid, user }: Frame<"session">):
 export function onSessionRefused(
   context: UpdateContext,
   error: Frame<"error">,
-  refusedToken: string | null,
+  { token: refusedToken, asked }: { token: string | null; asked?: CodeQuestion },
 ): void {
   const state = context.state;
   const { signInForm: form, password } = state;
@@ -158,7 +172,11 @@ export function onSessionRefused(
   }
   form.name = name;
   form.busy = false;
-  form.problem = error.code === "rate_limited" ? waitText(error.retry_after_ms ?? 1000) : error.message;
+  const hadCode = form.question !== null;
+  form.question = nextQuestion(form.question, asked, error);
+  if (error.code === "rate_limited")
+    form.problem = waitText(hadCode ? "codes" : "passwords", error.retry_after_ms ?? 1000);
+  else form.problem = asked && !hadCode ? null : error.message;
   form.suggestion = error.suggestion ?? form.suggestion;
   if (error.code === "bad_password" && password === null) return closeChat(context, error.message);
   if (error.member) {
@@ -168,6 +186,7 @@ export function onSessionRefused(
   state.me = null;
   state.name = null;
   state.password = null;
+  state.oneTimeCode = null;
 }
 
 /**
@@ -193,11 +212,11 @@ export function closeChat(context: UpdateContext, notice: string): void {
   state.connection.isChatClosed = true;
 }
 
-/** Tells a user who typed too many wrong passwords how long to wait. */
-function waitText(ms: number): string {
+/** Tells a user who typed too many wrong passwords or codes how long to wait. */
+function waitText(what: "passwords" | "codes", ms: number): string {
   const seconds = Math.ceil(ms / 1000);
   const wait = seconds < 100 ? `${seconds} s` : `${Math.ceil(seconds / 60)} minutes`;
-  return `Too many wrong passwords. Try again in ${wait}.`;
+  return `Too many wrong ${what}. Try again in ${wait}.`;
 }
 
 /**

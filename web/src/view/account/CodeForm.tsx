@@ -7,6 +7,7 @@ import { joinOrSignIn, lookUpCode, redeemCode, takeConversations } from "../../b
 import { saveFormerUser } from "../../browser/formerUser";
 import { saveCode } from "../../browser/savedCode";
 import { whenConnected } from "../../browser/whenConnected";
+import { codeFrame, nextQuestion, type CodeQuestion } from "../../machine/model/codeQuestion";
 import { continueWithSession, reloadConversations } from "../../machine/session/codeSession";
 import { changeName } from "../../machine/session/session";
 import { saveFullName } from "../../machine/session/team";
@@ -24,6 +25,7 @@ import {
   useRequests,
 } from "../parts/accountParts";
 import { useChat } from "../context";
+import { CodeQuestionStep, typedCode } from "./CodeField";
 import { NameProposal } from "./NameProposal";
 import { PasswordField } from "./PasswordField";
 
@@ -43,14 +45,22 @@ interface StepProps {
   setSamePerson: (is: boolean) => void;
   problem: Refusal | null;
   isBusy: boolean;
-  redeem: (choice: { name?: string; password?: string }, fullName?: string | null) => void;
+  /** Set while the form asks for the code of two-factor authentication. */
+  question: CodeQuestion | null;
+  leaveQuestion: () => void;
+  redeem: (
+    choice: { name?: string; password?: string },
+    fullName?: string | null,
+    oneTimeCode?: string,
+  ) => void;
 }
 
 export function CodeForm(): JSX.Element {
   const { state, run } = useChat();
   const [code, setCode] = createSignal("");
   const [ticket, setTicket] = createSignal<Ticket | null>(null);
-  const { wait, refusal, isBusy } = useRequests();
+  const { wait, refusal, forgetRefusal, isBusy } = useRequests();
+  const [question, setQuestion] = createSignal<CodeQuestion | null>(null);
   // The checkbox "Both are me" gives the guest's conversations to the account that the code signs in to. It is checked
   // by default only for a typed code, which the user has read from another of their devices. A code in a link may come
   // from a stranger, who must not get the conversations through one careless click.
@@ -59,15 +69,30 @@ export function CodeForm(): JSX.Element {
 
   const lookUp = async (typed: string) => {
     setCode(typed);
+    setQuestion(null);
     setTicket(await wait(lookUpCode(typed)));
   };
-  const redeem = async (choice: { name?: string; password?: string }, fullName?: string | null) => {
+  const redeem = async (
+    choice: { name?: string; password?: string },
+    fullName?: string | null,
+    oneTimeCode = "",
+  ) => {
     const { me, token, isMember } = state;
     const guest = me && token !== null && !isMember && isSamePerson() ? { name: me.name, token } : null;
     const { name = "", password = "" } = choice;
-    const session = await wait(
-      ticket()?.for === "invite" ? joinOrSignIn(code(), name, password) : redeemCode(code(), choice),
-    );
+    const shown = question();
+    const proof = shown && codeFrame(shown, oneTimeCode);
+    const pending =
+      ticket()?.for === "invite"
+        ? joinOrSignIn(code(), name, password, proof)
+        : redeemCode(code(), choice, proof);
+    const session = await wait<Frame<"session">>(pending);
+    const answer = await pending;
+    if (answer.type === "error") {
+      // The first question is the next step, and no mistake.
+      if (answer.asked && !shown) forgetRefusal();
+      setQuestion(nextQuestion(shown, answer.asked, answer));
+    }
     if (session) {
       const isSame = guest !== null && session.uid !== me?.uid;
       const taken = isSame ? await takeConversations(session.token, guest.token) : null;
@@ -106,6 +131,11 @@ export function CodeForm(): JSX.Element {
             setSamePerson={setSamePerson}
             problem={refusal()}
             isBusy={isBusy()}
+            question={question()}
+            leaveQuestion={() => {
+              forgetRefusal();
+              setQuestion(null);
+            }}
             redeem={redeem}
           />
         );
@@ -208,64 +238,80 @@ function PasswordStep(props: StepProps): JSX.Element {
   const isPasswordRefused = () => props.problem?.code === "bad_password";
   const isNameRefused = () => isInvitation() && props.problem !== null && !isPasswordRefused();
   createEffect(() => {
-    if (props.problem !== null) field(isNameRefused() ? "username" : "new-password").focus();
+    if (props.problem !== null && !props.question)
+      field(isNameRefused() ? "username" : "new-password").focus();
   });
   const submit = (event: SubmitEvent) => {
     event.preventDefault();
     const password = field("new-password").value;
-    props.redeem({ password, ...(isInvitation() ? { name: name().trim() } : {}) }, fullName);
+    props.redeem({ password, ...(isInvitation() ? { name: name().trim() } : {}) }, fullName, typedCode(form));
   };
   return (
     <Show when={state.connection.isSecure} fallback={<p class="mt-1 text-sm">{insecureText()}</p>}>
-      <form ref={form} method="post" class="mt-1 space-y-4" onSubmit={submit}>
-        <p role="status" class="remote">
-          <Show when={isInvitation()} fallback={`Choose a new password, ${user()}.`}>
-            {greeting()} Choose a name and a password.
-          </Show>
-        </p>
-        <FormerUser step={props} newName={isInvitation() ? undefined : props.ticket.user} />
-        <div class={isInvitation() ? "" : "hidden"}>
-          <label for="username" class="mb-1.5 block text-sm font-medium">
-            Your name
-          </label>
-          <input
-            ref={(input) => queueMicrotask(() => isInvitation() && input.focus())}
-            id="username"
-            name="username"
-            class="field w-full px-3.5 py-2.5"
-            autocomplete="username"
-            autocapitalize="none"
-            spellcheck={false}
-            maxlength={state.limits.name * 2}
-            value={name()}
-            aria-invalid={isNameRefused()}
-            aria-describedby="password-problem"
-            onInput={(event) => setName(event.currentTarget.value)}
-          />
-          <NameProposal
-            typed={isInvitation() ? name() : ""}
-            accept={(proposal) => {
-              fullName = fullNameIn(name());
-              setName(proposal);
-            }}
-          />
-        </div>
-        <PasswordField
-          name="new-password"
-          label="New password"
-          hasFocus={!isInvitation()}
-          autocomplete="new-password"
-          isInvalid={isPasswordRefused()}
-          describedBy="password-rule password-problem"
-        />
-        <PasswordNotes problem={props.problem?.message ?? null} />
-        <Buttons
-          label={isOwnerLink() ? "Become the owner" : isInvitation() ? "Join" : "Sign in"}
-          isBusy={props.isBusy}
-        />
-        <Show when={props.ticket.for === "invite" && state.me === null}>
-          <SignInInstead name={name()} />
+      <form ref={form} method="post" class="mt-1" onSubmit={submit}>
+        <Show when={props.question}>
+          {(asked) => (
+            <CodeQuestionStep
+              question={asked()}
+              problem={props.problem?.message ?? null}
+              isBusy={props.isBusy}
+              back={() => {
+                props.leaveQuestion();
+                field("new-password").focus();
+              }}
+            />
+          )}
         </Show>
+        <div class="space-y-4" hidden={props.question !== null}>
+          <p role="status" class="remote">
+            <Show when={isInvitation()} fallback={`Choose a new password, ${user()}.`}>
+              {greeting()} Choose a name and a password.
+            </Show>
+          </p>
+          <FormerUser step={props} newName={isInvitation() ? undefined : props.ticket.user} />
+          <div class={isInvitation() ? "" : "hidden"}>
+            <label for="username" class="mb-1.5 block text-sm font-medium">
+              Your name
+            </label>
+            <input
+              ref={(input) => queueMicrotask(() => isInvitation() && input.focus())}
+              id="username"
+              name="username"
+              class="field w-full px-3.5 py-2.5"
+              autocomplete="username"
+              autocapitalize="none"
+              spellcheck={false}
+              maxlength={state.limits.name * 2}
+              value={name()}
+              aria-invalid={isNameRefused()}
+              aria-describedby="password-problem"
+              onInput={(event) => setName(event.currentTarget.value)}
+            />
+            <NameProposal
+              typed={isInvitation() ? name() : ""}
+              accept={(proposal) => {
+                fullName = fullNameIn(name());
+                setName(proposal);
+              }}
+            />
+          </div>
+          <PasswordField
+            name="new-password"
+            label="New password"
+            hasFocus={!isInvitation()}
+            autocomplete="new-password"
+            isInvalid={isPasswordRefused()}
+            describedBy="password-rule password-problem"
+          />
+          <PasswordNotes problem={props.question ? null : (props.problem?.message ?? null)} />
+          <Buttons
+            label={isOwnerLink() ? "Become the owner" : isInvitation() ? "Join" : "Sign in"}
+            isBusy={props.isBusy}
+          />
+          <Show when={props.ticket.for === "invite" && state.me === null}>
+            <SignInInstead name={name()} />
+          </Show>
+        </div>
       </form>
     </Show>
   );

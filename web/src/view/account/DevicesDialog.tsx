@@ -1,7 +1,9 @@
-/** Lists the devices on which the user is signed in, and signs them out. */
+/** Lists the devices on which the user is signed in, and all else that acts as the user, and ends them. */
 import { createSignal, For, onMount, Show, type JSX } from "solid-js";
+import { stopPush } from "../../browser/push";
+import { setOverlay } from "../../machine/panels/ui";
 import type { ClientFrame } from "../../protocol/frames";
-import type { DeviceInfo } from "../../protocol/generated";
+import type { DeviceInfo, WayIn } from "../../protocol/generated";
 import { sanitizeLine } from "../../text/sanitize";
 import { fullTime } from "../../text/time";
 import {
@@ -12,9 +14,12 @@ import {
   useRequests,
   WARNING_BUTTON,
 } from "../parts/accountParts";
+import { useChat } from "../context";
+import { HINT, Section } from "../notifications/parts";
 import { describeSeen } from "../people/PersonLine";
 
 export function DevicesDialog(): JSX.Element {
+  const { run } = useChat();
   const { request, problem, isBusy } = useRequests();
   const [devices, setDevices] = createSignal<DeviceInfo[]>([]);
   const [undoUntil, setUndoUntil] = createSignal<number | undefined>();
@@ -38,8 +43,15 @@ export function DevicesDialog(): JSX.Element {
   return (
     <AccountDialog title="Devices">
       <p class="text-sm">
-        You are signed in on these devices. If you do not know one, sign it out and change your password.
+        You are signed in on these devices. If you do not know one, secure your account: that takes a new
+        password, and ends all other ways in.
       </p>
+      <button
+        class={`mt-3 text-sm ${WARNING_BUTTON}`}
+        onClick={() => run(setOverlay, { kind: "secure_account" })}
+      >
+        Secure my account
+      </button>
       <Show when={undoUntil()}>
         {(until) => (
           <div class="mt-3 rounded-xl border border-line-strong p-3 text-sm">
@@ -61,7 +73,7 @@ export function DevicesDialog(): JSX.Element {
         ref={list}
         tabindex="-1"
         aria-label="Devices"
-        class="mt-3 max-h-[min(26rem,55vh)] overflow-y-auto outline-none"
+        class="mt-3 max-h-[min(20rem,40vh)] overflow-y-auto outline-none"
       >
         <For each={devices()}>
           {(device) => (
@@ -87,16 +99,85 @@ export function DevicesDialog(): JSX.Element {
         <button
           class={`mt-3 text-sm ${QUIET_BUTTON}`}
           disabled={isBusy()}
-          onClick={() => signOut({ type: "sign_out", others: true }, "All other devices are signed out.")}
+          onClick={() =>
+            signOut(
+              { type: "sign_out", others: true },
+              "All other devices are signed out. Your invitations, sign-in codes and reset links have ended.",
+            )
+          }
         >
           Sign out all others
         </button>
+        <p class={`mt-1.5 ${HINT}`}>This also ends your invitations, sign-in codes and reset links.</p>
       </Show>
-      <p role="status" class="remote mt-3 text-sm text-muted">
+      <p role="status" class="remote text-sm text-muted not-empty:mt-3">
         {done()}
       </p>
       <LoadProblem text={problem()} retry={load} />
+      {/* A sign-out also ends other ways in, so their list is loaded anew with each list of devices. */}
+      <Show when={devices().length > 0 && devices()} keyed>
+        <OtherWays />
+      </Show>
     </AccountDialog>
+  );
+}
+
+function OtherWays(): JSX.Element {
+  const chat = useChat();
+  const { request, problem, isBusy } = useRequests();
+  const [ways, setWays] = createSignal<WayIn[]>([]);
+  const [done, setDone] = createSignal("");
+  let list!: HTMLUListElement;
+  const load = async () => {
+    const answer = await request("ways_in", { type: "ways_in" });
+    if (answer) setWays(answer.ways);
+  };
+  onMount(load);
+  const end = async (way: WayIn) => {
+    if (!(await request("access_ended", { type: "end_access", id: way.id }))) return;
+    // The page would otherwise restore this browser's target.
+    if (way.id === `target:${chat.state.alerts.push?.id}`) void stopPush(chat);
+    setWays(ways().filter(({ id }) => id !== way.id));
+    setDone(`Ended: ${sanitizeLine(way.text)}.`);
+    // The clicked button has disappeared, so the list gets the focus.
+    list.focus();
+  };
+  return (
+    <Section title="What else acts as you">
+      <ul
+        ref={list}
+        tabindex="-1"
+        aria-label="What else acts as you"
+        class="max-h-[min(20rem,40vh)] overflow-y-auto outline-none"
+      >
+        <For each={ways()}>
+          {(way) => (
+            <li class="flex items-center gap-3 border-b border-line py-2 last:border-none">
+              <span class="min-w-0 flex-1">
+                <span class="remote block first-letter:uppercase">{sanitizeLine(way.text)}</span>
+                <Show when={way.until}>
+                  {(until) => <span class={`block ${HINT}`}>valid until {formatEnd(until())}</span>}
+                </Show>
+              </span>
+              <Show when={way.can_end}>
+                <button
+                  class={QUIET_BUTTON}
+                  aria-label={`End: ${sanitizeLine(way.text)}`}
+                  disabled={isBusy()}
+                  onClick={() => end(way)}
+                >
+                  End
+                </button>
+              </Show>
+            </li>
+          )}
+        </For>
+      </ul>
+      <p role="status" class="remote text-muted not-empty:mt-2">
+        {done()}
+      </p>
+      <LoadProblem text={problem()} retry={load} />
+    </Section>
   );
 }
 

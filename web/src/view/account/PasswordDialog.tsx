@@ -4,6 +4,7 @@
  */
 import { createEffect, createSignal, Match, Show, Switch, type JSX } from "solid-js";
 import { repairPush } from "../../browser/push";
+import { codeFrame } from "../../machine/model/codeQuestion";
 import { showFirstRoom } from "../../machine/session/team";
 import { sanitizeLine } from "../../text/sanitize";
 import {
@@ -13,13 +14,15 @@ import {
   MAIN_BUTTON,
   PASSWORD_CHARS_MIN,
   PasswordNotes,
+  Problem,
   QUIET_BUTTON,
   useClose,
   useRequests,
 } from "../parts/accountParts";
 import { useChat } from "../context";
 import { SignOnLink } from "../signOn/SignOnLink";
-import { PasswordField } from "./PasswordField";
+import { CodeField, typedCode } from "./CodeField";
+import { PasswordField, SavedName } from "./PasswordField";
 
 export function PasswordDialog(): JSX.Element {
   const chat = useChat();
@@ -42,13 +45,17 @@ export function PasswordDialog(): JSX.Element {
           <>
             <p class="text-sm">
               {hadPassword
-                ? "Your other devices are signed out, and ask for the new password."
+                ? "Your other devices are signed out, and ask for the new password. Your invitations, sign-in codes and reset links end."
                 : `With a password, ${name()} stays your name, and you can sign in on other devices. Those that are signed in already will ask for it.`}
             </p>
             <Show when={state.alerts.targets.some(({ kind }) => kind !== "web")}>
               <p class="mt-2 text-sm">Notifications by ntfy and e-mail end too: add them again afterwards.</p>
             </Show>
-            <PasswordForm hasPassword={hadPassword} onAccepted={onAccepted} />
+            <PasswordForm
+              hasPassword={hadPassword}
+              label={hadPassword ? "Change password" : "Set password"}
+              onAccepted={onAccepted}
+            />
             <Show when={!hadPassword}>
               <SignOnLink class={`mt-3 inline-block ${QUIET_BUTTON}`} />
             </Show>
@@ -66,44 +73,59 @@ export function PasswordDialog(): JSX.Element {
   );
 }
 
-function PasswordForm(props: { hasPassword: boolean; onAccepted: () => void }): JSX.Element {
-  const { state } = useChat();
-  const { request, problem, isBusy } = useRequests();
+export function PasswordForm(props: {
+  hasPassword: boolean;
+  label: string;
+  onAccepted: () => void;
+}): JSX.Element {
+  const { request, refusal, isBusy } = useRequests();
+  const [needsCode, setNeedsCode] = createSignal(false);
+  const problem = () => (refusal()?.code === "unknown_type" ? null : (refusal()?.message ?? null));
+  const isCodeRefused = () => needsCode() && /\bcodes?\b/.test(problem() ?? "");
+  const isPasswordRefused = () => problem() !== null && !isCodeRefused();
   let form!: HTMLFormElement;
   const field = (name: string) => form.elements.namedItem(name) as HTMLInputElement | null;
   const focus = () => (field("current-password") ?? field("new-password"))?.focus();
   createEffect(() => {
-    if (problem() === null) return;
+    if (!isPasswordRefused()) return;
     // The server's error does not say whether the current or the new password was at fault. If the new password is too
     // short, its field gets the focus; otherwise the form's first password field does.
     const isShort = (field("new-password")?.value.length ?? 0) < PASSWORD_CHARS_MIN;
     isShort ? field("new-password")?.focus() : focus();
   });
+  /**
+   * Gives the code that replacing a lost password needs, and returns whether to go on. The form asks for the state
+   * first, because with polling the node's own question can arrive after its refusal.
+   */
+  const sendCode = async () => {
+    if (needsCode()) return (await request("done", codeFrame({}, typedCode(form)))) !== null;
+    const status = await request("second_factor", { type: "second_factor" });
+    return status ? !setNeedsCode(status.on) : refusal()?.code === "unknown_type";
+  };
   const submit = async (event: SubmitEvent) => {
     event.preventDefault();
     const password = field("new-password")?.value ?? "";
     const current = field("current-password")?.value ?? "";
     const old = current === "" ? {} : { old: current };
+    if (current === "" && props.hasPassword && !(await sendCode())) return;
     if (await request("session", { type: "password", new: password, ...old })) props.onAccepted();
   };
   return (
-    <form ref={form} method="post" class="mt-4 space-y-4" onSubmit={submit}>
-      {/* This hidden field tells password managers which user name to save with the password. */}
-      <input
-        class="hidden"
-        name="username"
-        autocomplete="username"
-        value={state.me?.name ?? ""}
-        readonly
-        tabindex="-1"
-      />
+    <form
+      ref={form}
+      method="post"
+      class="mt-4 space-y-4"
+      onSubmit={submit}
+      onInput={() => field("current-password")?.value && setNeedsCode(false)}
+    >
+      <SavedName />
       <Show when={props.hasPassword}>
         <PasswordField
           name="current-password"
           label="Current password"
           hasFocus
           autocomplete="current-password"
-          isInvalid={problem() !== null}
+          isInvalid={isPasswordRefused()}
           describedBy="password-lost password-problem"
         />
         <p id="password-lost" class="text-sm text-muted">
@@ -115,12 +137,15 @@ function PasswordForm(props: { hasPassword: boolean; onAccepted: () => void }): 
         label="New password"
         hasFocus={!props.hasPassword}
         autocomplete="new-password"
-        isInvalid={problem() !== null}
+        isInvalid={isPasswordRefused()}
         describedBy="password-rule password-problem"
       />
-      <PasswordNotes problem={problem()} />
+      <Show when={needsCode()} fallback={<PasswordNotes problem={problem()} />}>
+        <CodeField isInvalid={isCodeRefused()} describedBy="password-problem" />
+        <Problem id="password-problem" text={problem()} />
+      </Show>
       <button type="submit" class={MAIN_BUTTON} disabled={isBusy()}>
-        {props.hasPassword ? "Change password" : "Set password"}
+        {props.label}
       </button>
     </form>
   );

@@ -1,5 +1,6 @@
 /** A password field with a button that reveals the text. The text stays in the input, and is not copied to a signal. */
 import { createSignal, onMount, type JSX } from "solid-js";
+import { useChat } from "../context";
 import { Icon } from "../parts/icons";
 
 interface PasswordFieldProps {
@@ -12,6 +13,21 @@ interface PasswordFieldProps {
   describedBy: string;
   /** Whether the field gets the focus when it appears. */
   hasFocus: boolean;
+}
+
+/** A hidden field that tells password managers to which user name the form's password belongs. */
+export function SavedName(): JSX.Element {
+  const { state } = useChat();
+  return (
+    <input
+      class="hidden"
+      name="username"
+      autocomplete="username"
+      value={state.me?.name ?? ""}
+      readonly
+      tabindex="-1"
+    />
+  );
 }
 
 export function PasswordField(props: PasswordFieldProps): JSX.Element {

@@ -1,12 +1,13 @@
 /** The sign-in page. It asks for a name. If the name belongs to a member, it also asks for the password. */
 import { createEffect, onMount, Show, type JSX } from "solid-js";
-import { changeName, chooseAnotherName, chooseName } from "../../machine/session/session";
+import { changeName, chooseAnotherName, chooseName, leaveCodeQuestion } from "../../machine/session/session";
 import { setOverlay } from "../../machine/panels/ui";
 import { sanitizeText } from "../../text/sanitize";
 import { ConnectionStatus } from "../status/ConnectionStatus";
 import { useChat } from "../context";
 import { Logo } from "../parts/icons";
 import { loadTeamName } from "../../browser/teamName";
+import { CodeQuestionStep, typedCode } from "./CodeField";
 import { CodeForm } from "./CodeForm";
 import { SignOnSection } from "../signOn/SignOnSection";
 import { PasswordField } from "./PasswordField";
@@ -36,7 +37,9 @@ function WaysIn(): JSX.Element {
   const { state } = useChat();
   return (
     <>
-      <SignOnSection />
+      <div hidden={state.signInForm.question !== null}>
+        <SignOnSection />
+      </div>
       <Show when={state.overlay.kind !== "sign_on"}>
         <NameForm />
       </Show>
@@ -56,19 +59,21 @@ function NameForm(): JSX.Element {
    * `suggestion` tells the cases apart: only for a typed name does it hold a free name to use instead.
    */
   const knowsUser = () => hasMember() && state.signInForm.suggestion === null;
+  const question = () => state.signInForm.question;
   const passwordInput = () => form.elements.namedItem("password") as HTMLInputElement | null;
   onMount(() => nameInput.focus());
   createEffect(() => {
+    if (question()) return;
     if (state.signInForm.problem !== null || hasMember()) (passwordInput() ?? nameInput).focus();
   });
   const submit = (event: SubmitEvent) => {
     event.preventDefault();
     const password = passwordInput()?.value ?? "";
-    run(chooseName, state.signInForm.name, password);
+    run(chooseName, state.signInForm.name, password, typedCode(form));
   };
   return (
     <>
-      <p class="mt-1 text-muted">
+      <p class="mt-1 text-muted" hidden={question() !== null}>
         {knowsUser()
           ? "Sign in with your password."
           : isClosed()
@@ -76,99 +81,111 @@ function NameForm(): JSX.Element {
             : "Type your name. If it is new, you are in; if it is yours, you sign in."}
       </p>
       <form ref={form} method="post" class="mt-6" onSubmit={submit}>
-        <label for="name" class="mb-1.5 block text-sm font-medium">
-          Your name
-        </label>
-        <div class="grid grid-cols-[minmax(0,1fr)_auto] items-end gap-x-2 gap-y-3">
-          <input
-            ref={nameInput}
-            id="name"
-            name="username"
-            class={`field min-w-0 px-3.5 py-2.5 ${asksPassword() ? "col-span-2" : ""}`}
-            autocomplete="username"
-            autocapitalize="none"
-            spellcheck={false}
-            maxlength={state.limits.name * 2}
-            value={state.signInForm.name}
-            aria-invalid={state.signInForm.problem !== null && !asksPassword()}
-            aria-describedby="notice name-problem"
-            onInput={(event) => run(changeName, event.currentTarget.value)}
-          />
-          <NameProposal
-            class={`col-span-2 ${asksPassword() ? "" : "order-last"}`}
-            typed={state.signInForm.name}
-            accept={(name) => run(asksPassword() ? changeName : chooseName, name)}
-          />
-          <Show when={state.signInForm.notice}>
-            {(notice) => (
-              <p
-                id="notice"
-                class={`remote col-span-2 text-sm first-letter:uppercase ${asksPassword() ? "" : "order-last"}`}
-              >
-                {sanitizeText(notice())}
-              </p>
-            )}
-          </Show>
-          <Show when={asksPassword()}>
-            <PasswordField
-              hasFocus={hasMember()}
-              name="password"
-              label="Password"
-              autocomplete="current-password"
-              isInvalid={state.signInForm.problem !== null}
-              describedBy="notice name-problem"
+        <Show when={question()}>
+          {(asked) => (
+            <CodeQuestionStep
+              question={asked()}
+              problem={state.signInForm.problem}
+              isBusy={state.signInForm.busy}
+              back={() => run(leaveCodeQuestion)}
             />
-          </Show>
-          <button
-            type="submit"
-            disabled={state.signInForm.busy}
-            class="rounded-xl border border-transparent bg-accent px-5 py-2.5 font-semibold text-accent-ink transition-opacity hover:opacity-90 disabled:opacity-60 pointer-coarse:min-h-11.5"
-          >
-            {asksPassword() || isClosed() ? "Sign in" : "Join"}
-          </button>
-        </div>
-        <div id="name-problem" role="alert" class="mt-3 min-h-6 text-sm">
-          <Show when={state.signInForm.problem}>
-            {(problem) => (
-              <>
-                <p class="remote text-bad">{sanitizeText(problem())}</p>
-                <Show when={asksPassword()}>
-                  Forgot your password? Use a code: from another device of yours, or from an administrator.
-                </Show>
-              </>
-            )}
-          </Show>
-        </div>
-        <Show when={state.signInForm.suggestion}>
-          {(suggestion) => (
-            <button
-              type="button"
-              class="remote mt-1 rounded-lg border border-line-strong bg-paper px-3 py-1.5 text-sm hover:bg-hover"
-              onClick={() => run(chooseName, suggestion())}
-            >
-              Use <strong>{sanitizeText(suggestion())}</strong>
-            </button>
           )}
         </Show>
-        <Show when={knowsUser()}>
+        <div hidden={question() !== null}>
+          <label for="name" class="mb-1.5 block text-sm font-medium">
+            Your name
+          </label>
+          <div class="grid grid-cols-[minmax(0,1fr)_auto] items-end gap-x-2 gap-y-3">
+            <input
+              ref={nameInput}
+              id="name"
+              name="username"
+              class={`field min-w-0 px-3.5 py-2.5 ${asksPassword() ? "col-span-2" : ""}`}
+              autocomplete="username"
+              autocapitalize="none"
+              spellcheck={false}
+              maxlength={state.limits.name * 2}
+              value={state.signInForm.name}
+              aria-invalid={state.signInForm.problem !== null && !asksPassword()}
+              aria-describedby="notice name-problem"
+              onInput={(event) => run(changeName, event.currentTarget.value)}
+            />
+            <NameProposal
+              class={`col-span-2 ${asksPassword() ? "" : "order-last"}`}
+              typed={state.signInForm.name}
+              accept={(name) => run(asksPassword() ? changeName : chooseName, name)}
+            />
+            <Show when={state.signInForm.notice}>
+              {(notice) => (
+                <p
+                  id="notice"
+                  class={`remote col-span-2 text-sm first-letter:uppercase ${asksPassword() ? "" : "order-last"}`}
+                >
+                  {sanitizeText(notice())}
+                </p>
+              )}
+            </Show>
+            <Show when={asksPassword()}>
+              <PasswordField
+                hasFocus={hasMember()}
+                name="password"
+                label="Password"
+                autocomplete="current-password"
+                isInvalid={state.signInForm.problem !== null}
+                describedBy="notice name-problem"
+              />
+            </Show>
+            <button
+              type="submit"
+              disabled={state.signInForm.busy}
+              class="rounded-xl border border-transparent bg-accent px-5 py-2.5 font-semibold text-accent-ink transition-opacity hover:opacity-90 disabled:opacity-60 pointer-coarse:min-h-11.5"
+            >
+              {asksPassword() || isClosed() ? "Sign in" : "Join"}
+            </button>
+          </div>
+          <div id="name-problem" role="alert" class="mt-3 min-h-6 text-sm">
+            <Show when={!question() && state.signInForm.problem}>
+              {(problem) => (
+                <>
+                  <p class="remote text-bad">{sanitizeText(problem())}</p>
+                  <Show when={asksPassword()}>
+                    Forgot your password? Use a code: from another device of yours, or from an administrator.
+                  </Show>
+                </>
+              )}
+            </Show>
+          </div>
+          <Show when={state.signInForm.suggestion}>
+            {(suggestion) => (
+              <button
+                type="button"
+                class="remote mt-1 rounded-lg border border-line-strong bg-paper px-3 py-1.5 text-sm hover:bg-hover"
+                onClick={() => run(chooseName, suggestion())}
+              >
+                Use <strong>{sanitizeText(suggestion())}</strong>
+              </button>
+            )}
+          </Show>
+          <Show when={knowsUser()}>
+            <button
+              type="button"
+              class="mt-1 text-sm text-muted underline hover:text-ink"
+              onClick={() => {
+                run(chooseAnotherName);
+                nameInput.focus();
+              }}
+            >
+              Use another name
+            </button>
+          </Show>
           <button
             type="button"
-            class="mt-1 text-sm text-muted underline hover:text-ink"
-            onClick={() => {
-              run(chooseAnotherName);
-              nameInput.focus();
-            }}
+            class="mt-1 block text-sm text-muted underline hover:text-ink"
+            onClick={() => run(setOverlay, { kind: "code", code: "" })}
           >
-            Use another name
+            I have a code or an invitation
           </button>
-        </Show>
-        <button
-          type="button"
-          class="mt-1 block text-sm text-muted underline hover:text-ink"
-          onClick={() => run(setOverlay, { kind: "code", code: "" })}
-        >
-          I have a code or an invitation
-        </button>
+        </div>
         <Show when={state.signInForm.busy}>
           <ConnectionStatus />
         </Show>

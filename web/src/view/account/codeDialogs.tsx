@@ -142,7 +142,7 @@ function NewCode(props: {
 }
 
 /** A QR code. It is black on white even in the dark theme, because many cameras cannot read white on black. */
-export function QrPicture(props: { text: string; class: string }): JSX.Element {
+export function QrPicture(props: { text: string; class: string; label?: string }): JSX.Element {
   const { run } = useChat();
   const [code, setCode] = createSignal<QrCode>();
   onMount(() => {
@@ -155,7 +155,7 @@ export function QrPicture(props: { text: string; class: string }): JSX.Element {
     <svg
       viewBox={`0 0 ${code()?.size ?? 1} ${code()?.size ?? 1}`}
       role="img"
-      aria-label="QR code of a link with the code"
+      aria-label={props.label ?? "QR code of a link with the code"}
       shape-rendering="crispEdges"
       class={`rounded-lg ${props.class}`}
     >

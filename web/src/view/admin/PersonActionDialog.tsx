@@ -18,8 +18,9 @@ import { NewLink } from "../account/codeDialogs";
 import { useChat } from "../context";
 import { NameDialog } from "../account/NameDialog";
 import { UnconfirmedNodes } from "../parts/UnconfirmedNodes";
+import { BanEffects } from "./BanEffects";
 
-type Answer = Frame<"removed"> | Frame<"ok">;
+type Answer = Frame<"banned"> | Frame<"removed"> | Frame<"ok">;
 
 interface ActionTexts {
   title: (name: string) => string;
@@ -50,7 +51,8 @@ const TEXTS: Record<Exclude<PersonAction, "new_password" | "rename">, ActionText
   },
   remove: {
     title: (name) => `Remove ${name} from this chat`,
-    effect: (name) => `${name} is signed out on all devices, and cannot sign in again. Messages stay.`,
+    effect: (name) =>
+      `${name} is signed out on all devices, and cannot sign in again. Messages stay. Invitations that ${name} knows end, which can include the team's link.`,
     button: "Remove",
     done: (name) => `${name} is removed.`,
     pending: (name) => `${name} can still read and write there:`,
@@ -122,7 +124,11 @@ function ChangeDialog(props: { change: Change }): JSX.Element {
   const [answer, setAnswer] = createSignal<Answer | null>(null);
   const { texts, name, back } = props.change;
   return (
-    <AccountDialog title={texts.title(name)} back={back}>
+    <AccountDialog
+      title={texts.title(name)}
+      back={back}
+      class={props.change.action === "remove" ? "w-[32rem]" : "w-[26rem]"}
+    >
       <Show when={answer()} fallback={<ChangeForm change={props.change} onAnswer={setAnswer} />}>
         {(answer) => <ChangeResult change={props.change} answer={answer()} />}
       </Show>
@@ -132,14 +138,20 @@ function ChangeDialog(props: { change: Change }): JSX.Element {
 
 /** Says what the change does, and asks for a reason if the person is to be removed or muted. */
 function ChangeForm(props: { change: Change; onAnswer: (answer: Answer | null) => void }): JSX.Element {
-  const { request, problem, isBusy } = useRequests();
+  const { request, refusal, problem, isBusy } = useRequests();
   const { action, name, room, back, texts } = props.change;
   const close = useClose(back);
   const isSevere = action === "remove" || (MUTE_MINUTES[action] ?? 0) > 0;
   let reason: HTMLInputElement | undefined;
   const submit = async (event: SubmitEvent) => {
     event.preventDefault();
-    const [type, frame] = requestFor(props.change, reason?.value.trim() ?? "");
+    const why = reason?.value.trim() ?? "";
+    if (action === "remove") {
+      const banned = await request("banned", { type: "ban", user: props.change.user, why });
+      // An older node knows only `remove`.
+      if (refusal()?.code !== "unknown_type") return props.onAnswer(banned);
+    }
+    const [type, frame] = requestFor(props.change, why);
     props.onAnswer(await request(type, frame));
   };
   return (
@@ -186,9 +198,16 @@ function ChangeResult(props: { change: Change; answer: Answer }): JSX.Element {
         {texts.done(name)}
       </p>
       <UnconfirmedNodes
-        nodes={answer.type === "removed" ? answer.nodes : []}
+        nodes={answer.type === "ok" ? [] : answer.nodes}
         effect={texts.pending?.(name) ?? ""}
       />
+      <Show when={answer.type === "banned" && answer}>{(ban) => <BanEffects name={name} ban={ban()} />}</Show>
+      <Show when={answer.type === "removed" && answer.removed}>
+        <p class="remote mt-2 text-sm">
+          The server is too old to end the invitations that {name} knows. End them yourself, and replace the
+          team's link.
+        </p>
+      </Show>
       <Show when={apps.length > 0}>
         <p class="remote mt-2 text-sm">
           Apps of {name} that can still write: {sanitizeLine(apps.join(", "))}. Remove them too if they should
@@ -215,7 +234,7 @@ function ChangeResult(props: { change: Change; answer: Answer }): JSX.Element {
 
 /** Returns whether the person was removed from a chat that is open to guests, and so can return under another name. */
 function canReturn(answer: Answer): boolean {
-  return answer.type === "removed" && answer.removed && answer.open;
+  return (answer.type === "banned" || (answer.type === "removed" && answer.removed)) && answer.open;
 }
 
 /** Returns the type of the answer that the server will send, and the request for the action. */

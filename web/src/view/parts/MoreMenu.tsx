@@ -80,7 +80,11 @@ export function UserMenu(): JSX.Element {
     }),
     dialogItem("Sign in another device", { kind: "device" }),
     ...(state.isMember
-      ? [dialogItem("Devices", { kind: "devices" }), dialogItem("Apps and webhooks", { kind: "app" })]
+      ? [
+          dialogItem("Devices", { kind: "devices" }),
+          dialogItem("Two-factor authentication", { kind: "second_factor" }),
+          dialogItem("Apps and webhooks", { kind: "app" }),
+        ]
       : []),
     ...(isAdministrator(state.rank) ? administration() : []),
     ...formerUserItems(),

@@ -74,7 +74,7 @@ export function useRequests() {
   const request = <T extends ServerFrame["type"]>(type: T, frame: ClientFrame) =>
     wait<Frame<T>>(ask(run, type, frame));
   const problem = () => refusal()?.message ?? null;
-  return { request, wait, refusal, problem, isBusy };
+  return { request, wait, refusal, forgetRefusal: () => setRefusal(null), problem, isBusy };
 }
 
 /**

@@ -8,6 +8,7 @@ import type { Choice } from "../../browser/signOnRequests";
 import type { Frame } from "../../protocol/frames";
 import { fullNameIn } from "../../text/nameProposal";
 import { sanitizeLine } from "../../text/sanitize";
+import { CodeField, typedCode } from "../account/CodeField";
 import { NameProposal } from "../account/NameProposal";
 import { PasswordField } from "../account/PasswordField";
 import { useChat } from "../context";
@@ -25,10 +26,12 @@ export function NewPersonForm(props: { name: string; isTaken: boolean }): JSX.El
   const [name, setName] = createSignal(member ?? guest?.name ?? untrack(() => props.name));
   const [refusal, setRefusal] = createSignal<Frame<"error"> | null>(null);
   const [isBusy, setBusy] = createSignal(false);
+  const [needsCode, setNeedsCode] = createSignal(false);
+  const [isCodeRefused, setCodeRefused] = createSignal(false);
   let fullName: string | null = null;
   let form!: HTMLFormElement;
   const field = (id: string) => form.elements.namedItem(id) as HTMLInputElement | null;
-  const isPasswordRefused = () => refusal()?.code === "bad_password";
+  const isPasswordRefused = () => refusal()?.code === "bad_password" && !isCodeRefused();
   const isGuest = () => !hasAccount() && name().trim() === guest?.name;
   const nameNote = () => {
     if (isGuest())
@@ -40,17 +43,25 @@ export function NewPersonForm(props: { name: string; isTaken: boolean }): JSX.El
   const send = async (choice: Choice) => {
     setBusy(true);
     setRefusal(null);
-    setRefusal(await choose(chat, choice, fullName));
+    setCodeRefused(false);
+    const refused = await choose(chat, choice, fullName);
+    // The first question is the next step, and no mistake.
+    if (refused?.needsCode && !needsCode()) setNeedsCode(true);
+    else {
+      setCodeRefused(needsCode() && (refused?.needsCode ?? refused?.code === "rate_limited"));
+      setRefusal(refused);
+    }
     setBusy(false);
   };
   const submit = (event: SubmitEvent) => {
     event.preventDefault();
     const typed = name().trim();
-    if (hasAccount()) void send({ name: typed, password: field("password")?.value ?? "" });
+    const code = needsCode() ? { code: typedCode(form) } : {};
+    if (hasAccount()) void send({ name: typed, password: field("password")?.value ?? "", ...code });
     else void send(typed === guest?.name ? { token: guest.token } : { name: typed });
   };
   createEffect(() => {
-    if (refusal() !== null) field(isPasswordRefused() ? "password" : "username")?.focus();
+    if (refusal() !== null && !isCodeRefused()) field(isPasswordRefused() ? "password" : "username")?.focus();
   });
 
   return (
@@ -75,9 +86,12 @@ export function NewPersonForm(props: { name: string; isTaken: boolean }): JSX.El
           required
           maxlength={state.limits.name * 2}
           value={name()}
-          aria-invalid={refusal() !== null && !isPasswordRefused()}
+          aria-invalid={refusal() !== null && !isPasswordRefused() && !isCodeRefused()}
           aria-describedby="name-note sign-on-problem"
-          onInput={(event) => setName(event.currentTarget.value)}
+          onInput={(event) => {
+            setName(event.currentTarget.value);
+            setNeedsCode(false);
+          }}
         />
         <NameProposal
           typed={name()}
@@ -101,6 +115,9 @@ export function NewPersonForm(props: { name: string; isTaken: boolean }): JSX.El
           isInvalid={isPasswordRefused()}
           describedBy="sign-on-problem"
         />
+      </Show>
+      <Show when={needsCode()}>
+        <CodeField isInvalid={isCodeRefused()} describedBy="sign-on-problem" />
       </Show>
       <Show when={state.me !== null && state.me.name !== name().trim()}>
         <div class="space-y-2 rounded-xl bg-warn-soft px-3.5 py-2.5">
@@ -131,6 +148,7 @@ export function NewPersonForm(props: { name: string; isTaken: boolean }): JSX.El
         class={TEXT_BUTTON}
         onClick={() => {
           setRefusal(null);
+          setNeedsCode(false);
           setHasAccount(!hasAccount());
         }}
       >

@@ -9,7 +9,8 @@ import { CopyField, useCopy } from "../parts/copyParts";
 
 type Ending = Exclude<InvitationAction, "create">;
 
-export function TeamInvitation(): JSX.Element {
+/** `action` is what the user has already chosen to do. */
+export function TeamInvitation(props: { action?: InvitationAction }): JSX.Element {
   const { request, problem, isBusy } = useRequests();
   const [invitation, setInvitation] = createSignal<Invitation>();
   let section!: HTMLDivElement;
@@ -20,11 +21,11 @@ export function TeamInvitation(): JSX.Element {
     // The clicked button has disappeared, so the next step gets the focus.
     if (action) section.querySelector("button")?.focus();
   };
-  onMount(() => void ask());
+  onMount(() => void ask(props.action));
   return (
     <div ref={section}>
-      <h3 class="font-semibold">Invitation link</h3>
-      <Show when={invitation()} fallback={<LoadProblem text={problem()} retry={ask} />}>
+      <h3 class="font-semibold">{props.action ? "New invitation link" : "Invitation link"}</h3>
+      <Show when={invitation()} fallback={<LoadProblem text={problem()} retry={() => ask(props.action)} />}>
         <Show
           when={invitation()?.ticket ? invitation() : undefined}
           keyed
