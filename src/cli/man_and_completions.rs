@@ -88,6 +88,7 @@ mod tests {
         assert_eq!(
             names,
             [
+                "chat-2fa.1",
                 "chat-app.1",
                 "chat-audit.1",
                 "chat-backup.1",
@@ -96,6 +97,7 @@ mod tests {
                 "chat-codes.1",
                 "chat-completions.1",
                 "chat-doctor.1",
+                "chat-end-access.1",
                 "chat-erase.1",
                 "chat-export.1",
                 "chat-files.1",
@@ -122,6 +124,7 @@ mod tests {
                 "chat-status.1",
                 "chat-tail.1",
                 "chat-team.1",
+                "chat-test-mail.1",
                 "chat-tui.1",
                 "chat-up.1",
                 "chat-web.1",

@@ -378,7 +378,7 @@ pub fn rank_text(rank: Rank) -> &'static str {
 }
 
 /// Names a node that has not confirmed a decision. `readers` are the people whom the decision keeps out.
-fn unconfirmed(node: &UnconfirmedNode, readers: Option<&str>) -> String {
+pub(crate) fn unconfirmed(node: &UnconfirmedNode, readers: Option<&str>) -> String {
     let state = match node.down_s {
         0 => "has not confirmed yet".to_owned(),
         seconds => format!("not heard for {} min", seconds.div_ceil(60)),

@@ -85,7 +85,7 @@ pub const COMMANDS: &[SlashCommand] = &[
     command(&["whoami"], "", "your name, your node and the connection", people::whoami),
     command(&["code"], "[CODE]", "a QR code that signs you in on another device; with a code, use it here", administration::code),
     command(&["codes"], "[off ID]", "codes and invitations that are valid; off ends one", administration::codes),
-    command(&["devices"], "", "where you are signed in, and all else that acts as you", account_security::devices),
+    command(&["devices"], "", "where you are signed in", account_security::devices),
     command(&["signout"], "NUMBER|others|all", "end an entry of /devices, all other devices, or everything but this device", account_security::sign_out),
     command(&["2fa"], "[on|off]", "two-factor authentication; owners: /2fa required", account_security::second_factor),
     command(&["former"], "", "be the guest again that you were before /code", administration::former),

@@ -6,6 +6,7 @@ use std::time::Duration;
 use axum::body::Body;
 use axum::http::{HeaderName, HeaderValue, Response, StatusCode, header};
 use axum::response::IntoResponse;
+use chat_gateway::switchboard::add_field;
 use chat_protocol::server::ErrorFrame;
 use chat_protocol::{ErrorCode, Refusal, ServerFrame};
 use serde::Deserialize;
@@ -36,6 +37,12 @@ impl HttpError {
 
     pub fn with_header(mut self, name: HeaderName, value: &'static str) -> HttpError {
         self.headers.push((name, value));
+        self
+    }
+
+    /// Adds a field to the `error` frame. `value` is JSON.
+    pub fn with_field(mut self, key: &str, value: &str) -> HttpError {
+        self.frame = add_field(&self.frame, key, value);
         self
     }
 

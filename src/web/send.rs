@@ -79,7 +79,12 @@ async fn handle_frames(
         .iter()
         .map(|frame| (frame.get(), frame_type(frame)))
         .collect();
-    let Some((first, first_kind)) = asked.first() else {
+    // A one-time code goes before the `user_join` that needs it, in the same session.
+    let joins_at = usize::from(matches!(
+        asked.as_slice(),
+        [(_, code), (_, join), ..] if code == "one_time_code" && join == "user_join"
+    ));
+    let Some((_, first_kind)) = asked.get(joins_at) else {
         return Ok(Vec::new());
     };
     if let Some(bearer) = poll::session_bearer(headers) {
@@ -103,10 +108,10 @@ async fn handle_frames(
     }
     match first_kind.as_str() {
         "user_join" => {
-            let (bearer, session) = open_poll_session(app, caller, first).await?;
-            let mut answers = vec![session];
+            let (opening, rest) = asked.split_at(joins_at + 1);
+            let (bearer, mut answers) = open_poll_session(app, caller, opening).await?;
             let polled = app.polls.get(&bearer, Instant::now())?;
-            answers.extend(ask_all(&polled.session, &asked[1..]).await?);
+            answers.extend(ask_all(&polled.session, rest).await?);
             Ok(answers)
         }
         // These requests need no signed-in user. A ticket is a single-purpose secret, such as an invitation code.
@@ -160,22 +165,41 @@ pub fn open_session(app: &App, caller: &Caller) -> Result<BrowserSession, HttpEr
     session.ok_or_else(|| HttpError::new(ErrorCode::TooManyConnections, message))
 }
 
-/// Opens a poll session, and returns its bearer token and its `session` frame.
+/// Opens a poll session with frames of which the last is `user_join`. Returns its bearer token and the answers.
 async fn open_poll_session(
     app: &App,
     caller: &Caller,
-    user_join: &str,
-) -> Result<(String, String), HttpError> {
+    opening: &[(&str, String)],
+) -> Result<(String, Vec<String>), HttpError> {
     let session = open_session(app, caller)?;
-    let answer = ask_first(&session, user_join).await?;
-    let answer = error_to_result(answer)?;
+    let mut answers = Vec::new();
+    for (frame, _) in opening {
+        let answer = ask_first(&session, frame).await?;
+        answers.push(error_to_result(answer).map_err(|error| explained(&session, error))?);
+    }
     let message = "the bridge has too many poll sessions; try again later";
     let bearer = app
         .polls
         .insert(session)
         .ok_or_else(|| HttpError::new(ErrorCode::TooManyConnections, message))?;
-    let told = add_field(&answer, "poll", &format!("\"{bearer}\""));
-    Ok((bearer, told))
+    if let Some(joined) = answers.last_mut() {
+        *joined = add_field(joined, "poll", &format!("\"{bearer}\""));
+    }
+    Ok((bearer, answers))
+}
+
+/// Adds the node's `second_factor_needed` frame to a refusal, because nobody can poll a session that was not opened.
+fn explained(session: &BrowserSession, error: HttpError) -> HttpError {
+    const KIND: &str = "second_factor_needed";
+    let said = session.outbox.poll(0).frames;
+    let is_explanation = |frame: &str| {
+        serde_json::from_str::<FrameHead>(frame)
+            .is_ok_and(|head| head.kind.as_deref() == Some(KIND))
+    };
+    match said.iter().find(|frame| is_explanation(frame)) {
+        Some(frame) => error.with_field(KIND, frame.trim_end()),
+        None => error,
+    }
 }
 
 /// Sends all frames in order, and returns their answers in the same order.

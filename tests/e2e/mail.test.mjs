@@ -1,13 +1,14 @@
 // Mail about unseen mentions, taken by npm's `smtp-server` on loopback.
 
 import assert from "node:assert/strict";
-import { execFileSync } from "node:child_process";
+import { execFile, execFileSync } from "node:child_process";
 import { readFileSync } from "node:fs";
 import { createRequire } from "node:module";
 import { text } from "node:stream/consumers";
 import { test } from "node:test";
+import { promisify } from "node:util";
 
-import { root, start, until, workspace } from "./support/programs.mjs";
+import { program, root, start, until, workspace } from "./support/programs.mjs";
 import { tcp_client } from "./support/tcp-client.mjs";
 
 const { SMTPServer } = createRequire(`${root}/web/package.json`)("smtp-server");
@@ -16,7 +17,7 @@ const ADD = { type: "notify_target", kind: "mail", to: "ann@example.org", page: 
 
 /** Starts a mail server that wants a login. `refusals` are its next answers to a mail. */
 async function mail_server(t, options = {}) {
-  const [mails, refusals] = [[], []];
+  const [mails, refusals, refused_heads] = [[], [], []];
   const server = new SMTPServer({
     allowInsecureAuth: true,
     disableReverseLookup: true,
@@ -26,7 +27,10 @@ async function mail_server(t, options = {}) {
       password === "p@ss/word" ? done(null, { user: username }) : done(new Error("wrong password")),
     onData: async (stream, { envelope, secure }, done) => {
       const [head, ...body] = (await text(stream)).replaceAll("\r\n", "\n").split("\n\n");
-      if (refusals.length > 0) return done(Object.assign(new Error("later"), { responseCode: refusals.shift() }));
+      if (refusals.length > 0) {
+        refused_heads.push(head);
+        return done(Object.assign(new Error("later"), { responseCode: refusals.shift() }));
+      }
       mails.push({ to: envelope.rcptTo.map(({ address }) => address), head, body: body.join("\n\n"), secure });
       done();
     },
@@ -36,12 +40,11 @@ async function mail_server(t, options = {}) {
   await new Promise((resolve) => server.listen(0, "127.0.0.1", resolve));
   t.after(() => server.close());
   const next = () => until("a mail arrives", () => mails.shift(), 30_000);
-  return { port: server.server.address().port, mails, refusals, next };
+  return { port: server.server.address().port, mails, refusals, refused_heads, next };
 }
 
 /** Returns a function that starts the node, or starts it again, and signs ann and bob in. */
-function chat_with(t, smtp, env = {}) {
-  const space = workspace();
+function chat_with(t, smtp, env = {}, space = workspace()) {
   let [node, clients] = [null, []];
   const stop = async () => {
     for (const client of clients) client.close();
@@ -95,6 +98,8 @@ test("three unseen mentions make one mail, which tells nothing of a private room
   const mail = await server.next();
   assert.deepEqual(mail.to, ["ann@example.org"]);
   assert.match(mail.head, /^Subject: 3 unread messages in the chat$/m);
+  const message_id = (head) => /^Message-ID: (<.+>)$/im.exec(head)[1];
+  assert.equal(message_id(mail.head), message_id(server.refused_heads[0]));
   assert.match(mail.head, /^Auto-Submitted: auto-generated$/m);
   const listed = [
     "bob in ops\n> ann, one\nhttps://chat.example/#ops",
@@ -129,6 +134,19 @@ test("an address gets nothing but its code until that has come back, and three c
   await ann.expect({ ...ADD, code: codes[2] });
   await bob.send("ann, in time");
   assert.match((await server.next()).body, /^bob in ops\n> ann, in time\n/);
+});
+
+test("chat test-mail shows what the server says, and codes that it refused do not count", async (t) => {
+  const [server, space] = [await mail_server(t), workspace()];
+  const [ann] = await chat_with(t, url_of(server), {}, space)("mail=0");
+  const words = ["test-mail", "ops@example.org", "--data", `${space.folder}/n1`];
+  const test_mail = () => promisify(execFile)(program("chat"), words, { env: space.env() });
+  server.refusals.push(550, 451, 451, 451);
+  await assert.rejects(test_mail(), /550.*later/s);
+  for (let n = 0; n < 3; n++) assert.equal((await ann.ask(ADD)).type, "error");
+  await confirm(ann, server);
+  await test_mail();
+  assert.deepEqual((await server.next()).to, ["ops@example.org"]);
 });
 
 test("mail goes over TLS only to a server with a valid certificate, and a wrong login is named", async (t) => {

@@ -50,6 +50,24 @@ test("a member who signs on for the first time lands in the rooms that the owner
   assert.deepEqual(own.map(({ room }) => room).sort(), ["general", "ops"]);
 });
 
+test("a wrong slash in the issuer, two tabs and a first try with the wrong account all end in the chat", async (t) => {
+  const chat = await team_chat(t);
+  const provider = await real_provider(t, chat.url, { 1: staff("alice"), 2: { preferred_username: "private" } });
+  await chat.start_bridge(chat.options({ issuer: `${provider.issuer}/` }));
+  const alice = visitor(chat.url);
+  assert.match((await alice.sign_on("2")).message, /choose another account/);
+
+  // The provider still has the session of the wrong account, and asks again only if it is told to.
+  const second_try = new URL((await alice.request(`${chat.url}signon/start`)).headers.get("location"));
+  assert.equal(second_try.searchParams.get("prompt"), "select_account");
+
+  const elsewhere = visitor(chat.url);
+  const first_tab = await elsewhere.at_provider("1");
+  await elsewhere.request(`${chat.url}signon/start`);
+  await elsewhere.request(first_tab);
+  assert.equal((await chat.session((await elsewhere.finish({ name: "alice" })).token)).user, "alice");
+});
+
 test("only her password links alice's account, and the link outlasts a new name at the provider", async (t) => {
   const chat = await team_chat(t, { members: ["alice"] });
   const people = { 1: staff("alice"), 66: staff("alice") };

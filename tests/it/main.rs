@@ -8,6 +8,7 @@ mod programs;
 #[allow(dead_code)]
 mod support;
 
+mod access;
 mod accounts;
 mod alertmanager;
 mod apps_of_people;

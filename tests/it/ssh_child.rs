@@ -240,7 +240,7 @@ fn a_guest_who_chooses_a_password_is_asked_like_any_member() {
     gus.wait_for_text("as a guest");
     gus.say("/password");
     gus.wait_for_text("new password");
-    gus.say(PASSWORD);
+    gus.choose_password(PASSWORD);
     gus.wait_for_text("Remember this SSH key?");
     assert!(!server.folder().join("token").exists());
     gus.press("y");

@@ -122,6 +122,13 @@ impl Terminal {
         self.press("\r");
     }
 
+    /// Answers the prompt for a new password, which asks twice.
+    pub fn choose_password(&mut self, password: &str) {
+        self.say(password);
+        self.wait_for_text("once more");
+        self.say(password);
+    }
+
     pub fn resize(&mut self, columns: u16, rows: u16) {
         let (rows_shown, columns_shown) = shown(rows, columns);
         let screen = self.parser.screen_mut();

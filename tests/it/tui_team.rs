@@ -108,7 +108,7 @@ async fn a_conversation_of_three_reaches_the_others_under_their_names() {
     ann.wait_for_text("● ivo");
     ann.say("/password");
     ann.wait_for_text("new password");
-    ann.say("correct horse battery");
+    ann.choose_password("correct horse battery");
     ann.wait_for_text("is yours now");
 
     ann.say("/msg ivo,lena shall we?");

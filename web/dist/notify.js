@@ -2,7 +2,7 @@
 // their rooms, and replaces a subscription that the browser has lost. It stores no messages.
 
 /** The build replaces this line: see `listFilesInWorker` in vite.config.ts. */
-const BUILD = {"hash":"9c4a7a0755fd24ed","script":"assets/index-CJ8iyWod.js","assets":["assets/Dialogs-CQHPpew6.js","assets/EmojiPicker-uy10jCys.js","assets/SearchPanel-bZtGOn7Q.js","assets/SetupSteps-DxJqiV0-.js","assets/ShortcutsHelp-vliyTQYT.js","assets/Switcher-BeMkU0Tj.js","assets/codeHighlight-DIQW8qjk.js","assets/emoji-wDa-QeaV.js","assets/index-CJ8iyWod.js","assets/index-DUVEOZHB.css","assets/qrCode-uTFMRd6U.js","assets/rolldown-runtime-XKyaHtl9.js"]};
+const BUILD = {"hash":"55c30fb02ade04f4","script":"assets/index-CYfXllUQ.js","assets":["assets/Dialogs-Bogb8VuK.js","assets/EmojiPicker-BCnoqqj8.js","assets/SearchPanel-DKdj9LyW.js","assets/SetupSteps-D3fcSIFk.js","assets/ShortcutsHelp-Dd3GGhnK.js","assets/Switcher-DqzClolS.js","assets/codeHighlight-DIQW8qjk.js","assets/emoji-cd8F1c5_.js","assets/index-CYfXllUQ.js","assets/index-DUVEOZHB.css","assets/qrCode-uTFMRd6U.js","assets/rolldown-runtime-XKyaHtl9.js"]};
 
 /** The page's address. A proxy may serve the chat below a path, beside other chats that share the browser's caches. */
 const PAGE = new URL("./", location.href);

@@ -34,18 +34,9 @@ pub(crate) async fn run(command: &PeopleCommand) -> Result<(), ExitError> {
     {
         return print_lines(&log.lines(local_time));
     }
-    if let AccountRequest::Remove {
-        user,
-        on: true,
-        why,
-    } = request(command)
-        && !shell.json
-        && let Some(answer) = node
-            .ask_extension(ExtensionRequest::Ban {
-                user,
-                why: Some(why),
-            })
-            .await?
+    if !shell.json
+        && let Some(ban) = as_ban(request(command))
+        && let Some(answer) = node.ask_extension(ban).await?
     {
         return print_lines(&answer.body.lines(local_time));
     }
@@ -108,6 +99,20 @@ pub(crate) async fn run(command: &PeopleCommand) -> Result<(), ExitError> {
         }
         _ => Ok(()),
     }
+}
+
+/// Returns the request that bans as this one does, and whose answer says more.
+fn as_ban(request: AccountRequest) -> Option<ExtensionRequest> {
+    let AccountRequest::Remove {
+        user,
+        on: true,
+        why,
+    } = request
+    else {
+        return None;
+    };
+    let why = Some(why);
+    Some(ExtensionRequest::Ban { user, why })
 }
 
 async fn has_nobody(node: &mut ControlClient) -> bool {

@@ -45,7 +45,7 @@ pub(crate) async fn claim(args: &ClaimArgs) -> Result<(), ExitError> {
 
 pub(crate) async fn sign_on_links(args: &SignOnLinksArgs) -> Result<(), ExitError> {
     let request = match args.unlink.as_ref().map(ToString::to_string) {
-        None if let [from, to] = &args.issuers[..] => ControlRequest::MoveIssuer {
+        None if let (Some(from), Some(to)) = (&args.from, &args.to) => ControlRequest::MoveIssuer {
             from: from.clone(),
             to: to.clone(),
         },

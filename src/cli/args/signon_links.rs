@@ -12,9 +12,17 @@ pub(crate) struct SignOnLinksArgs {
     /// End this member's link; the account and its devices stay, and no longer run out
     #[arg(long, value_name = "NAME", value_parser = user)]
     pub unlink: Option<UserRef>,
-    /// The provider has a new issuer, and the same people: move the links there
-    #[arg(long = "move", num_args = 2, value_names = ["FROM", "TO"], conflicts_with = "unlink")]
-    pub issuers: Vec<String>,
+    /// The provider has a new issuer, and the same people: move the links from this one
+    #[arg(
+        long = "move",
+        value_name = "ISSUER",
+        requires = "to",
+        conflicts_with = "unlink"
+    )]
+    pub from: Option<String>,
+    /// The new issuer, for --move
+    #[arg(long, value_name = "ISSUER", requires = "from")]
+    pub to: Option<String>,
     #[command(flatten)]
     pub shell: Shell,
 }

@@ -6,6 +6,7 @@
 
 use std::collections::BTreeSet;
 use std::io;
+use std::net::SocketAddr;
 use std::path::PathBuf;
 use std::time::Duration;
 
@@ -149,6 +150,18 @@ impl NodeSearch {
             }
         }
         nodes
+    }
+
+    /// Returns the cluster's TLS key if the first node is on this machine, where ports change often. The key in a
+    /// greeting from elsewhere proves nothing.
+    pub(crate) async fn local_cluster_key(&self) -> Option<String> {
+        let address = self.start_nodes.first()?;
+        let here = address.replacen("localhost:", "127.0.0.1:", 1);
+        here.parse()
+            .ok()
+            .filter(|at: &SocketAddr| at.ip().is_loopback())?;
+        let greeting = timeout(GREETING_TIMEOUT, query::greeting(address)).await;
+        greeting.ok()?.ok()?.tls
     }
 
     /// Returns all nodes to try, in order.

@@ -2,6 +2,7 @@
 //!
 //! One chat has the state folder itself, where versions up to 0.3.0 kept the files of all chats. The others have one
 //! below `chats/`. The file `chats/index` has a line for each address of a chat: the address, and the folder.
+//! A chat's TLS key counts as one of its addresses.
 
 use std::path::{Path, PathBuf};
 

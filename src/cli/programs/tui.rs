@@ -45,7 +45,9 @@ pub(crate) async fn run(
     }
     search.admin = true;
     let key = identity.name.key();
-    let folder = chat_folders::find(&dirs::state_dir()?, &search.cluster_nodes(), &earlier);
+    let mut addresses = search.cluster_nodes();
+    addresses.extend(search.local_cluster_key().await);
+    let folder = chat_folders::find(&dirs::state_dir()?, &addresses, &earlier);
     let saved = tui_state::load(&folder, key.as_str(), name, &args.room);
     let mut keeper = identity.clone();
     let config = chat_tui::Config {

@@ -3,7 +3,6 @@
 use std::net::SocketAddr;
 use std::time::{Duration, SystemTime};
 
-use super::pool::{self, Connection, Route};
 use bytes::Bytes;
 use chat_protocol::text::clean;
 use http::header::{AUTHORIZATION, DATE, HOST, PROXY_AUTHORIZATION, RETRY_AFTER, USER_AGENT};
@@ -15,6 +14,7 @@ use tokio::time::timeout;
 use url::{Host, Position};
 
 use super::destination::Destination;
+use super::pool::{self, Connection, Route};
 use super::proxy::{NoTunnel, Proxy};
 use super::stream::{self, BoxError, Stream};
 use crate::dial;
@@ -226,7 +226,35 @@ pub fn retry_after(headers: &HeaderMap, now: SystemTime) -> Option<Duration> {
 
 #[cfg(test)]
 mod tests {
+    use tokio::io::{AsyncBufReadExt, AsyncWriteExt, BufReader};
+    use tokio::net::TcpListener;
+
     use super::*;
+
+    #[tokio::test]
+    async fn requests_share_a_connection_until_the_service_closes_it() {
+        let listener = TcpListener::bind("127.0.0.1:0").await.unwrap();
+        let url = format!("http://{}/", listener.local_addr().unwrap());
+        let destination = Destination::parse(&url, &["127.0.0.0/8".to_owned()]).unwrap();
+        let service = async {
+            for requests in [3, 1] {
+                let mut lines = BufReader::new(listener.accept().await.unwrap().0).lines();
+                for _ in 0..requests {
+                    while !lines.next_line().await.unwrap().unwrap().is_empty() {}
+                    let answer = b"HTTP/1.1 200 OK\r\nContent-Length: 2\r\n\r\nok";
+                    lines.get_mut().write_all(answer).await.unwrap();
+                }
+            }
+        };
+        let requests = async {
+            for _ in 0..4 {
+                let request = post(&destination).body(Bytes::new()).unwrap();
+                assert_eq!(send(&destination, request).await.unwrap().status, 200);
+            }
+        };
+        let both = async { tokio::join!(service, requests) };
+        timeout(Duration::from_secs(30), both).await.unwrap();
+    }
 
     #[test]
     fn retry_after_has_seconds_or_a_date_in_any_of_its_three_forms() {

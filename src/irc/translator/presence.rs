@@ -3,7 +3,6 @@
 use std::collections::HashSet;
 use std::time::{Duration, Instant};
 
-use crate::names::SERVICE;
 use chat_protocol::accounts::AccountRequest;
 use chat_protocol::server::{MemberInfo, UserInfo, UserListUpdate};
 use chat_protocol::{ClientFrame, RoomRef, Uid, UserName};
@@ -12,6 +11,7 @@ use super::replies::numeric::*;
 use super::{OwnChange, Translator};
 use crate::capabilities::Capability;
 use crate::line::{Command, Line};
+use crate::names::SERVICE;
 use crate::names::mask;
 
 /// The text of everybody who is away. Nodes keep no other.

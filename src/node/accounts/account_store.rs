@@ -8,7 +8,6 @@ use std::future::Future;
 use std::sync::atomic::{AtomicBool, AtomicU64, Ordering};
 use std::sync::{Arc, Mutex};
 
-use crate::support::version_gate::VersionGate;
 use affected_users::{AffectedUsers, affects_nobody};
 use chat_common::lock::lock;
 use chat_protocol::cluster_secret::Secret;
@@ -16,6 +15,8 @@ use chat_protocol::fact::extensions::ExtensionChange;
 use chat_protocol::fact::index::IndexedFact;
 use chat_protocol::fact::{Author, Change, Fact};
 use chat_protocol::{ChangeExt, Origin, Ts, Uid, VersionVector};
+
+use crate::support::version_gate::VersionGate;
 pub(crate) use fact_repair::DAMAGED_FACTS;
 use fact_repair::{FactPool, FactRepair};
 use tokio::sync::{Notify, watch};

@@ -5,11 +5,13 @@ use std::fs::{self, OpenOptions};
 use std::io::{self, Write};
 use std::os::unix::fs::{OpenOptionsExt, PermissionsExt};
 use std::path::Path;
+use std::time::Duration;
 
 /// The name of the file with the administrator's token, in the node's data folder.
 pub const FILE_NAME: &str = "admin-token";
 
-/// The file beside it with the fingerprint of the secret that the node had at its last start.
+/// The file beside it with the fingerprint of the secret that the node had at its last start. A second line has that of
+/// the secret before.
 const FINGERPRINT_FILE: &str = "admin-token-for";
 
 const TOKEN_BYTES: usize = 32;
@@ -20,11 +22,20 @@ pub struct AdminToken(String);
 /// Replaces the token if the cluster's secret has changed, because whoever knew that may know the token too.
 pub(crate) fn end_with_former_secret(folder: &Path, fingerprint: &str) {
     let path = folder.join(FINGERPRINT_FILE);
-    let before = fs::read_to_string(&path).unwrap_or_default();
+    let text = fs::read_to_string(&path).unwrap_or_default();
+    let before = text.lines().next().unwrap_or_default();
     if before != fingerprint && (before.is_empty() || AdminToken::make(folder).is_ok()) {
         // A node must start on a full disk, and the next start tries again.
-        let _ = chat_common::private_file::replace(&path, fingerprint);
+        let _ = chat_common::private_file::replace(&path, &format!("{fingerprint}\n{before}"));
     }
+}
+
+/// Returns how long ago the node first started with its secret, if it is known to have had another before.
+pub(crate) fn since_secret_changed(folder: &Path) -> Option<Duration> {
+    let path = folder.join(FINGERPRINT_FILE);
+    fs::read_to_string(&path).ok()?.lines().nth(1)?;
+    let written = fs::metadata(path).ok()?.modified().ok()?;
+    Some(written.elapsed().unwrap_or_default())
 }
 
 impl AdminToken {

@@ -94,6 +94,12 @@ impl FailedSignIns {
         Ok(())
     }
 
+    pub(crate) fn has_used_free_tries(&self, name: &NameKey) -> bool {
+        self.names
+            .get(name)
+            .is_some_and(|tries| tries.count >= FREE_TRIES)
+    }
+
     /// Forgets the wrong passwords for a name, after somebody has signed in with the right one.
     pub fn clear(&mut self, name: &NameKey) {
         self.names.remove(name);

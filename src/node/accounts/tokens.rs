@@ -47,6 +47,13 @@ pub struct TokenUser {
     pub sign_in: DeviceSignIn,
 }
 
+/// What the node that issued a token knew of its device.
+#[derive(Clone, Copy, Debug, Default)]
+pub(crate) struct Vouches {
+    /// The user had a second factor, and the device did not get around it.
+    pub second_factor: bool,
+}
+
 #[derive(Serialize, Deserialize)]
 struct Payload {
     v: u32,
@@ -61,6 +68,8 @@ struct Payload {
     /// the sign-in time is used instead.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     password: Option<Ts>,
+    #[serde(default, skip_serializing_if = "std::ops::Not::not")]
+    factor: bool,
 }
 
 impl Tokens {
@@ -90,6 +99,16 @@ impl Tokens {
 
     /// Returns a token for `user`, valid from `now` on, for a device that has signed in earlier.
     pub fn renew(&self, user: &UserRecord, now: Ts, sign_in: DeviceSignIn) -> String {
+        self.sign(user, now, sign_in, Vouches::default())
+    }
+
+    pub(crate) fn sign(
+        &self,
+        user: &UserRecord,
+        now: Ts,
+        sign_in: DeviceSignIn,
+        vouches: Vouches,
+    ) -> String {
         let payload = Payload {
             v: VERSION,
             uid: user.uid.clone(),
@@ -98,6 +117,7 @@ impl Tokens {
             issued: now,
             signed_in: Some(sign_in.at),
             password: Some(sign_in.password_at),
+            factor: vouches.second_factor,
         };
         let payload = serde_json::to_vec(&payload).expect("plain data always becomes JSON");
         let mac = blake3::keyed_hash(&self.key, &payload);
@@ -119,7 +139,17 @@ impl Tokens {
         now: Ts,
         last_seen: impl Fn(&Uid) -> Option<Ts>,
     ) -> Result<TokenUser, Refusal> {
-        let user = self.verify(token).ok_or_else(|| {
+        self.open(token, now, last_seen).map(|(user, _)| user)
+    }
+
+    /// Like [`Tokens::check`], with what the token vouches for.
+    pub(crate) fn open(
+        &self,
+        token: &str,
+        now: Ts,
+        last_seen: impl Fn(&Uid) -> Option<Ts>,
+    ) -> Result<(TokenUser, Vouches), Refusal> {
+        let (user, vouches) = self.verify(token, now).ok_or_else(|| {
             bad_token("the token does not belong to this cluster: join with a name instead")
         })?;
         let used_at = last_seen(&user.uid).map_or(user.issued_at, |at| at.max(user.issued_at));
@@ -128,10 +158,10 @@ impl Tokens {
                 "the token was not used for 30 days: join with a name instead",
             ));
         }
-        Ok(user)
+        Ok((user, vouches))
     }
 
-    fn verify(&self, token: &str) -> Option<TokenUser> {
+    fn verify(&self, token: &str, now: Ts) -> Option<(TokenUser, Vouches)> {
         if token.len() > TOKEN_BYTES_MAX {
             return None;
         }
@@ -141,22 +171,27 @@ impl Tokens {
         // `blake3::Hash` compares in constant time, so an attacker learns nothing about the right MAC from how long it
         // takes.
         let mac = blake3::Hash::from(mac);
-        let mut keys = std::iter::once(&self.key).chain(&self.former_key);
-        if !keys.any(|key| blake3::keyed_hash(key, &payload) == mac) {
+        let is_signed_with = |key| blake3::keyed_hash(key, &payload) == mac;
+        let is_of_former_secret = !is_signed_with(&self.key);
+        if is_of_former_secret && !self.former_key.as_ref().is_some_and(is_signed_with) {
             return None;
         }
         let payload: Payload = serde_json::from_slice(&payload).ok()?;
         let at = payload.signed_in.unwrap_or(payload.issued);
-        (payload.v == VERSION).then_some(TokenUser {
+        let password_at = payload.password.unwrap_or(at);
+        // Whoever knows the former secret could make a device from the future, which no sign-out would end.
+        if payload.v != VERSION || (is_of_former_secret && at.max(password_at) > now) {
+            return None;
+        }
+        let user = TokenUser {
             uid: payload.uid,
             name: payload.name,
             claimed_at: payload.claimed,
             issued_at: payload.issued,
-            sign_in: DeviceSignIn {
-                at,
-                password_at: payload.password.unwrap_or(at),
-            },
-        })
+            sign_in: DeviceSignIn { at, password_at },
+        };
+        let second_factor = payload.factor;
+        Some((user, Vouches { second_factor }))
     }
 }
 
@@ -175,6 +210,15 @@ mod tests {
     use proptest::prelude::*;
 
     use super::*;
+
+    #[test]
+    fn the_former_secret_makes_no_device_that_signs_in_after_today() {
+        let secret = |letter| Secret::new(&[letter; 32]).unwrap();
+        let token = Tokens::new(&secret(b'a')).issue(&alice(), Ts(9));
+        let changed = Tokens::new(&secret(b'b').replacing(secret(b'a')));
+        let counts_at = |now| changed.check(&token, Ts(now), |_| None).is_ok();
+        assert_eq!((counts_at(8), counts_at(9)), (false, true));
+    }
 
     const DAY: i64 = 24 * 3600 * 1_000_000;
 

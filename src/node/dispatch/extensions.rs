@@ -3,13 +3,13 @@
 use std::net::IpAddr;
 use std::sync::Arc;
 
-use super::accounts::second_factor::{self, FactorRequest};
-use super::accounts::ways_in;
 use chat_protocol::notify::{NotifyChange, TargetChange};
 use chat_protocol::requests::{ExtensionBody, ExtensionFrame, ExtensionRequest};
 use chat_protocol::text::parse_reason;
 use chat_protocol::{ErrorCode, Re, Refusal, UserName};
 
+use super::accounts::second_factor::{self, FactorRequest};
+use super::accounts::ways_in;
 use super::team::{conversations, directory, receipts, room_members, settings, targets};
 use super::unread::{self, MessageFilter};
 use super::{

@@ -399,7 +399,7 @@ pub(super) fn session_frame(shared: &Shared, record: &UserRecord, user: &User) -
         guest: rank == Rank::Guest,
         rank,
         role: if user.admin { Role::Admin } else { Role::User },
-        token: shared.tokens.renew(record, shared.now(), user.sign_in()),
+        token: second_factor::issue_token(shared, &shared.tokens, record, user.sign_in()),
         node: shared.config.name.clone(),
         rooms: Vec::new(),
         former,
@@ -448,8 +448,7 @@ fn identify(
             }
             Identity::Token { token, name } => {
                 let last_seen = |uid: &Uid| names.last_seen(uid);
-                let user = shared.tokens.check(&token, now, last_seen);
-                let user = user.and_then(|user| check_device(shared, user));
+                let user = second_factor::check_token(shared, &shared.tokens, &token, last_seen);
                 user.and_then(|user| {
                     let record = names.reclaim(&user, name.as_ref(), stay, presence, now)?;
                     Ok((record, user.sign_in))

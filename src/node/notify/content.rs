@@ -116,7 +116,7 @@ pub(super) mod tests {
 
     pub fn excerpt(label: &str, text: &str) -> Excerpt {
         Excerpt {
-            id: MessageId::parse("p3x9q8hd72nb:1").unwrap(),
+            id: MessageId::parse("p3x9q8hd72nb.5b1c").unwrap(),
             author: "bob".to_owned(),
             author_uid: Uid::parse("p3x9q8hd72nb").unwrap(),
             room: RoomKey::Room(RoomName::parse("ops").unwrap()),

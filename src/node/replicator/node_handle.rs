@@ -11,7 +11,6 @@ use std::collections::BTreeMap;
 use std::net::SocketAddr;
 use std::sync::Arc;
 
-use crate::support::version_gate::VersionGate;
 use chat_protocol::fact::Fact;
 use chat_protocol::health::Alarm;
 use chat_protocol::peer::Incarnation;
@@ -33,6 +32,7 @@ use crate::shared::replicator_trait::Typist;
 use crate::shared::{SERVER, Shared, Tuning};
 use crate::stats::own_figures;
 use crate::store::{BeforeCommit, Ingested, Reader, StoreError};
+use crate::support::version_gate::VersionGate;
 
 /// The replication engine's handle to the node. Clones are cheap and refer to the same node; each of them keeps the
 /// node's memory alive.

@@ -412,6 +412,10 @@ impl Shared {
         lock(&self.failed_sign_ins).clear(name);
     }
 
+    pub(crate) fn has_used_free_tries(&self, name: &NameKey) -> bool {
+        lock(&self.failed_sign_ins).has_used_free_tries(name)
+    }
+
     pub(crate) fn note_wrong_password(&self, name: &NameKey, password: &Password) {
         lock(&self.failed_sign_ins).note_wrong(name, password);
     }

@@ -106,6 +106,7 @@ impl Shared {
             figures: Some(self.extra_figures()),
             disk_bytes: self.files.disk_bytes(),
             last_backup: backup::last_time(&self.config.data),
+            has_former_secret: self.config.secret.former().is_some(),
             ..NodeReport::default()
         };
         let record = lock(&self.health.record);

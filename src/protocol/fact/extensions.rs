@@ -1,12 +1,12 @@
 //! The kinds of change that came after version 0.2.0. [`Change`] is public and gets no new variant, so they travel in
 //! [`Change::Unknown`], which older nodes store and pass on.
 
-use crate::version::Requirement;
 use serde::{Deserialize, Serialize};
 
 use super::targets::{PushKey, Target, TargetId};
 use super::{Change, Fact, TicketId};
 use crate::bridge::ssh_session::KeyFingerprint;
+use crate::version::Requirement;
 use crate::{Origin, RoomName, Ts, Uid, UserName};
 
 /// Ends the id of an owner's link. Older nodes do not find such a ticket by its code, so they let nobody in with it.

@@ -25,6 +25,8 @@ pub struct NodeReport {
     pub figures: Option<ExtraFigures>,
     pub disk_bytes: Option<u64>,
     pub last_backup: Option<Ts>,
+    /// Whether it runs with `--former-secret-file`.
+    pub has_former_secret: bool,
 }
 
 #[derive(Clone, Debug, Default, PartialEq, Serialize, Deserialize)]

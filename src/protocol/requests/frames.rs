@@ -202,7 +202,11 @@ pub enum ExtensionBody {
         next: Option<String>,
     },
     /// Answers `end_access`, with the texts of the first entries that have ended.
-    AccessEnded { ended: Vec<String>, more: u32 },
+    AccessEnded {
+        ended: Vec<String>,
+        more: u32,
+        nodes: Vec<UnconfirmedNode>,
+    },
     /// Answers `second_factor`.
     SecondFactor(Box<FactorStatus>),
     /// Answers `second_factor_policy`.
@@ -302,10 +306,15 @@ impl ExtensionBody {
             ExtensionBody::Erased(erased) => erased.lines(),
             ExtensionBody::Banned(banned) => banned.lines(time),
             ExtensionBody::WaysIn { ways, .. } => ways.iter().map(|way| way.line(&time)).collect(),
-            ExtensionBody::AccessEnded { ended, more } => {
+            ExtensionBody::AccessEnded { ended, more, nodes } => {
                 let lines = ended.iter().map(|text| format!("ended: {text}"));
                 lines
                     .chain((*more > 0).then(|| format!("and {more} more")))
+                    .chain(
+                        nodes
+                            .iter()
+                            .map(|node| account_text::unconfirmed(node, Some("others"))),
+                    )
                     .collect()
             }
             ExtensionBody::SecondFactor(status) => status.lines(),

@@ -1,9 +1,6 @@
 //! The prompt for a password: to sign in as a member, or to choose a new password. The screen shows a dot for each
 //! character. The client does not write the text into the input history, a draft or a file.
 
-use super::factor_prompt;
-use crate::model::factor_prompt::FactorPurpose;
-use crate::model::state::extensions::Purpose;
 use chat_client::Command;
 use chat_protocol::accounts::{AccountRequest, TicketCode};
 use chat_protocol::error::ErrorCode;
@@ -12,9 +9,12 @@ use chat_protocol::requests::ExtensionRequest;
 use chat_protocol::server::{ErrorFrame, Session};
 use chat_protocol::{ClientFrame, UserName};
 
+use super::factor_prompt;
 use crate::input::keys::{Action, TextEdit};
 use crate::model::event::Effect;
+use crate::model::factor_prompt::FactorPurpose;
 use crate::model::password_prompt::{PasswordPrompt, PasswordPurpose};
+use crate::model::state::extensions::Purpose;
 use crate::model::state::{Overlay, PendingRequest, State};
 
 const NOT_SECURE: &str = "others could read a password on the way to this node; \

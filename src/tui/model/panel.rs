@@ -1,12 +1,12 @@
 //! The panels of later features. [`Overlay`](super::state::Overlay) is public, and a new variant would break programs
 //! that match on it.
 
-use super::factor_prompt::FactorPrompt;
 use chat_protocol::Uid;
 use chat_protocol::bridge::ssh_session::KeyFingerprint;
 use crossterm::event::KeyEvent;
 use ratatui::layout::Position;
 
+use super::factor_prompt::FactorPrompt;
 use super::files::previews::Viewer;
 use super::message_list::MessageList;
 

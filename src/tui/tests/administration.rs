@@ -32,7 +32,10 @@ fn commands_about_a_person_name_them_by_their_id() {
     for (line, mut request) in [
         ("/ban bob spam", json!({"type": "remove", "why": "spam"})),
         ("/unban bob", json!({"type": "remove", "on": false})),
-        ("/rename bob rob", json!({"type": "nick", "name": "rob"})),
+        (
+            "/rename bob rob free",
+            json!({"type": "nick", "name": "rob"}),
+        ),
         ("/reset bob", json!({"type": "ticket", "for": "password"})),
         (
             "/rank bob administrator",

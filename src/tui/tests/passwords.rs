@@ -72,6 +72,8 @@ fn a_new_password_is_typed_into_a_field_that_shows_only_dots() {
     assert!(screen.contains("> ••••••••••••••"), "{screen}");
     assert!(!screen.contains("sesame"), "{screen}");
     alice.press(KeyCode::Enter);
+    assert_eq!(sent_password(&mut alice), None);
+    alice.submit(PASSWORD);
     let new = password(PASSWORD);
     let (re, frame) = sent_password(&mut alice).unwrap();
     assert_eq!(
@@ -99,8 +101,13 @@ fn a_new_password_is_typed_into_a_field_that_shows_only_dots() {
     );
     alice.type_text(PASSWORD);
     alice.press(KeyCode::Enter);
-    alice.type_text("coffee at nine");
-    alice.press(KeyCode::Enter);
+    for typed in ["coffee at nine", "coffee at mine"] {
+        alice.submit(typed);
+    }
+    assert_eq!(sent_password(&mut alice), None, "a typo was saved");
+    for _ in 0..2 {
+        alice.submit("coffee at nine");
+    }
     let (_, frame) = sent_password(&mut alice).unwrap();
     let (new, old) = (password("coffee at nine"), Some(password(PASSWORD)));
     assert_eq!(
@@ -195,8 +202,8 @@ fn an_invitation_brings_somebody_into_a_closed_chat() {
         "{}",
         dora.screen()
     );
-    dora.type_text(PASSWORD);
-    dora.press(KeyCode::Enter);
+    dora.submit(PASSWORD);
+    dora.submit(PASSWORD);
     assert!(dora.take_effects().contains(&use_ticket(Some(PASSWORD))));
 }
 

@@ -1,6 +1,5 @@
 //! Handles the answers to the requests of [`State::ask_extension`], and the frames that came after version 0.2.0.
 
-use crate::dialogs::{factor_prompt, password_prompt};
 use chat_protocol::accounts::AccountRequest;
 use chat_protocol::requests::WayIn;
 use chat_protocol::requests::{
@@ -11,6 +10,7 @@ use chat_protocol::server::RoomInfo;
 use chat_protocol::{ClientFrame, ErrorCode, ServerFrame};
 
 use super::{responses, retention, team};
+use crate::dialogs::{factor_prompt, password_prompt};
 use crate::model::event::Effect;
 use crate::model::room::Membership;
 use crate::model::state::extensions::{Asked, Purpose};

@@ -59,7 +59,7 @@ pub fn draw_password(
     buffer: &mut Buffer,
 ) -> Option<Position> {
     let titles = match prompt.purpose {
-        _ if prompt.first.is_some() => ("the same password again", "goes on", "cancels"),
+        _ if prompt.first.is_some() => ("once more", "goes on", "cancels"),
         PasswordPurpose::SignIn { .. } => ("password", "signs in", "cancels"),
         PasswordPurpose::Current => ("current password", "goes on", "cancels"),
         PasswordPurpose::Ticket { .. } => ("choose a password", "joins", "cancels"),

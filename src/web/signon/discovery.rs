@@ -182,8 +182,9 @@ mod tests {
 
     #[test]
     fn the_provider_must_call_itself_as_the_operator_does() {
-        let error = endpoints("issuer", json!("https://id.example.org/o/chat")).unwrap_err();
-        assert!(error.ends_with("calls itself https://id.example.org/o/chat"));
+        assert!(endpoints("issuer", json!("https://id.example.org/o/chat")).is_ok());
+        let error = endpoints("issuer", json!("https://id.example.org/o/wiki")).unwrap_err();
+        assert!(error.ends_with("calls itself https://id.example.org/o/wiki"));
     }
 
     #[test]

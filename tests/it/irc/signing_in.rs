@@ -11,6 +11,7 @@ use tokio_rustls::TlsConnector;
 
 use super::Chat;
 use super::client::{Irc, has, text};
+use crate::access::Authenticator;
 use crate::moderation::at_shell;
 use crate::people_support::{PASSWORD, accepted};
 use crate::programs::{Workspace, path_str};
@@ -178,4 +179,33 @@ async fn a_stopping_bridge_says_so() {
         irc.line("ERROR ").await,
         "ERROR :the bridge is being stopped"
     );
+}
+
+#[tokio::test]
+async fn a_members_nick_command_renames_nobody_and_a_saved_sign_in_outlives_a_rename() {
+    let chat = Chat::start();
+    let _carol = chat.member("carol").await;
+    let mut irc = chat.irc_member("carol", PASSWORD, "").await;
+    assert!(has(&irc.ask("NICK carol_away").await, " 447 carol "));
+    irc.send("PRIVMSG *chat :rename caro").await;
+    irc.line(" NICK caro").await;
+    let mut saved = chat.connect().await;
+    saved.send(&format!("PASS :{PASSWORD}")).await;
+    assert!(has(&saved.register("carol", "").await, " 001 caro "));
+}
+
+#[tokio::test]
+async fn with_two_factor_authentication_a_token_signs_in_and_the_password_does_not() {
+    let chat = Chat::start();
+    let mut carol = chat.member("carol").await;
+    Authenticator::set_up(&mut carol).await;
+    let mut irc = chat.connect().await;
+    irc.send(&format!("PASS :{PASSWORD}\nNICK carol\nUSER u 0 * :U"))
+        .await;
+    assert!(irc.line(" 464 ").await.contains("token"));
+    let code = accepted(&mut carol, json!({"type": "ticket", "for": "device"})).await;
+    let mut irc = chat
+        .irc_member("carol", code["ticket"].as_str().unwrap(), "")
+        .await;
+    assert!(has(&irc.ask("WHOIS carol").await, " 311 carol carol "));
 }

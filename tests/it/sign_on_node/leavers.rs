@@ -260,3 +260,27 @@ async fn sessions_are_warned_from_three_days_before_the_limit_until_the_next_sig
     carol.next_where("the end of the warning", taken_back).await;
     node.stop().await;
 }
+
+#[tokio::test]
+async fn a_direct_message_tells_a_member_that_their_sign_on_runs_out() {
+    let TestNode { node, folder } = node_in_the_past(12 * DAY_US).await;
+    let token = sign_on(&node, "carol").await.session["token"].clone();
+    node.stop().await;
+    let (space, config) = (Workspace::new(), config(&folder));
+    let secret = space.path("secret");
+    std::fs::write(&secret, crate::support::test_secret_text(b's')).unwrap();
+    std::fs::rename(config.data, space.path("n1")).unwrap();
+    let node = space.node(
+        "n1",
+        &["--secret-file", path_str(&secret), "--alarm-minute", "400"],
+    );
+    let mut carol = Client::connect(node.address().parse().unwrap()).await;
+    carol.user_join(json!({"token": token})).await;
+    wait_until("the reminder comes", async || {
+        let told = carol
+            .request(json!({"type": "history", "room": "@alarms"}))
+            .await;
+        told.to_string().contains("runs out within three days")
+    })
+    .await;
+}

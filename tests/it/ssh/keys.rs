@@ -5,7 +5,10 @@ use serde_json::{Value, json};
 use super::support::{
     PASSWORD_PROMPT, Person, SshBridge, assert_signed_in_as, node_and_bridge, quit,
 };
-use crate::people_support::{PASSWORD, accepted, ranked};
+use crate::access::Authenticator;
+use crate::cluster::wait_until;
+use crate::moderation::at_shell;
+use crate::people_support::{PASSWORD, accepted, data, ranked};
 use crate::support::{Client, TestNode};
 
 async fn ssh_device(member: &mut Client) -> Value {
@@ -114,7 +117,7 @@ async fn a_closed_chat_shows_an_unknown_key_nothing_until_it_has_an_invitation()
     let invitation = accepted(&mut owner, json!({"type": "ticket", "for": "invite"})).await;
     terminal.say(&format!("/code {}", invitation["ticket"].as_str().unwrap()));
     terminal.wait_for_text("choose a password");
-    terminal.say(PASSWORD);
+    terminal.choose_password(PASSWORD);
     terminal.wait_for_text("Remember this SSH key?");
     terminal.press("y");
     terminal.wait_for_text("the plan is secret");
@@ -129,4 +132,35 @@ async fn the_twenty_first_key_is_not_tried_and_the_person_gets_in_as_a_stranger(
     sam.add_first_key("ed25519");
     sam.run(&bridge, &["tail", "lobby"])
         .assert_error(1, &["ssh"]);
+}
+
+#[tokio::test(flavor = "multi_thread")]
+async fn a_password_needs_a_code_and_a_remembered_key_does_not() {
+    let (node, bridge) = node_and_bridge().await;
+    let app = Authenticator::set_up(&mut ranked(&node, "alice", "member").await).await;
+    let alice = Person::new("alice", &bridge).await;
+    let mut terminal = alice.open(&bridge);
+    terminal.wait_for_text(PASSWORD_PROMPT);
+    terminal.say(PASSWORD);
+    terminal.wait_for_text("authenticator app");
+    terminal.say(&app.next_code());
+    terminal.wait_for_text("SHA256:");
+    terminal.press("y");
+    terminal.wait_for_text("is remembered");
+    quit(terminal);
+    assert_signed_in_as(&mut alice.open(&bridge), "alice");
+}
+
+#[tokio::test(flavor = "multi_thread")]
+async fn erasing_a_person_removes_their_drafts_from_the_bridge() {
+    let (node, bridge) = node_and_bridge().await;
+    let _member = ranked(&node, "alice", "member").await;
+    quit(Person::new("alice", &bridge).await.sign_in(&bridge, true));
+    assert_eq!(bridge.key_folders(), 1);
+    at_shell(
+        data(&node),
+        json!({"type": "erase", "user": "alice", "confirm": true}),
+    )
+    .await;
+    wait_until("the folder is gone", async || bridge.key_folders() == 0).await;
 }

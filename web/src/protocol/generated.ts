@@ -455,7 +455,7 @@ alarms: Array<AlarmCount>,
 /**
  * The kinds of this node's own alarms.
  */
-own: Array<string>, } | { "type": "audit_log", entries: Array<AuditRecord>, more: boolean, } | { "type": "banned" } & Banned | { "type": "ways_in", ways: Array<WayIn>, next?: string, } | { "type": "access_ended", ended: Array<string>, more: number, } | { "type": "second_factor" } & FactorStatus | { "type": "second_factor_policy" } & FactorPolicy | { "type": "second_factor_needed", 
+own: Array<string>, } | { "type": "audit_log", entries: Array<AuditRecord>, more: boolean, } | { "type": "banned" } & Banned | { "type": "ways_in", ways: Array<WayIn>, next?: string, } | { "type": "access_ended", ended: Array<string>, more: number, nodes: Array<UnconfirmedNode>, } | { "type": "second_factor" } & FactorStatus | { "type": "second_factor_policy" } & FactorPolicy | { "type": "second_factor_needed", 
 /**
  * Present if the chat requires a second factor, and the person has none yet.
  */
@@ -1504,7 +1504,7 @@ export const FRAME_CHECKS = {
   audit_log: check.objectOf({ entries: check.arrayOf(isAuditRecord), more: check.boolean, re: check.optional(isRe) }),
   banned: check.objectOf({ user: check.text, open: check.boolean, invitations: isEndedInvitations, apps: check.arrayOf(check.text), stopped_apps: check.arrayOf(check.text), nodes: check.arrayOf(isUnconfirmedNode), re: check.optional(isRe) }),
   ways_in: check.objectOf({ ways: check.arrayOf(isWayIn), next: check.optional(check.text), re: check.optional(isRe) }),
-  access_ended: check.objectOf({ ended: check.arrayOf(check.text), more: check.number, re: check.optional(isRe) }),
+  access_ended: check.objectOf({ ended: check.arrayOf(check.text), more: check.number, nodes: check.arrayOf(isUnconfirmedNode), re: check.optional(isRe) }),
   second_factor: check.objectOf({ on: check.boolean, recovery_codes_left: check.number, due: check.boolean, has_password: check.boolean, setup: check.optional(isFactorSetup), re: check.optional(isRe) }),
   second_factor_policy: check.objectOf({ required: check.boolean, with: check.number, without: check.number, names: check.arrayOf(check.text), re: check.optional(isRe) }),
   second_factor_needed: check.objectOf({ setup: check.optional(isFactorSetup), re: check.optional(isRe) }),

@@ -3,10 +3,6 @@
 use std::collections::{BTreeMap, BTreeSet, HashMap};
 use std::sync::Arc;
 
-use super::second_factors::SecondFactors;
-use super::secrets::{Made, Secrets};
-use super::tickets::{Ticket, TicketEnding};
-use super::ways_in::Way;
 use chat_protocol::accounts::Access;
 use chat_protocol::fact::extensions::ExtensionChange;
 use chat_protocol::fact::targets::PushKey;
@@ -21,10 +17,14 @@ use super::lost_passwords::LostPasswords;
 use super::personal_settings::PersonalSettings;
 use super::private_rooms::PrivateRooms;
 use super::retention::Retention;
+use super::second_factors::SecondFactors;
+use super::secrets::{Made, Secrets};
 use super::sign_ons::SignOns;
 use super::sign_outs::SignOuts;
 use super::ssh_keys::SshKeys;
 use super::team::Team;
+use super::tickets::{Ticket, TicketEnding};
+use super::ways_in::Way;
 
 /// How long a member's former name stays reserved after the member has chosen another one, in microseconds: 90 days.
 pub(super) const FORMER_NAME_US: i64 = 90 * 24 * 3600 * 1_000_000;

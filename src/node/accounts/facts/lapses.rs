@@ -1,13 +1,13 @@
 //! A member who has not signed on for too long *lapses*: a node removes them, and their next sign-on lifts that. Only
 //! somebody else's sign-on causes a lapse, so nobody is removed while the provider is down.
 
-use super::sign_ons::is_same_issuer;
 use chat_protocol::fact::extensions::ExtensionChange;
 use chat_protocol::fact::{Change, Rank};
 use chat_protocol::{ChangeErasure, Ts, Uid};
 
 use super::accounts::Accounts;
 use super::decide::Decision;
+use super::sign_ons::is_same_issuer;
 use super::sign_outs::SignedOut;
 
 const HOUR_US: i64 = 3600 * 1_000_000;

@@ -37,7 +37,7 @@ pub struct Replacement {
     pub device: Ts,
     /// When this device first replaced the lost password. Only a device that signed in with a password set before this
     /// time can undo the replacement. The time stays the same if this device replaces the password again.
-    since: Ts,
+    pub(crate) since: Ts,
     /// Until this time, the user's other devices can undo the new password.
     pub until: Ts,
 }

@@ -2,7 +2,6 @@
 
 use std::sync::Arc;
 
-use super::secrets::Made;
 use chat_protocol::fact::Change;
 use chat_protocol::fact::extensions::{ExtensionChange, Ignored};
 use chat_protocol::fact::targets::{PushKey, Target, TargetId};
@@ -12,6 +11,7 @@ use chat_protocol::{ChangeExt, Ts, Uid};
 use super::accounts::Accounts;
 use super::decide::{Decision, Decisions};
 use super::history::Subject;
+use super::secrets::Made;
 use super::{DeviceSignIn, Facts, SignedOut};
 
 #[derive(Clone, Debug, Default, PartialEq)]

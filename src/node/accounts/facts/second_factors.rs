@@ -3,7 +3,6 @@
 use std::collections::HashMap;
 use std::sync::Arc;
 
-use super::ways_in::Way;
 use chat_protocol::fact::Fact;
 use chat_protocol::fact::extensions::{ExtensionChange, UsedCode};
 use chat_protocol::{ChangeExt, Uid};
@@ -11,6 +10,7 @@ use chat_protocol::{ChangeExt, Uid};
 use super::accounts::Accounts;
 use super::decide::Decisions;
 use super::secrets::Made;
+use super::ways_in::Way;
 
 #[derive(Debug, Default, PartialEq)]
 pub(crate) struct SecondFactors {

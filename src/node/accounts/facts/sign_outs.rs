@@ -3,13 +3,13 @@
 use std::collections::BTreeSet;
 use std::sync::Arc;
 
-use super::ways_in::Way;
 use chat_protocol::accounts::Access;
 use chat_protocol::fact::{Change, Fact};
 use chat_protocol::{Ts, Uid};
 
 use super::accounts::{Account, Accounts, AppAccount};
 use super::decide::{Decision, Decisions, Register};
+use super::ways_in::Way;
 
 /// When a device signed in, and with which password.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]

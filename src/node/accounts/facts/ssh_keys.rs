@@ -3,7 +3,6 @@
 
 use std::collections::BTreeMap;
 
-use super::secrets::Made;
 use chat_protocol::bridge::ssh_session::KeyFingerprint;
 use chat_protocol::fact::Change;
 use chat_protocol::fact::extensions::ExtensionChange;
@@ -12,6 +11,7 @@ use chat_protocol::{ChangeExt, Uid};
 use super::accounts::Accounts;
 use super::decide::{Decision, Decisions};
 use super::history::Subject;
+use super::secrets::Made;
 use super::{DeviceSignIn, Facts};
 
 /// Each user's ties, the oldest first.

@@ -3,7 +3,6 @@
 use std::collections::BTreeSet;
 use std::sync::Arc;
 
-use super::secrets::Made;
 use chat_protocol::fact::{Change, Rank};
 use chat_protocol::{FactExt, Ts, Uid, UserName};
 
@@ -16,6 +15,7 @@ use super::imported_people::ImportedPeople;
 use super::lapses::{is_only_lapsed, was_banned_when_erased};
 use super::personal_settings::{PersonalSettings, push_keys};
 use super::retention::Retention;
+use super::secrets::Made;
 use super::team::Team;
 
 /// The work that is left of an update.

@@ -134,7 +134,8 @@ impl Accounts {
     ) -> Vec<Change> {
         let mut changes = Vec::new();
         if occasion.needs_change(Way::Devices) {
-            let (uid, kept) = (uid.clone(), device.unwrap_or_default());
+            // No device has signed in at this very microsecond.
+            let (uid, kept) = (uid.clone(), device.unwrap_or(now));
             changes.push(Change::OtherDevicesSignedOut { uid, kept });
         }
         let way_of = |by_password| {

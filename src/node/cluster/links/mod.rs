@@ -22,7 +22,6 @@ use std::sync::atomic::{AtomicBool, AtomicU64, Ordering};
 use std::sync::{Arc, Mutex, MutexGuard, OnceLock};
 use std::time::Duration;
 
-use crate::support::version_gate::VersionGate;
 use chat_common::lock::lock;
 use chat_common::spawn::SpawnBoxed;
 use chat_protocol::peer::{
@@ -32,6 +31,8 @@ use chat_protocol::version::PEER_PROTOCOL_WITH_REQUIREMENT;
 use chat_protocol::{Origin, Ts};
 use dial::{AddressBook, DialSource, PeerIdentity};
 use handshake::LinkDirection;
+
+use crate::support::version_gate::VersionGate;
 pub use listen::{SEARCHED_PORTS, bind_listener};
 pub use outbox::LinkOut;
 pub use ping_stats::PingStats;

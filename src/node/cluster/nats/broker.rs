@@ -4,7 +4,6 @@ use std::net::IpAddr;
 use std::sync::{Arc, Mutex};
 use std::time::{Duration, Instant};
 
-use super::subjects;
 use async_nats::connection::State;
 use async_nats::{Client, Request, RequestErrorKind, Subscriber};
 use chat_common::lock::lock;
@@ -16,6 +15,7 @@ use super::cipher::Cipher;
 use super::connection_log::ConnectionLog;
 use super::connector::{self, Connector};
 use super::server::NatsServer;
+use super::subjects;
 use crate::replicator::EngineError;
 
 /// Pause between two searches for another server, while the node's own is shutting down.

@@ -8,14 +8,15 @@
 //! Once the chat requires a version, the version byte is the data format, and a part of the key. So older nodes read
 //! nothing, and what they publish is dropped. A node that is new enough takes the format from the first such message.
 
-use crate::support::version_gate::VersionGate;
-use chat_protocol::version::NEWEST_FORMAT;
 use std::sync::Arc;
 
 use bytes::Bytes;
 use chat_protocol::SecretKeys;
 use chat_protocol::cluster_secret::Secret;
+use chat_protocol::version::NEWEST_FORMAT;
 use ring::aead::{Aad, CHACHA20_POLY1305, LessSafeKey, NONCE_LEN, Nonce, UnboundKey};
+
+use crate::support::version_gate::VersionGate;
 
 const VERSION: u8 = 1;
 const SALT_BYTES: usize = 24;
@@ -110,6 +111,21 @@ mod tests {
         assert_eq!(cipher(b'a').open("one", &message).unwrap(), b"a secret");
         assert_eq!(cipher(b'b').open("one", &message), None);
         assert_eq!(cipher(b'a').open("other", &message), None);
+    }
+
+    #[test]
+    fn a_raised_format_spreads_and_shuts_out_the_messages_of_older_nodes() {
+        let (first, second) = (cipher(b'a'), cipher(b'a'));
+        let old = second.seal("one", b"before").unwrap();
+        first.gate.raise_format(NEWEST_FORMAT);
+        let new = first.seal("one", b"after").unwrap();
+        // Versions up to 0.3.0 know one key, and would read the message if only its first byte had changed.
+        assert_eq!(second.open("one", &[&[VERSION], &new[1..]].concat()), None);
+        assert_eq!(second.open("one", &new).unwrap(), b"after");
+        for node in [first, second] {
+            assert_eq!(node.open("one", &old), None);
+            assert!(node.is_outdated("one", &old));
+        }
     }
 
     #[test]

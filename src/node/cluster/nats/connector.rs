@@ -188,10 +188,14 @@ impl Connector {
                 ready(credentials.answer(&nonce).map_err(AuthError::new))
             }),
         };
+        // All servers get the same login, so one `tls://` URL asks for TLS at all of them.
+        let options = if self.addresses.iter().any(ServerAddr::tls_required) {
+            options.require_tls(true)
+        } else {
+            options.tls_optional()
+        };
         options
             .name(format!("chat-node {}", self.node))
-            // All servers get the same login, so one `tls://` URL asks for TLS at all of them.
-            .require_tls(self.addresses.iter().any(ServerAddr::tls_required))
             .tls_client_config(authorities::client_config())
             // Servers advertise addresses that may not be reachable from here, and each wrong one delays a reconnect.
             .ignore_discovered_servers()

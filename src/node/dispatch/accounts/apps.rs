@@ -2,7 +2,6 @@
 
 use std::sync::Arc;
 
-use crate::accounts::facts::app_ending;
 use chat_protocol::accounts::{APP_TOKEN_PREFIX, AccountAnswer, TicketCode, UserRef};
 use chat_protocol::fact::{Author, Change, Rank, TokenId};
 use chat_protocol::limits::APP_ROOMS_MAX;
@@ -12,6 +11,7 @@ use chat_protocol::{ErrorCode, Refusal, RoomKey, RoomName, RoomNameExt, RoomRef,
 use super::moderation::{end_access, wait_for_confirmations};
 use super::tickets::{hash_of, hashes_of, random_code, random_uid};
 use super::{AccountOutcome, Actor, find_user, forbidden};
+use crate::accounts::facts::app_ending;
 use crate::shared::Shared;
 
 /// Number of characters of a token after [`APP_TOKEN_PREFIX`]. Each character contains 5 random bits.

@@ -2,7 +2,6 @@
 
 use std::time::Duration;
 
-use crate::accounts::facts::Occasion;
 use chat_protocol::accounts::DeviceInfo;
 use chat_protocol::fact::{Author, Change, Rank};
 use chat_protocol::limits::{ABANDONED_DEVICE_SIGN_INS, DEVICE_IN_USE_US, DEVICES_MAX};
@@ -13,6 +12,7 @@ use chat_protocol::{Refusal, Ts, Uid};
 use super::moderation::end_access;
 use super::password::undo_until;
 use super::{AccountOutcome, forbidden, ssh_keys};
+use crate::accounts::facts::Occasion;
 use crate::dispatch::pages::{self, Page};
 use crate::dispatch::{RequestContext, RequestError};
 use crate::session::{Answer, Effect};

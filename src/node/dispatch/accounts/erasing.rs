@@ -1,14 +1,14 @@
 //! `erase`: removes a person, and erases their messages, reactions and devices on all nodes.
 
-use super::ways_in::removal_endings;
-use crate::accounts::facts::Occasion;
 use chat_protocol::accounts::UserRef;
 use chat_protocol::fact::{Change, Rank};
 use chat_protocol::requests::{EndedInvitations, Erased, ExtensionBody};
 use chat_protocol::{ChangeErasure, ErrorCode, Refusal, Uid};
 
 use super::moderation::wait_for_confirmations;
+use super::ways_in::removal_endings;
 use super::{Actor, find_person, forbidden};
+use crate::accounts::facts::Occasion;
 use crate::shared::Shared;
 
 /// Counts what the person has left and, if `is_confirmed`, erases it. Answers when this node has erased its rows.

@@ -4,7 +4,6 @@ use std::collections::HashSet;
 use std::sync::Arc;
 use std::time::Duration;
 
-use super::ways_in::removal_endings;
 use chat_protocol::accounts::{
     Access, AccountAnswer, NewTicket, PersonInfo, UnconfirmedNode, UserRef,
 };
@@ -13,6 +12,7 @@ use chat_protocol::limits::SERVER_LINE_BYTES_MAX;
 use chat_protocol::requests::{Banned, ExtensionBody, sort_people};
 use chat_protocol::{Refusal, Ts, Uid, UserName};
 
+use super::ways_in::removal_endings;
 use super::{AccountOutcome, Actor, find_person, find_user, forbidden, tickets};
 use crate::AccountsExt;
 use crate::accounts::facts::{Accounts, DeviceSignIn, Occasion};

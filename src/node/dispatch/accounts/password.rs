@@ -4,7 +4,6 @@ use std::net::IpAddr;
 use std::sync::Arc;
 use std::time::Duration;
 
-use super::second_factor;
 use chat_protocol::fact::{Author, Change, PasswordHash};
 use chat_protocol::password::Password;
 use chat_protocol::{ErrorCode, Refusal, ServerFrame, Ts, UserName};
@@ -12,6 +11,7 @@ use chat_protocol::{PasswordExt, server};
 use tokio::time::{Instant, sleep};
 
 use super::moderation::{end_access, wait_for_confirmations};
+use super::second_factor;
 use crate::accounts::facts::{NotReplaced, Occasion};
 use crate::accounts::failed_sign_ins::password_change_key;
 use crate::dispatch::login::session_frame;
@@ -69,9 +69,15 @@ pub(super) async fn undo(context: RequestContext) -> Result<Answer, RequestError
     });
     match replacement {
         Some(replacement) => {
+            // Whoever has replaced the password could also turn on a second factor, and so lock the member out.
+            let factor = shared.accounts.look(|it| it.second_factor(uid).cloned());
+            let factor = factor.filter(|it| it.made.fact.ts > replacement.since);
+            let removal = factor.map(|_| second_factor::removal(uid));
             let (uid, device) = (uid.clone(), replacement.device);
-            let undone = Change::PasswordUndone { uid, device };
-            end_access(shared, by, vec![undone]).await?;
+            let changes = [Change::PasswordUndone { uid, device }]
+                .into_iter()
+                .chain(removal);
+            end_access(shared, by, changes.collect()).await?;
         }
         // The reset is already undone: by another device, or by an earlier attempt whose answer was lost.
         None if is_undone => {}

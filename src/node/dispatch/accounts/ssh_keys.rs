@@ -10,8 +10,8 @@ use chat_protocol::soft::DeviceRecord;
 use chat_protocol::{Refusal, Uid};
 
 use super::forbidden;
+use super::second_factor::{check_token, issue_token};
 use crate::SharedCatchUp;
-use crate::dispatch::login::check_device;
 use crate::shared::Shared;
 
 /// # Errors
@@ -41,12 +41,12 @@ fn token_of(shared: &Shared, key: &KeyFingerprint) -> Option<String> {
         claimed_at: now,
         last_seen: now,
     });
-    Some(shared.tokens.renew(&record, now, sign_in))
+    Some(issue_token(shared, &shared.tokens, &record, sign_in))
 }
 
 async fn tie(shared: &Shared, key: &KeyFingerprint, token: &str) -> Result<(), Refusal> {
     let last_seen = |uid: &Uid| shared.people().names.last_seen(uid);
-    let user = check_device(shared, shared.tokens.check(token, shared.now(), last_seen)?)?;
+    let user = check_token(shared, &shared.tokens, token, last_seen)?;
     let (uid, sign_in) = (user.uid, user.sign_in);
     let (rank, is_tied, sign_outs) = shared.accounts.look(|accounts| {
         let current = accounts.ssh_key_tie(key);

@@ -1,15 +1,12 @@
-//! `ways_in` and `end_access`: all that acts as a member beside their devices, and its end. Also the end of everybody's
-//! access after an operator has left.
+//! `ways_in` and `end_access`: all that acts as a member beside their devices, and its end.
 
-use chat_common::outbound::Destination;
-use chat_protocol::control::EndedAccess;
 use chat_protocol::fact::extensions::ExtensionChange;
-use chat_protocol::fact::{Author, Change, Rank, TicketId, TicketPurpose};
+use chat_protocol::fact::{Author, Change, TicketId, TicketPurpose};
 use chat_protocol::notify::TargetKind;
 use chat_protocol::requests::{EndedInvitations, ExtensionBody, WayIn};
-use chat_protocol::{Refusal, RoomKey, Ts, Uid};
+use chat_protocol::{Refusal, RoomKey, Uid};
 
-use super::moderation::{end_access, wait_for_confirmations};
+use super::moderation::wait_for_confirmations;
 use super::tickets::{MINUTE_US, short_id};
 use super::{Actor, forbidden};
 use crate::accounts::facts::{Accounts, Occasion, Ticket, Way, app_ending, link_ending};
@@ -22,9 +19,6 @@ const AFTER_PASSWORD_US: i64 = 10 * MINUTE_US;
 
 /// Maximum entries that the answer to `end_access` names.
 const NAMED_MAX: usize = 100;
-
-/// Maximum members in one fact, which has to fit into a frame between nodes.
-const PER_FACT_MAX: usize = 500;
 
 /// A way in, and the changes that end it.
 struct Entry(WayIn, Vec<Change>);
@@ -69,7 +63,10 @@ pub(in crate::dispatch) async fn end(
         }
         None => all_endings(context)?,
     };
-    end_access(shared, Author::Self_ { uid: uid.clone() }, changes).await?;
+    shared
+        .decide(Author::Self_ { uid: uid.clone() }, "", changes)
+        .await?;
+    let nodes = wait_for_confirmations(shared).await;
     let left = entries(context)?;
     before.retain(|Entry(way, _)| left.iter().all(|Entry(other, _)| other.id != way.id));
     Ok(ExtensionBody::AccessEnded {
@@ -79,6 +76,7 @@ pub(in crate::dispatch) async fn end(
             .take(NAMED_MAX)
             .map(|Entry(way, _)| way.text)
             .collect(),
+        nodes,
     })
 }
 
@@ -203,71 +201,4 @@ pub(super) fn removal_endings(
         }
         (accounts.endings(occasion, uid, None, now), ended)
     })
-}
-
-/// Ends all that somebody with the former secret can have made or copied.
-///
-/// # Errors
-/// `forbidden`, while the node has the former secret; `unavailable`.
-pub(crate) async fn end_everybodys(
-    shared: &Shared,
-    is_dry_run: bool,
-) -> Result<EndedAccess, Refusal> {
-    if shared.config.secret.former().is_some() {
-        let message = "this node still accepts the former secret: restart all nodes without --former-secret-file first";
-        return Err(forbidden(message.to_owned()));
-    }
-    shared.check_facts_possible()?;
-    let now = shared.now();
-    let (mut ended, facts) = shared
-        .accounts
-        .look(|it| (summary(it), everybodys_endings(it, now)));
-    if !is_dry_run {
-        for changes in facts {
-            shared
-                .decide(Author::Machine, "a new secret", changes)
-                .await?;
-        }
-        let nodes = wait_for_confirmations(shared).await.into_iter();
-        ended.nodes = nodes.map(|node| node.name).collect();
-    }
-    Ok(ended)
-}
-
-fn members(accounts: &Accounts) -> impl Iterator<Item = &Uid> {
-    let members = accounts.users().filter(|(_, it)| it.password.is_some());
-    members
-        .map(|(uid, _)| uid)
-        .filter(|uid| !accounts.erased.contains(uid))
-}
-
-/// Returns the changes of several facts.
-fn everybodys_endings(accounts: &Accounts, now: Ts) -> Vec<Vec<Change>> {
-    let mut groups = vec![vec![ExtensionChange::SecretsRetired {}.into_change()]];
-    groups
-        .extend(members(accounts).map(|uid| accounts.endings(Occasion::NewSecret, uid, None, now)));
-    // An outgoing webhook needs no secret to pass a room on.
-    let forwards = accounts.forwards.iter().map(|(name, _)| name.clone());
-    groups.extend(forwards.map(|name| vec![Change::Forward { name, to: None }]));
-    groups.chunks(PER_FACT_MAX).map(<[_]>::concat).collect()
-}
-
-fn summary(accounts: &Accounts) -> EndedAccess {
-    let name = |uid: &Uid| accounts.get(uid)?.name.clone();
-    let leaders = members(accounts)
-        .filter(|uid| accounts.rank(uid) >= Rank::Administrator && !accounts.is_removed(uid));
-    let forwards = accounts.forwards.iter().map(|(name, webhook)| {
-        let to = Destination::parse(&webhook.url, &[]).map(|it| it.host().to_owned());
-        format!("{name}: {} to {}", webhook.room, to.unwrap_or_default())
-    });
-    EndedAccess {
-        members: members(accounts).count(),
-        second_factors: members(accounts)
-            .filter(|uid| accounts.second_factor(uid).is_some())
-            .count(),
-        apps: accounts.apps().filter_map(|(uid, _)| name(uid)).collect(),
-        outgoing_webhooks: forwards.collect(),
-        administrators: leaders.filter_map(name).collect(),
-        nodes: Vec::new(),
-    }
 }

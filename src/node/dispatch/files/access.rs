@@ -9,6 +9,7 @@ use super::FileRequest;
 use crate::accounts::facts::DeviceSignIn;
 use crate::accounts::tokens::{TokenUser, Tokens};
 use crate::dispatch::accounts::app_of_token;
+use crate::dispatch::accounts::second_factor;
 use crate::dispatch::login::check_device;
 use crate::shared::Shared;
 
@@ -53,7 +54,7 @@ pub(super) fn check_token(
     token: &str,
 ) -> Result<TokenUser, Refusal> {
     let last_seen = |uid: &Uid| shared.people().names.last_seen(uid);
-    check_device(shared, tokens.check(token, shared.now(), last_seen)?)
+    second_factor::check_token(shared, tokens, token, last_seen)
 }
 
 pub(super) fn no_token() -> Refusal {

@@ -9,6 +9,7 @@ use http::{StatusCode, header};
 use super::access::{bearer, check_token, no_token};
 use super::{FileRequest, FileResponse, response, set_header};
 use crate::accounts::tokens::{TokenUser, Tokens};
+use crate::dispatch::accounts::second_factor::issue_token;
 
 /// Handles `POST /files/pass`.
 pub(super) fn set(request: &FileRequest) -> Result<FileResponse, Refusal> {
@@ -20,7 +21,7 @@ pub(super) fn set(request: &FileRequest) -> Result<FileResponse, Refusal> {
         claimed_at: user.claimed_at,
         last_seen: now,
     };
-    let pass = passes(request).renew(&record, now, user.sign_in);
+    let pass = issue_token(&request.shared, &passes(request), &record, user.sign_in);
     Ok(with_cookie(request, &pass))
 }
 

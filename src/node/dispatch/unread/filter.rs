@@ -1,6 +1,5 @@
 //! Whose messages a user sees, and by which words others call the user.
 
-use crate::shared::Shared;
 use chat_markup::{Calls, group_words};
 use chat_protocol::accounts::UserRef;
 use chat_protocol::limits::{IGNORED_MAX, KEYWORD_CHARS_MAX, KEYWORDS_MAX};
@@ -8,6 +7,7 @@ use chat_protocol::text::parse_line;
 use chat_protocol::{NameKey, Refusal, Uid, UserName, UserNameExt};
 
 use crate::dispatch::RequestContext;
+use crate::shared::Shared;
 use crate::store::ScannedMessage;
 
 pub(in crate::dispatch) struct MessageFilter {

@@ -104,7 +104,7 @@ fn other_issuers(accounts: &Accounts, issuer: &str) -> Vec<Alarm> {
             "the bridge uses {issuer}, and takes those who sign on at {former} for strangers; members: {count}"
         );
         let fix = format!(
-            "chat signon --move {former} {issuer}     # if it is the same provider\n\
+            "chat signon --move {former} --to {issuer}     # if it is the same provider\n\
              chat signon --unlink NAME     # otherwise, for each of them"
         );
         Alarm::new(AlarmKind::IssuerChanged, text)

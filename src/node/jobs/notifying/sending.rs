@@ -6,7 +6,6 @@ use std::sync::atomic::Ordering::Relaxed;
 use std::sync::{Arc, Mutex, Weak};
 use std::time::Duration;
 
-use crate::dispatch::count_calls;
 use chat_common::lock::lock;
 use chat_protocol::notify::{NotifyLevel, TargetKind};
 use chat_protocol::register::Register;
@@ -19,6 +18,7 @@ use tokio::sync::{Semaphore, mpsc};
 
 use super::noting::{is_open, is_paused_at};
 use super::recording::Recording;
+use crate::dispatch::count_calls;
 use crate::notify::{Attempt, Audience, Content, Excerpt, FailureKind, Note};
 use crate::shared::Shared;
 use crate::store::{Reader, StoreError};

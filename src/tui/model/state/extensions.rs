@@ -4,7 +4,6 @@
 use std::collections::HashMap;
 use std::sync::Arc;
 
-use crate::model::factor_prompt::FactorExchange;
 use chat_client::Command;
 use chat_client::extensions::AnyCommand;
 use chat_protocol::accounts::AccountRequest;
@@ -18,6 +17,7 @@ use chat_protocol::{ClientFrame, MessageId, Re, RoomRef, Ts, Uid, VersionVector}
 
 use super::{PendingRequest, State};
 use crate::model::event::Effect;
+use crate::model::factor_prompt::FactorExchange;
 use crate::model::message_list::ListKind;
 use crate::model::outcome::Outcome;
 

@@ -2,7 +2,7 @@
 import { createSignal, For, Match, onMount, Show, Switch, type JSX } from "solid-js";
 import { repairPush } from "../../browser/push";
 import { isAdministrator } from "../../machine/people/personActions";
-import type { FactorStatus, WayIn } from "../../protocol/generated";
+import type { FactorStatus, UnconfirmedNode, WayIn } from "../../protocol/generated";
 import { sanitizeLine } from "../../text/sanitize";
 import { useChat } from "../context";
 import {
@@ -15,6 +15,7 @@ import {
   useRequests,
   WARNING_BUTTON,
 } from "../parts/accountParts";
+import { UnconfirmedNodes } from "../parts/UnconfirmedNodes";
 import { PasswordForm } from "./PasswordDialog";
 
 export function SecureAccountDialog(): JSX.Element {
@@ -24,6 +25,7 @@ export function SecureAccountDialog(): JSX.Element {
   const [ways, setWays] = createSignal<WayIn[]>([]);
   const [hasNewPassword, setHasNewPassword] = createSignal(false);
   const [ended, setEnded] = createSignal<string[]>();
+  const [nodes, setNodes] = createSignal<UnconfirmedNode[]>([]);
   const texts = () => ways().map(({ text }) => text);
   const load = async () => {
     const listed = await request("ways_in", { type: "ways_in" });
@@ -34,6 +36,7 @@ export function SecureAccountDialog(): JSX.Element {
   onMount(load);
   const endAll = async () => {
     const answer = await request("access_ended", { type: "end_access" });
+    setNodes(answer?.nodes ?? []);
     // The answer lacks what the new password has ended a moment before.
     if (answer) setEnded([...texts(), ...answer.ended.filter((text) => !texts().includes(text))]);
     // This browser's target has ended with the others.
@@ -47,7 +50,9 @@ export function SecureAccountDialog(): JSX.Element {
     <AccountDialog title="Secure my account">
       <Switch fallback={<LoadProblem text={problem()} retry={load} />}>
         <Match when={ended()}>
-          {(all) => <Result ended={all()} hasApps={ways().some(({ kind }) => kind === "app")} />}
+          {(all) => (
+            <Result ended={all()} nodes={nodes()} hasApps={ways().some(({ kind }) => kind === "app")} />
+          )}
         </Match>
         <Match when={hasNewPassword()}>
           <p role="status" class="mb-2 text-sm">
@@ -86,13 +91,17 @@ export function SecureAccountDialog(): JSX.Element {
   );
 }
 
-function Result(props: { ended: string[]; hasApps: boolean }): JSX.Element {
+function Result(props: { ended: string[]; nodes: UnconfirmedNode[]; hasApps: boolean }): JSX.Element {
   const { state } = useChat();
   const close = useClose();
   return (
     <div class="space-y-3 text-sm">
       <p role="status">Done: only this device is signed in. These have ended:</p>
       <Endings label="What has ended" texts={props.ended} />
+      <UnconfirmedNodes
+        nodes={props.nodes}
+        effect="Some servers do not know it yet, and others can still act as you there:"
+      />
       <Show when={props.hasApps}>
         <p>Make the apps and webhooks that you still need again, under “Apps and webhooks” in your menu.</p>
       </Show>

@@ -1,6 +1,6 @@
 //! Tests that applying one fact after the other gives the same accounts as calculating them from all facts.
 
-use chat_protocol::fact::extensions::{ExtensionChange, UndoneImport};
+use chat_protocol::fact::extensions::{ExtensionChange, UndoneImport, UsedCode};
 use chat_protocol::fact::targets::{PushKey, Target, TargetAddress};
 use chat_protocol::fact::{ImportedPerson, TokenId};
 use chat_protocol::notify::TargetText;
@@ -113,6 +113,28 @@ fn change_of_chat() -> impl Strategy<Value = Change> {
     ]
 }
 
+fn change_of_access() -> impl Strategy<Value = Change> {
+    let factor = |(uid, salt)| ExtensionChange::SecondFactor {
+        uid,
+        salt,
+        recovery: Vec::new(),
+    };
+    let change = prop_oneof![
+        (user(), "[ab]").prop_map(factor),
+        (user(), 0..3i64).prop_map(|(uid, step)| ExtensionChange::SecondFactorUsed {
+            uid,
+            code: UsedCode::Step(step)
+        }),
+        user().prop_map(|uid| ExtensionChange::SecondFactorRemoved { uid }),
+        any::<bool>().prop_map(|on| ExtensionChange::SecondFactorRequired { on }),
+        user().prop_map(|uid| ExtensionChange::SignOnLimitKept { uid }),
+        user().prop_map(|uid| ExtensionChange::FormerNameKept { uid }),
+        "[ab]".prop_map(|secret| ExtensionChange::MadeWithSecret { secret }),
+        Just(ExtensionChange::SecretsRetired {}),
+    ];
+    change.prop_map(ExtensionChange::into_change)
+}
+
 fn target((uid, id, device): (Uid, Uid, Option<Ts>)) -> Change {
     let target = |signed_in_at| Target {
         address: TargetAddress::Ntfy {
@@ -156,7 +178,8 @@ fn event() -> impl Strategy<Value = Event> {
         3 => (select(&USERS[..4]), select(&RANKS[1..]))
             .prop_map(|(name, rank)| Author::Rank { uid: uid(name), rank }),
     ];
-    let changes = proptest::collection::vec(prop_oneof![change_of_user(), change_of_chat()], 1..3);
+    let change = prop_oneof![3 => change_of_user(), 3 => change_of_chat(), 1 => change_of_access()];
+    let changes = proptest::collection::vec(change, 1..3);
     prop_oneof![
         12 => (0..3usize, author, changes).prop_map(|(node, by, changes)| Event::Decide(node, by, changes)),
         5 => (0..3usize, 0..3usize).prop_map(|(from, to)| Event::Send(from, to)),

@@ -85,8 +85,6 @@ async fn spend(
     // No name has this key. A new password does not end the wait, and a new factor does.
     let guesses = NameKey::from(format!("={uid} {}", factor.salt));
     if let Err(limit) = shared.begin_sign_in(&guesses) {
-        let topic = format!("guesses {}", shared.now().0 / DAY_US);
-        shared.tell_member(uid, &topic, GUESSES_NOTICE).await?;
         let seconds = limit.retry_after_ms.unwrap_or_default().div_ceil(1000);
         let message = format!("too many wrong codes; try again in {seconds} s");
         return Err(Refusal { message, ..limit });
@@ -96,6 +94,10 @@ async fn spend(
     let Some(code) =
         code.or_else(|| totp::find_recovery_code(&factor.salt, &factor.recovery, typed))
     else {
+        if shared.has_used_free_tries(&guesses) {
+            let topic = format!("guesses {}", shared.now().0 / DAY_US);
+            shared.tell_member(uid, &topic, GUESSES_NOTICE).await?;
+        }
         return Err(refused(match key {
             Some(_) => "that code is wrong; if the next one is too, check the clock of the phone",
             None => {
@@ -158,9 +160,10 @@ pub(super) fn enrolment(
     id: &str,
     typed: &str,
 ) -> Result<Vec<Change>, Refusal> {
-    let Enrolment { salt, recovery } =
-        Enrolment::parse(id).ok_or_else(|| Refusal::field("setup", "is not the id of a setup"))?;
-    let code = totp::find_step(&shared.config.secret.seed_key(), &salt, typed, shared.now());
+    let key = shared.config.secret.seed_key();
+    let Enrolment { salt, recovery } = Enrolment::parse(&key, id)
+        .ok_or_else(|| Refusal::field("setup", "is not the id of a setup"))?;
+    let code = totp::find_step(&key, &salt, typed, shared.now());
     let code = code.ok_or_else(|| refused("that is not the code which the app shows for this QR code; check the clock of the phone"))?;
     let factor = ExtensionChange::SecondFactor {
         uid: uid.clone(),

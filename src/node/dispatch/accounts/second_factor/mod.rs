@@ -2,8 +2,10 @@
 //!
 //! - `totp` makes and recognises codes.
 //! - `checking` asks for one at a sign-in, and sees that it works once.
+//! - `tokens` keeps out the devices that were not asked.
 
 mod checking;
+mod tokens;
 mod totp;
 
 use std::net::IpAddr;
@@ -16,6 +18,7 @@ use chat_protocol::requests::{ExtensionBody, FactorAction, FactorPolicy, FactorS
 use chat_protocol::version::FOR_SECOND_FACTOR;
 use chat_protocol::{Refusal, Uid};
 pub(in crate::dispatch) use checking::{at_sign_in, check};
+pub(in crate::dispatch) use tokens::{check_token, issue_token};
 
 use super::moderation::{end_access, wait_for_confirmations};
 use super::{Actor, find_user, forbidden};
@@ -188,7 +191,7 @@ async fn set_required(shared: &Shared, actor: &Actor, on: bool) -> Result<(), Re
     end_access(shared, actor.author(), vec![change]).await
 }
 
-fn removal(uid: &Uid) -> Change {
+pub(super) fn removal(uid: &Uid) -> Change {
     ExtensionChange::SecondFactorRemoved { uid: uid.clone() }.into_change()
 }
 

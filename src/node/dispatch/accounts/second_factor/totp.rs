@@ -33,14 +33,18 @@ pub(super) struct Enrolment {
 }
 
 impl Enrolment {
-    pub(super) fn parse(id: &str) -> Option<Enrolment> {
-        let mut parts = id.split('.').map(str::to_owned);
-        let salt = parts.next().filter(|salt| salt.len() == CODE_CHARS)?;
-        let recovery: Vec<String> = parts.collect();
-        let is_whole =
-            recovery.len() == RECOVERY_CODES && recovery.iter().all(|it| it.len() == HASH_CHARS);
-        is_whole.then_some(Enrolment { salt, recovery })
+    pub(super) fn parse(key: &SeedKey, id: &str) -> Option<Enrolment> {
+        let (content, mac) = id.rsplit_once('.')?;
+        let mut parts = content.split('.').map(str::to_owned);
+        let (salt, recovery) = (parts.next()?, parts.collect());
+        (blake3::Hash::from_hex(mac).ok()? == id_mac(key, content))
+            .then_some(Enrolment { salt, recovery })
     }
+}
+
+/// No node stores it. So a salt from a backup is no setup, with which one could try that member's codes without a limit.
+fn id_mac(key: &SeedKey, content: &str) -> blake3::Hash {
+    blake3::keyed_hash(key, format!("setup {content}").as_bytes())
 }
 
 /// `issuer` and `account` are the names that the app shows.
@@ -53,11 +57,13 @@ pub(super) fn setup(
 ) -> FactorSetup {
     let salt = salt.as_str();
     let hashes = recovery.iter().map(|code| recovery_hash(salt, code));
+    let content = format!("{salt}.{}", Vec::from_iter(hashes).join("."));
+    let id = format!("{content}.{}", id_mac(key, &content));
     let key = BASE32_NOPAD.encode(&seed(key, salt));
     let [issuer, account] =
         [issuer, account].map(|name| utf8_percent_encode(name, NON_ALPHANUMERIC));
     FactorSetup {
-        id: format!("{salt}.{}", Vec::from_iter(hashes).join(".")),
+        id,
         url: format!("otpauth://totp/{account}?secret={key}&issuer={issuer}"),
         key,
         recovery_codes: recovery.iter().map(|code| grouped(code.as_str())).collect(),
@@ -120,6 +126,17 @@ mod tests {
         ] {
             assert_eq!(code_at(b"12345678901234567890", seconds / 30), code);
         }
+    }
+
+    #[test]
+    fn the_stored_salt_and_hashes_make_no_setup() {
+        let code = TicketCode::parse("K7QF2M4ZK7QF2M4Z").unwrap();
+        let id = setup(&[1; 32], &code, std::slice::from_ref(&code), "chat", "ann").id;
+        assert_eq!(Enrolment::parse(&[1; 32], &id).unwrap().recovery.len(), 1);
+        assert_eq!(
+            Enrolment::parse(&[1; 32], id.rsplit_once('.').unwrap().0),
+            None
+        );
     }
 
     #[test]

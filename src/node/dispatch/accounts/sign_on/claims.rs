@@ -3,8 +3,6 @@
 
 use std::net::IpAddr;
 
-use crate::dispatch::accounts::second_factor;
-use crate::session::CodeExchange;
 use chat_protocol::bridge::asks::{SignOn, SignOnAnswer, SignOnChoice};
 use chat_protocol::cluster_secret::Secret;
 use chat_protocol::fact::PasswordHash;
@@ -13,9 +11,11 @@ use chat_protocol::{ErrorCode, NameProposal, Refusal, SecretKeys, Ts, Uid, UserN
 
 use crate::accounts::facts::Accounts;
 use crate::dispatch::accounts::password::when_queue_has_room;
+use crate::dispatch::accounts::second_factor;
 use crate::dispatch::accounts::tickets::random_code;
 use crate::dispatch::login::{check_device, check_password};
 use crate::online::names::new_uid;
+use crate::session::CodeExchange;
 use crate::shared::Shared;
 
 /// Characters of the password that nobody knows.

@@ -1,12 +1,12 @@
 //! Removes the members whose sign-on has run out, and lists, ends and moves links for `chat signon`.
 
-use crate::accounts::facts::{Accounts, is_same_issuer};
 use chat_protocol::accounts::UserRef;
 use chat_protocol::control::{ControlAnswer, SignOnInfo, SignOnState};
 use chat_protocol::fact::extensions::{ExtensionChange, SignedOn};
 use chat_protocol::fact::{Author, Change};
 use chat_protocol::{Refusal, Uid};
 
+use crate::accounts::facts::{Accounts, is_same_issuer};
 use crate::dispatch::accounts::moderation::wait_for_confirmations;
 use crate::dispatch::accounts::{find_user, forbidden};
 use crate::dispatch::managers::appoint_in_rooms_of;

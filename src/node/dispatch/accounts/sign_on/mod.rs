@@ -10,12 +10,14 @@ mod links;
 
 use std::sync::Arc;
 
-use crate::session::CodeExchange;
 use chat_protocol::bridge::asks::{SignOn, SignOnAnswer, SignOnChoice};
 use chat_protocol::presence::UserRecord;
 use chat_protocol::soft::DeviceRecord;
 use chat_protocol::text::device_name;
 use chat_protocol::{ErrorCode, Refusal, Ts, Uid};
+
+use super::second_factor;
+use crate::session::CodeExchange;
 pub(crate) use links::{move_issuer, sign_on_links, unlink};
 
 use self::claims::Claim;
@@ -168,5 +170,10 @@ fn issue_token(shared: &Shared, request: &SignOn, uid: &Uid) -> Result<String, R
         name: device_name(request.device.as_deref().unwrap_or_default()),
         exposed: false,
     });
-    Ok(shared.tokens.renew(&record, now, sign_in))
+    Ok(second_factor::issue_token(
+        shared,
+        &shared.tokens,
+        &record,
+        sign_in,
+    ))
 }

@@ -1,0 +1,397 @@
+//! Tries each cell of the table "What ends which way in" of `docs/PEOPLE.md`. Each test is one column: ann has every
+//! way in, the occasion comes, and each way is tried.
+
+use chat::node::{Config, Node, Tuning};
+
+use super::*;
+use crate::files::at_node;
+use crate::moderation::at_shell;
+use crate::notify::service::Service;
+use crate::people_support::{DAY_US, LEADS, room_with};
+use crate::programs::{RunningProgram, Workspace, path_str};
+use crate::ssh_keys_node::KEY;
+use crate::support::{config, test_secret_text};
+use crate::web_support::{Response, read_response};
+
+const FIRST_LINK: &str = "the sign-on link that made the account";
+const PASSWORD_LINK: &str = "a sign-on link made with the password";
+
+struct Scene {
+    node: RunningProgram,
+    space: Workspace,
+    /// The letter of the present secret.
+    secret: u8,
+    /// How long a sign-on lasts.
+    days: u32,
+    /// The owner.
+    olga: Client,
+    /// Ann, and fay, whose account single sign-on has made. The occasion comes for both.
+    people: [Client; 2],
+    /// Ann's present password.
+    password: &'static str,
+    ways: Ways,
+}
+
+/// What acts as ann, beside her first device.
+struct Ways {
+    token: Value,
+    cookie: String,
+    /// A file that only members of the private room may read.
+    file: String,
+    service: Service,
+    authenticator: Authenticator,
+    sign_in_code: Value,
+    own_invitation: Value,
+    shared_invitation: Value,
+    /// The tokens of an app that reads, and of webhooks of a private and of an open room.
+    apps: [Value; 3],
+}
+
+fn start_node(space: &Workspace, secret: u8, more: &[&str]) -> RunningProgram {
+    let file = space.path(&format!("secret-{secret}"));
+    std::fs::write(&file, test_secret_text(secret)).unwrap();
+    let usual = [
+        "--secret-file",
+        path_str(&file),
+        "--push-allow",
+        "127.0.0.0/8",
+        "--notify-waits",
+        "idle=0,active=0,settle=0,room=0,test=0",
+    ];
+    space.node("n1", &[&usual, more].concat())
+}
+
+/// Lets ann and fay sign on two days ago. Returns their tokens, and the invitation by which ann came.
+async fn two_days_ago(space: &Workspace, days: u32) -> ([Value; 2], Value) {
+    let folder = tempfile::tempdir().unwrap();
+    let config = Config {
+        data: space.path("n1"),
+        ..config(&folder)
+    };
+    let tuning = Tuning {
+        clock_error_us: -2 * DAY_US,
+        ..Tuning::default()
+    };
+    let node = Node::start_tuned(config, tuning).await.unwrap();
+    let (at, data) = (node.listen, space.path("n1"));
+    let mut olga = member(at, "olga").await;
+    at_shell(
+        &data,
+        json!({"type": "rank", "user": "olga", "rank": "owner"}),
+    )
+    .await;
+    let shared = json!({"type": "ticket", "for": "invite", "days": 7, "uses": 5});
+    let shared = accepted(&mut olga, shared).await["ticket"].clone();
+    let invited = json!({"ticket": shared, "name": "ann", "password": PASSWORD});
+    let ann = connect(at, invited).await;
+    let linking = json!({"name": "ann", "password": PASSWORD});
+    ask_as_bridge(at, b's', sign_on("ann", days, linking)).await;
+    let fay = ask_as_bridge(at, b's', sign_on("fay", days, json!({"name": "fay"}))).await;
+    node.stop().await;
+    ([ann.session["token"].clone(), fay["token"].clone()], shared)
+}
+
+async fn http(node: SocketAddr, head: &str) -> Response {
+    read_response(at_node::begin(node, head, b"").await).await
+}
+
+async fn add_target(client: &mut Client, url: String) {
+    let target = json!({"type": "notify_target", "kind": "ntfy", "url": url});
+    accepted(client, target).await;
+}
+
+async fn new_ticket(client: &mut Client, purpose: &str) -> Value {
+    accepted(client, json!({"type": "ticket", "for": purpose})).await["ticket"].clone()
+}
+
+impl Ways {
+    async fn make(node: SocketAddr, ann: &mut Client, shared_invitation: Value) -> Ways {
+        ann.join("lobby").await;
+        room_with(ann, &["olga"]).await;
+        let mut phone = connect(node, json!({"name": "ann", "password": PASSWORD})).await;
+        let token = phone.session["token"].clone();
+        let tie = json!({"ask": "ssh_key", "key": KEY, "token": token});
+        assert_eq!(ask_as_bridge(node, b's', tie).await, json!({}));
+        let bearer = format!("Authorization: Bearer {}", token.as_str().unwrap());
+        let pass = http(node, &format!("POST /files/pass HTTP/1.1\r\n{bearer}")).await;
+        let cookie = pass.header("set-cookie").unwrap().split(';').next();
+        let service = Service::start().await;
+        add_target(&mut phone, service.url("ann")).await;
+        let mut apps = Vec::new();
+        for (name, room, read) in [
+            ("reader", "lobby", true),
+            ("pager", LEADS, false),
+            ("builds", "lobby", false),
+        ] {
+            let app = json!({"type": "app", "name": name, "rooms": [room], "read": read});
+            apps.push(accepted(ann, app).await["token"].clone());
+        }
+        Ways {
+            token,
+            cookie: cookie.unwrap().to_owned(),
+            file: at_node::post(node, ann, LEADS, "a", b"the plan").await.path,
+            service,
+            authenticator: Authenticator::set_up(ann).await,
+            sign_in_code: new_ticket(&mut phone, "device").await,
+            own_invitation: new_ticket(ann, "invite").await,
+            shared_invitation,
+            apps: apps.try_into().unwrap(),
+        }
+    }
+}
+
+impl Scene {
+    async fn new(days: u32) -> Scene {
+        let space = Workspace::new();
+        let ([ann, fay], shared_invitation) = two_days_ago(&space, days).await;
+        let node = start_node(&space, b's', &[]);
+        let at = node.address().parse().unwrap();
+        let mut olga = connect(at, json!({"name": "olga", "password": PASSWORD})).await;
+        let rank = json!({"type": "rank", "user": "ann", "rank": "administrator"});
+        accepted(&mut olga, rank).await;
+        let mut ann = connect(at, json!({"token": ann})).await;
+        let ways = Ways::make(at, &mut ann, shared_invitation).await;
+        Scene {
+            people: [ann, connect(at, json!({"token": fay})).await],
+            node,
+            space,
+            secret: b's',
+            days,
+            olga,
+            password: PASSWORD,
+            ways,
+        }
+    }
+
+    fn address(&self) -> SocketAddr {
+        self.node.address().parse().unwrap()
+    }
+
+    async fn both_request(&mut self, request: Value) {
+        for person in &mut self.people {
+            accepted(person, request.clone()).await;
+        }
+    }
+
+    async fn both_change_their_password(&mut self) {
+        let change = json!({"type": "password", "old": PASSWORD, "new": NEW_PASSWORD});
+        accepted(&mut self.people[0], change).await;
+        let first = json!({"type": "password", "new": NEW_PASSWORD});
+        accepted(&mut self.people[1], first).await;
+        self.password = NEW_PASSWORD;
+    }
+
+    /// Makes the operator's request about each of the two, and returns the answers.
+    async fn for_both(&self, mut request: Value) -> Vec<Value> {
+        let mut answers = Vec::new();
+        for name in ["ann", "fay"] {
+            request["user"] = json!(name);
+            let answer = at_shell(&self.space.path("n1"), request.clone()).await;
+            assert_ne!(answer["type"], "error", "{answer}");
+            answers.push(answer);
+        }
+        answers
+    }
+
+    async fn sign_on(&self, subject: &str, choice: Value) -> Value {
+        let question = sign_on(subject, self.days, choice);
+        ask_as_bridge(self.address(), self.secret, question).await
+    }
+
+    async fn lets_in(&self, fields: Value) -> bool {
+        try_join(self.address(), fields).await["type"] == "session"
+    }
+
+    async fn lets_ann_in(&self, password: &str, code: &str) -> bool {
+        let fields = json!({"name": "ann", "password": password});
+        try_with_code(self.address(), code, fields).await["uid"] == self.people[0].session["uid"]
+    }
+
+    async fn invites(&self, ticket: &Value, name: &str) -> bool {
+        self.lets_in(json!({"ticket": ticket, "name": name, "password": PASSWORD}))
+            .await
+    }
+
+    async fn app_sends(&self, token: &Value, room: &str) -> bool {
+        let mut app = Client::connect(self.address()).await;
+        let send = json!({"type": "send", "room": room, "text": "done"});
+        sign_in(&mut app, json!({"token": token})).await["type"] == "session"
+            && app.request(json!({"type": "join", "room": room})).await["type"] != "error"
+            && app.request(send).await["type"] == "sent"
+    }
+
+    /// A newcomer writes to ann, and then twice to olga, whose pushes show that ann's would have come.
+    async fn is_ann_notified(&mut self) -> bool {
+        let service = &self.ways.service;
+        add_target(&mut self.olga, service.url("olga")).await;
+        let name = format!("caller{}", jiff::Timestamp::now().as_microsecond());
+        let mut caller = connect(self.address(), json!({"name": name})).await;
+        let to_ann = json!({"type": "send", "room": "@ann", "text": "are you there?"});
+        caller.request(to_ann).await;
+        let mut topics = Vec::new();
+        for _ in 0..2 {
+            caller.say("@olga", "is ann there?").await;
+            loop {
+                let push = service.take().await;
+                topics.push(push.topic().to_owned());
+                if push.topic() == "olga" {
+                    break;
+                }
+            }
+        }
+        topics.iter().any(|topic| topic == "ann")
+    }
+
+    async fn works(&mut self, row: &str) -> bool {
+        let (at, ways) = (self.address(), &self.ways);
+        match row {
+            "tokens of other devices" => self.lets_in(json!({"token": ways.token})).await,
+            "file cookies" => {
+                let head = format!("GET {} HTTP/1.1\r\nCookie: {}", ways.file, ways.cookie);
+                http(at, &head).await.status == 200
+            }
+            "SSH keys" => {
+                let question = json!({"ask": "ssh_key", "key": KEY});
+                let found = ask_as_bridge(at, self.secret, question).await;
+                found["token"].is_string() && self.lets_in(found).await
+            }
+            "notification targets" => self.is_ann_notified().await,
+            "the former password" => {
+                let code = self.ways.authenticator.recovery_code();
+                self.lets_ann_in(PASSWORD, &code).await
+            }
+            "the authenticator app's seed" => {
+                let code = ways.authenticator.next_code();
+                self.lets_ann_in(self.password, &code).await
+            }
+            PASSWORD_LINK => self.sign_on("ann", Value::Null).await["token"].is_string(),
+            FIRST_LINK => self.sign_on("fay", Value::Null).await["token"].is_string(),
+            "sign-in codes and reset links" => {
+                self.lets_in(json!({"ticket": ways.sign_in_code})).await
+            }
+            "invitations that the person made" => self.invites(&ways.own_invitation, "ivo").await,
+            "shared invitations that the person knows" => {
+                self.invites(&ways.shared_invitation, "sam").await
+            }
+            "apps that read" => self.app_sends(&ways.apps[0], "lobby").await,
+            "webhooks of private rooms" => self.app_sends(&ways.apps[1], LEADS).await,
+            "webhooks of open rooms" => self.app_sends(&ways.apps[2], "lobby").await,
+            _ => panic!("no test tries the row \"{row}\""),
+        }
+    }
+
+    /// Checks that exactly the ways work whose cell is `stays`. After `undo`, those that pause must work again.
+    async fn assert_column(mut self, column: &str, undo: Option<Value>) {
+        let (mut wanted, mut seen) = (cells_of(column), Vec::new());
+        // A sign-on ends a lapse, so it is tried last.
+        wanted.sort_by_key(|(row, _)| [FIRST_LINK, PASSWORD_LINK].contains(row));
+        for (row, _) in &wanted {
+            let works = self.works(row).await;
+            seen.push((*row, if works { "stays" } else { "ends" }));
+        }
+        if let Some(request) = undo {
+            self.for_both(request).await;
+        }
+        if wanted.iter().any(|(_, cell)| *cell == "pauses") {
+            for (row, cell) in &mut seen {
+                if *cell == "ends" && self.works(row).await {
+                    *cell = "pauses";
+                }
+            }
+        }
+        seen.retain(|cell| !wanted.contains(cell));
+        assert_eq!(seen, [], "the manual's column \"{column}\" says otherwise");
+    }
+}
+
+/// Returns the title of each row in the manual, with its cell in this column.
+fn cells_of(column: &str) -> Vec<(&'static str, &'static str)> {
+    let lines = include_str!("../../../docs/PEOPLE.md").lines();
+    let table = lines.skip_while(|line| !line.starts_with("| | sign-out |"));
+    let table = table.take_while(|line| line.starts_with('|'));
+    let rows = Vec::from_iter(table.map(|line| Vec::from_iter(line.split('|').map(str::trim))));
+    let at = rows[0].iter().position(|title| *title == column).unwrap();
+    rows[2..].iter().map(|row| (row[1], row[at])).collect()
+}
+
+#[tokio::test]
+async fn signing_out_the_other_devices() {
+    let mut scene = Scene::new(14).await;
+    scene
+        .both_request(json!({"type": "sign_out", "others": true}))
+        .await;
+    scene.assert_column("sign-out", None).await;
+}
+
+#[tokio::test]
+async fn a_new_password() {
+    let mut scene = Scene::new(14).await;
+    scene.both_change_their_password().await;
+    scene.assert_column("new password", None).await;
+}
+
+#[tokio::test]
+async fn a_reset_link() {
+    let mut scene = Scene::new(14).await;
+    let reset = json!({"type": "ticket", "for": "password"});
+    let code = scene.ways.authenticator.recovery_code();
+    for link in scene.for_both(reset).await {
+        let fields = json!({"ticket": link["ticket"], "password": NEW_PASSWORD});
+        let session = try_with_code(scene.address(), &code, fields).await;
+        assert_eq!(session["type"], "session", "{session}");
+    }
+    scene.password = NEW_PASSWORD;
+    scene.assert_column("reset link", None).await;
+}
+
+#[tokio::test]
+async fn securing_the_account() {
+    let mut scene = Scene::new(14).await;
+    scene.both_change_their_password().await;
+    scene.both_request(json!({"type": "end_access"})).await;
+    scene.assert_column("secure", None).await;
+}
+
+#[tokio::test]
+async fn a_ban() {
+    let scene = Scene::new(14).await;
+    scene.for_both(json!({"type": "remove"})).await;
+    let undo = json!({"type": "remove", "on": false});
+    scene.assert_column("ban", Some(undo)).await;
+}
+
+#[tokio::test]
+async fn a_lapse() {
+    let mut scene = Scene::new(1).await;
+    scene.sign_on("alice", json!({"name": "alice"})).await;
+    scene.people[0].next("disconnect").await;
+    scene.assert_column("lapse", None).await;
+}
+
+#[tokio::test]
+async fn erasing() {
+    let scene = Scene::new(14).await;
+    scene
+        .for_both(json!({"type": "erase", "confirm": true}))
+        .await;
+    scene.assert_column("erase", None).await;
+}
+
+#[tokio::test]
+async fn a_new_secret_after_an_operator_has_left() {
+    let mut scene = Scene::new(14).await;
+    let former = scene.space.path(&format!("secret-{}", b's'));
+    for options in [&["--former-secret-file", path_str(&former)][..], &[]] {
+        scene.node.signal("-TERM");
+        scene.node.wait();
+        scene.node = start_node(&scene.space, b't', options);
+    }
+    scene.secret = b't';
+    let data = scene.space.path("n1");
+    let end = ["end-access", "--yes", "--data", path_str(&data)];
+    let said = scene.space.run("chat", &end).assert_success();
+    assert!(said.contains("builds"), "{said}");
+    let olga = json!({"name": "olga", "password": PASSWORD});
+    scene.olga = connect(scene.address(), olga).await;
+    scene.assert_column("new secret", None).await;
+}
