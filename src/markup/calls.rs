@@ -36,6 +36,24 @@ impl Calls {
         Calls::in_prose(&prose(&clean(text, true)).join("\n"), names, keywords)
     }
 
+    /// Like [`Calls::of`], for a person who may have chosen that a name without `@` calls them only if it addresses
+    /// them: at the start of a line, before a colon or a comma.
+    pub fn of_person(text: &str, names: &[String], keywords: &[String], bare_names: bool) -> Calls {
+        let mut calls = Calls::of(text, names, keywords);
+        if calls.word && !calls.signed_name && !bare_names {
+            let prose = prose(&clean(text, true)).join("\n");
+            let is_addressed = |name: &String| {
+                mentions_in(&prose, name).into_iter().any(|at| {
+                    let begins_line = at.start == 0 || prose[..at.start].ends_with('\n');
+                    begins_line && prose[at.end..].starts_with([':', ','])
+                })
+            };
+            calls.word =
+                names.iter().any(is_addressed) || Calls::in_prose(&prose, &[], keywords).word;
+        }
+        calls
+    }
+
     fn in_prose(text: &str, names: &[String], keywords: &[String]) -> Calls {
         let has_sign = text.contains('@');
         let is_ascii = text.is_ascii();
@@ -66,6 +84,27 @@ pub fn signed_names(text: &str) -> impl Iterator<Item = &str> {
         };
         ends.filter(may_end).map(|end| &run[..end])
     })
+}
+
+/// Returns, for each `@` outside code and links that looks like a mention, the words that it can mean, the longest last.
+pub fn signed_mentions(text: &str) -> Vec<Vec<String>> {
+    if !text.contains('@') {
+        return Vec::new();
+    }
+    let prose = prose(&clean(text, true)).join("\n");
+    let readings = |(at, _): (usize, &str)| {
+        let run = prose[at + 1..].split('@').next().unwrap_or_default();
+        let signed = &prose[at..at + 1 + run.len()];
+        let is_mention = |word: &&str| {
+            mentions_in(&prose, word)
+                .iter()
+                .any(|found| found.start == at)
+        };
+        let words = signed_names(signed).filter(is_mention);
+        Vec::from_iter(words.map(str::to_owned))
+    };
+    let all = prose.match_indices('@').map(readings);
+    all.filter(|words| !words.is_empty()).collect()
 }
 
 /// Returns the form in which all spellings of a name that mention the same person are equal.

@@ -20,7 +20,7 @@ mod verbatim_tests;
 mod word_index;
 
 pub use blocks::{Block, ListItem, parse_blocks};
-pub use calls::{Calls, fold_name, group_words, signed_names};
+pub use calls::{Calls, fold_name, group_words, signed_mentions, signed_names};
 use chat_protocol::limits::TEXT_CHARS_MAX;
 pub use extract::{link_addresses, plain_text, prose};
 pub use inline::{Inline, Link, Mark};

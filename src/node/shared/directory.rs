@@ -207,5 +207,6 @@ fn person(people: &People, accounts: &Accounts, uid: &Uid) -> Option<Person> {
         full_name: shown(settings.full_name),
         status: shown(settings.status),
         dnd_until: None,
+        picture: None,
     })
 }

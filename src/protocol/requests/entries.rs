@@ -85,6 +85,9 @@ pub struct Person {
     /// The end of the pause or of the quiet hours that are running.
     #[serde(skip_serializing_if = "Option::is_none", default)]
     pub dnd_until: Option<Ts>,
+    /// When the person has set their profile picture; absent without one.
+    #[serde(skip_serializing_if = "Option::is_none", default)]
+    pub picture: Option<Ts>,
 }
 
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize)]

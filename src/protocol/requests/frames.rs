@@ -5,8 +5,9 @@ use std::collections::BTreeMap;
 use serde::{Deserialize, Serialize};
 
 use super::{
-    Banned, EndedInvitations, FactorPolicy, FactorSetup, FactorStatus, NamedUser, PeopleList,
-    Person, RoomUnread, TeamInfo, TeamInvitation, ThreadSummary, WayIn, devices_answer,
+    Banned, EndedInvitations, FactorPolicy, FactorSetup, FactorStatus, Group, NamedUser,
+    PeopleList, Person, RoomUnread, SavedMessage, TeamInfo, TeamInvitation, ThreadState,
+    ThreadSummary, UncalledWord, UrgentMessage, UserPreferences, WayIn, devices_answer,
 };
 use crate::accounts::{Access, DeviceInfo, PersonInfo, UnconfirmedNode};
 use crate::audit::AuditRecord;
@@ -151,6 +152,58 @@ pub enum ExtensionBody {
         id: MessageId,
         messages: Vec<Message>,
         more: bool,
+    },
+    /// Answers `thread_state`, `follow_thread` and `read_thread`.
+    ThreadState(ThreadState),
+    /// Answers `followed_threads`.
+    FollowedThreads {
+        threads: Vec<ThreadState>,
+        /// The `before` of the next page; absent on the last page.
+        #[serde(skip_serializing_if = "Option::is_none", default)]
+        next: Option<Ts>,
+    },
+    /// A new reply calls the user, who follows its thread.
+    ThreadCalled {
+        /// The thread's first message.
+        thread: MessageId,
+        message: Box<Message>,
+    },
+    /// The user has read a thread, or has begun or stopped following one.
+    ThreadsChanged {},
+    /// Answers `groups` and `set_group`, and follows each change.
+    Groups { groups: Vec<Group> },
+    /// The user's new message has words with `@` that call nobody.
+    Uncalled {
+        room: String,
+        id: MessageId,
+        words: Vec<UncalledWord>,
+    },
+    /// Answers `urgent`, `urgent_messages` and `acknowledge`. Without `re`, it has those that have changed.
+    UrgentMessages { messages: Vec<UrgentMessage> },
+    /// Answers `find`, the newest first.
+    Found {
+        messages: Vec<Message>,
+        more: bool,
+        /// False while the search index lacks a part of the log.
+        indexed: bool,
+    },
+    /// Answers `preferences`, and follows each change.
+    Preferences(UserPreferences),
+    /// Answers `saved`.
+    Saved {
+        entries: Vec<SavedMessage>,
+        /// The `before` of the next page; absent on the last page.
+        #[serde(skip_serializing_if = "Option::is_none", default)]
+        next: Option<Ts>,
+    },
+    /// The user's list of saved messages has changed.
+    SavedChanged {},
+    /// Answers `picture`.
+    Picture {
+        uid: Uid,
+        /// A JPEG in base64; absent without a picture.
+        #[serde(skip_serializing_if = "Option::is_none", default)]
+        data: Option<String>,
     },
     /// Answers `pins`.
     Pins {
@@ -304,6 +357,13 @@ impl ExtensionBody {
             ExtensionBody::Team(team) => team.lines(),
             ExtensionBody::TeamInvitation(invitation) => invitation.lines(None, time),
             ExtensionBody::Erased(erased) => erased.lines(),
+            ExtensionBody::Groups { groups } => groups.iter().map(Group::line).collect(),
+            ExtensionBody::Uncalled { words, .. } => {
+                words.iter().map(|it| it.text.clone()).collect()
+            }
+            ExtensionBody::UrgentMessages { messages } => {
+                messages.iter().map(UrgentMessage::line).collect()
+            }
             ExtensionBody::Banned(banned) => banned.lines(time),
             ExtensionBody::WaysIn { ways, .. } => ways.iter().map(|way| way.line(&time)).collect(),
             ExtensionBody::AccessEnded { ended, more, nodes } => {
@@ -337,27 +397,7 @@ impl ExtensionBody {
                 Vec::from_iter(until.map(line))
             }
             // Clients show these frames in views of their own.
-            ExtensionBody::Done {}
-            | ExtensionBody::RoomsChanged {}
-            | ExtensionBody::Unread { .. }
-            | ExtensionBody::UnreadChanged { .. }
-            | ExtensionBody::Mentioned { .. }
-            | ExtensionBody::Mentions { .. }
-            | ExtensionBody::Notify(_)
-            | ExtensionBody::Directory { .. }
-            | ExtensionBody::RoomMembers { .. }
-            | ExtensionBody::MemberChanged { .. }
-            | ExtensionBody::Conversation { .. }
-            | ExtensionBody::Threads { .. }
-            | ExtensionBody::Thread { .. }
-            | ExtensionBody::Pins { .. }
-            | ExtensionBody::RoomFiles { .. }
-            | ExtensionBody::ExtraFigures { .. }
-            | ExtensionBody::LoadHistory { .. }
-            | ExtensionBody::Receipts { .. }
-            | ExtensionBody::AlarmCounts { .. }
-            | ExtensionBody::SecondFactorNeeded { .. }
-            | ExtensionBody::Located { .. } => Vec::new(),
+            _ => Vec::new(),
         }
     }
 }

@@ -9,13 +9,16 @@
 //! - `entries` has the items of the lists in these frames.
 //! - `lists` joins the pages of long lists.
 //! - `second_factor` and `ways_in` have the frames about two-factor authentication, and about all that acts as a person.
+//! - `calls` has followed threads, groups and urgent messages, and `personal` preferences and saved messages.
 //! - `team` has the team's settings and its invitation.
 //! - `fields` parses the fields of an extension request.
 
+mod calls;
 mod entries;
 mod fields;
 mod frames;
 mod lists;
+mod personal;
 mod second_factor;
 #[macro_use]
 mod table_macro;
@@ -25,9 +28,11 @@ mod ways_in;
 
 use serde::Serialize;
 
+pub use self::calls::*;
 pub use self::entries::*;
 pub use self::frames::*;
 pub use self::lists::*;
+pub use self::personal::*;
 pub use self::second_factor::*;
 pub use self::table::*;
 pub use self::team::*;

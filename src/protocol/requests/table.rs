@@ -119,6 +119,44 @@ requests! {
         "threads" Threads { room: RoomRef, ids: Vec<MessageId> } => Person, Other, Joined(room), Forward;
         /// Reads the thread to which the message belongs.
         "thread" Thread { room: RoomRef, id: MessageId, after: Option<Ts> } => Person, Other, Joined(room), Forward;
+        /// Asks whether the user follows the thread of this message, and how much of it is unread.
+        "thread_state" ThreadState { id: MessageId } => Person, Other, NoRoom, Forward;
+        /// Begins or stops following the thread of this message.
+        "follow_thread" FollowThread { id: MessageId, on: bool } => Person, Other, NoRoom, Forward;
+        /// Marks this message's thread as read, up to and with the message.
+        "read_thread" ReadThread { id: MessageId } => Person, Other, NoRoom, Forward;
+        /// Lists the threads that the user follows, the last active first; with `unread`, only those with unread replies.
+        "followed_threads" FollowedThreads { before: Option<Ts>, unread: Option<bool> } => Person, Other, NoRoom, Forward;
+        /// Marks the room as read up to and with this message. With `folded`, replies stay unread in followed threads.
+        "read_up_to" ReadUpTo { room: RoomRef, id: MessageId, folded: Option<bool> } => Person, Other, Joined(room), Forward;
+        /// Marks this message alone as read.
+        "read_message" ReadMessage { id: MessageId } => Person, Other, NoRoom, Forward;
+        /// Lists the groups.
+        "groups" Groups {} => Person, Other, NoRoom, Forward;
+        /// Replaces a group's members. Without any, the group is gone.
+        "set_group" SetGroup { name: String, users: Vec<UserRef> } => Person, Other, NoRoom, Forward;
+        /// Makes the user's own message urgent; with `on` false, resolves it.
+        "urgent" Urgent { id: MessageId, on: Option<bool> } => AppSends, Other, NoRoom, Forward;
+        /// Lists the urgent messages of the last day.
+        "urgent_messages" UrgentMessages {} => Person, Other, NoRoom, Forward;
+        /// Acknowledges an urgent message that names the user; without `id`, all that are open.
+        "acknowledge" Acknowledge { id: Option<MessageId> } => Person, Other, NoRoom, Forward;
+        /// Searches all that the user may read, and finds the longer forms of words too.
+        "find" Find { query: String, room: Option<RoomRef>, before: Option<Ts>, limit: Option<u32> }
+            => Person, Other, NoRoom, Forward;
+        /// Asks for the user's preferences, and replaces those that it names. `favourite` and `muted` are of `room`.
+        "preferences" Preferences {
+            room: Option<RoomRef>, favourite: Option<bool>, muted: Option<bool>, bare_names: Option<bool>,
+            urgent_when_quiet: Option<bool>
+        } => Person, Other, NoRoom, Forward;
+        /// Saves a message for later, with or without a reminder; with `on` false, removes it from the list.
+        "save" Save { id: MessageId, on: Option<bool>, remind_at: Option<Ts> } => Person, Other, NoRoom, Forward;
+        /// Lists the saved messages, the last saved first.
+        "saved" Saved { before: Option<Ts> } => Person, Other, NoRoom, Forward;
+        /// Sets the user's profile picture, a JPEG in base64. Without `data`, removes it.
+        "set_picture" SetPicture { data: Option<String> } => Person, Other, NoRoom, Forward;
+        /// Asks for somebody's profile picture.
+        "picture" Picture { user: UserRef } => Person, Other, NoRoom, Forward;
         /// Lists the pinned messages of a room, the newest first.
         "pins" Pins { room: RoomRef, before: Option<Ts> } => Person, Other, Joined(room), Forward;
         /// Takes everybody's pin off a message.

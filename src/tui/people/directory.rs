@@ -102,6 +102,7 @@ pub fn came_online(state: &mut State, user: &UserInfo) {
             full_name: None,
             status: None,
             dnd_until: None,
+            picture: None,
         });
     person.presence = presence_of(user.away);
 }

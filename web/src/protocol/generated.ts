@@ -439,7 +439,27 @@ roots: { [key in string]: MessageId }, } | { "type": "thread", room: string,
 /**
  * The first message of the thread.
  */
-id: MessageId, messages: Array<Message>, more: boolean, } | { "type": "pins", room: string, messages: Array<Message>, more: boolean, } | { "type": "room_files", room: string, messages: Array<Message>, more: boolean, 
+id: MessageId, messages: Array<Message>, more: boolean, } | { "type": "thread_state" } & ThreadState | { "type": "followed_threads", threads: Array<ThreadState>, 
+/**
+ * The `before` of the next page; absent on the last page.
+ */
+next?: Ts, } | { "type": "thread_called", 
+/**
+ * The thread's first message.
+ */
+thread: MessageId, message: Message, } | { "type": "threads_changed", } | { "type": "groups", groups: Array<Group>, } | { "type": "uncalled", room: string, id: MessageId, words: Array<UncalledWord>, } | { "type": "urgent_messages", messages: Array<UrgentMessage>, } | { "type": "found", messages: Array<Message>, more: boolean, 
+/**
+ * False while the search index lacks a part of the log.
+ */
+indexed: boolean, } | { "type": "preferences" } & UserPreferences | { "type": "saved", entries: Array<SavedMessage>, 
+/**
+ * The `before` of the next page; absent on the last page.
+ */
+next?: Ts, } | { "type": "saved_changed", } | { "type": "picture", uid: Uid, 
+/**
+ * A JPEG in base64; absent without a picture.
+ */
+data?: string, } | { "type": "pins", room: string, messages: Array<Message>, more: boolean, } | { "type": "room_files", room: string, messages: Array<Message>, more: boolean, 
 /**
  * False while the search index lacks a part of the log, so that files may be missing.
  */
@@ -468,7 +488,7 @@ url?: string, };
 /**
  * A request that came after version 0.2.0. An older node answers it with `unknown_type`.
  */
-export type ExtensionRequest = { "type": "list_rooms", after?: string, } | { "type": "browse_rooms", counts: RoomCounts, after?: string, } | { "type": "list_people", after?: string, guests?: boolean, } | { "type": "list_devices", after?: string, } | { "type": "keep_alive", } | { "type": "node_state", } | { "type": "erase", user: UserRef, confirm?: boolean, } | { "type": "unread", room?: RoomRef, after?: string, words?: Array<string>, ignore?: Array<UserRef>, } | { "type": "mark_unread", room: RoomRef, id: MessageId, } | { "type": "mark_read", room?: RoomRef, } | { "type": "mentions", before?: Ts, words?: Array<string>, ignore?: Array<UserRef>, } | { "type": "notify", words?: Array<string>, ignore?: Array<UserRef>, room?: RoomRef, level?: NotifyLevel, pause?: number, quiet?: string, zone?: string, } | { "type": "notify_target", kind?: TargetKind, url?: string, p256dh?: string, auth?: string, key?: string, page?: string, token?: string, to?: string, text?: TargetText, id?: string, code?: string, on?: boolean, test?: boolean, } | { "type": "seen", room: RoomRef, since: VersionVector, } | { "type": "team", } | { "type": "set_team", name?: string, rooms?: Array<RoomRef>, welcomed?: boolean, } | { "type": "team_invitation", action?: InvitationAction, } | { "type": "directory", after?: string, } | { "type": "profile", full_name?: string, status?: string, } | { "type": "room_members", room: RoomRef, after?: string, } | { "type": "add_member", room: RoomRef, user?: UserRef, } | { "type": "conversation", users: Array<UserRef>, } | { "type": "threads", room: RoomRef, ids: Array<MessageId>, } | { "type": "thread", room: RoomRef, id: MessageId, after?: Ts, } | { "type": "pins", room: RoomRef, before?: Ts, } | { "type": "unpin", room: RoomRef, id: MessageId, } | { "type": "locate", id: MessageId, } | { "type": "room_files", room: RoomRef, before?: Ts, } | { "type": "extra_figures", } | { "type": "receipts", client: string, rooms?: { [key in string]: VersionVector }, } | { "type": "health", } | { "type": "load_history", node: string, } | { "type": "audit_log", room?: RoomRef, before?: Ts, limit?: number, } | { "type": "alarm_counts", } | { "type": "ban", user: UserRef, why?: string, } | { "type": "rename", user: UserRef, name: string, keep_former: boolean, } | { "type": "ways_in", after?: string, } | { "type": "end_access", id?: string, } | { "type": "second_factor", action?: FactorAction, setup?: string, code?: Hidden, password?: Hidden, } | { "type": "one_time_code", code: Hidden, setup?: string, } | { "type": "second_factor_policy", required?: boolean, reset?: UserRef, };
+export type ExtensionRequest = { "type": "list_rooms", after?: string, } | { "type": "browse_rooms", counts: RoomCounts, after?: string, } | { "type": "list_people", after?: string, guests?: boolean, } | { "type": "list_devices", after?: string, } | { "type": "keep_alive", } | { "type": "node_state", } | { "type": "erase", user: UserRef, confirm?: boolean, } | { "type": "unread", room?: RoomRef, after?: string, words?: Array<string>, ignore?: Array<UserRef>, } | { "type": "mark_unread", room: RoomRef, id: MessageId, } | { "type": "mark_read", room?: RoomRef, } | { "type": "mentions", before?: Ts, words?: Array<string>, ignore?: Array<UserRef>, } | { "type": "notify", words?: Array<string>, ignore?: Array<UserRef>, room?: RoomRef, level?: NotifyLevel, pause?: number, quiet?: string, zone?: string, } | { "type": "notify_target", kind?: TargetKind, url?: string, p256dh?: string, auth?: string, key?: string, page?: string, token?: string, to?: string, text?: TargetText, id?: string, code?: string, on?: boolean, test?: boolean, } | { "type": "seen", room: RoomRef, since: VersionVector, } | { "type": "team", } | { "type": "set_team", name?: string, rooms?: Array<RoomRef>, welcomed?: boolean, } | { "type": "team_invitation", action?: InvitationAction, } | { "type": "directory", after?: string, } | { "type": "profile", full_name?: string, status?: string, } | { "type": "room_members", room: RoomRef, after?: string, } | { "type": "add_member", room: RoomRef, user?: UserRef, } | { "type": "conversation", users: Array<UserRef>, } | { "type": "threads", room: RoomRef, ids: Array<MessageId>, } | { "type": "thread", room: RoomRef, id: MessageId, after?: Ts, } | { "type": "thread_state", id: MessageId, } | { "type": "follow_thread", id: MessageId, on: boolean, } | { "type": "read_thread", id: MessageId, } | { "type": "followed_threads", before?: Ts, unread?: boolean, } | { "type": "read_up_to", room: RoomRef, id: MessageId, folded?: boolean, } | { "type": "read_message", id: MessageId, } | { "type": "groups", } | { "type": "set_group", name: string, users: Array<UserRef>, } | { "type": "urgent", id: MessageId, on?: boolean, } | { "type": "urgent_messages", } | { "type": "acknowledge", id?: MessageId, } | { "type": "find", query: string, room?: RoomRef, before?: Ts, limit?: number, } | { "type": "preferences", room?: RoomRef, favourite?: boolean, muted?: boolean, bare_names?: boolean, urgent_when_quiet?: boolean, } | { "type": "save", id: MessageId, on?: boolean, remind_at?: Ts, } | { "type": "saved", before?: Ts, } | { "type": "set_picture", data?: string, } | { "type": "picture", user: UserRef, } | { "type": "pins", room: RoomRef, before?: Ts, } | { "type": "unpin", room: RoomRef, id: MessageId, } | { "type": "locate", id: MessageId, } | { "type": "room_files", room: RoomRef, before?: Ts, } | { "type": "extra_figures", } | { "type": "receipts", client: string, rooms?: { [key in string]: VersionVector }, } | { "type": "health", } | { "type": "load_history", node: string, } | { "type": "audit_log", room?: RoomRef, before?: Ts, limit?: number, } | { "type": "alarm_counts", } | { "type": "ban", user: UserRef, why?: string, } | { "type": "rename", user: UserRef, name: string, keep_former: boolean, } | { "type": "ways_in", after?: string, } | { "type": "end_access", id?: string, } | { "type": "second_factor", action?: FactorAction, setup?: string, code?: Hidden, password?: Hidden, } | { "type": "one_time_code", code: Hidden, setup?: string, } | { "type": "second_factor_policy", required?: boolean, reset?: UserRef, };
 
 export type ExtraFigures = { node: string, files: number, bytes: number, 
 /**
@@ -524,6 +544,15 @@ setup?: FactorSetup, };
 export type FirstUnread = { id: MessageId, ts: Ts, };
 
 export type Gap = { room: string, since: VersionVector, };
+
+/**
+ * A name such as `@oncall` that calls several people.
+ */
+export type Group = { 
+/**
+ * Without the `@`.
+ */
+name: string, members: Array<NamedUser>, };
 
 export type Health = { 
 /**
@@ -926,7 +955,11 @@ export type Person = { name: string, uid: Uid, presence: PersonPresence, guest?:
 /**
  * The end of the pause or of the quiet hours that are running.
  */
-dnd_until?: Ts, };
+dnd_until?: Ts, 
+/**
+ * When the person has set their profile picture; absent without one.
+ */
+picture?: Ts, };
 
 /**
  * A user in the list of people.
@@ -1116,6 +1149,12 @@ last: Ts,
  */
 people?: Array<NamedUser>, };
 
+export type SavedMessage = { message: Message, saved_at: Ts, 
+/**
+ * Absent without a reminder, and once that was sent.
+ */
+remind_at?: Ts, };
+
 export type Sent = { re?: Re, nonce: Nonce, room: string, id: MessageId, ts: Ts, origin: Origin, seq: number, 
 /**
  * Number of nodes that have the message on stable storage.
@@ -1245,6 +1284,27 @@ export type TestResult = { id: string, ok: boolean, answer: string, };
 export type Text = string;
 
 /**
+ * A thread as one user has it.
+ */
+export type ThreadState = { room: string, 
+/**
+ * The first message.
+ */
+id: MessageId, from: string, 
+/**
+ * The beginning of the first message, as plain text; empty if that is deleted.
+ */
+text: string, replies: number, 
+/**
+ * The time of the newest message.
+ */
+last: Ts, following: boolean, 
+/**
+ * The replies that have called the user, and are unread.
+ */
+unread: number, first_unread?: MessageId, };
+
+/**
  * The replies to a message, with the replies to those.
  */
 export type ThreadSummary = { 
@@ -1315,6 +1375,23 @@ user: string, uid: Uid, on: boolean, };
 export type Uid = string;
 
 /**
+ * A word with `@` that has called nobody.
+ */
+export type UncalledWord = { 
+/**
+ * Without the `@`.
+ */
+word: string, 
+/**
+ * The person or group that was probably meant.
+ */
+likely?: string, 
+/**
+ * A sentence that says why.
+ */
+text: string, };
+
+/**
  * A node that has not yet confirmed receiving a decision, such as the removal of a user. Only nodes that were
  * connected in the last 30 days are listed.
  */
@@ -1323,6 +1400,22 @@ export type UnconfirmedNode = { name: string,
  * Seconds since the node last sent anything.
  */
 down_s: number, };
+
+export type Urgency = "open" | "acknowledged" | "resolved" | "unanswered";
+
+export type UrgentMessage = { room: string, id: MessageId, from: string, 
+/**
+ * Its beginning, as plain text.
+ */
+text: string, 
+/**
+ * The people whom it names, also by a group.
+ */
+people: Array<NamedUser>, since: Ts, state: Urgency, 
+/**
+ * While it is open: 0 at first, and one more with each repetition.
+ */
+round: number, acknowledged_by?: NamedUser, };
 
 /**
  * A user in a list.
@@ -1363,6 +1456,24 @@ members?: Array<MemberInfo>, };
  * The visible name of a user, in normalized form. It may contain letters, combining marks, digits, `_`, `-` and `.`.
  */
 export type UserName = string;
+
+export type UserPreferences = { 
+/**
+ * Rooms and conversations.
+ */
+favourites: Array<string>, 
+/**
+ * In these, only calls count as unread.
+ */
+muted: Array<string>, 
+/**
+ * Whether the user's name without `@` calls them within a sentence too.
+ */
+bare_names: boolean, 
+/**
+ * Whether urgent messages notify in quiet hours and pauses.
+ */
+urgent_when_quiet: boolean, };
 
 /**
  * A reference to a user in a request: a name, or `=` and an id, as in `=k7q2m4`. An id keeps referring to the same
@@ -1415,8 +1526,13 @@ const isRoomUnread = check.objectOf({ room: check.text, membership: check.text, 
 const isIgnoredUser = check.objectOf({ name: check.text, uid: check.text, by_name: check.optional(check.boolean) });
 const isTargetInfo = check.objectOf({ id: check.text, kind: check.text, name: check.text, text: check.text, this_device: check.optional(check.boolean), unconfirmed: check.optional(check.boolean), problem: check.optional(check.text) });
 const isTestResult = check.objectOf({ id: check.text, ok: check.boolean, answer: check.text });
-const isPerson = check.objectOf({ name: check.text, uid: check.text, presence: check.text, guest: check.optional(check.boolean), full_name: check.optional(check.text), status: check.optional(check.text), dnd_until: check.optional(check.number) });
+const isPerson = check.objectOf({ name: check.text, uid: check.text, presence: check.text, guest: check.optional(check.boolean), full_name: check.optional(check.text), status: check.optional(check.text), dnd_until: check.optional(check.number), picture: check.optional(check.number) });
 const isThreadSummary = check.objectOf({ id: check.text, replies: check.number, people: check.arrayOf(isNamedUser), last: check.number });
+const isThreadState = check.objectOf({ room: check.text, id: check.text, from: check.text, text: check.text, replies: check.number, last: check.number, following: check.boolean, unread: check.number, first_unread: check.optional(check.text) });
+const isGroup = check.objectOf({ name: check.text, members: check.arrayOf(isNamedUser) });
+const isUncalledWord = check.objectOf({ word: check.text, likely: check.optional(check.text), text: check.text });
+const isUrgentMessage = check.objectOf({ room: check.text, id: check.text, from: check.text, text: check.text, people: check.arrayOf(isNamedUser), since: check.number, state: check.text, round: check.number, acknowledged_by: check.optional(isNamedUser) });
+const isSavedMessage = check.objectOf({ message: isMessage, saved_at: check.number, remind_at: check.optional(check.number) });
 const isNotifyFigures = check.objectOf({ sent: check.number, failed: check.number, dropped: check.number, waiting: check.number, failing_targets: check.number });
 const isExtraFigures = check.objectOf({ node: check.text, files: check.number, bytes: check.number, wanted: check.number, free_bytes: check.number, notifications: isNotifyFigures });
 const isAlarm = check.objectOf({ kind: check.text, level: check.text, node: check.text, subject: check.text, since: check.number, text: check.text, fix: check.text });
@@ -1494,6 +1610,18 @@ export const FRAME_CHECKS = {
   conversation: check.objectOf({ room: check.text, people: check.arrayOf(isNamedUser), re: check.optional(isRe) }),
   threads: check.objectOf({ room: check.text, threads: check.arrayOf(isThreadSummary), roots: check.recordOf(check.text), re: check.optional(isRe) }),
   thread: check.objectOf({ room: check.text, id: check.text, messages: check.arrayOf(isMessage), more: check.boolean, re: check.optional(isRe) }),
+  thread_state: check.objectOf({ room: check.text, id: check.text, from: check.text, text: check.text, replies: check.number, last: check.number, following: check.boolean, unread: check.number, first_unread: check.optional(check.text), re: check.optional(isRe) }),
+  followed_threads: check.objectOf({ threads: check.arrayOf(isThreadState), next: check.optional(check.number), re: check.optional(isRe) }),
+  thread_called: check.objectOf({ thread: check.text, message: isMessage, re: check.optional(isRe) }),
+  threads_changed: check.objectOf({ re: check.optional(isRe) }),
+  groups: check.objectOf({ groups: check.arrayOf(isGroup), re: check.optional(isRe) }),
+  uncalled: check.objectOf({ room: check.text, id: check.text, words: check.arrayOf(isUncalledWord), re: check.optional(isRe) }),
+  urgent_messages: check.objectOf({ messages: check.arrayOf(isUrgentMessage), re: check.optional(isRe) }),
+  found: check.objectOf({ messages: check.arrayOf(isMessage), more: check.boolean, indexed: check.boolean, re: check.optional(isRe) }),
+  preferences: check.objectOf({ favourites: check.arrayOf(check.text), muted: check.arrayOf(check.text), bare_names: check.boolean, urgent_when_quiet: check.boolean, re: check.optional(isRe) }),
+  saved: check.objectOf({ entries: check.arrayOf(isSavedMessage), next: check.optional(check.number), re: check.optional(isRe) }),
+  saved_changed: check.objectOf({ re: check.optional(isRe) }),
+  picture: check.objectOf({ uid: check.text, data: check.optional(check.text), re: check.optional(isRe) }),
   pins: check.objectOf({ room: check.text, messages: check.arrayOf(isMessage), more: check.boolean, re: check.optional(isRe) }),
   room_files: check.objectOf({ room: check.text, messages: check.arrayOf(isMessage), more: check.boolean, indexed: check.boolean, re: check.optional(isRe) }),
   extra_figures: check.objectOf({ nodes: check.arrayOf(isExtraFigures), re: check.optional(isRe) }),
