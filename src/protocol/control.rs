@@ -138,6 +138,8 @@ pub enum ControlAnswer {
 pub struct EndedAccess {
     pub members: usize,
     pub second_factors: usize,
+    /// The members whose link with single sign-on was made with a password.
+    pub sign_on_links: usize,
     pub apps: Vec<UserName>,
     /// Each outgoing webhook as `NAME: ROOM to HOST`.
     pub outgoing_webhooks: Vec<String>,

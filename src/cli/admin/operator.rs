@@ -138,6 +138,10 @@ fn ended_access_lines(ended: &EndedAccess, is_done: bool) -> Vec<String> {
             "- the authenticator apps of {count} members, who sign in with a recovery code"
         ));
     }
+    if ended.sign_on_links > 0 {
+        let count = ended.sign_on_links;
+        lines.push(format!("- the single sign-on of {count} members who have linked it by password, and have to again"));
+    }
     if !ended.apps.is_empty() {
         lines.push(format!(
             "- these apps and webhooks, each an alarm until it is made again or revoked: {}",

@@ -4,44 +4,45 @@
 //! below `chats/`. The file `chats/index` has a line for each address of a chat: the address, and the folder.
 //! A chat's TLS key counts as one of its addresses.
 
+use std::collections::BTreeMap;
 use std::path::{Path, PathBuf};
 
 use chat_common::{private_file, text_file};
 
 const FIRST_FOLDER: &str = ".";
 
-/// Returns the folder of the chat that has these addresses. `earlier` are those of the chat whose files an earlier
-/// version has most likely left.
+/// Returns the folder of the chat that has these addresses, of which an earlier one counts more. `earlier` are those of
+/// the chat whose files an earlier version has most likely left.
 pub(crate) fn find(state: &Path, addresses: &[String], earlier: &[String]) -> PathBuf {
-    let index = state.join("chats/index");
+    let plain = |all: &[String]| {
+        Vec::from_iter(
+            all.iter()
+                .map(|it| it.replacen("localhost:", "127.0.0.1:", 1)),
+        )
+    };
+    let (addresses, earlier, index) = (plain(addresses), plain(earlier), state.join("chats/index"));
     let before = text_file::read(&index).unwrap_or_default();
-    let mut lines: Vec<(&str, &str)> = before
+    let mut folders: BTreeMap<&str, &str> = before
         .lines()
         .filter_map(|line| line.split_once(' '))
         .collect();
-    if lines.is_empty() {
+    if folders.is_empty() {
         let first = if earlier.is_empty() {
-            addresses
+            &addresses
         } else {
-            earlier
+            &earlier
         };
-        lines.extend(first.iter().map(|address| (address.as_str(), FIRST_FOLDER)));
+        folders.extend(first.iter().map(|address| (address.as_str(), FIRST_FOLDER)));
     }
-    let folder_of = |address: &String| {
-        lines
-            .iter()
-            .find(|(known, _)| known == address)
-            .map(|(_, folder)| *folder)
-    };
     let hash = blake3::hash(addresses.first().map_or("", String::as_str).as_bytes());
     let new_folder = format!("chats/{}", &hash.to_hex()[..12]);
-    let folder = addresses.iter().find_map(folder_of).unwrap_or(&new_folder);
-    let unknown = addresses
+    let known = addresses
         .iter()
-        .filter(|address| folder_of(address).is_none());
-    let unknown = Vec::from_iter(unknown.map(|address| (address.as_str(), folder)));
-    let all = lines.iter().chain(&unknown);
-    let text: String = all
+        .find_map(|address| folders.get(address.as_str()).copied());
+    let folder = known.unwrap_or(&new_folder);
+    folders.extend(addresses.iter().map(|address| (address.as_str(), folder)));
+    let text: String = folders
+        .iter()
         .map(|(address, folder)| format!("{address} {folder}\n"))
         .collect();
     if text != before
@@ -68,6 +69,11 @@ mod tests {
         assert!(club.starts_with(state.path().join("chats")));
         assert_eq!(find("work:2 work:1"), state.path());
         assert_eq!(find("club:2 club:1"), club);
+        assert_eq!(
+            find("club:1 work:1"),
+            club,
+            "the club has taken a port of the other chat"
+        );
         assert_eq!(
             (find("club:2"), find("work:2")),
             (club, state.path().into())

@@ -45,8 +45,8 @@ pub(crate) async fn run(
     }
     search.admin = true;
     let key = identity.name.key();
-    let mut addresses = search.cluster_nodes();
-    addresses.extend(search.local_cluster_key().await);
+    let mut addresses = Vec::from_iter(search.local_cluster_key().await);
+    addresses.extend(search.cluster_nodes());
     let folder = chat_folders::find(&dirs::state_dir()?, &addresses, &earlier);
     let saved = tui_state::load(&folder, key.as_str(), name, &args.room);
     let mut keeper = identity.clone();

@@ -133,14 +133,18 @@ async fn exchange(
         addresses: addresses.clone(),
     };
     route.addresses.sort_unstable();
-    // The service may just have closed the connection. Then a new one takes the request.
     if let Some(mut connection) = pool::take(&route)
         && connection.ready().await.is_ok()
-        && let Ok(response) = connection
-            .send_request(request.clone().map(Full::new))
-            .await
     {
-        return Ok((response, Lease(Some(route), connection)));
+        match connection
+            .try_send_request(request.clone().map(Full::new))
+            .await
+        {
+            Ok(response) => return Ok((response, Lease(Some(route), connection))),
+            // The service has closed the connection. A new one takes the request, unless the service may have acted.
+            Err(error) if error.message().is_some() || request.method().is_safe() => {}
+            Err(error) => return Err(error.into_error().into()),
+        }
     }
     let stream = connect(destination, proxy, addresses, &mut request).await?;
     let (mut connection, driver) =
@@ -239,10 +243,13 @@ mod tests {
         let service = async {
             for requests in [3, 1] {
                 let mut lines = BufReader::new(listener.accept().await.unwrap().0).lines();
-                for _ in 0..requests {
+                for left in (0..requests).rev() {
                     while !lines.next_line().await.unwrap().unwrap().is_empty() {}
-                    let answer = b"HTTP/1.1 200 OK\r\nContent-Length: 2\r\n\r\nok";
-                    lines.get_mut().write_all(answer).await.unwrap();
+                    let then = if left == 0 { "close" } else { "keep-alive" };
+                    let answer = format!(
+                        "HTTP/1.1 200 OK\r\nConnection: {then}\r\nContent-Length: 2\r\n\r\nok"
+                    );
+                    lines.get_mut().write_all(answer.as_bytes()).await.unwrap();
                 }
             }
         };

@@ -88,9 +88,10 @@ impl Translator {
 
     fn rename_account(&mut self, name: &str) -> Result<(), Refusal> {
         let (name, user) = (UserName::parse(name)?, None);
-        let done = format!(
-            "You are {name} now. Save that name in your IRC clients: the former one signs in for 90 days."
-        );
+        let mut done = format!("You are {name} now.");
+        if self.is_member() {
+            done += " Save that name in your IRC clients: the former one signs in for 90 days.";
+        }
         let nick = name.to_string();
         self.ask(
             ClientFrame::Account(AccountRequest::Nick { name, user }),

@@ -37,7 +37,7 @@ const LOGIN_CODES: [u16; 3] = [530, 534, 535];
 /// that gives up then has sent the mail, and sends it again.
 const STEP_LIMIT: Duration = Duration::from_secs(600);
 
-/// The same for the operator's test, who waits for it. Postfix may hold its greeting back for six seconds.
+/// The same for a test, for which somebody waits. Postfix may hold its greeting back for six seconds.
 const TEST_STEP_LIMIT: Duration = Duration::from_secs(20);
 
 #[derive(Clone)]
@@ -235,10 +235,12 @@ pub async fn send(
     to: &str,
     sending: &Sending<'_>,
 ) -> Result<String, Failure> {
+    let is_test = matches!(sending.content, Content::Test);
+    let limit = if is_test { TEST_STEP_LIMIT } else { STEP_LIMIT };
     let shown = (sending.target.text, sending.page.as_deref());
     let mail = compose(&options.from, to, sending.content, shown).map_err(Failure::unsendable)?;
     let sent = in_thread(options, move |server, domain| {
-        server.send(&mail, domain, STEP_LIMIT)
+        server.send(&mail, domain, limit)
     })
     .await;
     let Err((error, refuses_chat)) = sent.map_err(Failure::unsendable)? else {

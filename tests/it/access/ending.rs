@@ -137,3 +137,21 @@ async fn ending_everybodys_access_is_refused_while_the_secret_is_the_same() {
     assert_says(&refused, "change it first");
     connect(node.node.listen, json!({"token": ann.session["token"]})).await;
 }
+
+#[tokio::test]
+async fn the_maker_of_the_teams_link_is_told_when_a_new_password_ends_it() {
+    let node = TestNode::start().await;
+    let mut olga = ranked(&node, "olga", "owner").await;
+    accepted(
+        &mut olga,
+        json!({"type": "team_invitation", "action": "create"}),
+    )
+    .await;
+    accepted(
+        &mut olga,
+        json!({"type": "password", "old": PASSWORD, "new": NEW_PASSWORD}),
+    )
+    .await;
+    let told = olga.next("new_message").await;
+    assert!(told["text"].to_string().contains("/team invite"), "{told}");
+}

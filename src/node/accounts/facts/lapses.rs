@@ -81,9 +81,11 @@ impl Accounts {
     /// Returns the members who lapse because somebody has signed on at this issuer now.
     pub(crate) fn lapsing(&self, issuer: &str, now: Ts) -> Vec<Uid> {
         let is_over = |uid| self.sign_on_limit(uid).is_some_and(|it| it.until < now);
+        // A link that a new password has ended stays at the issuer's former name.
+        let names = self.sign_ons.names_of(issuer);
         let is_of_issuer = |uid| {
             self.lasting_link(uid)
-                .is_some_and(|it| is_same_issuer(&it.issuer, issuer))
+                .is_some_and(|it| names.contains(&it.issuer))
         };
         let users = self.sign_ons.links.keys();
         let over = users.filter(|&uid| is_of_issuer(uid) && !self.is_removed(uid) && is_over(uid));

@@ -151,6 +151,10 @@ impl Accounts {
         {
             changes.extend(link_ending(uid));
         }
+        // The secret takes the others with it, and this runs for every member.
+        if occasion == Occasion::NewSecret {
+            return changes;
+        }
         // The occasion's own change ends those with which one gets into this very account, unless it is a removal.
         let is_removal = matches!(occasion, Occasion::Ban | Occasion::Erase);
         let tickets = self.unspent_tickets(now).filter(|(id, ticket)| {

@@ -2,6 +2,7 @@
 
 use std::time::Duration;
 
+use super::ways_in::tell_of_team_link;
 use chat_protocol::accounts::DeviceInfo;
 use chat_protocol::fact::{Author, Change, Rank};
 use chat_protocol::limits::{ABANDONED_DEVICE_SIGN_INS, DEVICE_IN_USE_US, DEVICES_MAX};
@@ -151,7 +152,8 @@ pub(super) async fn sign_out(
         let changes = shared
             .accounts
             .look(|it| it.endings(Occasion::SignOut, &uid, Some(this), now));
-        end_access(shared, by, changes).await?;
+        end_access(shared, by, changes.clone()).await?;
+        tell_of_team_link(shared, &uid, &changes).await;
         return Ok(done);
     }
     let known = signed_in(&context).await?;

@@ -6,7 +6,7 @@ use chat_protocol::accounts::UserRef;
 use chat_protocol::fact::extensions::ExtensionChange;
 use chat_protocol::fact::{Author, Change, Rank};
 use chat_protocol::soft::SoftRow;
-use chat_protocol::{Refusal, UserName};
+use chat_protocol::{ErrorCode, Refusal, UserName};
 
 use super::{AccountOutcome, Actor, find_user};
 use crate::shared::Shared;
@@ -38,6 +38,12 @@ pub(in crate::dispatch) async fn rename(
     // A guest is renamed directly. Members and apps have reserved names, so renaming them requires a stored account
     // fact.
     if rank == Rank::Guest && !shared.accounts.look(|accounts| accounts.is_app(&uid)) {
+        if keeps_former && !is_self {
+            let message = format!(
+                "{current} is a guest, and only a member's name can stay reserved: rename with free"
+            );
+            return Err(Refusal::new(ErrorCode::Forbidden, message));
+        }
         shared.rename_guest(&uid, name);
     } else {
         let by = match is_self {

@@ -57,7 +57,7 @@ pub(crate) async fn end_everybodys(
 
 async fn check_secret_has_ended(shared: &Shared) -> Result<(), Refusal> {
     if since_secret_changed(&shared.config.data).is_none_or(|ago| ago > AFTER_CHANGE) {
-        let message = "this node has seen no change of the secret in the last 7 days: change it first, because \
+        let message = "this node has seen no change of the secret in the last 7 days: change it first, with this version, because \
                        whoever knows it can sign in as anybody";
         return Err(forbidden(message.to_owned()));
     }
@@ -111,6 +111,10 @@ fn summary(accounts: &Accounts) -> EndedAccess {
         members: members(accounts).count(),
         second_factors: members(accounts)
             .filter(|uid| accounts.second_factor(uid).is_some())
+            .count(),
+        sign_on_links: accounts
+            .all_sign_on_links()
+            .filter(|(_, link)| link.by_password)
             .count(),
         apps: accounts.apps().filter_map(|(uid, _)| name(uid)).collect(),
         outgoing_webhooks: forwards.collect(),

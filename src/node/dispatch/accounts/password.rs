@@ -4,6 +4,7 @@ use std::net::IpAddr;
 use std::sync::Arc;
 use std::time::Duration;
 
+use super::ways_in::tell_of_team_link;
 use chat_protocol::fact::{Author, Change, PasswordHash};
 use chat_protocol::password::Password;
 use chat_protocol::{ErrorCode, Refusal, ServerFrame, Ts, UserName};
@@ -156,9 +157,10 @@ impl RequestContext {
             self.user.set_password_at(fact.ts);
         }
         self.user.set_signing_out(false);
-        decided?;
+        let fact = decided?;
         if current.is_some() {
             wait_for_confirmations(shared).await;
+            tell_of_team_link(shared, uid, &fact.changes).await;
         }
         shared.device_opened(self.user.session, self.user.device(shared.now()));
         self.member_session()

@@ -4,6 +4,7 @@ use std::net::IpAddr;
 use std::sync::Arc;
 use std::time::Duration;
 
+use super::ways_in::tell_of_team_link;
 use chat_protocol::accounts::{AccountAnswer, NewTicket, TicketCode, TicketInfo};
 use chat_protocol::cluster_secret::Secret;
 use chat_protocol::fact::{Author, Change, Rank, TicketId, TicketPurpose};
@@ -304,6 +305,7 @@ pub(in crate::dispatch) async fn redeem(
     drop(redeeming);
     if is_reset {
         wait_for_confirmations(shared).await;
+        tell_of_team_link(shared, &uid, &fact.changes).await;
     }
     let password_at = shared.accounts.look(|accounts| accounts.password_at(&uid));
     Ok(VerifiedUser {

@@ -202,3 +202,21 @@ pub(super) fn removal_endings(
         (accounts.endings(occasion, uid, None, now), ended)
     })
 }
+
+/// Tells a member if their own act has ended the team's link, because the answer to it cannot.
+pub(super) async fn tell_of_team_link(shared: &Shared, uid: &Uid, changes: &[Change]) {
+    let ended = changes.iter().find_map(|change| match change {
+        Change::TicketRevoked { id } => shared
+            .accounts
+            .look(|it| it.team.has_invitation(id))
+            .then_some(id),
+        _ => None,
+    });
+    let text = "The team's link has ended, because you have made it, and have now signed out devices or changed your \
+                password. For a new one, type `/team invite`.";
+    if let Some(id) = ended
+        && let Err(error) = shared.tell_member(uid, &id.0, text).await
+    {
+        tracing::warn!(%uid, %error, "cannot tell a member that the team's link has ended");
+    }
+}

@@ -126,6 +126,7 @@ async fn send_while_waiting(
     target: Arc<Target>,
     content: Content,
 ) -> Result<String, String> {
+    let is_test = matches!(content, Content::Test);
     let (shared, uid, id) = (
         Arc::clone(&context.shared),
         context.user.uid.clone(),
@@ -146,6 +147,7 @@ async fn send_while_waiting(
             .ok()
             .flatten()
             .unwrap_or_else(|| Err("the node is stopping".to_owned())),
+        Err(_) if is_test => Err("the mail server has not answered yet".to_owned()),
         Err(_) => Ok("the mail server is slow, and the node is still sending".to_owned()),
     }
 }

@@ -33,9 +33,6 @@ const STOP_GRACE: Duration = Duration::from_secs(2);
 /// Maximum commits of results during one node's turn. A result so waits 200 ms at most, and the next node learns of it in time.
 const COMMITS_PER_TURN: u32 = 50;
 
-/// While more notifications wait, pushes have no number for the app's icon: counting would delay the others.
-const COUNTED_WHILE_WAITING_MAX: u64 = 200;
-
 struct Slots {
     requests: Semaphore,
     by_host: Mutex<HashMap<String, Weak<Semaphore>>>,
@@ -154,10 +151,11 @@ async fn send(
         return Ok(Vec::new());
     }
     let reading = slots.reading.acquire().await;
+    // In a rush, pushes have no number for the app's icon: counting would delay the others.
+    let has_time = of_host.available_permits() > 0;
     let (node, mut checked, now) = (Arc::clone(shared), attempt.clone(), shared.now());
     let read = move |reader: &Reader| {
         let excerpts = check(&node, reader, &audience, &mut checked, now)?;
-        let has_time = node.notifier.health.waiting.load(Relaxed) <= COUNTED_WHILE_WAITING_MAX;
         let counts = has_icon && has_time && !excerpts.is_empty();
         let unread = counts
             .then(|| count_calls(&node, reader, &checked.key.uid))

@@ -5,6 +5,7 @@ use chat_protocol::control::{ControlAnswer, SignOnInfo, SignOnState};
 use chat_protocol::fact::extensions::{ExtensionChange, SignedOn};
 use chat_protocol::fact::{Author, Change};
 use chat_protocol::{Refusal, Uid};
+use std::collections::HashSet;
 
 use crate::accounts::facts::{Accounts, is_same_issuer};
 use crate::dispatch::accounts::moderation::wait_for_confirmations;
@@ -153,13 +154,17 @@ pub(crate) async fn move_issuer(
 /// Returns the new links, and the names of the members who cannot get one.
 fn moved_links(accounts: &Accounts, from: &str, to: &str) -> (Vec<Change>, Vec<String>) {
     let (mut changes, mut skipped) = (Vec::new(), Vec::new());
-    for (uid, link) in accounts
-        .all_sign_on_links()
-        .filter(|(_, it)| is_same_issuer(&it.issuer, from))
-    {
-        let issuer = accounts.known_issuer(to, &link.subject);
-        let is_taken = accounts.sign_on_link(uid, &issuer).is_some()
-            || accounts.signs_on_as(&issuer, &link.subject).is_some();
+    let at = |issuer| {
+        accounts
+            .all_sign_on_links()
+            .filter(move |(_, it)| is_same_issuer(&it.issuer, issuer))
+    };
+    let (members, subjects): (HashSet<_>, HashSet<_>) =
+        at(to).map(|(uid, it)| (uid, &it.subject)).unzip();
+    let spelling = accounts.known_issuer(to, "");
+    for (uid, link) in at(from) {
+        let issuer = spelling.clone();
+        let is_taken = members.contains(uid) || subjects.contains(&link.subject);
         let terms = accounts
             .sign_ons
             .terms(&issuer)
