@@ -25,7 +25,7 @@ const LAYERS: &[(&str, &str)] = &[
     ),
     (
         "tui",
-        "text layout input model tty rows conversation reading rooms threads writing files people notifications unread dialogs commands view monitor controls update runtime",
+        "text layout input model tty rows conversation reading rooms threads writing files people notifications unread urgent personal dialogs commands view monitor controls update runtime",
     ),
     (
         "tui::input",
@@ -37,29 +37,29 @@ const LAYERS: &[(&str, &str)] = &[
     ),
     (
         "tui::rows",
-        "table_layout text_renderer file_rows timeline_view viewport scrolling screen",
+        "table_layout text_renderer call_rows file_rows timeline_view viewport scrolling screen",
     ),
     (
         "tui::reading",
-        "visibility paging reader folding selection first_unread unread read_marker refresh attention navigation jump",
+        "visibility paging reader folding selection first_unread unread on_screen read_marker refresh attention navigation jump",
     ),
     (
         "tui::rooms",
-        "room_members membership private_rooms unknown_user links",
+        "room_members membership private_rooms unknown_user links list",
     ),
     ("tui::writing", "drafts outbox changes sending pins"),
     ("tui::people", "notify directory members groups team"),
     (
         "tui::dialogs",
-        "former_user key_question factor_prompt password_prompt reaction_picker search switcher message_list",
+        "former_user key_question factor_prompt password_prompt reaction_picker search switcher message_list thread_list card",
     ),
     (
         "tui::commands",
-        "support administration account_security messages people private_rooms retention rooms settings reading profile notifications",
+        "support administration account_security messages people private_rooms retention rooms settings reading profile notifications calls later",
     ),
     (
         "tui::view",
-        "drawing picker files selected_message composer rooms messages people status heading command_list message_list help key_question link lost_room name_prompt factor_prompt reactions search switcher monitor",
+        "drawing picker files selected_message composer rooms messages people status calls card heading command_list message_list help key_question link lost_room name_prompt factor_prompt reactions search switcher monitor",
     ),
     (
         "tui::controls",
@@ -67,7 +67,7 @@ const LAYERS: &[(&str, &str)] = &[
     ),
     (
         "tui::update",
-        "files responses retention team extensions incoming user_activity client_events mouse",
+        "files responses retention calls personal team extensions incoming user_activity client_events mouse",
     ),
 ];
 

@@ -12,6 +12,9 @@ use super::ids::Ts;
 /// The filters that take a time. The flag is `true` for `before:`.
 const FILTERS: [(&str, bool); 2] = [("before:", true), ("after:", false)];
 
+/// The time of a reminder for which the user names only the day: the start of a working day.
+const REMINDER_TIME: Time = Time::constant(9, 0, 0, 0);
+
 /// The smallest time in microseconds that a query can contain (12 January 1970). A node reads a smaller number as a
 /// date, such as `20261101`.
 const SEARCH_TS_MIN: i64 = 1_000_000_000_000;
@@ -22,7 +25,7 @@ const SEARCH_TS_MAX: i64 = (1 << 53) - 1;
 
 /// Converts the dates after `before:` and `after:` in a query to microseconds, and returns the new query. `zone` is the
 /// user's time zone, and `now` the present time. A date is `2026-11-01`, `2026-1-5`, `today` or `yesterday`; a time of
-/// day may follow it after a space or a `T`.
+/// day may follow it after a space or a `T`. `on:` and a day becomes both filters.
 ///
 /// Quoted phrases stay unchanged. So do invalid dates and times, so that the node can report what is wrong with them.
 pub fn in_microseconds(query: &str, zone: &TimeZone, now: Ts) -> String {
@@ -33,6 +36,11 @@ pub fn in_microseconds(query: &str, zone: &TimeZone, now: Ts) -> String {
         told.push_str(&rest[..rest.len() - piece.len()]);
         if piece.is_empty() {
             return told;
+        }
+        if let Some((bounds, after)) = whole_day(piece, zone, now) {
+            told.push_str(&bounds);
+            rest = after;
+            continue;
         }
         rest = match filter(piece) {
             Some((name, is_before)) => {
@@ -57,6 +65,26 @@ pub fn in_microseconds(query: &str, zone: &TimeZone, now: Ts) -> String {
             }
         };
     }
+}
+
+/// If `piece` begins with `on:` and a day, returns the bounds of that day as two filters, and the rest of the query.
+fn whole_day<'a>(piece: &'a str, zone: &TimeZone, now: Ts) -> Option<(String, &'a str)> {
+    let name = piece
+        .get(..3)
+        .filter(|name| name.eq_ignore_ascii_case("on:"))?;
+    let (day, rest) = next_word(&piece[name.len()..]);
+    let date = parse_day(&day.to_lowercase(), zone, now)?;
+    let start = |date: Date| {
+        Some(
+            date.to_zoned(zone.clone())
+                .ok()?
+                .timestamp()
+                .as_microsecond(),
+        )
+    };
+    let bounds = [start(date)? - 1, start(date.tomorrow().ok()?)?];
+    let [after, before] = bounds.map(|bound| bound.clamp(SEARCH_TS_MIN, SEARCH_TS_MAX));
+    Some((format!("after:{after} before:{before}"), rest))
 }
 
 /// If `piece` begins with `before:` or `after:`, returns that prefix as the user typed it, and a flag that is true for
@@ -164,17 +192,60 @@ pub fn parse_time(text: &str, zone: &TimeZone, now: Ts) -> Option<Ts> {
         Some((day, time)) => (day, parse_time_of_day(time.trim_start())?),
         None => (text.as_str(), Time::midnight()),
     };
-    let date = match day {
-        "today" => today(zone, now)?,
-        "yesterday" => today(zone, now)?.yesterday().ok()?,
-        day => parse_date(day)?,
-    };
+    let date = parse_day(day, zone, now)?;
     // A time in the hour that is skipped when daylight saving time begins is moved one hour later. A time in the hour
     // that repeats when daylight saving time ends means its first occurrence.
     let at = zone.to_timestamp(DateTime::from_parts(date, time));
     // Only the last hours of the year 9999 are beyond the range of a timestamp. They become the greatest time that a
     // query can contain.
     Some(Ts(at.map_or(SEARCH_TS_MAX, Timestamp::as_microsecond)))
+}
+
+/// Parses the time of a reminder: a duration such as `30m`, `2h` or `1d 12h`; the next `14:00`; or `tomorrow` or a date,
+/// with or without a time of day. Returns `None` for a time that has passed.
+pub fn parse_reminder(text: &str, zone: &TimeZone, now: Ts) -> Option<Ts> {
+    let text = text.trim().to_lowercase();
+    if let Some(minutes) = parse_minutes(&text.replace(' ', "")) {
+        return Some(Ts(now.0.checked_add(minutes.checked_mul(60_000_000)?)?))
+            .filter(|at| *at > now);
+    }
+    let today = today(zone, now)?;
+    let later = |date: Date, time: Time| {
+        let at = zone.to_timestamp(DateTime::from_parts(date, time)).ok()?;
+        Some(Ts(at.as_microsecond())).filter(|at| *at > now)
+    };
+    if let Some(time) = parse_time_of_day(&text) {
+        return later(today, time).or_else(|| later(today.tomorrow().ok()?, time));
+    }
+    let (day, time) = match next_word(&text) {
+        (day, "") => (day, REMINDER_TIME),
+        (day, time) => (day, parse_time_of_day(time.trim_start())?),
+    };
+    match day {
+        "tomorrow" => later(today.tomorrow().ok()?, time),
+        day => later(parse_day(day, zone, now)?, time),
+    }
+}
+
+/// Parses a duration in which each number has the unit `d`, `h` or `m`.
+fn parse_minutes(text: &str) -> Option<i64> {
+    text.split_inclusive(['d', 'h', 'm'])
+        .try_fold(0, |minutes: i64, part| {
+            let units = [('d', 24 * 60), ('h', 60), ('m', 1)];
+            let (count, unit) = units
+                .into_iter()
+                .find_map(|(sign, unit)| Some((part.strip_suffix(sign)?, unit)))?;
+            let count: i64 = count.parse().ok().filter(|_| is_number(count))?;
+            minutes.checked_add(count.checked_mul(unit)?)
+        })
+}
+
+fn parse_day(day: &str, zone: &TimeZone, now: Ts) -> Option<Date> {
+    match day {
+        "today" => today(zone, now),
+        "yesterday" => today(zone, now)?.yesterday().ok(),
+        day => parse_date(day),
+    }
 }
 
 /// Methods of [`Ts`] that are not in the public API.

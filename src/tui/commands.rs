@@ -9,6 +9,8 @@ use crate::model::state::State;
 mod account_security;
 
 mod administration;
+mod calls;
+mod later;
 mod messages;
 mod notifications;
 pub(super) mod people;
@@ -32,11 +34,11 @@ pub struct SlashCommand {
 /// All commands, in the order in which help shows them.
 #[rustfmt::skip]
 pub const COMMANDS: &[SlashCommand] = &[
-    command(&["msg", "query", "q", "m", "dm"], "NAME[,NAME…] [TEXT]", "direct message to one person, or to several", rooms::message),
+    command(&["msg", "query", "q", "m", "dm"], "NAME[,NAME…] [TEXT]", "direct message to one person, to several, or to yourself", rooms::message),
     command(&["join", "j"], "ROOM", "join a room, or create one with this name", rooms::join),
     command(&["leave", "part", "close"], "[ROOM]", "leave a room, or close a conversation", rooms::leave),
     command(&["rooms", "list"], "", "all rooms", rooms::rooms),
-    command(&["search", "find", "s", "lastlog"], "[WORDS]", "search what was said; from: in: before: after:", messages::search),
+    command(&["search", "find", "s", "lastlog"], "[WORDS]", "search all that you may read; from: in: has: on: before: after:", messages::search),
     command(&["mentions"], "", "mentions and replies in all rooms", reading::mentions),
     command(&["next"], "", "next room with unread messages, mentions first", reading::next),
     command(&["read"], "[ROOM]", "mark a room as read", reading::read),
@@ -44,23 +46,33 @@ pub const COMMANDS: &[SlashCommand] = &[
     command(&["unread"], "", "mark the newest message as unread", reading::unread),
     command(&["reply", "r"], "TEXT", "reply to the newest message of somebody else", messages::reply),
     command(&["thread"], "", "open the newest thread", reading::thread),
+    command(&["threads"], "", "the threads that you follow", calls::threads),
+    command(&["follow"], "", "follow this thread: each reply calls you", calls::follow),
+    command(&["unfollow"], "", "stop following this thread", calls::unfollow),
     command(&["replies"], "[fold|show]", "fold replies into their threads, or show them", reading::replies),
     command(&["react"], "EMOJI", "react to the newest message, or take it back", messages::react),
     command(&["edit", "e"], "[TEXT]", "change your last message", messages::edit),
     command(&["delete"], "[NAME]", "delete your last message, or a person's", messages::delete),
     command(&["me"], "TEXT", "say what you are doing, in italics", messages::send_action),
+    command(&["urgent"], "TEXT", "notify those whom the text names with @ until one acknowledges it", calls::urgent),
+    command(&["ack"], "", "acknowledge the urgent messages that name you", calls::acknowledge),
+    command(&["resolve"], "", "end your newest open urgent message", calls::resolve),
     command(&["file", "attach", "upload"], "PATH", "attach a file to your next message", messages::file),
     command(&["files"], "", "the files of this room", messages::files),
     command(&["pin"], "", "pin the newest message", reading::pin),
     command(&["unpin"], "", "unpin the newest pinned message", reading::unpin),
     command(&["pins"], "", "pinned messages of this room", reading::pins),
+    command(&["save"], "", "save the newest message for later; again: forget it", later::save),
+    command(&["remind"], "WHEN", "be reminded of the newest message: 30m, 2h, 3d, tomorrow or 14:00", later::remind),
+    command(&["saved"], "", "your saved messages and reminders", later::list),
     command(&["link"], "", "copy a link to the newest message", reading::link),
     command(&["open"], "[LINK]", "go to the message that a link leads to", reading::open),
     command(&["resend"], "", "send failed messages again", messages::resend),
     command(&["discard"], "", "drop failed messages", messages::discard),
     command(&["who", "names", "members"], "", "the members of this room, online or not", rooms::who),
-    command(&["whois", "whowas"], "NAME", "who a person is, and when they last wrote", people::whois),
+    command(&["whois", "whowas"], "NAME", "a person's card: who they are, and when they last wrote", people::whois),
     command(&["invite"], "[NAME…|ROOM…]", "bring people into this room; with rooms or nothing: an invitation to the chat", rooms::invite),
+    command(&["group"], "[NAME [PERSON…|off]]", "groups such as @oncall; for administrators: set one's people, or remove it", calls::group),
     command(&["ignore"], "[NAME]", "hide a person's messages; again: show them", people::ignore),
     command(&["topic"], "[TEXT]", "show or set the room's topic; - clears it", rooms::topic),
     command(&["create"], "&ROOM [NAME…]", "create a private room, which only you and these people see", private_rooms::create),
@@ -71,11 +83,13 @@ pub const COMMANDS: &[SlashCommand] = &[
     command(&["retain"], "[DAYS|forever]", "show or set how long the room keeps messages; add everywhere for the whole chat", retention::retain),
     command(&["status"], "[TEXT]", "show or set your status; - clears it", profile::status),
     command(&["fullname"], "[TEXT]", "show or set your full name; - clears it", profile::full_name),
+    command(&["picture"], "[PATH|off]", "set or remove your profile picture", profile::picture),
     command(&["away"], "", "mark yourself away", settings::away),
     command(&["back"], "", "you are here again", settings::back),
-    command(&["notify"], "[all|mentions|none]", "show notification settings and phones, or set this room's level", notifications::notify),
+    command(&["notify"], "[all|mentions|none]", "show notification settings and phones, or set this room's level; names on|off: your name without @ calls you; urgent on|off: urgent messages notify in quiet hours", notifications::notify),
     command(&["dnd"], "[1h|off]", "do not disturb: pause notifications on all your devices", notifications::do_not_disturb),
-    command(&["mute"], "[ROOM]", "count only mentions in a room; again: all of it", settings::mute),
+    command(&["favourite", "star"], "[ROOM]", "keep a room at the top of the list; again: end that", settings::favourite),
+    command(&["mute"], "[ROOM]", "count only mentions in a room, on all your devices; again: all of it", settings::mute),
     command(&["quiet"], "[HH:MM-HH:MM]", "hours without bell and notifications, or off", notifications::quiet),
     command(&["plain"], "", "show texts as they were typed; again: formatted", settings::plain),
     command(&["theme"], "[THEME]", "dark, light, or terminal: the terminal's own", settings::theme),
@@ -158,10 +172,7 @@ pub fn run(state: &mut State, line: &str) -> Outcome {
     let (name, arguments) = split_word(line);
     match find(name) {
         Some(command) => (command.run)(state, arguments),
-        None => reject(unknown_command(
-            &name.to_lowercase(),
-            state.extensions.is_over_ssh,
-        )),
+        None => reject(unknown_command(&name.to_lowercase(), state.ssh.is_in_use)),
     }
 }
 

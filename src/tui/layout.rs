@@ -205,6 +205,11 @@ pub fn composer_width(size: (u16, u16)) -> usize {
 /// The width of the composer's prompt in cells.
 pub const PROMPT_CELLS: u16 = 2;
 
+/// Returns whether the screen is wide enough for the list of rooms.
+pub(crate) fn has_room_list(size: (u16, u16)) -> bool {
+    size.0 >= ROOMS_FROM_COLUMNS
+}
+
 /// Returns the widths of the room list and of the list of people, in columns, borders included.
 fn sidebar_widths(columns: u16) -> (u16, u16) {
     let rooms = match columns {

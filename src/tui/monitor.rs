@@ -19,7 +19,7 @@ pub use super::model::monitor::{
     Detail, List, Monitor, NOT_ADMIN_TEXT, Table, alarms, cluster, columns, events, format, json,
     report,
 };
-use super::model::state::extensions::Purpose;
+use super::model::state::purposes::Purpose;
 use super::model::state::{ConnectionState, PendingRequest, State};
 use super::view::monitor::detail;
 use crate::ClusterExt;
@@ -119,7 +119,7 @@ pub fn update_stats(state: &mut State, stats: Stats) -> Vec<Effect> {
 
 /// Asks for what the statistics lack, unless the last such request is still open.
 fn ask_for_more(state: &mut State) {
-    let mut pending = state.extensions.pending.values();
+    let mut pending = state.requests.pending.values();
     if pending.any(|purpose| matches!(purpose, Purpose::Monitor(_))) {
         return;
     }
@@ -138,7 +138,7 @@ fn ask_for_more(state: &mut State) {
     );
     for request in requests {
         // After a failure, the next statistics ask again.
-        let _ = state.ask_extension(Purpose::Monitor(request.clone()), request);
+        let _ = state.request(Purpose::Monitor(request.clone()), request);
     }
 }
 

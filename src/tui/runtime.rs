@@ -174,9 +174,9 @@ impl Runtime {
         let here = zone.take_change().unwrap_or(TimeZone::UTC);
         let mut state = State::new(now(), here, theme, (size.width, size.height), seed);
         state.keys.clone_from(&config.keys);
-        state.extensions.are_sent = true;
+        state.requests.are_sent = true;
         state.counting.return_wait_us = (seed % RETURN_SPREAD_US).cast_signed();
-        state.extensions.is_over_ssh = confinement.is_ssh();
+        state.ssh.is_in_use = confinement.is_ssh();
         state.quiet = config.quiet;
         state.muted.clone_from(&config.muted);
         state.ignored = config.ignored.iter().cloned().collect();
@@ -420,11 +420,10 @@ impl Runtime {
                 Effect::Quit => self.quit = true,
             }
         }
-        self.commands
-            .extend(self.state.extensions.outgoing.drain(..));
+        self.commands.extend(self.state.requests.outgoing.drain(..));
         self.flush_commands();
         self.run_file_jobs();
-        if let Some(uid) = self.state.extensions.key_accepted_by.take() {
+        if let Some(uid) = self.state.ssh.key_accepted_by.take() {
             self.tell_of_key(KeyEvent::Accepted(uid));
         }
     }

@@ -98,7 +98,7 @@ impl TestClient {
         let theme = Theme::new(Ground::Terminal, false);
         let mut state = State::new(MORNING, TimeZone::UTC, theme, (columns, rows), 1);
         state.drafts = drafts;
-        state.extensions.are_sent = true;
+        state.requests.are_sent = true;
         let parse = |name: &str| RoomRef::parse(name).unwrap();
         let rooms: Vec<RoomRef> = rooms.iter().copied().map(parse).collect();
         let shown = shown.map(parse);
@@ -258,8 +258,8 @@ impl TestClient {
             )
         };
         if self.has_released_node
-            && let Some(at) = self.state.extensions.outgoing.iter().position(is_unread)
-            && let AnyCommand::Ask { re, .. } = self.state.extensions.outgoing.remove(at)
+            && let Some(at) = self.state.requests.outgoing.iter().position(is_unread)
+            && let AnyCommand::Ask { re, .. } = self.state.requests.outgoing.remove(at)
         {
             let refusal = Refusal::new(ErrorCode::UnknownType, "there is no such request");
             self.receive_frame(ServerFrame::Error(ErrorFrame::new(
@@ -279,7 +279,7 @@ impl TestClient {
 
     /// Returns the request that came after version 0.2.0 and that the client wants to send, as JSON.
     pub fn extension_request(&mut self) -> serde_json::Value {
-        match self.state.extensions.outgoing.remove(0) {
+        match self.state.requests.outgoing.remove(0) {
             AnyCommand::Ask { re, request } => {
                 serde_json::from_slice(&AnyRequest::from(request).encode(Some(Re::Number(re))))
                     .unwrap()

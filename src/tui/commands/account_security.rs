@@ -9,14 +9,14 @@ use super::support::reject;
 use crate::dialogs::factor_prompt;
 use crate::model::outcome::Outcome;
 use crate::model::state::State;
-use crate::model::state::extensions::Purpose;
+use crate::model::state::purposes::Purpose;
 
 pub(super) fn devices(state: &mut State, _: &str) -> Outcome {
-    state.extensions.ways_in.clear();
-    if !state.extensions.are_sent {
+    state.account.ways_in.clear();
+    if !state.requests.are_sent {
         return ask(state, AccountRequest::Devices);
     }
-    state.ask_extension(
+    state.request(
         Purpose::Devices { so_far: Vec::new() },
         ExtensionRequest::ListDevices { after: None },
     )
@@ -30,13 +30,13 @@ pub(super) fn sign_out(state: &mut State, arguments: &str) -> Outcome {
     let device = at.and_then(|at| state.devices.get(at).cloned());
     let way = at.and_then(|at| {
         state
-            .extensions
+            .account
             .ways_in
             .get(at.checked_sub(state.devices.len())?)
             .cloned()
     });
     match arguments {
-        "all" => state.ask_extension(Purpose::SecureAccount, factor_request(None)),
+        "all" => state.request(Purpose::SecureAccount, factor_request(None)),
         "others" => ask(
             state,
             AccountRequest::SignOut {
@@ -51,9 +51,7 @@ pub(super) fn sign_out(state: &mut State, arguments: &str) -> Outcome {
                 others: false,
             },
         ),
-        _ if way.is_some() => {
-            state.ask_extension(Purpose::Show, ExtensionRequest::EndAccess { id: way })
-        }
+        _ if way.is_some() => state.request(Purpose::Show, ExtensionRequest::EndAccess { id: way }),
         _ => reject(
             "which device? /devices numbers them; /signout others signs out all but this one, and /signout all ends apps and links too",
         ),
@@ -82,7 +80,7 @@ pub(super) fn second_factor(state: &mut State, arguments: &str) -> Outcome {
             );
         }
     };
-    state.ask_extension(Purpose::Show, request)
+    state.request(Purpose::Show, request)
 }
 
 fn factor_request(action: Option<FactorAction>) -> ExtensionRequest {

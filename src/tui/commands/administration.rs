@@ -6,11 +6,11 @@ use chat_protocol::fact::Rank;
 use chat_protocol::requests::{ExtensionRequest, PeopleList, team_request};
 use chat_protocol::{ClientFrame, Refusal, RoomName, RoomRef, UserName};
 
-use super::support::{reject, send_if_online, split_word};
+use super::support::{reject, split_word};
 use crate::dialogs::{former_user, password_prompt};
 use crate::model::event::Effect;
 use crate::model::outcome::Outcome;
-use crate::model::state::extensions::{Asked, Purpose};
+use crate::model::state::purposes::{Asked, Purpose};
 use crate::model::state::{PendingRequest, State, by_name};
 
 /// Handles `/code` and `/code CODE`. `/code` requests a new code, with which the user can sign in on another device.
@@ -40,7 +40,7 @@ pub(super) fn code(state: &mut State, arguments: &str) -> Outcome {
     // it is, the response sets `state.ticket`, so that a second `/code CODE` signs in.
     let purpose = PendingRequest::LookUpCode(ticket.clone());
     let request = AccountRequest::TicketLookup { ticket };
-    send_if_online(state, purpose, ClientFrame::Account(request))
+    state.request(purpose, ClientFrame::Account(request))
 }
 
 pub(super) fn former(state: &mut State, _: &str) -> Outcome {
@@ -98,7 +98,7 @@ pub(super) fn rename(state: &mut State, arguments: &str) -> Outcome {
         ),
         "keep" => {
             let (name, keep_former) = (name.to_string(), true);
-            state.ask_extension(
+            state.request(
                 Purpose::Show,
                 ExtensionRequest::Rename {
                     user,
@@ -122,7 +122,7 @@ pub(super) fn invite(state: &mut State, arguments: &str) -> Outcome {
 
 pub(super) fn team(state: &mut State, arguments: &str) -> Outcome {
     let words: Vec<&str> = arguments.split_whitespace().collect();
-    state.ask_team(Asked::TeamCommand, team_request("/team", &words)?)
+    state.request(Asked::TeamCommand, team_request("/team", &words)?)
 }
 
 pub(super) fn reset(state: &mut State, arguments: &str) -> Outcome {
@@ -186,7 +186,7 @@ pub(super) fn people(state: &mut State, _: &str) -> Outcome {
 
 fn ask_for_people(state: &mut State, list: PeopleList) -> Outcome {
     let so_far = Vec::new();
-    state.ask_extension(
+    state.request(
         Purpose::People { list, so_far },
         ClientFrame::Account(list.request()),
     )
@@ -195,16 +195,16 @@ fn ask_for_people(state: &mut State, list: PeopleList) -> Outcome {
 /// Requests the audit log of administrative actions, such as rank changes and removals of users. In a private room,
 /// requests only the actions of the room's managers.
 pub(super) fn audit(state: &mut State, arguments: &str) -> Outcome {
-    let before = match (arguments, state.extensions.audit_continues) {
+    let before = match (arguments, state.account.audit_continues) {
         ("", _) => None,
         ("older", Some(before)) => Some(before),
         ("older", None) => return reject("there are no older entries; /audit shows the newest"),
         _ => return reject("/audit shows the newest entries, /audit older those before them"),
     };
     if before.is_none() {
-        state.extensions.audit_room = shown_private_room(state);
+        state.account.audit_room = shown_private_room(state);
     }
-    let (room, limit) = (state.extensions.audit_room.clone(), None);
+    let (room, limit) = (state.account.audit_room.clone(), None);
     let released = AccountRequest::Audit {
         before,
         limit,
@@ -215,7 +215,7 @@ pub(super) fn audit(state: &mut State, arguments: &str) -> Outcome {
         before,
         limit: None,
     };
-    let asked = state.ask_extension(Purpose::Audit(released.clone()), request);
+    let asked = state.request(Purpose::Audit(released.clone()), request);
     asked.or_else(|_| ask(state, released))
 }
 
@@ -235,7 +235,7 @@ fn remove(state: &mut State, arguments: &str, on: bool) -> Outcome {
     };
     let released = AccountRequest::Remove { user, on, why };
     match on && state.has_current_node() {
-        true => state.ask_extension(Purpose::ShowOr(released), request),
+        true => state.request(Purpose::ShowOr(released), request),
         false => ask(state, released),
     }
 }
@@ -248,7 +248,7 @@ pub(super) fn erase(state: &mut State, arguments: &str) -> Outcome {
         "confirm" => Some(true),
         _ => return reject("/erase NAME says what would be erased"),
     };
-    state.ask_extension(Purpose::Show, ExtensionRequest::Erase { user, confirm })
+    state.request(Purpose::Show, ExtensionRequest::Erase { user, confirm })
 }
 
 pub(super) fn rank(state: &mut State, arguments: &str) -> Outcome {
@@ -307,13 +307,9 @@ pub(super) fn shown_private_room(state: &State) -> Option<RoomRef> {
 }
 
 pub(super) fn ask(state: &mut State, request: AccountRequest) -> Outcome {
-    send_if_online(
-        state,
-        PendingRequest::Account,
-        ClientFrame::Account(request),
-    )
+    state.request(PendingRequest::Account, ClientFrame::Account(request))
 }
 
 pub(super) fn health(state: &mut State, _: &str) -> Outcome {
-    state.ask_extension(Purpose::Show, ExtensionRequest::Health {})
+    state.request(Purpose::Show, ExtensionRequest::Health {})
 }

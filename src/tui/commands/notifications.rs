@@ -9,9 +9,10 @@ use crate::model::quiet::Quiet;
 use crate::model::state::State;
 use crate::notifications::{settings, targets};
 use crate::people::notify;
+use crate::personal::preferences;
 use crate::text::sanitize::sanitize_text;
 
-const USAGE: &str = "/notify all|mentions|none, words WORD…, ntfy URL [TOKEN], mail ADDRESS, code CODE, \
+const USAGE: &str = "/notify all|mentions|none, words WORD…, names on|off, urgent on|off, ntfy URL [TOKEN], mail ADDRESS, code CODE, \
     text NUMBER all|open|none, off NUMBER, or test";
 
 /// The longest "do not disturb" that a node accepts: 30 days.
@@ -26,6 +27,10 @@ pub(super) fn notify(state: &mut State, arguments: &str) -> Outcome {
         ["all"] => settings::set_level(state, NotifyLevel::All),
         ["mentions"] => settings::set_level(state, NotifyLevel::Mentions),
         ["none"] => settings::set_level(state, NotifyLevel::None),
+        ["names", setting @ ("on" | "off")] => preferences::set_bare_names(state, setting == "on"),
+        ["urgent", setting @ ("on" | "off")] => {
+            preferences::set_urgent_when_quiet(state, setting == "on")
+        }
         ["words", ..] => set_words(state, split_word(arguments).1),
         ["ntfy", url] => targets::add_ntfy(state, url, None),
         ["ntfy", url, token] => targets::add_ntfy(state, url, Some(token)),
@@ -155,6 +160,7 @@ fn show_settings(state: &mut State) {
         list(state.muted.iter().cloned().collect())
     ));
     lines.extend([settings::pause_text(state), settings::quiet_text(state)]);
+    lines.extend(preferences::lines(state));
     lines.extend(targets::lines(state));
     state.add_note(&shown, sanitize_text(&lines.join("\n"), true));
 }

@@ -5,6 +5,7 @@ use chat_protocol::server::Message;
 use chat_protocol::{ClientFrame, UserName};
 
 use super::support::reject;
+use crate::dialogs::card;
 use crate::model::outcome::Outcome;
 use crate::model::room::TuiRoom;
 use crate::model::state::{ConnectionState, RoomRequest, State, by_name, same_name};
@@ -18,6 +19,13 @@ pub(super) fn whois(state: &mut State, arguments: &str) -> Outcome {
     let Some(name) = parse_name(arguments)? else {
         return reject("who? /whois NAME");
     };
+    if let Some(person) = state
+        .directory
+        .find(name.as_str())
+        .filter(|_| state.has_calls())
+    {
+        return card::open(state, person.uid.clone());
+    }
     let room = state.room().map(|room| room.name.clone());
     let room = room.unwrap_or_default();
     if !state.is_online() {

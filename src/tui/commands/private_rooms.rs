@@ -4,7 +4,7 @@ use chat_protocol::accounts::AccountRequest;
 use chat_protocol::{ClientFrame, RoomRef};
 
 use super::administration::{ask, parse_user, parse_users, shown_private_room};
-use super::support::{reject, send_if_online, split_word};
+use super::support::{reject, split_word};
 use crate::model::outcome::Outcome;
 use crate::model::state::{Me, PendingRequest, State, same_name};
 use crate::people::groups;
@@ -21,7 +21,7 @@ pub(super) fn create(state: &mut State, arguments: &str) -> Outcome {
     // this name, creating fails, and these people must not be added to that existing room.
     let purpose = PendingRequest::CreateRoom(parse_users(state, people)?);
     let request = AccountRequest::Create { room };
-    send_if_online(state, purpose, ClientFrame::Account(request))
+    state.request(purpose, ClientFrame::Account(request))
 }
 
 pub(super) fn add(state: &mut State, arguments: &str) -> Outcome {

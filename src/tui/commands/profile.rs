@@ -1,15 +1,16 @@
-//! The commands for the user's full name and status.
+//! The commands for the user's full name, status and picture.
 
 use chat_protocol::requests::{ExtensionRequest, Person};
 
 use crate::model::outcome::Outcome;
 use crate::model::state::State;
-use crate::model::state::extensions::Asked;
+use crate::model::state::purposes::Asked;
+use crate::personal::picture;
 
 pub(super) fn full_name(state: &mut State, arguments: &str) -> Outcome {
     match new_text(arguments) {
         None => show_own(state, "full name", "fullname", |me| &me.full_name),
-        full_name => state.ask_team(
+        full_name => state.request(
             Asked::Profile,
             ExtensionRequest::Profile {
                 full_name,
@@ -22,13 +23,21 @@ pub(super) fn full_name(state: &mut State, arguments: &str) -> Outcome {
 pub(super) fn status(state: &mut State, arguments: &str) -> Outcome {
     match new_text(arguments) {
         None => show_own(state, "status", "status", |me| &me.status),
-        status => state.ask_team(
+        status => state.request(
             Asked::Profile,
             ExtensionRequest::Profile {
                 full_name: None,
                 status,
             },
         ),
+    }
+}
+
+pub(super) fn picture(state: &mut State, arguments: &str) -> Outcome {
+    match arguments {
+        "" => Err("which image? /picture PATH, or /picture off".to_owned()),
+        "off" => picture::remove(state),
+        path => picture::choose(state, path),
     }
 }
 

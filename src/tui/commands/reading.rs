@@ -35,14 +35,14 @@ pub(super) fn read_all(state: &mut State, _: &str) -> Outcome {
 }
 
 pub(super) fn unread(state: &mut State, _: &str) -> Outcome {
-    let id = target(state, |_| true)?.ok_or(NO_MESSAGE)?;
+    let id = picked_or_newest(state)?;
     marks::mark_unread(state, id)
 }
 
 pub(super) fn thread(state: &mut State, _: &str) -> Outcome {
-    let id = match pane::newest(state).filter(|_| state.selection.is_none()) {
+    let id = match pane::newest(state).filter(|_| picked(state) == Ok(None)) {
         Some(root) => root,
-        None => target(state, |_| true)?.ok_or(NO_MESSAGE)?,
+        None => picked_or_newest(state)?,
     };
     pane::open(state, id)
 }
@@ -72,7 +72,7 @@ pub(super) fn pins(state: &mut State, _: &str) -> Outcome {
 
 pub(super) fn pin(state: &mut State, _: &str) -> Outcome {
     sending::check_none_pending(state)?;
-    let id = target(state, |_| true)?.ok_or(NO_MESSAGE)?;
+    let id = picked_or_newest(state)?;
     pins::pin(state, id)
 }
 
@@ -85,7 +85,7 @@ pub(super) fn unpin(state: &mut State, _: &str) -> Outcome {
 }
 
 pub(super) fn link(state: &mut State, _: &str) -> Outcome {
-    let id = target(state, |_| true)?.ok_or(NO_MESSAGE)?;
+    let id = picked_or_newest(state)?;
     links::copy(state, id)?;
     Ok(selection::leave(state))
 }
@@ -106,15 +106,25 @@ pub(super) fn open(state: &mut State, arguments: &str) -> Outcome {
     )
 }
 
-/// Returns the selected message, or else the newest one that `fits`.
-fn target(state: &State, fits: impl Fn(&Message) -> bool) -> Result<Option<MessageId>, String> {
+/// Returns the message that the user has selected or is answering.
+pub(super) fn picked(state: &State) -> Result<Option<MessageId>, String> {
     match selection::chosen(state) {
         Some(SelectedMessage::Post(post)) => Ok(Some(post.message.id.clone())),
         Some(SelectedMessage::Pending(_)) => Err("no node has it yet".to_owned()),
-        None => {
-            let found =
-                sending::newest_first(state)?.find(|message| !message.deleted && fits(message));
-            Ok(found.map(|message| message.id.clone()))
-        }
+        None => Ok(state.links.answered.clone()),
     }
+}
+
+/// Returns the [`picked`] message, or else the newest one.
+pub(super) fn picked_or_newest(state: &State) -> Result<MessageId, String> {
+    Ok(target(state, |_| true)?.ok_or(NO_MESSAGE)?)
+}
+
+/// Returns the [`picked`] message, or else the newest one that `fits`.
+fn target(state: &State, fits: impl Fn(&Message) -> bool) -> Result<Option<MessageId>, String> {
+    if let Some(id) = picked(state)? {
+        return Ok(Some(id));
+    }
+    let found = sending::newest_first(state)?.find(|message| !message.deleted && fits(message));
+    Ok(found.map(|message| message.id.clone()))
 }

@@ -3,7 +3,7 @@
 use chat_protocol::ClientFrame;
 use chat_protocol::accounts::AccountRequest;
 
-use super::support::{reject, send_if_online};
+use super::support::reject;
 use crate::model::outcome::Outcome;
 use crate::model::state::{RoomRequest, State};
 
@@ -34,7 +34,7 @@ pub(super) fn retain(state: &mut State, arguments: &str) -> Outcome {
     let asked = RoomRequest::Retention { days }.in_room(&shown.name);
     let now = false;
     let request = AccountRequest::Retention { room, days, now };
-    let effects = send_if_online(state, asked, ClientFrame::Account(request))?;
+    let effects = state.request(asked, ClientFrame::Account(request))?;
     if let Some(shown) = state.room_mut() {
         shown.awaits_retention_notice |= days.is_some();
     }

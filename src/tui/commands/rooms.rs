@@ -7,13 +7,13 @@ use chat_protocol::text::parse_topic;
 use chat_protocol::{ClientFrame, RoomName, RoomRef, UserName};
 
 use super::administration;
-use super::support::{reject, send_if_online, split_word};
+use super::support::{reject, split_word};
 use crate::conversation;
 use crate::dialogs::switcher;
 use crate::model::event::OutboxChange;
 use crate::model::outcome::Outcome;
 use crate::model::room::{JoinPlan, Membership, room_title};
-use crate::model::state::extensions::Asked;
+use crate::model::state::purposes::Asked;
 use crate::model::state::{RoomRequest, State, same_name};
 use crate::people::groups;
 use crate::reading::navigation;
@@ -74,7 +74,7 @@ pub(super) fn remove(state: &mut State, arguments: &str) -> Outcome {
         membership::check_closable(state, at)?;
     }
     let purpose = RoomRequest::Removing.in_room(name);
-    send_if_online(state, purpose, ClientFrame::RemoveRoom { room })
+    state.request(purpose, ClientFrame::RemoveRoom { room })
 }
 
 pub(super) fn message(state: &mut State, arguments: &str) -> Outcome {
@@ -171,7 +171,7 @@ pub(super) fn invite(state: &mut State, arguments: &str) -> Outcome {
             room: room.to_string(),
             name: word.trim_start_matches('@').to_owned(),
         };
-        state.ask_team(
+        state.request(
             asked,
             ExtensionRequest::AddMember {
                 room: room.clone(),
@@ -197,7 +197,7 @@ pub(super) fn who(state: &mut State, _: &str) -> Outcome {
         return reject("this is between the two of you");
     }
     let purpose = RoomRequest::Who.in_room(room.to_string());
-    send_if_online(state, purpose, ClientFrame::Who { room })
+    state.request(purpose, ClientFrame::Who { room })
 }
 
 pub(super) fn topic(state: &mut State, arguments: &str) -> Outcome {

@@ -1,16 +1,17 @@
 //! Commands about the user's own account, presence and display.
 
+use chat_protocol::ClientFrame;
 use chat_protocol::accounts::AccountRequest;
-use chat_protocol::{ClientFrame, RoomRef};
 
 use super::administration::ask;
 use super::private_rooms;
 use super::rooms::find_open_room;
-use super::support::{reject, send_if_online};
+use super::support::reject;
 use crate::dialogs::password_prompt;
 use crate::model::event::Effect;
 use crate::model::outcome::Outcome;
 use crate::model::state::{Overlay, PendingRequest, State};
+use crate::personal::preferences;
 use crate::text::theme::Ground;
 
 pub(super) fn password(state: &mut State, arguments: &str) -> Outcome {
@@ -35,7 +36,7 @@ pub(super) fn back(state: &mut State, _: &str) -> Outcome {
 }
 
 fn set_away(state: &mut State, on: bool) -> Outcome {
-    send_if_online(state, PendingRequest::Away { on }, ClientFrame::Away { on })
+    state.request(PendingRequest::Away { on }, ClientFrame::Away { on })
 }
 
 pub(super) fn mute(state: &mut State, arguments: &str) -> Outcome {
@@ -46,29 +47,27 @@ pub(super) fn mute(state: &mut State, arguments: &str) -> Outcome {
         return private_rooms::silence(state, arguments);
     }
     let at = find_open_room(state, arguments)?;
-    let room = &mut state.rooms[at];
+    let room = &state.rooms[at];
     if room.is_conversation() {
         return reject(
             "direct conversations cannot be muted: /notify none turns off their notifications",
         );
     }
-    room.muted = !room.muted;
-    let (name, title) = (room.name.clone(), room.title());
-    if room.muted {
-        state.muted.insert(name);
-        state.show_flash(format!("only mentions count in {title}; /mute ends that"));
-    } else {
-        state.muted.remove(&name);
-        state.show_flash(format!("everything counts in {title}"));
-    }
-    let muted = state.muted.iter().map(|name| RoomRef::parse(name));
-    let muted = muted.filter_map(Result::ok).collect();
-    Ok(vec![Effect::KeepMuted(muted)])
+    let (name, title, on) = (room.name.clone(), room.title(), !room.muted);
+    state.show_flash(match on {
+        true => format!("only mentions count in {title}; /mute ends that"),
+        false => format!("everything counts in {title}"),
+    });
+    Ok(preferences::set_muted(state, name, on))
+}
+
+pub(super) fn favourite(state: &mut State, arguments: &str) -> Outcome {
+    preferences::toggle_favourite(state, find_open_room(state, arguments)?)
 }
 
 pub(super) fn plain(state: &mut State, _: &str) -> Outcome {
     state.plain = !state.plain;
-    state.show_flash(if state.plain && state.extensions.is_over_ssh {
+    state.show_flash(if state.plain && state.ssh.is_in_use {
         "texts are shown as they were typed, until you quit"
     } else if state.plain {
         "texts are shown as they were typed; for good: plain = true under [tui] in config.toml"
@@ -86,7 +85,7 @@ pub(super) fn theme(state: &mut State, arguments: &str) -> Outcome {
     state.show_flash(match (state.theme.colour, arguments) {
         (false, _) => "NO_COLOR is set: there are no colours".to_owned(),
         (true, "") => format!("the theme is {ground}; there are dark, light and terminal"),
-        (true, _) if state.extensions.is_over_ssh => {
+        (true, _) if state.ssh.is_in_use => {
             format!("the theme is {ground} until you quit")
         }
         (true, _) => format!("for good: theme = \"{ground}\" under [tui] in config.toml"),

@@ -13,7 +13,9 @@ use crate::model::room::TuiRoom;
 use crate::model::state::{Overlay, State};
 use crate::monitor;
 use crate::reading::{folding, jump, navigation, reader, selection};
+use crate::rooms::list;
 use crate::rows::screen;
+use crate::urgent::alerts;
 use crate::writing::sending;
 
 /// A second Ctrl+C within this many microseconds quits.
@@ -44,6 +46,17 @@ fn perform_feature(state: &mut State, action: FeatureAction) -> Vec<Effect> {
         FeatureAction::Pin => message_actions::toggle_pin(state),
         FeatureAction::CopyLink => commands::run(state, "link"),
         FeatureAction::MarkUnread => commands::run(state, "unread"),
+        FeatureAction::Threads => commands::run(state, "threads"),
+        FeatureAction::Follow => message_actions::toggle_follow(state),
+        FeatureAction::AcknowledgeAll => alerts::acknowledge(state, None),
+        FeatureAction::Acknowledge => commands::run(state, "ack").map(|_| selection::leave(state)),
+        FeatureAction::SaveForLater => {
+            commands::run(state, "save").map(|_| selection::leave(state))
+        }
+        FeatureAction::Remind => message_actions::begin_reminder(state),
+        FeatureAction::Card => message_actions::show_author(state),
+        FeatureAction::FoldRooms => list::toggle_shown_section(state),
+        FeatureAction::OnlyUnread => list::toggle_only_unread(state),
         FeatureAction::Attach => attaching::attach(state),
         FeatureAction::Detach => attaching::detach(state),
         FeatureAction::Save => reading::save(state).map(|_| selection::leave(state)),

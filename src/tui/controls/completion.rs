@@ -105,7 +105,7 @@ fn find_candidates<'a>(
     let command = rest.strip_prefix('/').and_then(commands::find);
     let arguments = match command.map(|command| command.names[0]) {
         Some("join") => Some(room_candidates(state, begun.trim_start_matches('#'), "")),
-        Some("leave" | "mute" | "read") => Some(open_room_candidates(state, begun)),
+        Some("leave" | "mute" | "read" | "favourite") => Some(open_room_candidates(state, begun)),
         Some("msg") if begun.starts_with('#') => Some(room_candidates(state, &begun[1..], "#")),
         Some("msg") if let Some((_, last)) = begun.rsplit_once(',') => {
             return (name_candidates(state, last, "", " "), last);
@@ -113,9 +113,21 @@ fn find_candidates<'a>(
         Some("replies") => Some(word_candidates(&["fold", "show"], begun)),
         Some("notify") => {
             let words = [
-                "all", "mentions", "none", "words", "ntfy", "mail", "code", "text", "off", "test",
+                "all", "mentions", "none", "words", "names", "urgent", "ntfy", "mail", "code",
+                "text", "off", "test",
             ];
             Some(word_candidates(&words, begun))
+        }
+        Some("remind") => Some(word_candidates(&["30m", "2h", "tomorrow", "3d"], begun)),
+        Some("group") => Some(group_candidates(state, begun.trim_start_matches('@'), "")),
+        _ if rest.starts_with("/group ") => Some(name_candidates(
+            state,
+            begun.trim_start_matches('@'),
+            "",
+            " ",
+        )),
+        _ if matches!(rest, "/notify names" | "/notify urgent") => {
+            Some(word_candidates(&["on", "off"], begun))
         }
         Some("dnd") => Some(word_candidates(&["30m", "1h", "8h", "off"], begun)),
         Some("msg" | "whois" | "ignore" | "invite") => Some(name_candidates(
@@ -141,6 +153,7 @@ fn find_candidates<'a>(
     }
     if let Some(name) = strip_sign(begun, '@') {
         let mut words = name_candidates(state, name, "@", " ");
+        words.extend(group_candidates(state, name, "@"));
         words.extend(word_candidates(&["@here", "@room"], tail(name)));
         return (words, tail(name));
     }
@@ -184,6 +197,17 @@ fn command_candidates(begun: &str) -> Vec<Candidate> {
 fn word_candidates(words: &[&str], begun: &str) -> Vec<Candidate> {
     let fitting = words.iter().filter(|word| starts_with(word, begun));
     fitting.map(|word| candidate(word, " ")).collect()
+}
+
+fn group_candidates(state: &State, begun: &str, sign: &str) -> Vec<Candidate> {
+    let groups = state
+        .calls
+        .groups
+        .iter()
+        .filter(|group| starts_with(&group.name, begun));
+    groups
+        .map(|group| candidate(&format!("{sign}{}", group.name), " "))
+        .collect()
 }
 
 fn emoji_candidates(name: &str) -> Vec<Candidate> {

@@ -5,7 +5,7 @@ use chat_markup::link_addresses;
 use chat_protocol::text::clean_to_edit;
 use chat_protocol::{MessageId, Nonce};
 
-use crate::dialogs::reaction_picker;
+use crate::dialogs::{card, reaction_picker};
 use crate::files::attaching;
 use crate::input::keys::MessageAction;
 use crate::model::event::Effect;
@@ -15,6 +15,7 @@ use crate::model::state::{Destination, State};
 use crate::model::timeline::{HistoryEdge, Post};
 use crate::reading::selection::{choose, chosen, leave, move_by, move_page};
 use crate::reading::{jump, reader};
+use crate::threads::following;
 use crate::writing::{outbox, pins, sending};
 
 /// Maximum number of bytes to copy: more than a message can have, and no more than terminals accept.
@@ -134,6 +135,27 @@ pub fn copied(state: &mut State, chars: usize, arrives: bool) {
         }
     };
     state.show_flash(text);
+}
+
+/// Follows the thread of the selected message, or stops that.
+pub fn toggle_follow(state: &mut State) -> Outcome {
+    following::toggle(state, stored_message(state)?.message.id.clone())?;
+    Ok(leave(state))
+}
+
+/// Begins the line `/remind` as an answer to the selected message, which the command then takes.
+pub fn begin_reminder(state: &mut State) -> Outcome {
+    if !state.composer().is_idle() {
+        return Err("you have begun another text: send or clear it first".to_owned());
+    }
+    let effects = reply(state)?;
+    state.composer_mut().insert("/remind ");
+    Ok(effects)
+}
+
+pub fn show_author(state: &mut State) -> Outcome {
+    card::open(state, stored_message(state)?.message.uid.clone())?;
+    Ok(leave(state))
 }
 
 /// Pins the selected message, or unpins it.

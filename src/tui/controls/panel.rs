@@ -1,6 +1,6 @@
 //! Passes the user's input to the open [`Panel`].
 
-use crate::dialogs::{factor_prompt, key_question, message_list};
+use crate::dialogs::{card, factor_prompt, key_question, message_list, thread_list};
 use crate::files::reading;
 use crate::input::keys::{Action, ListAction};
 use crate::model::event::Effect;
@@ -27,6 +27,8 @@ pub(crate) fn handle(state: &mut State, input: PanelInput<'_>) -> Vec<Effect> {
         Some(Panel::Image(_)) => reading::handle_in_viewer(state, input),
         Some(Panel::KeyQuestion(..)) => key_question::handle(state, input),
         Some(Panel::SecondFactor(_)) => factor_prompt::handle(state, input),
+        Some(Panel::Threads(_)) => thread_list::handle(state, input),
+        Some(Panel::Card(_)) => card::handle(state, input),
         Some(Panel::Messages(_)) => message_list::handle(state, input),
     }
 }

@@ -87,6 +87,11 @@ fn send_or_run(state: &mut State, text: &str, reply_to: Option<MessageId>) -> Ou
     match text.strip_prefix('/') {
         None => attaching::send(state, text, reply_to),
         Some(rest) if rest.starts_with('/') => attaching::send(state, rest, reply_to),
-        Some(line) => commands::run(state, line),
+        Some(line) => {
+            state.links.answered = reply_to;
+            let outcome = commands::run(state, line);
+            state.links.answered = None;
+            outcome
+        }
     }
 }

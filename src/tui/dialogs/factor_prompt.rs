@@ -11,7 +11,7 @@ use crate::input::keys::{Action, ListAction, TextEdit};
 use crate::model::event::Effect;
 use crate::model::factor_prompt::{FactorPrompt, FactorPurpose};
 use crate::model::panel::{Panel, PanelInput};
-use crate::model::state::extensions::Purpose;
+use crate::model::state::purposes::Purpose;
 use crate::model::state::{ConnectionState, PendingRequest, State};
 
 /// Maximum characters of the input, which may be a password.
@@ -23,14 +23,14 @@ const ASK_CODE: &str = "The code from your authenticator app, or a recovery code
 
 /// Handles `second_factor_needed`. After a wrong code it has no setup, and the earlier one still counts.
 pub(crate) fn needed(state: &mut State, setup: Option<FactorSetup>) {
-    let exchange = &mut state.extensions.factor;
+    let exchange = &mut state.account.factor;
     exchange.is_asked = true;
     exchange.setup = setup.or(exchange.setup.take());
 }
 
 /// Opens the prompt if the node has refused a password only for want of a code.
 pub(crate) fn ask_after_refusal(state: &mut State, message: &str) -> bool {
-    let exchange = &mut state.extensions.factor;
+    let exchange = &mut state.account.factor;
     let is_asked = std::mem::take(&mut exchange.is_asked);
     let Some(purpose) = exchange.attempt.take_if(|_| is_asked) else {
         return false;
@@ -47,8 +47,8 @@ pub(crate) fn ask_after_refusal(state: &mut State, message: &str) -> bool {
 
 /// Remembers a request with a password, which the client repeats if it needs a code.
 pub(crate) fn remember(state: &mut State, attempt: FactorPurpose) {
-    state.extensions.factor = Default::default();
-    state.extensions.factor.attempt = Some(attempt);
+    state.account.factor = Default::default();
+    state.account.factor.attempt = Some(attempt);
 }
 
 /// Shows a new setup, or the same one again with the reason why the node has refused it.
@@ -152,7 +152,7 @@ fn submit(state: &mut State) -> Vec<Effect> {
                 code: Some(code),
                 password: password.map(|it| Hidden(it.as_str().to_owned())),
             };
-            state.ask_extension(
+            state.request(
                 Purpose::TurnFactorOn {
                     setup,
                     has_password,
@@ -167,22 +167,22 @@ fn submit(state: &mut State) -> Vec<Effect> {
                 code: Some(code),
                 password: None,
             };
-            state.ask_extension(Purpose::Show, request)
+            state.request(Purpose::Show, request)
         }
         (attempt, setup) => {
             state
-                .extensions
+                .requests
                 .outgoing
                 .push(AnyCommand::OneTimeCode { code, setup: id });
             let command = repeat(state, attempt.clone());
             state
-                .extensions
+                .requests
                 .outgoing
                 .extend(command.map(AnyCommand::Released));
             remember(state, attempt);
             (
-                state.extensions.factor.setup,
-                state.extensions.factor.has_sent_code,
+                state.account.factor.setup,
+                state.account.factor.has_sent_code,
             ) = (setup, true);
             Ok(Vec::new())
         }

@@ -21,9 +21,7 @@ pub(crate) fn handle(state: &mut State, input: PanelInput<'_>) -> Vec<Effect> {
     };
     let is_plain = key.modifiers.difference(KeyModifiers::SHIFT).is_empty();
     match key.code {
-        KeyCode::Char('y' | 'Y') if is_plain => {
-            state.extensions.key_accepted_by = Some(uid.clone())
-        }
+        KeyCode::Char('y' | 'Y') if is_plain => state.ssh.key_accepted_by = Some(uid.clone()),
         KeyCode::Char(_) if is_plain => state.show_flash("the key is not remembered"),
         _ => return Vec::new(),
     }

@@ -1,6 +1,6 @@
-//! The panel that lists the user's mentions and replies in all rooms, or the pins or files of the shown room.
+//! The panel that lists the user's mentions and replies or saved messages, or the pins or files of the shown room.
 
-use chat_protocol::requests::ExtensionRequest;
+use chat_protocol::requests::{ExtensionRequest, SavedMessage};
 use chat_protocol::server::{Message, MessageUpdate};
 use chat_protocol::{MessageId, Ts};
 
@@ -14,8 +14,9 @@ use crate::model::outcome::Outcome;
 use crate::model::panel::{Panel, PanelInput};
 use crate::model::picker::{Picker, PickerAction};
 use crate::model::state::State;
-use crate::model::state::extensions::Asked;
+use crate::model::state::purposes::Asked;
 use crate::people::notify;
+use crate::personal::saved;
 use crate::rooms::links;
 use crate::writing::pins;
 
@@ -33,12 +34,18 @@ pub fn open_files(state: &mut State) -> Outcome {
     open(state, ListKind::Files(room.ok_or("there is no room")?))
 }
 
+pub fn open_saved(state: &mut State) -> Outcome {
+    state.check_has_calls()?;
+    open(state, ListKind::Saved)
+}
+
 fn open(state: &mut State, kind: ListKind) -> Outcome {
     request(state, kind.clone(), None)?;
     let list = MessageList {
         kind,
         list: Picker::default(),
         unread: Default::default(),
+        reminders: Default::default(),
         next: None,
         is_loading: true,
         is_incomplete: false,
@@ -58,6 +65,7 @@ fn request(state: &mut State, kind: ListKind, before: Option<Ts>) -> Outcome {
                 ignore,
             }
         }
+        ListKind::Saved => ExtensionRequest::Saved { before },
         ListKind::Files(room) => ExtensionRequest::RoomFiles {
             room: room.clone(),
             before,
@@ -67,14 +75,16 @@ fn request(state: &mut State, kind: ListKind, before: Option<Ts>) -> Outcome {
             before,
         },
     };
-    state.ask_team(Asked::List { kind, before }, request)
+    state.request(Asked::List { kind, before }, request)
 }
 
 fn shown(state: &mut State) -> Option<&mut MessageList> {
     match state.panel.as_mut()? {
         Panel::Messages(list) => Some(list),
         Panel::Image(viewer) => viewer.list.as_deref_mut(),
-        Panel::KeyQuestion(..) | Panel::SecondFactor(_) => None,
+        Panel::KeyQuestion(..) | Panel::SecondFactor(_) | Panel::Threads(_) | Panel::Card(_) => {
+            None
+        }
     }
 }
 
@@ -106,6 +116,29 @@ pub fn apply_page(
     move_by(state, 0);
 }
 
+/// Like [`apply_page`], for the saved messages.
+pub fn apply_saved(
+    state: &mut State,
+    before: Option<Ts>,
+    entries: Vec<SavedMessage>,
+    next: Option<Ts>,
+) {
+    if let Some(list) = waiting(state, &ListKind::Saved, before) {
+        let reminders = entries
+            .iter()
+            .filter_map(|entry| Some((entry.message.id.clone(), entry.remind_at?)));
+        list.reminders.extend(reminders);
+    }
+    let messages = entries.into_iter().map(|entry| entry.message).collect();
+    apply_page(
+        state,
+        (&ListKind::Saved, before),
+        messages,
+        Vec::new(),
+        next,
+    );
+}
+
 pub fn mark_incomplete(state: &mut State, kind: &ListKind) {
     if let Some(list) = shown(state).filter(|list| list.kind == *kind) {
         list.is_incomplete = true;
@@ -127,7 +160,7 @@ pub fn message_changed(state: &mut State, update: &MessageUpdate) {
             message.apply(update);
         }
         let belongs = match list.kind {
-            ListKind::Mentions => true,
+            ListKind::Mentions | ListKind::Saved => true,
             ListKind::Pins(_) => pins::is_pinned(message),
             ListKind::Files(_) => !reading::files_of(message).is_empty(),
         };
@@ -150,6 +183,7 @@ pub fn handle(state: &mut State, input: PanelInput<'_>) -> Vec<Effect> {
             (Some(ListAction::PageUp), _) => move_by(state, -page),
             (Some(ListAction::PageDown), _) => move_by(state, page),
             (_, Some(KeyAction::Feature(FeatureAction::Pin))) => return unpin(state),
+            (_, Some(KeyAction::Feature(FeatureAction::SaveForLater))) => return forget(state),
             (_, Some(KeyAction::Feature(FeatureAction::Save))) => {
                 let outcome = reading::save(state);
                 return state.flash_if_failed(outcome);
@@ -206,5 +240,18 @@ fn unpin(state: &mut State) -> Vec<Effect> {
         return Vec::new();
     };
     let outcome = pins::unpin(state, id);
+    state.flash_if_failed(outcome)
+}
+
+fn forget(state: &mut State) -> Vec<Effect> {
+    let list = shown(state).filter(|list| list.kind == ListKind::Saved);
+    let Some(id) = list.and_then(|list| Some(list.list.chosen()?.id.clone())) else {
+        return Vec::new();
+    };
+    let outcome = saved::forget(state, id.clone());
+    if let Some(list) = shown(state).filter(|_| outcome.is_ok()) {
+        list.list.found.retain(|message| message.id != id);
+        move_by(state, 0);
+    }
     state.flash_if_failed(outcome)
 }

@@ -14,7 +14,7 @@ use crate::input::keys::{Action, TextEdit};
 use crate::model::event::Effect;
 use crate::model::factor_prompt::FactorPurpose;
 use crate::model::password_prompt::{PasswordPrompt, PasswordPurpose};
-use crate::model::state::extensions::Purpose;
+use crate::model::state::purposes::Purpose;
 use crate::model::state::{Overlay, PendingRequest, State};
 
 const NOT_SECURE: &str = "others could read a password on the way to this node; \
@@ -32,7 +32,7 @@ pub fn ask_after_refusal(state: &mut State, name: &UserName, error: &ErrorFrame)
         return true;
     }
     // A member who has opened an invitation signs in, and keeps the invitation only for another name.
-    let attempt = state.extensions.factor.attempt.take();
+    let attempt = state.account.factor.attempt.take();
     let signs_in =
         error.member || matches!(attempt, Some(FactorPurpose::SignIn(Command::SignIn { .. })));
     let ticket = state.ticket.clone().filter(|_| !signs_in);
@@ -107,7 +107,7 @@ pub(crate) fn secure_account(state: &mut State, has_password: bool) {
         return end_access(state);
     }
     match ask_for_new(state) {
-        Ok(()) => state.extensions.is_securing_account = true,
+        Ok(()) => state.account.is_securing_account = true,
         Err(why) => state.flash_error(why),
     }
     if let Overlay::Password(prompt) = &mut state.overlay {
@@ -119,7 +119,7 @@ pub(crate) fn secure_account(state: &mut State, has_password: bool) {
 }
 
 fn end_access(state: &mut State) {
-    if let Err(why) = state.ask_extension(Purpose::Show, ExtensionRequest::EndAccess { id: None }) {
+    if let Err(why) = state.request(Purpose::Show, ExtensionRequest::EndAccess { id: None }) {
         state.flash_error(why);
     }
 }
@@ -174,7 +174,7 @@ pub fn use_code_at_start(state: &mut State, ticket: TicketCode, name: UserName) 
 /// # Errors
 /// The reason why the user cannot choose a password now.
 pub fn ask_for_new(state: &mut State) -> Result<(), String> {
-    state.extensions.is_securing_account = false;
+    state.account.is_securing_account = false;
     state.check_online()?;
     if !state.is_secure {
         return Err(NOT_SECURE.to_owned());
@@ -355,8 +355,8 @@ pub fn stored(state: &mut State, session: &Session) {
         "{} is yours now: sign in with this password on your other devices",
         session.user
     ));
-    state.extensions.factor = Default::default();
-    if std::mem::take(&mut state.extensions.is_securing_account) {
+    state.account.factor = Default::default();
+    if std::mem::take(&mut state.account.is_securing_account) {
         end_access(state);
     }
 }
@@ -366,10 +366,10 @@ pub fn refused(state: &mut State, error: &ErrorFrame) {
     if factor_prompt::ask_after_refusal(state, &error.message) {
         return;
     }
-    let is_securing_account = state.extensions.is_securing_account;
+    let is_securing_account = state.account.is_securing_account;
     match ask_for_new(state) {
         Ok(()) => {
-            state.extensions.is_securing_account = is_securing_account;
+            state.account.is_securing_account = is_securing_account;
             if let Overlay::Password(prompt) = &mut state.overlay {
                 prompt.why.clone_from(&error.message);
             }

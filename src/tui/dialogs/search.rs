@@ -5,6 +5,7 @@ use std::collections::HashSet;
 
 use chat_protocol::dates::in_microseconds;
 use chat_protocol::error::ErrorCode;
+use chat_protocol::requests::ExtensionRequest;
 use chat_protocol::server::{ErrorFrame, Results};
 use chat_protocol::{ClientFrame, Ts};
 use crossterm::event::KeyEvent;
@@ -16,8 +17,10 @@ use crate::layout;
 use crate::model::event::Effect;
 use crate::model::picker::PickerAction;
 pub use crate::model::search::{Phase, Search};
+use crate::model::state::personal::PersonalRequest;
 use crate::model::state::{Overlay, PendingRequest, State};
 use crate::reading::jump;
+use crate::rooms::links;
 use crate::text::search_prefixes::as_prefixes;
 
 /// The number of results that the client requests at once.
@@ -113,7 +116,10 @@ fn open_selected(state: &mut State) -> Vec<Effect> {
     let (room, id) = (message.room.clone(), message.id.clone());
     state.overlay = Overlay::None;
     state.monitor.open = false;
-    jump::to(state, &room, &id)
+    match state.has_calls() {
+        true => links::go_to(state, &room, &id),
+        false => jump::to(state, &room, &id),
+    }
 }
 
 fn start_search(state: &mut State) -> Vec<Effect> {
@@ -129,7 +135,7 @@ fn start_search(state: &mut State) -> Vec<Effect> {
 }
 
 fn request_page(state: &mut State, before: Option<Ts>) -> Vec<Effect> {
-    let online = state.is_online();
+    let (online, can_find) = (state.is_online(), state.has_calls());
     let search = &mut state.search;
     search.request_id = search.request_id.wrapping_add(1);
     if !online {
@@ -138,10 +144,19 @@ fn request_page(state: &mut State, before: Option<Ts>) -> Vec<Effect> {
         return Vec::new();
     }
     search.phase = Phase::Asked;
-    let about = PendingRequest::Search {
-        serial: search.request_id,
-    };
+    let serial = search.request_id;
     let query = in_microseconds(&search.query, &state.zone, state.now);
+    if can_find {
+        let request = ExtensionRequest::Find {
+            query,
+            room: None,
+            before,
+            limit: Some(PAGE_SIZE as u32),
+        };
+        state.ask_in_background(PersonalRequest::Find { serial }, request);
+        return Vec::new();
+    }
+    let about = PendingRequest::Search { serial };
     let prefixes = as_prefixes(&query).filter(|_| search.by_prefix);
     let frame = ClientFrame::Search {
         query: prefixes.unwrap_or(query),

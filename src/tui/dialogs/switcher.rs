@@ -128,7 +128,7 @@ pub fn rank_matches(all: Vec<SwitcherEntry>, query: &FuzzyQuery) -> Vec<Switcher
 }
 
 /// Returns the open rooms and conversations, sorted: those with unread mentions or direct messages, then other unread
-/// ones, then the rest. The room on the screen comes last, because the user is already there.
+/// ones, then favourites and the rest. The room on the screen comes last, because the user is already there.
 fn open_rooms(state: &State) -> Vec<SwitcherEntry> {
     let mut rooms: Vec<(usize, &TuiRoom)> = state.rooms.iter().enumerate().collect();
     rooms.sort_by_key(|(at, room)| {
@@ -136,6 +136,7 @@ fn open_rooms(state: &State) -> Vec<SwitcherEntry> {
             *at == state.active,
             room.personal_unread() == 0,
             room.attention_count() == 0,
+            !state.device.favourites.contains(&room.name),
         )
     });
     let entries = rooms.into_iter().map(|(at, room)| SwitcherEntry {

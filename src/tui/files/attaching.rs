@@ -18,7 +18,7 @@ use crate::writing::{outbox, sending};
 
 /// Handles `/file PATH`.
 pub(crate) fn attach_typed(state: &mut State, typed: &str) -> Outcome {
-    if typed.is_empty() && !state.extensions.is_over_ssh {
+    if typed.is_empty() && !state.ssh.is_in_use {
         let key = key_of(state, FeatureAction::Attach);
         return Err(format!(
             "which file? /file PATH; {key} attaches a dragged file, or the clipboard's image"
@@ -106,11 +106,11 @@ fn open(state: &mut State, source: Source, trigger: Trigger) -> Outcome {
 }
 
 fn can_offer(state: &State) -> bool {
-    !state.extensions.is_over_ssh && check_takes_files(state).is_ok()
+    !state.ssh.is_in_use && check_takes_files(state).is_ok()
 }
 
 fn check_takes_files(state: &State) -> Result<(), &'static str> {
-    if !state.extensions.are_sent {
+    if !state.requests.are_sent {
         Err("this program cannot send files")
     } else if state.room().is_none() {
         Err("there is no room for a file: /join ROOM enters one")
@@ -248,12 +248,15 @@ pub(crate) fn take_back(state: &mut State, nonce: &Nonce) -> Option<String> {
     message.words.take()
 }
 
-/// Handles Tab behind `/file`. Returns false anywhere else.
+/// Handles Tab behind `/file` and `/picture`. Returns false anywhere else.
 pub(crate) fn complete_path(state: &mut State) -> bool {
     let composer = state.composer();
     let before = composer.before_cursor();
-    let is_command = composer.in_first_line() && state.extensions.are_sent;
-    let Some(typed) = before.strip_prefix("/file ").filter(|_| is_command) else {
+    let is_command = composer.in_first_line() && state.requests.are_sent;
+    let typed = before
+        .strip_prefix("/file ")
+        .or(before.strip_prefix("/picture "));
+    let Some(typed) = typed.filter(|_| is_command) else {
         return false;
     };
     let job = FileJob::Complete(typed.trim_start().to_owned());

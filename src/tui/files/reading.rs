@@ -41,9 +41,18 @@ fn chosen_files(state: &State) -> Result<Vec<FileLink>, &'static str> {
         (Some(Panel::Messages(shown)), _) => shown.list.chosen().map_or(Vec::new(), files_of),
         (None, Some(SelectedMessage::Post(post))) => files_of(&post.message),
         (None, Some(SelectedMessage::Pending(_))) => return Err("no node has it yet"),
-        (None, None) | (Some(Panel::KeyQuestion(..) | Panel::SecondFactor(_)), _) => Vec::new(),
+        (None, None)
+        | (
+            Some(
+                Panel::KeyQuestion(..)
+                | Panel::SecondFactor(_)
+                | Panel::Threads(_)
+                | Panel::Card(_),
+            ),
+            _,
+        ) => Vec::new(),
     };
-    match (state.extensions.are_sent, files.is_empty()) {
+    match (state.requests.are_sent, files.is_empty()) {
         (false, _) => Err("this program cannot fetch files"),
         (true, true) => Err("this message has no files"),
         (true, false) => Ok(files),
@@ -103,14 +112,21 @@ pub(crate) fn view(state: &mut State) -> Outcome {
         return Err("this message has no image".to_owned());
     }
     if state.files.previews.graphics == Graphics::Off {
-        return Err(match state.extensions.is_over_ssh {
+        return Err(match state.ssh.is_in_use {
             true => "images are off, because NO_COLOR is set".to_owned(),
             false => "images are off here: start with --images blocks".to_owned(),
         });
     }
     let list = match state.panel.take() {
         Some(Panel::Messages(list)) => Some(list),
-        Some(Panel::Image(_) | Panel::KeyQuestion(..) | Panel::SecondFactor(_)) | None => None,
+        Some(
+            Panel::Image(_)
+            | Panel::KeyQuestion(..)
+            | Panel::SecondFactor(_)
+            | Panel::Threads(_)
+            | Panel::Card(_),
+        )
+        | None => None,
     };
     let at = 0;
     state.panel = Some(Panel::Image(Viewer { images, at, list }));

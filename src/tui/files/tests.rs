@@ -281,7 +281,7 @@ fn no_row_moves_when_previews_arrive() {
 fn the_list_of_files_saves_and_shows_them() {
     let mut alice = TestClient::in_lobby(80, 12, Vec::new());
     alice.state.files.previews.graphics = Graphics::Blocks;
-    alice.state.extensions.outgoing.clear();
+    alice.state.requests.outgoing.clear();
     alice.submit("/files");
     let request = alice.extension_request();
     assert_eq!(request["type"], "room_files");

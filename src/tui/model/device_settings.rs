@@ -1,9 +1,9 @@
 //! The settings that the user changes with commands, and that this device saves for the next start.
 
-use std::collections::BTreeMap;
+use std::collections::{BTreeMap, BTreeSet};
 
 use chat_protocol::notify::NotifyLevel;
-use chat_protocol::{Ts, Uid};
+use chat_protocol::{Nonce, Ts, Uid};
 use serde::{Deserialize, Serialize};
 
 #[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
@@ -21,4 +21,46 @@ pub(crate) struct DeviceSettings {
     pub paused_until: Option<Ts>,
     /// Whether one of these two has changed at a node that could not keep them.
     pub has_unsent_levels: bool,
+    /// The rooms and conversations at the top of the list: a copy of the node's.
+    pub favourites: BTreeSet<String>,
+    /// The rooms that the user has muted or unmuted here, and that no node knows of yet.
+    pub unsent_muting: BTreeMap<String, bool>,
+    /// Whether the rooms that only this device had muted have entered `unsent_muting`.
+    pub has_moved_muted: bool,
+    pub folded_sections: BTreeSet<RoomSection>,
+    /// Whether the list leaves out the rooms in which nothing is unread.
+    pub lists_only_unread: bool,
+    /// The shown room, while the user has marked it as unread.
+    pub marked_unread: Option<String>,
+    /// The user's messages that have yet to be made urgent.
+    pub unsent_urgency: Vec<UnsentUrgency>,
+}
+
+/// A part of the list of rooms.
+#[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Serialize, Deserialize)]
+#[serde(rename_all = "snake_case")]
+pub(crate) enum RoomSection {
+    Favourites,
+    Rooms,
+    Conversations,
+}
+
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+pub(crate) struct UnsentUrgency {
+    pub nonce: Nonce,
+    /// The room in which the client reports a refusal.
+    pub room: String,
+    /// Whether a node has acknowledged the message.
+    pub is_stored: bool,
+    pub refusals: u8,
+}
+
+impl RoomSection {
+    pub(crate) fn title(self) -> &'static str {
+        match self {
+            RoomSection::Favourites => "favourites",
+            RoomSection::Rooms => "rooms",
+            RoomSection::Conversations => "people",
+        }
+    }
 }

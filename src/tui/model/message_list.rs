@@ -1,6 +1,6 @@
-//! A panel that lists messages: the user's mentions and replies, or the pins or files of a room.
+//! A panel that lists messages: the user's mentions and replies or saved messages, or the pins or files of a room.
 
-use std::collections::HashSet;
+use std::collections::{HashMap, HashSet};
 
 use chat_protocol::server::Message;
 use chat_protocol::{MessageId, RoomRef, Ts};
@@ -13,6 +13,8 @@ pub(crate) struct MessageList {
     /// The messages, the newest first.
     pub list: Picker<Message>,
     pub unread: HashSet<MessageId>,
+    /// The times of the reminders of saved messages.
+    pub reminders: HashMap<MessageId, Ts>,
     /// The time before which older messages may follow.
     pub next: Option<Ts>,
     pub is_loading: bool,
@@ -27,4 +29,5 @@ pub(crate) enum ListKind {
     Mentions,
     Pins(RoomRef),
     Files(RoomRef),
+    Saved,
 }

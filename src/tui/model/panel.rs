@@ -1,14 +1,17 @@
 //! The panels of later features. [`Overlay`](super::state::Overlay) is public, and a new variant would break programs
 //! that match on it.
 
-use chat_protocol::Uid;
 use chat_protocol::bridge::ssh_session::KeyFingerprint;
+use chat_protocol::requests::ThreadState;
+use chat_protocol::{Ts, Uid};
 use crossterm::event::KeyEvent;
 use ratatui::layout::Position;
+use ratatui::text::Line;
 
 use super::factor_prompt::FactorPrompt;
 use super::files::previews::Viewer;
 use super::message_list::MessageList;
+use super::picker::Picker;
 
 /// A panel with its data. It covers the chat and the monitoring pane, and takes the user's input. An overlay, such as
 /// the prompt for a password, can open on top of it.
@@ -19,6 +22,28 @@ pub(crate) enum Panel {
     /// Asks whether this SSH key shall sign this user in from now on.
     KeyQuestion(KeyFingerprint, Uid),
     SecondFactor(Box<FactorPrompt>),
+    Threads(Box<ThreadList>),
+    Card(Box<Card>),
+}
+
+/// The threads that the user follows: those with unread replies, and then the others, the last active first.
+#[derive(Clone, Debug, Default)]
+pub(crate) struct ThreadList {
+    pub list: Picker<ThreadState>,
+    /// The time before which further threads may follow.
+    pub next: Option<Ts>,
+    pub is_loading: bool,
+    /// Why the last request has failed.
+    pub failure: Option<String>,
+}
+
+/// The card of a person in the directory.
+#[derive(Clone, Debug)]
+pub(crate) struct Card {
+    pub uid: Uid,
+    /// The room and the time of the person's newest message.
+    pub last_wrote: Option<(String, Ts)>,
+    pub picture: Vec<Line<'static>>,
 }
 
 impl Panel {
@@ -26,7 +51,11 @@ impl Panel {
     pub(crate) fn below(self) -> Option<Panel> {
         match self {
             Panel::Image(viewer) => viewer.list.map(Panel::Messages),
-            Panel::Messages(_) | Panel::KeyQuestion(..) | Panel::SecondFactor(_) => None,
+            Panel::Messages(_)
+            | Panel::KeyQuestion(..)
+            | Panel::SecondFactor(_)
+            | Panel::Threads(_)
+            | Panel::Card(_) => None,
         }
     }
 }

@@ -39,14 +39,18 @@ use crate::input::keymap::Keymap;
 use crate::text::markup::cache::MarkupCache;
 use crate::text::theme::Theme;
 
+mod account;
 mod attached;
+pub(crate) mod calls;
 mod drafts;
-pub(crate) mod extensions;
 pub(crate) mod flash;
 mod former_fields;
+mod links;
 mod me;
 mod nonces;
 pub(crate) mod notifications;
+pub(crate) mod personal;
+pub(crate) mod purposes;
 mod requests;
 mod room_list;
 pub(crate) mod thread_panes;
@@ -187,7 +191,9 @@ pub struct State {
     pub known_rooms: Vec<String>,
     /// Requests that the node has not answered yet, by their id.
     pub asked: HashMap<i64, PendingRequest>,
-    pub(crate) extensions: extensions::Extensions,
+    pub(crate) requests: purposes::Requests,
+    pub(crate) account: account::Account,
+    pub(crate) ssh: account::Ssh,
     /// This user's messages and changes that no node has acknowledged, oldest first.
     pub unsent: Vec<OutboxEntry>,
     #[deprecated = "stays empty: use `unsent`"]
@@ -213,7 +219,9 @@ pub struct State {
     /// The thread that is shown in place of the active room.
     pub(crate) thread: Option<Box<ThreadPane>>,
     pub(crate) drafted_threads: Vec<ThreadPane>,
-    pub(crate) links: PendingLinks,
+    pub(crate) links: links::PendingLinks,
+    pub(crate) calls: calls::CallState,
+    pub(crate) personal: personal::Personal,
     pub(crate) files: Files,
     /// For each direct conversation that the user has closed, the time of its newest message. The user's own messages
     /// reopen the conversation only if they are newer, because a node may still echo older ones. Any message from the
@@ -226,15 +234,6 @@ pub struct State {
     pub read_sent: Option<Ts>,
     pub nonces: Nonces,
     next_request_id: i64,
-}
-
-/// Links to messages that the client has not finished with.
-#[derive(Clone, Debug, Default)]
-pub(crate) struct PendingLinks {
-    /// The message whose link was passed to the program at startup.
-    pub at_start: Option<MessageId>,
-    /// The link that the client is copying, to show it afterwards.
-    pub copied: Option<String>,
 }
 
 /// A message in the shown room to which the client scrolls as soon as the message is loaded.
@@ -390,7 +389,9 @@ impl State {
             completion: None,
             known_rooms: Vec::new(),
             asked: HashMap::new(),
-            extensions: Default::default(),
+            requests: Default::default(),
+            account: Default::default(),
+            ssh: Default::default(),
             unsent: Vec::new(),
             #[allow(deprecated)]
             changes: Vec::new(),
@@ -408,7 +409,9 @@ impl State {
             notifications: Default::default(),
             thread: None,
             drafted_threads: Vec::new(),
-            links: PendingLinks::default(),
+            links: Default::default(),
+            calls: Default::default(),
+            personal: Default::default(),
             files: Files::default(),
             closed_conversations: HashMap::new(),
             read_and_closed: Vec::new(),

@@ -4,7 +4,7 @@ use chat_protocol::RoomRef;
 use chat_protocol::requests::ExtensionRequest;
 
 use crate::model::state::State;
-use crate::model::state::extensions::Asked;
+use crate::model::state::purposes::Asked;
 
 /// Confirms all notifications so far, because the user has just made an input.
 pub fn confirm(state: &mut State) {

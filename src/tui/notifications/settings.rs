@@ -10,8 +10,8 @@ use crate::model::event::Effect;
 use crate::model::outcome::Outcome;
 use crate::model::quiet::Quiet;
 use crate::model::state::State;
-use crate::model::state::extensions::Asked;
 use crate::model::state::notifications::default_level;
+use crate::model::state::purposes::Asked;
 use crate::people::notify;
 
 const MINUTE_US: i64 = 60_000_000;
@@ -144,7 +144,7 @@ pub fn quiet_text(state: &State) -> String {
 /// Sends the change if it `is_for_node`, and returns that.
 fn send(state: &mut State, is_for_node: bool, change: NotifyChange) -> Result<bool, String> {
     if is_for_node {
-        state.ask_team(Asked::ChangeNotify, ExtensionRequest::notify(change))?;
+        state.request(Asked::ChangeNotify, ExtensionRequest::notify(change))?;
     } else if state.me.as_ref().is_some_and(|me| me.member) {
         // Without a connection, the node's value would replace the new one later.
         state.check_online()?;

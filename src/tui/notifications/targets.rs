@@ -5,7 +5,7 @@ use chat_protocol::requests::ExtensionRequest;
 
 use crate::model::outcome::Outcome;
 use crate::model::state::State;
-use crate::model::state::extensions::{Asked, TargetStep};
+use crate::model::state::purposes::{Asked, TargetStep};
 use crate::text::sanitize::sanitize_text;
 
 pub fn add_ntfy(state: &mut State, url: &str, token: Option<&str>) -> Outcome {
@@ -151,7 +151,7 @@ pub fn lines(state: &State) -> Vec<String> {
 }
 
 fn ask(state: &mut State, step: TargetStep, change: TargetChange) -> Outcome {
-    state.ask_team(Asked::Target(step), ExtensionRequest::notify_target(change))
+    state.request(Asked::Target(step), ExtensionRequest::notify_target(change))
 }
 
 fn numbered<'a>(state: &'a State, number: &str) -> Result<&'a TargetInfo, &'static str> {

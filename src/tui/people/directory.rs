@@ -9,7 +9,7 @@ use crate::conversation;
 use crate::model::directory::presence_of;
 use crate::model::event::Effect;
 use crate::model::state::State;
-use crate::model::state::extensions::Asked;
+use crate::model::state::purposes::Asked;
 
 /// The node reports presence only for shared rooms. So the switcher asks again after this many microseconds.
 const PRESENCE_LASTS_US: i64 = 60_000_000;

@@ -8,7 +8,7 @@ use crate::conversation::{self, OtherUser};
 use crate::model::event::Effect;
 use crate::model::outcome::Outcome;
 use crate::model::state::State;
-use crate::model::state::extensions::Asked;
+use crate::model::state::purposes::Asked;
 use crate::rooms::membership;
 use crate::writing::sending;
 
@@ -29,7 +29,7 @@ pub fn open(state: &mut State, names: &str, text: &str) -> Outcome {
         names: names.to_owned(),
         text: text.to_owned(),
     };
-    state.ask_team(asked, ExtensionRequest::Conversation { users })
+    state.request(asked, ExtensionRequest::Conversation { users })
 }
 
 /// Begins a conversation with the people of the shown one and those in `names`, who must not read what was said.

@@ -8,7 +8,7 @@ use crate::model::directory::presence_of;
 use crate::model::event::Effect;
 use crate::model::room::{JoinPlan, TuiRoom};
 use crate::model::state::State;
-use crate::model::state::extensions::Asked;
+use crate::model::state::purposes::Asked;
 use crate::model::unread::CountSource;
 use crate::rooms::membership;
 

@@ -14,7 +14,7 @@ use crate::model::event::Effect;
 use crate::model::ignored::IgnoredUsers;
 use crate::model::outcome::Outcome;
 use crate::model::state::State;
-use crate::model::state::extensions::Asked;
+use crate::model::state::purposes::Asked;
 use crate::model::timeline::HistoryEdge;
 use crate::reading::unread;
 
@@ -105,7 +105,7 @@ pub fn set_words(state: &mut State, words: Vec<String>) -> Outcome {
             words: Some(words.clone()),
             ..NotifyChange::default()
         });
-        state.ask_team(Asked::ChangeNotify, request)?;
+        state.request(Asked::ChangeNotify, request)?;
     }
     store_words(state, words);
     Ok(Vec::new())
@@ -129,7 +129,7 @@ pub fn toggle_ignored(state: &mut State, name: &UserName) -> Outcome {
             ignore: Some(ids.chain(unknown).collect()),
             ..NotifyChange::default()
         });
-        state.ask_team(Asked::ChangeNotify, request)?;
+        state.request(Asked::ChangeNotify, request)?;
     }
     Ok(store_ignored(state, ignored))
 }

@@ -3,7 +3,7 @@
 use chat_protocol::fact::Rank;
 use chat_protocol::requests::{ExtensionRequest, OPEN_WARNING, TeamInfo, TeamInvitation};
 
-use crate::model::state::extensions::Asked;
+use crate::model::state::purposes::Asked;
 use crate::model::state::{NewLink, Overlay, State};
 use crate::text::sanitize::sanitize_text;
 

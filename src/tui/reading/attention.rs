@@ -24,10 +24,7 @@ const BODY_CELLS_MAX: usize = 200;
 pub(crate) fn is_wanted(state: &State, at: usize, message: &Message) -> bool {
     match state.level_of(&state.rooms[at]) {
         NotifyLevel::All => true,
-        NotifyLevel::Mentions => state
-            .me
-            .as_ref()
-            .is_some_and(|me| me.is_called_by(message, true)),
+        NotifyLevel::Mentions => state.is_called_by(message, true),
         NotifyLevel::None => false,
     }
 }
@@ -84,6 +81,15 @@ pub fn catch_up(state: &mut State) -> Vec<Effect> {
     if held.earlier_count > 0 {
         notice.title = format!("{} (and {} more)", notice.title, held.earlier_count);
     }
+    notice_effects(state, notice)
+}
+
+/// Notifies the user at once, whatever is on the screen.
+pub(crate) fn alert(state: &mut State, title: &str, words: &str) -> Vec<Effect> {
+    let notice = DesktopNotification {
+        title: truncate(title, TITLE_CELLS_MAX),
+        words: truncate(words, BODY_CELLS_MAX),
+    };
     notice_effects(state, notice)
 }
 

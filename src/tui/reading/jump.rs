@@ -6,7 +6,7 @@ use chat_protocol::server::History;
 
 use super::reader;
 use super::selection;
-use super::{first_unread, navigation, paging};
+use super::{first_unread, navigation, on_screen, paging};
 use crate::conversation;
 use crate::model::event::Effect;
 use crate::model::room::room_title;
@@ -88,6 +88,7 @@ fn show_if_loaded(state: &mut State, at: usize, id: &MessageId) -> bool {
         selection::choose(state, MessageTarget::Post(id.clone()));
     }
     reader::show_found(state, id, &place);
+    on_screen::jumped(state, at, id);
     true
 }
 

@@ -5,6 +5,7 @@ pub(super) mod first_unread;
 pub(super) mod folding;
 pub(super) mod jump;
 pub(super) mod navigation;
+pub(super) mod on_screen;
 pub(super) mod paging;
 pub(super) mod read_marker;
 pub(super) mod reader;

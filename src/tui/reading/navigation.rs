@@ -21,8 +21,12 @@ pub fn show_room(state: &mut State, at: usize) -> Vec<Effect> {
     {
         left.first_unread = None;
         left.jump_after_join = None;
+        left.details.threads.opens_after_join = None;
         left.count.opening = Opening::Due;
-        if std::mem::take(&mut left.count.is_marked) {
+        left.count.read_up_to = None;
+        // The room opens at its first unread message again.
+        let has_jumped = std::mem::take(&mut left.count.has_jumped) && left.found.is_some();
+        if std::mem::take(&mut left.count.is_marked) || has_jumped {
             left.to_newest();
         }
         reader::forget_found(left);
@@ -74,7 +78,7 @@ pub fn show_previous(state: &mut State) -> Vec<Effect> {
 
 /// Shows the next room with unread messages. Prefers direct conversations and rooms with mentions.
 pub fn show_next_unread(state: &mut State) -> Vec<Effect> {
-    let order = state.listed_rooms();
+    let order = state.ordered_rooms();
     let place = order.iter().position(|at| *at == state.active).unwrap_or(0);
     let after = (1..order.len()).map(|by| order[(place + by) % order.len()]);
     let unread: Vec<usize> = after
@@ -85,7 +89,9 @@ pub fn show_next_unread(state: &mut State) -> Vec<Effect> {
         Some(at) => show_room(state, *at),
         None => {
             let is_unread = state.room().is_some_and(|room| room.unread > 0);
-            state.show_flash(if is_unread {
+            state.show_flash(if !state.calls.unread_threads.is_empty() {
+                "no other room is unread, but a thread is: /threads"
+            } else if is_unread {
                 "nothing is unread in other rooms"
             } else {
                 "nothing is unread"

@@ -2,12 +2,16 @@
 //! sends it to the node.
 
 use chat_protocol::ClientFrame;
+use chat_protocol::requests::ExtensionRequest;
 use chat_protocol::retired::RetiredEntry;
+use chat_protocol::server::Message;
 
-use super::unread;
 use super::visibility::is_reading;
+use super::{on_screen, unread};
 use crate::model::event::Effect;
 use crate::model::room::TuiRoom;
+use crate::model::state::calls::Support;
+use crate::model::state::personal::PersonalRequest;
 use crate::model::state::{RoomRequest, State};
 
 /// The shortest interval, in microseconds, between two read markers that the client sends while new messages arrive in
@@ -32,6 +36,7 @@ pub fn mark_read(state: &mut State) -> Vec<Effect> {
 
 /// Marks the shown room as read before something hides it, so that even a short look at the room counts.
 pub fn mark_before_hiding(state: &mut State) -> Option<Effect> {
+    on_screen::report(state);
     if is_reading(state, state.active) {
         move_marker(state)
     } else {
@@ -86,8 +91,28 @@ pub fn send_marker(state: &mut State, at: usize) -> Option<Effect> {
     let room = state.rooms.get_mut(at)?;
     let frame = marker_frame(room)?;
     (room.read_lost, room.count.was_read_since_asked) = (false, true);
-    let about = RoomRequest::Read.in_room(&room.name);
-    Some(state.send_request(about, frame))
+    let name = room.name.clone();
+    if state.device.folds_replies && state.calls.support != Support::No && state.requests.are_sent {
+        send_folded(state, at);
+        return None;
+    }
+    state.recount_threads_in(Some(&name));
+    Some(state.send_request(RoomRequest::Read.in_room(name), frame))
+}
+
+/// Reads up to the newest message that the marker covers. The hidden replies stay unread in followed threads.
+fn send_folded(state: &mut State, at: usize) {
+    let room = &state.rooms[at];
+    let is_read = |message: &&Message| room.read.covers(&message.origin, message.seq);
+    let last = room.timeline.messages_newest_first().find(is_read);
+    if let (Some(last), Some(reference)) = (last, room.to_room_ref()) {
+        let request = ExtensionRequest::ReadUpTo {
+            room: reference,
+            id: last.id.clone(),
+            folded: Some(true),
+        };
+        state.ask_in_background(PersonalRequest::ReadFolded(room.name.clone()), request);
+    }
 }
 
 /// Before a conversation closes, tells the node how far the user has read it. Otherwise the node would still count its

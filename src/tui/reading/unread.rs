@@ -6,7 +6,7 @@ use chat_protocol::requests::FirstUnread;
 use chat_protocol::server::{Message, MessageUpdate, ReadMoved, RoomInfo};
 
 use crate::model::room::TuiRoom;
-use crate::model::state::{Me, State};
+use crate::model::state::State;
 use crate::model::unread::LiveUnread;
 
 /// Maximum number of live messages that a room counts one by one. Of older ones it keeps only the number.
@@ -92,17 +92,19 @@ pub fn clear(room: &mut TuiRoom) {
 
 /// Notes a deletion, or an edit that may change a mention: the node then has to count again. Call it while the timeline
 /// has the former text.
-pub fn message_changes(room: &mut TuiRoom, me: Option<&Me>, update: &MessageUpdate) {
-    let changes_mention = |(me, text): (&Me, &str)| {
+pub fn message_changes(state: &mut State, at: usize, update: &MessageUpdate) {
+    let room = &state.rooms[at];
+    let changes_mention = |text: &str| {
         let former = room.timeline.message(&update.id);
         match former.and_then(|message| message.text.as_deref()) {
             _ if room.is_conversation() => false,
-            Some(former) => me.calls_in(former) != me.calls_in(text),
-            None => room.mentions > 0 || me.calls_in(text) != Calls::default(),
+            Some(former) => state.calls_in(former) != state.calls_in(text),
+            None => room.mentions > 0 || state.calls_in(text) != Calls::default(),
         }
     };
-    let is_stale = room.unread > 0
-        && (update.deleted || me.zip(update.text.as_deref()).is_some_and(changes_mention));
+    let is_stale =
+        room.unread > 0 && (update.deleted || update.text.as_deref().is_some_and(changes_mention));
+    let room = &mut state.rooms[at];
     room.count.is_stale |= is_stale;
     if update.deleted {
         remove_live(room, |live| live.id == update.id);
@@ -117,6 +119,7 @@ pub fn expired(room: &mut TuiRoom, before: Ts) {
 
 /// Applies a read marker that the user has moved in another session.
 pub fn read_in_other_session(state: &mut State, read: &ReadMoved) {
+    state.recount_threads_in(Some(&read.room));
     let has_current_node = state.has_current_node();
     let Some(room) = state.find(&read.room) else {
         return;

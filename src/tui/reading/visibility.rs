@@ -12,11 +12,17 @@ pub fn is_reading(state: &State, at: usize) -> bool {
             room.position == ScrollPosition::Newest
                 && room.count.opening == Opening::Done
                 && !room.count.is_marked
+                && !(room.count.has_jumped && room.found.is_some())
         })
 }
 
 /// Returns whether the user sees any messages of the room.
 pub fn is_looking(state: &State, at: usize) -> bool {
+    is_watching(state) && state.thread.is_none() && state.active == at
+}
+
+/// Returns whether the user sees the shown room or thread.
+pub fn is_watching(state: &State) -> bool {
     let is_covered = match state.overlay {
         Overlay::None | Overlay::Reactions(_) => state.monitor.open || state.panel.is_some(),
         Overlay::Help { .. }
@@ -28,5 +34,5 @@ pub fn is_looking(state: &State, at: usize) -> bool {
         | Overlay::Search => true,
     };
     let is_there = state.focused && !state.has_slept && !state.is_unattended();
-    is_there && !is_covered && state.thread.is_none() && state.active == at
+    is_there && !is_covered
 }

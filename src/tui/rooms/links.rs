@@ -8,13 +8,13 @@ use super::membership;
 use crate::model::event::Effect;
 use crate::model::outcome::Outcome;
 use crate::model::state::State;
-use crate::model::state::extensions::Asked;
+use crate::model::state::purposes::Asked;
 use crate::reading::jump;
 use crate::text::sanitize::sanitize_text;
 
 /// Asks the node for the link to a message, to copy it.
 pub fn copy(state: &mut State, id: MessageId) -> Outcome {
-    state.ask_team(Asked::CopyLink, ExtensionRequest::Locate { id })
+    state.request(Asked::CopyLink, ExtensionRequest::Locate { id })
 }
 
 /// Copies the link with which the node has answered. `url` is absent if the chat has no page.
@@ -34,7 +34,7 @@ pub fn first_in(text: &str) -> Option<MessageId> {
 
 /// Asks the node in which room a message is, to go there.
 pub fn open(state: &mut State, id: MessageId) -> Outcome {
-    state.ask_team(Asked::OpenLink, ExtensionRequest::Locate { id })
+    state.request(Asked::OpenLink, ExtensionRequest::Locate { id })
 }
 
 /// Shows a message in its room, and joins the room first if necessary.

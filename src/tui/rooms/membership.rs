@@ -32,6 +32,9 @@ pub fn open_initial(state: &mut State, rooms: &[RoomRef], shown: Option<&RoomRef
             RoomRef::Direct(_) | RoomRef::DirectUid(_) => state.open(&name),
         };
     }
+    if let Some(room) = state.rooms.get_mut(state.active) {
+        room.count.is_marked = state.device.marked_unread.as_ref() == Some(&room.name);
+    }
     open_drafted_conversations(state);
     let mut effects = join_due(state);
     effects.extend(open_outbox_rooms(state));

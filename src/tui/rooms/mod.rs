@@ -1,6 +1,7 @@
 //! Handlers for entering and leaving rooms and direct conversations.
 
 pub(super) mod links;
+pub(super) mod list;
 pub(super) mod membership;
 pub(super) mod private_rooms;
 pub(super) mod room_members;

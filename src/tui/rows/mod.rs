@@ -1,5 +1,6 @@
 //! Turns a room's timeline into rows of the screen, and finds the rows that are visible.
 
+mod call_rows;
 pub(super) mod file_rows;
 pub(super) mod screen;
 pub(super) mod scrolling;

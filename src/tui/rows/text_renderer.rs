@@ -32,6 +32,8 @@ pub struct TextRenderer<'a> {
     pub me: Option<&'a Me>,
     /// Returns whether a room with this name exists. Only then is `#name` highlighted in a text.
     pub is_room: &'a dyn Fn(&str) -> bool,
+    /// Returns whether the mention at the start of a text calls somebody. Only then is it highlighted.
+    pub calls_somebody: &'a dyn Fn(&str) -> bool,
     /// The width of a row in cells.
     pub cells: usize,
 }
@@ -192,11 +194,11 @@ impl TextRenderer<'_> {
             TextKind::Link => base.patch(theme.link()),
             TextKind::Address => theme.quiet(),
             TextKind::Warning => theme.warning(),
-            TextKind::Mention => base.patch(theme.strong()),
+            TextKind::Mention if (self.calls_somebody)(text) => base.patch(theme.strong()),
             TextKind::Room if (self.is_room)(text.trim_start_matches('#')) => {
                 base.patch(theme.strong())
             }
-            TextKind::Room => base,
+            TextKind::Mention | TextKind::Room => base,
         };
         if look.strong {
             style = style.add_modifier(Modifier::BOLD);

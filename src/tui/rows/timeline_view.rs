@@ -8,8 +8,8 @@ use ratatui::layout::Rect;
 use ratatui::style::Style;
 use ratatui::text::{Line, Span};
 
-use super::file_rows;
 use super::text_renderer::TextRenderer;
+use super::{call_rows, file_rows};
 use crate::input::bindings::{FeatureAction, KeyAction};
 use crate::input::keys::Action;
 use crate::model::event::OutboxEntry;
@@ -219,7 +219,7 @@ impl<'a> TimelineView<'a> {
         let theme = self.theme;
         let message = &post.message;
         let mentioned = self.state.me.as_ref();
-        let mentioned = mentioned.filter(|me| me.is_called_by(message, true));
+        let mentioned = mentioned.filter(|_| self.state.is_addressed_by(message, true));
         let text_style = if mentioned.is_some() {
             theme.accent()
         } else {
@@ -239,15 +239,17 @@ impl<'a> TimelineView<'a> {
             1 => tail.push((" ✓", theme.quiet())),
             2.. => tail.push((" ✓✓", theme.quiet())),
         }
-        // In a thread, a reply to the first message or to the one above needs no quotation.
+        // A reply to the message above needs no quotation, nor does one to the first message of the open thread.
         let is_obvious = |id: &&MessageId| {
             let follows = above
                 .and_then(Item::post)
                 .is_some_and(|above| above.message.id == **id);
-            self.state
-                .thread
-                .as_ref()
-                .is_some_and(|pane| follows || pane.root == **id)
+            follows
+                || self
+                    .state
+                    .thread
+                    .as_ref()
+                    .is_some_and(|pane| pane.root == **id)
         };
         let mut text = self.quote(message.reply_to.as_ref().filter(|id| !is_obvious(id)));
         let (words, files) = match message.text.as_deref() {
@@ -277,40 +279,10 @@ impl<'a> TimelineView<'a> {
         let found = self.room.found.as_ref() == Some(&message.id);
         self.push_body(Some(message.ts), writer, text, found, rows);
         self.push_reactions(message, rows);
-        self.push_replies(message, rows);
-    }
-
-    /// Adds a row with the number of replies to a thread's first message, and who wrote them.
-    fn push_replies(&self, message: &Message, rows: &mut Vec<Line<'static>>) {
-        let Some(summary) = self.room.details.threads.summaries.get(&message.id) else {
-            return;
-        };
-        let count = match summary.replies {
-            1 => "↳ 1 reply".to_owned(),
-            count => format!("↳ {count} replies"),
-        };
-        let people = summary
-            .people
-            .iter()
-            .filter(|person| !self.state.ignored.hides(&person.uid, &person.name));
-        let names: Vec<&str> = people.map(|person| person.name.as_str()).collect();
-        let cells = self.cells.saturating_sub(self.indent() + width(&count));
-        let names = if names.is_empty() {
-            String::new()
-        } else {
-            truncate(&format!(" · {}", names.join(", ")), cells)
-        };
-        let line = Line::from(vec![
-            Span::styled(count, self.theme.strong()),
-            Span::styled(names, self.theme.quiet()),
-        ]);
-        self.push_body(None, None, vec![line], false, rows);
-    }
-
-    /// Returns the style of a name, whose colour differs from that of the others in the room.
-    fn name_style(&self, uid: &Uid) -> Style {
-        let room = self.state.rooms.get(self.state.active).unwrap_or(self.room);
-        self.theme.name_colour(room.details.colours.of(uid))
+        let (state, cells) = (self.state, self.text_cells());
+        let mut marks = call_rows::urgency(state, &message.id, cells);
+        marks.extend(call_rows::replies(state, self.room, &message.id, cells));
+        self.push_body(None, None, marks, false, rows);
     }
 
     fn push_reactions(&self, message: &Message, rows: &mut Vec<Line<'static>>) {
@@ -375,6 +347,7 @@ impl<'a> TimelineView<'a> {
             base,
             me,
             is_room: &|name| self.state.rooms.iter().any(|room| room.name == name),
+            calls_somebody: &|mention| self.state.calls_somebody(self.room, mention),
             cells: self.text_cells(),
         };
         if self.state.plain {
@@ -439,7 +412,7 @@ impl<'a> TimelineView<'a> {
             let name = truncate(name, self.cells.saturating_sub(TIME_CELLS + width(mark)));
             rows.push(Line::from(vec![
                 Span::styled(time, time_style),
-                Span::styled(name, self.name_style(uid)),
+                Span::styled(name, self.theme.name(uid)),
                 Span::styled(mark, self.theme.quiet()),
             ]));
         }
@@ -453,7 +426,7 @@ impl<'a> TimelineView<'a> {
                     let name = truncate(name, self.name_cells);
                     let gap =
                         " ".repeat(self.name_cells.saturating_sub(width(&name) + width(mark)));
-                    (gap + &name, self.name_style(uid))
+                    (gap + &name, self.theme.name(uid))
                 }
                 Some(_) | None => (pad("", self.name_cells), self.theme.plain()),
             };

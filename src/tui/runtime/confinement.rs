@@ -18,6 +18,7 @@ use crate::tty::graphics::{ImageSetting, ImageSupport};
 use crate::tty::terminal::Speaks;
 
 const NO_ATTACHING: &str = "attaching files is off over SSH; the page and chat-tui can do it";
+const NO_PICTURE: &str = "setting a picture is off over SSH; the page and chat-tui can do it";
 const NO_SAVING: &str = "saving files is off over SSH; the page and chat-tui can do it";
 
 #[derive(Debug, Default)]
@@ -81,8 +82,9 @@ impl Confinement {
         }
         let answer = match job {
             // A preview comes from the chat, and stays in memory.
-            job @ FileJob::Preview { .. } => return Ok(job),
+            job @ (FileJob::Preview { .. } | FileJob::Portrait(..)) => return Ok(job),
             FileJob::Look(_) => return Err(None),
+            FileJob::OwnPicture(_) => FileEvent::OwnPicture(Err(NO_PICTURE.to_owned())),
             FileJob::Complete(typed) => FileEvent::Completed(typed, Vec::new()),
             FileJob::Open(_, trigger) => FileEvent::Opened(trigger, Err(NO_ATTACHING.to_owned())),
             FileJob::Upload { id, .. } => {

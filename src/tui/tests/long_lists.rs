@@ -5,7 +5,7 @@ use chat_protocol::accounts::AccountRequest;
 use chat_protocol::requests::{AnyFrame, ExtensionRequest};
 use serde_json::{Value, json};
 
-use crate::model::state::extensions::Purpose;
+use crate::model::state::purposes::Purpose;
 use crate::test_support::TestClient;
 
 fn receive(alice: &mut TestClient, frame: Value) {
@@ -163,7 +163,7 @@ fn a_request_that_an_older_node_does_not_know_says_to_upgrade_it() {
     let mut alice = TestClient::in_lobby(100, 24, Vec::new());
     alice
         .state
-        .ask_extension(Purpose::Show, ExtensionRequest::ListRooms { after: None })
+        .request(Purpose::Show, ExtensionRequest::ListRooms { after: None })
         .unwrap();
     let re = alice.extension_request()["re"].clone();
     receive(

@@ -16,10 +16,10 @@ fn details_with(mut answer: Value) -> String {
     };
     alice.receive_frame(update());
     alice.press(KeyCode::Enter);
-    alice.state.extensions.outgoing.clear();
-    alice.state.extensions.pending.clear();
+    alice.state.requests.outgoing.clear();
+    alice.state.requests.pending.clear();
     alice.receive_frame(update());
-    alice.state.extensions.outgoing.truncate(1);
+    alice.state.requests.outgoing.truncate(1);
     let request = alice.extension_request();
     assert_eq!(request["type"], "extra_figures");
     answer["re"] = request["re"].clone();

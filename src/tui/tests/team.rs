@@ -1,11 +1,18 @@
 //! Tests the client at a node that counts unread messages, and knows members, threads, pins and links.
 
 mod catching_up;
+mod commands_table;
+mod following;
+mod for_later;
+mod groups;
 mod idle;
 mod notifications;
 mod people;
+mod reading_on;
+mod room_list;
 mod sign_on;
 mod threads;
+mod urgent;
 mod welcome;
 
 use std::ops::{Deref, DerefMut};
@@ -76,9 +83,49 @@ impl Alice {
         alice
     }
 
+    /// Like [`Alice::in_lobby`], on a screen of 80 by 24 and at a node of version 0.4.0. Alice and ivo are `@oncall`.
+    fn with_calls(messages: Vec<Message>) -> Alice {
+        let mut alice = Alice::in_lobby(messages);
+        alice.state.size = (80, 24);
+        alice.answer_first_requests(preferences());
+        alice
+    }
+
+    fn answer_first_requests(&mut self, preferences: Value) {
+        self.answer("preferences", preferences);
+        let oncall = json!({"name": "oncall", "members": [named("alice"), named("ivo")]});
+        self.answer("groups", json!({"type": "groups", "groups": [oncall]}));
+        self.answer(
+            "followed_threads",
+            json!({"type": "followed_threads", "threads": []}),
+        );
+        self.answer(
+            "urgent_messages",
+            json!({"type": "urgent_messages", "messages": []}),
+        );
+    }
+
+    /// Refuses the oldest request of this type.
+    #[track_caller]
+    fn refuse(&mut self, kind: &str, code: &str, why: &str) {
+        self.answer(kind, json!({"type": "error", "code": code, "message": why}));
+    }
+
+    /// Returns how often the bell has rung since the effects were last taken.
+    fn bells(&mut self) -> usize {
+        self.take_effects()
+            .iter()
+            .filter(|effect| **effect == Effect::Bell)
+            .count()
+    }
+
+    fn looks_away(&mut self) {
+        self.handle_event(crate::model::event::TuiEvent::Focus(false));
+    }
+
     /// Removes and returns the oldest unanswered request of this type.
     fn request(&mut self, kind: &str) -> Option<Value> {
-        while !self.state.extensions.outgoing.is_empty() {
+        while !self.state.requests.outgoing.is_empty() {
             let request = self.client.extension_request();
             self.requests.push(request);
         }
@@ -164,6 +211,10 @@ fn entry(room: &str, count: u32, mentions: u32, first: Option<&Message>) -> Valu
         entry["first"] = json!({"id": first.id, "ts": first.ts});
     }
     entry
+}
+
+fn preferences() -> Value {
+    json!({"type": "preferences", "favourites": [], "muted": [], "bare_names": false, "urgent_when_quiet": true})
 }
 
 fn with(mut value: Value, field: &str, content: Value) -> Value {

@@ -17,7 +17,7 @@ use chat_protocol::{ClientFrame, Re, RoomRef, Ts, VersionVector};
 use ratatui::buffer::CellWidth;
 
 use crate::model::monitor::report::text_report;
-use crate::model::state::extensions::Purpose;
+use crate::model::state::purposes::Purpose;
 use crate::test_support::{TestClient, message, origin, uid};
 use crate::tests::monitoring::{admin_story, figures, receive_stats, stats};
 use crate::text::sanitize::sanitize_text;
@@ -78,7 +78,7 @@ fn escape_sequences_in_any_text_of_any_frame_never_reach_the_screen() {
             };
             let mut alice = TestClient::in_lobby(80, 24, Vec::new());
             if let AnyFrame::Extension(ExtensionFrame { re: Some(re), .. }) = &mut frame {
-                alice.state.extensions.pending.insert(-1, Purpose::Show);
+                alice.state.requests.pending.insert(-1, Purpose::Show);
                 *re = Re::Number(-1);
             }
             alice.receive_any(frame);

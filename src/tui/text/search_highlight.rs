@@ -8,7 +8,7 @@ use unicode_segmentation::UnicodeSegmentation;
 use super::sanitize::sanitize_text;
 
 /// Words with these prefixes are filters, not words to search for.
-const FILTER_PREFIXES: [&str; 5] = ["from:", "room:", "in:", "before:", "after:"];
+const FILTER_PREFIXES: [&str; 7] = ["has:", "on:", "from:", "room:", "in:", "before:", "after:"];
 
 /// The number of characters of context to keep before the first match, when the start of a long text is cut off.
 const LEADING_CHARS: usize = 12;

@@ -9,7 +9,7 @@ use ratatui::style::{Color, Modifier, Style};
 use super::markup::TokenKind;
 
 /// The number of colours for names.
-pub(crate) const NAME_COLOURS: usize = 7;
+const NAME_COLOURS: usize = 7;
 
 /// The background for which the client chooses its colours.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
@@ -266,17 +266,12 @@ impl Theme {
     /// Returns the colour of a user's name. The colour is derived from the user id, so it is stable across rooms and
     /// restarts.
     pub fn name(self, uid: &Uid) -> Style {
-        self.name_colour(usual_name_colour(uid))
-    }
-
-    /// Returns one of the [`NAME_COLOURS`] colours for names.
-    pub(crate) fn name_colour(self, index: usize) -> Style {
-        self.paint(self.palette().names[index])
+        self.paint(self.palette().names[name_colour(uid)])
     }
 }
 
-/// Returns the index of a user's colour where no other name has it already.
-pub(crate) fn usual_name_colour(uid: &Uid) -> usize {
+/// Returns the index of a user's colour, which is the same in every room.
+fn name_colour(uid: &Uid) -> usize {
     // The hash function is FNV-1a.
     let hash = uid.as_str().bytes().fold(0x811c_9dc5_u32, |hash, byte| {
         (hash ^ u32::from(byte)).wrapping_mul(0x0100_0193)

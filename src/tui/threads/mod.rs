@@ -1,4 +1,5 @@
-//! Threads: the number of replies below a first message, and the pane that shows one thread.
+//! Threads: the number of replies below a first message, the pane that shows one thread, and following.
 
+pub(super) mod following;
 pub(super) mod pane;
 pub(super) mod summaries;

@@ -4,13 +4,14 @@ use chat_protocol::MessageId;
 use chat_protocol::requests::ExtensionRequest;
 use chat_protocol::server::{Message, MessageUpdate};
 
+use crate::model::event::Effect;
 use crate::model::outcome::Outcome;
 use crate::model::room::{Membership, TuiRoom};
 use crate::model::state::State;
-use crate::model::state::extensions::Asked;
+use crate::model::state::purposes::Asked;
 use crate::model::state::thread_panes::ThreadPane;
 use crate::model::timeline::HistoryEdge;
-use crate::reading::selection;
+use crate::reading::{reader, selection};
 
 /// Opens the thread to which a message of the shown room belongs.
 pub fn open(state: &mut State, id: MessageId) -> Outcome {
@@ -34,11 +35,33 @@ pub fn open(state: &mut State, id: MessageId) -> Outcome {
         id: root.clone(),
         after: None,
     };
-    state.ask_team(Asked::Thread(root.clone()), request)?;
+    state.request(Asked::Thread(root.clone()), request)?;
     let effects = selection::leave(state);
-    state.thread = Some(Box::new(ThreadPane { root, room: shown }));
+    state.thread = Some(Box::new(ThreadPane {
+        root,
+        room: shown,
+        is_followed: None,
+    }));
     restore_draft(state);
     Ok(effects)
+}
+
+/// Like [`open`], in a room that the client may still have to join.
+pub fn open_once_entered(state: &mut State, id: MessageId) -> Outcome {
+    let room = state.room_mut().ok_or("there is no room")?;
+    if room.is_entered() {
+        return open(state, id);
+    }
+    room.details.threads.opens_after_join = Some(id);
+    Ok(Vec::new())
+}
+
+/// Opens the thread that has waited for its room. The client calls this after each event.
+pub fn open_waiting(state: &mut State) -> Vec<Effect> {
+    let room = state.room_mut().filter(|room| room.is_entered());
+    let waiting = room.and_then(|room| room.details.threads.opens_after_join.take());
+    let outcome = waiting.map_or(Ok(Vec::new()), |id| open(state, id));
+    state.flash_if_failed(outcome)
 }
 
 fn restore_draft(state: &mut State) {
@@ -97,6 +120,24 @@ pub fn apply_page(
         );
     }
     restore_draft(state);
+    show_first_unread(state);
+}
+
+/// Scrolls to the first unread reply, once that has loaded.
+fn show_first_unread(state: &mut State) {
+    state.personal.screen_checked_at = None;
+    let pane = state
+        .thread
+        .as_deref()
+        .filter(|pane| pane.room.first_unread.is_none());
+    let place = pane.and_then(|pane| {
+        let first = state.unread_thread(&pane.root)?.first_unread.as_ref()?;
+        pane.room.timeline.position(first).cloned()
+    });
+    if let (Some(place), Some(room)) = (place, state.room_mut()) {
+        room.first_unread = Some(place.clone());
+        reader::scroll_to(state, &place);
+    }
 }
 
 /// Adds a message of the room at index `at` to the open thread, if it belongs there. Returns whether it does.

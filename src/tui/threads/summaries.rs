@@ -8,7 +8,7 @@ use chat_protocol::server::Message;
 
 use crate::model::selection::MessageTarget;
 use crate::model::state::State;
-use crate::model::state::extensions::Asked;
+use crate::model::state::purposes::Asked;
 use crate::model::timeline::WINDOW_ITEMS_MAX;
 use crate::reading::reader;
 
@@ -132,10 +132,7 @@ pub fn fold(state: &mut State) {
                 .is_some_and(|root| !root.ignored)
             && room.found.as_ref() != Some(&message.id)
             && !matches!(selected, Some(MessageTarget::Post(id)) if *id == message.id)
-            && !state
-                .me
-                .as_ref()
-                .is_some_and(|me| me.is_called_by(message, true))
+            && !state.is_addressed_by(message, true)
     };
     let folded = room
         .timeline

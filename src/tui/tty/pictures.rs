@@ -3,6 +3,8 @@
 
 use std::io::Cursor;
 
+use image::codecs::jpeg::JpegEncoder;
+use image::imageops::FilterType;
 use image::{DynamicImage, ImageDecoder, ImageReader, ImageResult, Limits};
 use ratatui::buffer::{Buffer, Cell};
 use ratatui::layout::{Rect, Size};
@@ -20,6 +22,10 @@ use crate::model::files::previews::{Graphics, Preview};
 
 /// Maximum bytes of a decoded image, as on a node.
 const DECODED_BYTES_MAX: u64 = 160 << 20;
+
+/// The side of a profile picture in pixels, and its largest size in bytes, as the protocol says.
+const PROFILE_SIDE: u32 = 96;
+const PROFILE_BYTES_MAX: usize = 8 * 1024;
 
 /// The grey behind transparent pixels, on which both black and white lines show.
 const BACKDROP: u32 = 0xb0;
@@ -119,6 +125,27 @@ impl Encoder {
             transmission: transmission.map(str::to_owned),
         })
     }
+}
+
+/// Returns the middle of an image as a profile picture, in the best quality that a node takes.
+pub(crate) fn profile_picture(bytes: &[u8]) -> Option<Vec<u8>> {
+    let image = decode(bytes).ok()?;
+    let side = image.width().min(image.height());
+    let square = image.crop_imm(
+        (image.width() - side) / 2,
+        (image.height() - side) / 2,
+        side,
+        side,
+    );
+    let small =
+        opaque(square.resize_exact(PROFILE_SIDE, PROFILE_SIDE, FilterType::Triangle)).into_rgb8();
+    [90, 75, 50, 25].into_iter().find_map(|quality| {
+        let mut jpeg = Vec::new();
+        JpegEncoder::new_with_quality(&mut jpeg, quality)
+            .encode_image(&small)
+            .ok()?;
+        (jpeg.len() <= PROFILE_BYTES_MAX).then_some(jpeg)
+    })
 }
 
 fn decode(bytes: &[u8]) -> ImageResult<DynamicImage> {

@@ -13,7 +13,8 @@ use chat_protocol::{ErrorCode, RoomRef, VersionVector};
 use crate::conversation;
 use crate::model::event::Effect;
 use crate::model::room::JoinPlan;
-use crate::model::state::extensions::{Asked, Purpose};
+use crate::model::state::calls::Support;
+use crate::model::state::purposes::{Asked, Purpose};
 use crate::model::state::{RoomRequest, State};
 use crate::model::unread::{CountSource, Opening};
 use crate::people::{directory, groups, members, notify};
@@ -47,16 +48,17 @@ pub fn session_started(state: &mut State) {
     (state.counting.source, state.counting.are_all_stale) = (CountSource::Unknown, true);
     state.counting.failed_at = None;
     state
-        .extensions
+        .requests
         .pending
         .retain(|_, purpose| !matches!(purpose, Purpose::Team(Asked::Unread { .. })));
-    if !state.extensions.are_sent {
+    if !state.requests.are_sent {
         use_room_list(state);
     }
 }
 
 fn use_room_list(state: &mut State) {
     (state.counting.source, state.lists_rooms) = (CountSource::RoomList, true);
+    state.calls.support = Support::No;
 }
 
 /// Notes that the counts of a room have changed, or those of all rooms.
@@ -169,6 +171,7 @@ pub fn apply(
         (state.counting.source, state.lists_rooms) = (CountSource::Node, true);
         directory::request(state);
         crate::people::team::request(state);
+        state.calls.is_due = true;
     }
     let saved = state.save_rooms();
     let (mut effects, mut listed) = (Vec::new(), HashSet::new());

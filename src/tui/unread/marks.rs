@@ -7,7 +7,7 @@ use crate::model::event::Effect;
 use crate::model::outcome::Outcome;
 use crate::model::room::JoinPlan;
 use crate::model::state::State;
-use crate::model::state::extensions::Asked;
+use crate::model::state::purposes::Asked;
 use crate::reading::{read_marker, reader, selection, unread};
 use crate::rooms::membership;
 
@@ -15,7 +15,7 @@ use crate::rooms::membership;
 pub fn mark_unread(state: &mut State, id: MessageId) -> Outcome {
     let shown = state.room().and_then(|room| room.to_room_ref());
     let room = shown.ok_or("there is no room")?;
-    state.ask_team(
+    state.request(
         Asked::Mark,
         ExtensionRequest::MarkUnread {
             room,
@@ -25,6 +25,7 @@ pub fn mark_unread(state: &mut State, id: MessageId) -> Outcome {
     let room = &mut state.rooms[state.active];
     // A marker that is still due would end the mark.
     (room.count.is_marked, room.read_lost) = (true, false);
+    room.count.read_up_to = None;
     room.first_unread = room.timeline.position(&id).cloned();
     state.show_flash("marked as unread, until you come back to this room");
     Ok(selection::leave(state))
@@ -35,7 +36,7 @@ pub fn mark_read(state: &mut State, only: Option<usize>) -> Outcome {
     state.check_online()?;
     let room = only.and_then(|at| state.rooms[at].to_room_ref());
     if state.has_current_node() {
-        state.ask_team(Asked::Mark, ExtensionRequest::MarkRead { room })?;
+        state.request(Asked::Mark, ExtensionRequest::MarkRead { room })?;
     }
     let title = only.map_or("everything".to_owned(), |at| state.rooms[at].title());
     let mut effects = Vec::new();
@@ -65,4 +66,13 @@ fn clear(state: &mut State, at: usize) -> Vec<Effect> {
     }
     room.read.merge(&room.held);
     read_marker::send_marker(state, at).into_iter().collect()
+}
+
+/// Notes for the next start whether the user has marked the shown room as unread. The client calls this after each event.
+pub fn remember(state: &mut State) {
+    let marked = state
+        .rooms
+        .get(state.active)
+        .filter(|room| room.count.is_marked);
+    state.device.marked_unread = marked.map(|room| room.name.clone());
 }

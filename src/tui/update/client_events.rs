@@ -16,7 +16,7 @@ use crate::dialogs::former_user;
 use crate::dialogs::{password_prompt, search};
 use crate::model::event::Effect;
 use crate::model::room::Membership;
-use crate::model::state::extensions::Purpose;
+use crate::model::state::purposes::Purpose;
 use crate::model::state::{ConnectionState, Me, Overlay, PendingRequest, RoomRequest, State};
 use crate::model::timeline::HistoryEdge;
 use crate::people::notify;
@@ -76,7 +76,7 @@ pub fn handle(state: &mut State, event: ClientEvent) -> Vec<Effect> {
         ClientEvent::Unanswered { re } => {
             if let Some(asked) = state.asked.remove(&re) {
                 responses::request_lost(state, asked);
-            } else if let Some(purpose) = state.extensions.pending.remove(&re) {
+            } else if let Some(purpose) = state.requests.pending.remove(&re) {
                 match purpose {
                     Purpose::Team(asked) => {
                         team::failed(state, asked, None, responses::CONNECTION_LOST.to_owned())
@@ -126,7 +126,7 @@ fn connected(state: &mut State, session: Session) -> Vec<Effect> {
     state.node_key = session.node_key;
     state.rank = session.rank;
     state.ticket = None;
-    state.extensions.factor = Default::default();
+    state.account.factor = Default::default();
     if matches!(state.overlay, Overlay::Name { .. } | Overlay::Password(_)) {
         state.overlay = Overlay::None;
     }
@@ -206,6 +206,7 @@ fn forget_previous_user(state: &mut State) {
     state.is_new_device = true;
     state.close_thread();
     state.directory.groups.clear();
+    (state.calls, state.personal) = Default::default();
     for room in &mut state.rooms {
         (room.read, room.read_lost) = (VersionVector::new(), false);
         if room.is_direct() {

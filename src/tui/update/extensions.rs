@@ -1,4 +1,4 @@
-//! Handles the answers to the requests of [`State::ask_extension`], and the frames that came after version 0.2.0.
+//! Handles the answers to the requests of [`State::request`], and the frames that came after version 0.2.0.
 
 use chat_protocol::accounts::AccountRequest;
 use chat_protocol::requests::WayIn;
@@ -13,7 +13,7 @@ use super::{responses, retention, team};
 use crate::dialogs::{factor_prompt, password_prompt};
 use crate::model::event::Effect;
 use crate::model::room::Membership;
-use crate::model::state::extensions::{Asked, Purpose};
+use crate::model::state::purposes::{Asked, Purpose};
 use crate::model::state::{PendingRequest, State};
 use crate::model::timeline::HistoryEdge;
 use crate::monitor;
@@ -106,7 +106,7 @@ pub(super) fn answer(state: &mut State, purpose: Purpose, frame: AnyFrame) -> Ve
         }
         (Purpose::Audit(_), body) => {
             if let ExtensionBody::AuditLog { entries, more } = &body {
-                state.extensions.audit_continues = entries.last().filter(|_| *more).map(|it| it.ts);
+                state.account.audit_continues = entries.last().filter(|_| *more).map(|it| it.ts);
             }
             show(state, &body);
             Vec::new()
@@ -158,20 +158,20 @@ fn show_ways_in(state: &mut State, ways: Vec<WayIn>) {
     let mut lines = Vec::from_iter(numbers.map(|(number, way)| format!("{number}  {}", line(way))));
     lines.extend(others.iter().map(|way| format!("-  {}", line(way))));
     lines.push("/signout NUMBER ends one; /signout all ends everything but this device".to_owned());
-    state.extensions.ways_in = numbered.into_iter().map(|way| way.id).collect();
+    state.account.ways_in = numbered.into_iter().map(|way| way.id).collect();
     show_lines(state, &lines);
 }
 
 fn remind_of_sign_on(state: &mut State, body: &ExtensionBody, is_due: bool) {
-    let (now, reminded) = (state.now, &mut state.extensions.sign_on_reminded);
+    let (now, reminded) = (state.now, &mut state.account.sign_on_reminded);
     if !is_due {
         if reminded.take().is_some() {
-            state.extensions.sign_on_reminder = None;
+            state.account.sign_on_reminder = None;
             state.flash_news("your sign-on no longer runs out soon");
         }
     } else if reminded.is_none_or(|at| now.0 - at.0 >= SIGN_ON_REMINDER_US) {
         *reminded = Some(now);
-        state.extensions.sign_on_reminder = Some(body.clone());
+        state.account.sign_on_reminder = Some(body.clone());
         show_sign_on_reminder(state);
     }
 }
@@ -181,7 +181,7 @@ pub(super) fn show_sign_on_reminder(state: &mut State) {
     let is_loaded = state.room().is_some_and(|room| {
         room.membership == Membership::Joined && room.timeline.newer == HistoryEdge::End
     });
-    if let Some(body) = state.extensions.sign_on_reminder.take_if(|_| is_loaded) {
+    if let Some(body) = state.account.sign_on_reminder.take_if(|_| is_loaded) {
         show(state, &body);
     }
 }
@@ -276,7 +276,7 @@ pub(super) fn room_list(
     asked: Option<PendingRequest>,
     cut: Vec<RoomInfo>,
 ) -> Vec<Effect> {
-    if !may_be_cut(&cut) || !state.extensions.are_sent {
+    if !may_be_cut(&cut) || !state.requests.are_sent {
         return responses::room_list(state, asked, &cut);
     }
     let so_far = Vec::new();
@@ -288,10 +288,8 @@ pub(super) fn room_list(
 }
 
 fn ask_next(state: &mut State, purpose: Purpose, request: impl Into<AnyRequest>) -> Vec<Effect> {
-    state
-        .ask_extension(purpose, request)
-        .unwrap_or_else(|problem| {
-            state.flash_news(problem);
-            Vec::new()
-        })
+    state.request(purpose, request).unwrap_or_else(|problem| {
+        state.flash_news(problem);
+        Vec::new()
+    })
 }

@@ -1,10 +1,12 @@
 //! Leads the results of the runtime's work on files to their handlers.
 
 use crate::controls::completion;
+use crate::dialogs::card;
 use crate::files::{attaching, reading, uploading};
 use crate::model::event::Effect;
 use crate::model::files::FileEvent;
 use crate::model::state::State;
+use crate::personal::picture;
 
 pub(super) fn handle(state: &mut State, event: FileEvent) -> Vec<Effect> {
     match event {
@@ -12,6 +14,8 @@ pub(super) fn handle(state: &mut State, event: FileEvent) -> Vec<Effect> {
         FileEvent::Found(count) => attaching::paths_found(state, count),
         FileEvent::Completed(typed, paths) => completion::offer_paths(state, &typed, &paths),
         FileEvent::Uploaded(id, result) => return uploading::uploaded(state, id, result),
+        FileEvent::OwnPicture(jpeg) => picture::scaled(state, jpeg),
+        FileEvent::Portrait(uid, preview) => card::picture_encoded(state, &uid, preview),
         FileEvent::Saved(id, result) => reading::saved(state, id, result),
         FileEvent::Previewed(key, shape, result) => reading::previewed(state, key, shape, result),
     }

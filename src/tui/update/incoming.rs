@@ -197,8 +197,7 @@ fn add_message(state: &mut State, at: usize, message: Message, missed: bool) -> 
 
 /// Returns whether a message of the room at index `at` counts as a mention of the user.
 fn is_for_me(state: &State, at: usize, message: &Message, is_live: bool) -> bool {
-    let me = state.me.as_ref();
-    state.rooms[at].is_conversation() || me.is_some_and(|me| me.is_called_by(message, is_live))
+    state.rooms[at].is_conversation() || state.is_called_by(message, is_live)
 }
 
 pub(super) fn message_update(state: &mut State, update: &MessageUpdate) {
@@ -215,8 +214,8 @@ fn apply_update(state: &mut State, at: usize, update: &MessageUpdate) {
         summaries::message_deleted(state, at, &update.id);
         sending::stop_editing_deleted(state, &update.id);
     }
+    unread::message_changes(state, at, update);
     let room = &mut state.rooms[at];
-    unread::message_changes(room, state.me.as_ref(), update);
     room.timeline.update_live(update);
     pins::message_changed(room, update);
     pane::message_changed(state, update);

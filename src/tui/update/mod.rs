@@ -2,11 +2,13 @@
 //! to the state start here. The runtime ([`super::runtime`]) changes the state directly only when it starts the client,
 //! collects the drafts, or shows that data could not be saved.
 
+mod calls;
 pub(super) mod client_events;
 mod extensions;
 mod files;
 pub(super) mod incoming;
 pub(super) mod mouse;
+mod personal;
 pub(super) mod responses;
 pub(super) mod retention;
 mod team;
@@ -36,11 +38,11 @@ use crate::model::panel::PanelInput;
 use crate::model::state::{ConnectionState, Destination, Overlay, PendingRequest, State, flash};
 use crate::notifications::seen;
 use crate::people::members;
-use crate::reading::{attention, first_unread, paging, read_marker, reader, refresh};
+use crate::reading::{attention, first_unread, on_screen, paging, read_marker, reader, refresh};
 use crate::rooms::{links, membership};
 use crate::rows::screen;
-use crate::threads::summaries;
-use crate::unread::counts;
+use crate::threads::{pane, summaries};
+use crate::unread::{counts, marks};
 use crate::writing::{pins, sending};
 use crate::{conversation, monitor};
 
@@ -122,18 +124,22 @@ pub(crate) fn update_with_file_event(state: &mut State, event: FileEvent) -> Vec
 fn follow_up(state: &mut State, is_frequent: bool, effects: &mut Vec<Effect>) {
     effects.extend(membership::join_due(state));
     effects.extend(links::follow_waiting(state));
+    effects.extend(pane::open_waiting(state));
     effects.extend(uploading::follow_up(state));
     selection::keep_visible(state, is_frequent);
     effects.extend(paging::prefetch(state));
     effects.extend(first_unread::open_room(state));
     effects.extend(refresh::request_page(state));
+    on_screen::follow_up(state);
     effects.extend(read_marker::mark_read(state));
+    marks::remember(state);
     members::request(state);
     counts::request(state);
     summaries::request(state);
     pins::request(state);
     effects.extend(monitor::update_subscription(state));
     effects.extend(conversation::follow_up(state));
+    calls::request(state);
     effects.extend(attention::title(state));
 }
 

@@ -5,12 +5,14 @@ use crossterm::event::{MouseButton, MouseEvent, MouseEventKind};
 use ratatui::layout::Position as Cell;
 
 use crate::controls::{panel, switcher};
-use crate::dialogs::{message_list, reaction_picker, search};
+use crate::dialogs::{message_list, reaction_picker, search, thread_list};
 use crate::model::event::Effect;
 use crate::model::panel::PanelInput;
 use crate::model::selection::MessageTarget;
 use crate::model::state::{Overlay, State, flash};
 use crate::reading::{navigation, read_marker, reader, selection};
+use crate::rooms::links;
+use crate::rooms::list::{self, ListRow};
 use crate::rows::screen;
 use crate::threads::pane;
 use crate::view::help;
@@ -99,11 +101,23 @@ fn click_target(state: &mut State, mouse: &MouseEvent, at: Cell) -> Vec<Effect> 
     let parts = screen::screen_regions(state);
     if parts.rooms.contains(at) {
         let row = usize::from(mouse.row - parts.rooms.y);
-        let first = view::first_room_in_sight(state, parts.rooms.height);
-        // The first row of the room list is its heading.
-        if row >= 1 {
-            return navigation::show_listed(state, first + row - 1);
+        let rows = list::rows(state, parts.rooms.height);
+        let first = list::first_in_sight(state, &rows, parts.rooms.height);
+        // The first row of the room list has the team's name.
+        match row.checked_sub(1).and_then(|row| rows.get(first + row)) {
+            Some(ListRow::Room { at, .. }) => return navigation::show_room(state, *at),
+            Some(ListRow::Heading(section)) => list::toggle_section(state, *section),
+            None => {}
         }
+        return Vec::new();
+    }
+    let waiting = state.awaiting_me().next().cloned();
+    if let Some(urgent) = waiting.filter(|_| screen::urgent_line(&parts).contains(at)) {
+        return links::go_to(state, &urgent.room, &urgent.id);
+    }
+    if view::thread_count_area(state, parts.topic).contains(at) {
+        let outcome = thread_list::open(state);
+        return state.flash_if_failed(outcome);
     }
     if let Some(room) = view::room_tab_at(state, parts.status, at) {
         return navigation::show_room(state, room);

@@ -295,8 +295,7 @@ pub fn account_answer(state: &mut State, answer: &AccountAnswer) {
             return;
         }
         AccountAnswer::Audit { entries, more, .. } => {
-            state.extensions.audit_continues =
-                entries.last().filter(|_| *more).map(|entry| entry.ts);
+            state.account.audit_continues = entries.last().filter(|_| *more).map(|entry| entry.ts);
         }
         AccountAnswer::Devices { devices, .. } => {
             let ids = devices.iter().map(|device| device.device.clone());

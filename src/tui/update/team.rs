@@ -5,10 +5,11 @@ use std::sync::Arc;
 use chat_protocol::ErrorCode;
 use chat_protocol::requests::{ExtensionBody as Body, ExtensionRequest, NamedUser};
 
+use super::{calls, personal};
 use crate::controls::switcher;
 use crate::dialogs::message_list;
 use crate::model::event::Effect;
-use crate::model::state::extensions::Asked;
+use crate::model::state::purposes::Asked;
 use crate::model::state::{Overlay, PendingRequest, State};
 use crate::notifications::{settings, targets};
 use crate::people::{directory, groups, members, notify, team};
@@ -20,7 +21,10 @@ use crate::writing::pins;
 /// Handles a frame that answers no request.
 pub(super) fn notice(state: &mut State, body: Body) -> Vec<Effect> {
     match body {
-        Body::UnreadChanged { room } => counts::changed(state, room),
+        Body::UnreadChanged { room } => {
+            state.recount_threads_in(room.as_deref());
+            counts::changed(state, room);
+        }
         Body::Mentioned { message } => counts::mentioned(state, *message),
         // The switcher asks anew whenever it opens.
         Body::RoomsChanged {} if matches!(state.overlay, Overlay::Switcher(_)) => {
@@ -35,7 +39,7 @@ pub(super) fn notice(state: &mut State, body: Body) -> Vec<Effect> {
         Body::MemberChanged { room, user, member } => {
             return members::changed(state, &room, user, member);
         }
-        _ => {}
+        body => return calls::notice(state, body),
     }
     Vec::new()
 }
@@ -99,6 +103,11 @@ pub(super) fn answer(state: &mut State, asked: Asked, body: Body) -> Vec<Effect>
         (Asked::OpenLink, Body::Located { room, id, .. }) => {
             return links::go_to(state, &room, &id);
         }
+        (Asked::List { before, .. }, Body::Saved { entries, next }) => {
+            message_list::apply_saved(state, before, entries, next)
+        }
+        (Asked::Calls(asked), body) => return calls::answer(state, asked, body),
+        (Asked::Personal(asked), body) => return personal::answer(state, asked, body),
         (asked, body) => return answer_about_people(state, asked, body),
     }
     Vec::new()
@@ -176,6 +185,8 @@ pub(super) fn failed(state: &mut State, asked: Asked, code: Option<ErrorCode>, w
         Asked::Membership(room) if code.is_some() => membership_answered(state, &room),
         Asked::Conversation { names, text } => groups::refused(state, &names, &text, why),
         Asked::List { kind, before } => message_list::failed(state, &kind, before, why),
+        Asked::Calls(asked) => calls::failed(state, asked, code, why),
+        Asked::Personal(asked) => personal::failed(state, asked, code, why),
         Asked::ChangeNotify => {
             state.flash_news(why);
             notify::request(state, Asked::RestoreNotify);

@@ -8,7 +8,7 @@ use ratatui::widgets::Widget;
 
 use super::drawing::{draw_lines, key_hint};
 use super::rooms::room_unread_label;
-use super::{people, status};
+use super::{calls, people, status};
 use crate::input::bindings::{FeatureAction, KeyAction};
 use crate::input::keys::Action;
 use crate::model::room::TuiRoom;
@@ -23,6 +23,19 @@ const DETAILS_FROM_CELLS: usize = 60;
 pub fn draw(state: &State, area: Rect, buffer: &mut Buffer) {
     let Some(room) = state.room() else { return };
     let theme = state.theme;
+    let threads = calls::thread_count_area(state, area);
+    draw_lines(
+        [Line::from(Span::styled(
+            calls::thread_count(state),
+            theme.accent(),
+        ))],
+        threads,
+        buffer,
+    );
+    let area = Rect {
+        width: area.width - threads.width,
+        ..area
+    };
     let cells = usize::from(area.width);
     let aside = match unread_rooms(state, cells / 2) {
         unread if unread.is_empty() => Span::styled(details(state, room, cells), theme.quiet()),
@@ -40,10 +53,13 @@ pub fn draw(state: &State, area: Rect, buffer: &mut Buffer) {
 
 fn thread_line(state: &State, room: &TuiRoom, cells: usize) -> Line<'static> {
     let title = truncate(&format!("thread in {}", room.title()), cells);
-    let hint = truncate(
-        &key_hint(state, Action::Cancel, "closes"),
-        cells - width(&title),
-    );
+    let following = match state.thread.as_ref().and_then(|pane| pane.is_followed) {
+        Some(true) => " · followed (/unfollow)",
+        Some(false) => " · /follow",
+        None => "",
+    };
+    let hint = key_hint(state, Action::Cancel, "closes") + following;
+    let hint = truncate(&hint, cells - width(&title));
     Line::from(vec![
         Span::styled(title, state.theme.strong()),
         Span::styled(hint, state.theme.quiet()),
@@ -112,7 +128,9 @@ fn unread_rooms(state: &State, cells_max: usize) -> String {
     let unread = rooms
         .map(|(place, at)| (place, &state.rooms[at]))
         .filter(|(_, room)| room.attention_count() > 0);
-    let named = unread.map(|(place, room)| {
+    let mut unread = Vec::from_iter(unread);
+    unread.sort_by_key(|(_, room)| room.personal_unread() == 0);
+    let named = unread.into_iter().map(|(place, room)| {
         format!(
             "{} {} {}",
             place + 1,

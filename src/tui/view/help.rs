@@ -123,6 +123,10 @@ fn text(state: &State, cells: usize) -> Vec<Line<'static>> {
     lines.push(heading("Mentions"));
     lines.extend(entry("@NAME", "notifies a person, as a reply does"));
     lines.extend(entry(
+        "@GROUP",
+        "notifies its people; /group lists the groups",
+    ));
+    lines.extend(entry(
         "@here, @room",
         "notify those who are online here, or all members",
     ));

@@ -1,4 +1,4 @@
-//! Draws the list of mentions and replies, or that of a room's pins or files.
+//! Draws the list of mentions and replies or of saved messages, or that of a room's pins or files.
 
 use chat_protocol::server::Message;
 use ratatui::buffer::Buffer;
@@ -33,6 +33,7 @@ pub fn draw(state: &State, shown: &MessageList, buffer: &mut Buffer) {
         ListKind::Mentions => "mentions and replies",
         ListKind::Pins(_) => "pinned messages",
         ListKind::Files(_) => "files",
+        ListKind::Saved => "saved messages",
     };
     let pin_key = state
         .keys
@@ -45,6 +46,7 @@ pub fn draw(state: &State, shown: &MessageList, buffer: &mut Buffer) {
                 [FeatureAction::Save, FeatureAction::View].map(|it| key_of(state, it));
             format!(" · {save} saves · {view} shows")
         }
+        ListKind::Saved => format!(" · {} forgets", key_of(state, FeatureAction::SaveForLater)),
         ListKind::Mentions | ListKind::Pins(_) => String::new(),
     };
     let goes = key_hint(state, Action::Choice(ListAction::Take), "goes there");
@@ -77,13 +79,12 @@ pub fn draw(state: &State, shown: &MessageList, buffer: &mut Buffer) {
         .skip(shown.list.visible_start(count))
         .take(count);
     let rows = in_sight.flat_map(|(at, message)| {
-        let heading = heading(
-            state,
-            message,
-            shown.unread.contains(&message.id),
-            at == shown.list.at,
-            cells,
-        );
+        let label = match shown.reminders.get(&message.id) {
+            Some(at) => state.format_time(*at, " reminder %a %-d %b %H:%M ·"),
+            None if shown.unread.contains(&message.id) => " new".to_owned(),
+            None => String::new(),
+        };
+        let heading = heading(state, message, label, at == shown.list.at, cells);
         std::iter::once(heading).chain(text(state, message, cells))
     });
     draw_lines(rows, parts.list, buffer);
@@ -121,6 +122,10 @@ fn summary(state: &State, shown: &MessageList) -> String {
         (None, count, ListKind::Mentions) => {
             format!("{count}{more} in all, {} unread", shown.unread.len())
         }
+        (None, 0, ListKind::Saved) => {
+            "nothing is saved: /save and /remind keep a message for later".to_owned()
+        }
+        (None, count, ListKind::Saved) => format!("{count}{more} saved"),
         (None, count, ListKind::Pins(_)) => format!("{count}{more} pinned"),
     }
 }
@@ -129,14 +134,14 @@ fn summary(state: &State, shown: &MessageList) -> String {
 fn heading(
     state: &State,
     message: &Message,
-    is_unread: bool,
+    label: String,
     is_chosen: bool,
     cells: usize,
 ) -> Line<'static> {
     let theme = state.theme;
     let sign = if is_chosen { "▸ " } else { "  " };
     let when = state.format_time(message.ts, " %-d %b %H:%M ");
-    let new = if is_unread { " new" } else { "" };
+
     let app = if state.directory.apps.contains(&message.uid) {
         " (app)"
     } else {
@@ -147,10 +152,10 @@ fn heading(
         message.from,
         state.title_of(&message.room)
     );
-    let who = pad(&who, cells.saturating_sub(width(&when) + width(new)));
+    let who = pad(&who, cells.saturating_sub(width(&when) + width(&label)));
     let line = Line::from(vec![
         Span::styled(who, theme.strong()),
-        Span::styled(new, theme.accent()),
+        Span::styled(label, theme.accent()),
         Span::styled(when, theme.quiet()),
     ]);
     if is_chosen {

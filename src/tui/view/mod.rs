@@ -1,6 +1,8 @@
 //! Draws the state. Nothing here changes the state, and every text from other users or from a node passes through
 //! [`sanitize`](super::text::sanitize).
 
+mod calls;
+mod card;
 mod command_list;
 mod composer;
 mod drawing;
@@ -32,6 +34,7 @@ use super::model::panel::Panel;
 use super::model::state::{Overlay, State};
 use crate::rows::screen;
 
+pub(crate) use calls::thread_count_area;
 pub use rooms::first_in_sight as first_room_in_sight;
 pub(crate) use status::room_tab_at;
 
@@ -48,7 +51,8 @@ pub fn draw(state: &State, frame: &mut Frame<'_>) {
     let parts = screen::screen_regions(state);
     rooms::draw(state, parts.rooms, frame.buffer_mut());
     heading::draw(state, parts.topic, frame.buffer_mut());
-    // The messages come before the people, so that their authors get the first colours.
+
+    calls::draw_urgent(state, screen::urgent_line(&parts), frame.buffer_mut());
     messages::draw(state, parts.messages, frame.buffer_mut());
     people::draw(state, parts.people, frame.buffer_mut());
     command_list::draw(state, parts.messages, frame.buffer_mut());
@@ -77,6 +81,14 @@ fn draw_overlay(state: &State, cursor: Option<Position>, frame: &mut Frame<'_>) 
         }
         Some(Panel::SecondFactor(prompt)) => {
             factor_prompt::draw(state, prompt, frame.area(), frame.buffer_mut())
+        }
+        Some(Panel::Threads(threads)) => {
+            calls::draw_threads(state, threads, frame.buffer_mut());
+            None
+        }
+        Some(Panel::Card(shown)) => {
+            card::draw(state, shown, frame.area(), frame.buffer_mut());
+            None
         }
         Some(Panel::Messages(list)) => {
             message_list::draw(state, list, frame.buffer_mut());

@@ -45,7 +45,7 @@ pub fn draw(state: &State, area: Rect, buffer: &mut Buffer) {
     let rows = people
         .iter()
         .take(in_sight)
-        .map(|user| row(state, room, user, cells));
+        .map(|user| row(state, user, cells));
     let more = total.max(people.len()).saturating_sub(in_sight);
     let rest = (more > 0).then(|| {
         let text = truncate(&format!(" +{more} more"), cells);
@@ -67,7 +67,7 @@ pub fn count(state: &State, room: &TuiRoom) -> String {
     }
 }
 
-fn row(state: &State, room: &TuiRoom, person: &Listed<'_>, cells: usize) -> Line<'static> {
+fn row(state: &State, person: &Listed<'_>, cells: usize) -> Line<'static> {
     let theme = state.theme;
     let is_busy = state.is_not_to_be_disturbed(person.uid);
     let (dot, dot_style, style) = match person.presence {
@@ -76,11 +76,7 @@ fn row(state: &State, room: &TuiRoom, person: &Listed<'_>, cells: usize) -> Line
         _ if is_busy && person.presence != PersonPresence::Offline => {
             ("⊖", theme.warning(), theme.quiet())
         }
-        PersonPresence::Online => (
-            "●",
-            theme.good(),
-            theme.name_colour(room.details.colours.of(person.uid)),
-        ),
+        PersonPresence::Online => ("●", theme.good(), theme.name(person.uid)),
         PersonPresence::Away => ("◐", theme.quiet(), theme.quiet()),
         PersonPresence::Offline | PersonPresence::Removed => ("○", theme.quiet(), theme.quiet()),
     };

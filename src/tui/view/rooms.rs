@@ -8,8 +8,10 @@ use ratatui::text::{Line, Span};
 use ratatui::widgets::{Block, Borders, Widget};
 
 use super::drawing::draw_lines;
+use crate::model::device_settings::RoomSection;
 use crate::model::room::{JoinPlan, Membership, TuiRoom};
 use crate::model::state::State;
+use crate::rooms::list::{self, ListRow};
 use crate::text::sanitize::{pad, truncate, width};
 use crate::text::unread_label::unread_label;
 
@@ -32,21 +34,30 @@ pub fn draw(state: &State, area: Rect, buffer: &mut Buffer) {
     let inner = block.inner(area);
     block.render(area, buffer);
     let heading = Line::from(match &state.directory.team.name {
+        _ if state.device.lists_only_unread => Span::styled(" only unread", state.theme.quiet()),
         Some(team) => Span::styled(
             truncate(&format!(" {team}"), usize::from(inner.width)),
             state.theme.strong(),
         ),
         None => Span::styled(" rooms", state.theme.quiet()),
     });
-    let first = first_in_sight(state, area.height);
-    let order = state.listed_rooms();
-    let rooms = order.iter().enumerate().skip(first);
-    let rows = rooms.map(|(place, at)| row(state, place, *at, usize::from(inner.width)));
+    let all = list::rows(state, area.height);
+    let first = list::first_in_sight(state, &all, area.height);
+    let cells = usize::from(inner.width);
+    let in_sight = all.iter().skip(first).take(usize::from(inner.height));
+    let rows = in_sight.map(|listed| match *listed {
+        ListRow::Heading(section) => section_heading(state, section, cells),
+        ListRow::Room { place, at } => row(state, place, at, cells),
+    });
     draw_lines(std::iter::once(heading).chain(rows), inner, buffer);
     let last = first + usize::from(inner.height).saturating_sub(1);
+    // The sign for the rooms below covers the count of the last visible one.
+    let below = all
+        .get(last.saturating_sub(1)..)
+        .filter(|_| all.len() > last);
     for (rooms, sign, y) in [
-        (order.get(..first), "↑", inner.y),
-        (order.get(last..), "↓", inner.bottom().saturating_sub(1)),
+        (all.get(..first), "↑", inner.y),
+        (below, "↓", inner.bottom().saturating_sub(1)),
     ] {
         if let Some(word) = rooms.and_then(|rooms| hidden_unread(state, rooms, sign)) {
             let area = Rect {
@@ -61,22 +72,50 @@ pub fn draw(state: &State, area: Rect, buffer: &mut Buffer) {
 }
 
 /// Returns the unread counts of rooms that are above or below the visible part of the list.
-fn hidden_unread(state: &State, rooms: &[usize], sign: &str) -> Option<String> {
-    let rooms = rooms.iter().map(|at| &state.rooms[*at]);
+fn hidden_unread(state: &State, rows: &[ListRow], sign: &str) -> Option<String> {
+    let rooms = rows.iter().filter_map(|row| match row {
+        ListRow::Room { at, .. } => Some(&state.rooms[*at]),
+        ListRow::Heading(_) => None,
+    });
     let unread = rooms.clone().map(TuiRoom::attention_count).sum();
     let urgent = rooms.map(TuiRoom::personal_unread).sum();
     let counts = unread_label(unread, urgent, false);
     (!counts.is_empty()).then(|| format!(" {sign} {counts}"))
 }
 
+/// Returns a section's name, with the unread messages of the rooms that it hides.
+fn section_heading(state: &State, section: RoomSection, cells: usize) -> Line<'static> {
+    let rooms = state.rooms.iter().enumerate();
+    let hidden =
+        rooms.filter(|(at, room)| state.section_of(room) == section && !state.is_listed(*at));
+    let unread = unread_label(
+        hidden.map(|(_, room)| room.attention_count()).sum(),
+        0,
+        false,
+    );
+    let sign = if state.is_folded(section) {
+        "▸"
+    } else {
+        "▾"
+    };
+    let name = pad(
+        &format!("{sign} {}", section.title()),
+        cells.saturating_sub(width(&unread)),
+    );
+    Line::from(vec![
+        Span::styled(name, state.theme.quiet()),
+        Span::styled(unread, state.theme.accent()),
+    ])
+}
+
 /// Returns the place of the topmost room in a list of this height. The list scrolls so that the active room is visible.
 pub fn first_in_sight(state: &State, height: u16) -> usize {
-    let rows = usize::from(height.saturating_sub(1));
-    let place = state
-        .listed_rooms()
+    let rows = list::rows(state, height);
+    let above = &rows[..list::first_in_sight(state, &rows, height)];
+    above
         .iter()
-        .position(|at| *at == state.active);
-    (place.unwrap_or(0) + 1).saturating_sub(rows)
+        .filter(|row| matches!(row, ListRow::Room { .. }))
+        .count()
 }
 
 /// Formats the number of a room's unread messages. `!2 5` means five unread messages, of which two are mentions or
@@ -153,10 +192,9 @@ pub fn tabs(state: &State, cells: usize) -> Vec<(Option<usize>, Line<'static>)> 
     let (mut left, mut fitting) = (cells, Vec::new());
     for (nth, (place, at)) in rooms.iter().copied().enumerate() {
         let line = tab(state, place, at);
-        let reserved = if nth + 1 == rooms.len() {
-            0
-        } else {
-            OTHERS_CELLS
+        let reserved = match &rooms[nth + 1..] {
+            [] => 0,
+            others => OTHERS_CELLS + width(&calls_among(state, others)),
         };
         if line.width() + reserved > left {
             break;
@@ -176,7 +214,10 @@ pub fn tabs(state: &State, cells: usize) -> Vec<(Option<usize>, Line<'static>)> 
     let others = (!others.is_empty()).then(|| {
         (
             None,
-            Line::from(Span::styled(format!(" +{} ", others.len()), style)),
+            Line::from(Span::styled(
+                format!(" +{}{} ", others.len(), calls_among(state, others)),
+                style,
+            )),
         )
     });
     fitting.sort_by_key(|(place, ..)| *place);
@@ -185,6 +226,18 @@ pub fn tabs(state: &State, cells: usize) -> Vec<(Option<usize>, Line<'static>)> 
         .map(|(_, at, line)| (Some(at), line))
         .chain(others)
         .collect()
+}
+
+/// Returns a label such as ` !3` for the calls in rooms that have no tab.
+fn calls_among(state: &State, rooms: &[(usize, usize)]) -> String {
+    match rooms
+        .iter()
+        .map(|(_, at)| state.rooms[*at].personal_unread())
+        .sum()
+    {
+        0 => String::new(),
+        calls => format!(" {}", unread_label(calls, calls, true)),
+    }
 }
 
 fn tab(state: &State, place: usize, at: usize) -> Line<'static> {

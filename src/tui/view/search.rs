@@ -19,12 +19,14 @@ use crate::text::search_highlight::{highlight, query_words};
 use crate::text::wrap::wrap;
 
 /// Example queries, and what they find.
-const EXAMPLES: [(&str, &str); 7] = [
+const EXAMPLES: [(&str, &str); 9] = [
     ("disk full", "both words"),
     ("\"disk full\"", "one phrase"),
     ("deploy*", "words that begin so"),
-    ("from:alice", "who wrote it"),
+    ("from:alice", "who wrote it; from:me"),
     ("in:ops", "where; in:@bob"),
+    ("has:link", "with a link; has:file"),
+    ("on:yesterday", "on that day"),
     ("before:2026-01-31", "before that day"),
     ("after:2026-01-01", "since that day"),
 ];

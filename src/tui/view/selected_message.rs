@@ -177,8 +177,24 @@ fn hints(state: &State) -> Vec<Hint> {
             (FeatureAction::MarkUnread, "mark unread"),
             (FeatureAction::CopyLink, "copy link"),
         ];
+        let newer = [
+            (FeatureAction::Follow, "follow"),
+            (FeatureAction::SaveForLater, "later"),
+            (FeatureAction::Remind, "remind"),
+            (FeatureAction::Card, "who"),
+        ];
+        if state
+            .awaiting_me()
+            .any(|urgent| urgent.id == post.message.id)
+        {
+            let key = state
+                .keys
+                .first_key(KeyAction::Feature(FeatureAction::Acknowledge));
+            hints.splice(..0, key.map(|key| (key, "acknowledge")));
+        }
         let features = features
             .into_iter()
+            .chain(newer.into_iter().filter(|_| state.has_calls()))
             .skip(usize::from(state.thread.is_some()));
         hints.extend(features.filter_map(|(action, words)| {
             Some((state.keys.first_key(KeyAction::Feature(action))?, words))

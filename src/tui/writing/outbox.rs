@@ -47,7 +47,11 @@ impl OutboxEntry {
 pub fn remove(state: &mut State, nonce: &Nonce) -> Option<OutboxEntry> {
     let mut unsent = state.unsent.iter();
     let at = unsent.position(|own| own.nonce == *nonce)?;
-    Some(state.unsent.remove(at))
+    let own = state.unsent.remove(at);
+    for urgency in &mut state.device.unsent_urgency {
+        urgency.is_stored |= urgency.nonce == *nonce && own.failed.is_none();
+    }
+    Some(own)
 }
 
 /// Submits a message or a change in the shown room.

@@ -9,7 +9,7 @@ use crate::model::event::OutboxChange;
 use crate::model::outcome::Outcome;
 use crate::model::room::TuiRoom;
 use crate::model::state::State;
-use crate::model::state::extensions::Asked;
+use crate::model::state::purposes::Asked;
 
 pub fn is_pinned(message: &Message) -> bool {
     message.reactions.contains_key(PIN)
@@ -24,7 +24,7 @@ pub fn pin(state: &mut State, id: MessageId) -> Outcome {
 pub fn unpin(state: &mut State, id: MessageId) -> Outcome {
     match state.room().and_then(TuiRoom::to_room_ref) {
         Some(room) if state.has_current_node() => {
-            state.ask_team(Asked::Unpin, ExtensionRequest::Unpin { room, id })
+            state.request(Asked::Unpin, ExtensionRequest::Unpin { room, id })
         }
         Some(_) | None => react(state, id, false),
     }

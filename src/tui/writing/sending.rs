@@ -79,7 +79,10 @@ pub(crate) fn send_parts(
             None => outbox::submit(state, content)?,
         });
     }
-    if let Some(hint) = room_members::describe_missing_readers(state, &whole) {
+    // A node that knows groups tells the author by itself.
+    if !state.has_calls()
+        && let Some(hint) = room_members::describe_missing_readers(state, &whole)
+    {
         state.flash_news(hint);
     }
     Ok(effects)

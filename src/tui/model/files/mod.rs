@@ -8,7 +8,7 @@ use std::collections::{HashMap, VecDeque};
 
 use chat_client::file_transfer::TransferError;
 use chat_protocol::files::{FileKey, FileLink};
-use chat_protocol::{Nonce, RoomRef};
+use chat_protocol::{Nonce, RoomRef, Uid};
 
 use self::previews::{Preview, Previews, Shape};
 use self::uploads::{Attachment, MessageFiles, Upload};
@@ -79,6 +79,10 @@ pub(crate) enum FileJob {
         shape: Shape,
         slot: u8,
     },
+    /// Makes a profile picture of the image at this path.
+    OwnPicture(String),
+    /// Encodes a person's profile picture for the terminal.
+    Portrait(Uid, Vec<u8>),
 }
 
 #[derive(Debug)]
@@ -93,6 +97,9 @@ pub(crate) enum FileEvent {
     /// The result is the path of the new file.
     Saved(TransferId, Result<String, String>),
     Previewed(FileKey, Shape, Result<Preview, String>),
+    /// The result is a JPEG.
+    OwnPicture(Result<Vec<u8>, String>),
+    Portrait(Uid, Result<Preview, String>),
 }
 
 impl Files {

@@ -3,7 +3,7 @@
 use std::ops::Range;
 use std::sync::Arc;
 
-use chat_markup::{Calls, mentions_in, prose};
+use chat_markup::{mentions_in, prose};
 use chat_protocol::Uid;
 use chat_protocol::server::Message;
 
@@ -32,28 +32,6 @@ impl Me {
     pub fn is_mentioned_in(&self, message: &Message) -> bool {
         let text = message.text.as_deref();
         !self.is_author_of(message) && text.is_some_and(|text| self.is_mentioned_in_text(text))
-    }
-
-    /// Returns whether somebody else calls this user: with a mention, a reply or `@room`, or with `@here` if the user
-    /// `was_online`.
-    pub(crate) fn is_called_by(&self, message: &Message, was_online: bool) -> bool {
-        let Some(text) = message
-            .text
-            .as_deref()
-            .filter(|_| !self.is_author_of(message))
-        else {
-            return false;
-        };
-        let calls = self.calls_in(text);
-        let is_reply = message
-            .reply_to
-            .as_ref()
-            .is_some_and(|id| id.uid() == self.uid);
-        calls.word || calls.room || (calls.here && was_online) || is_reply
-    }
-
-    pub(crate) fn calls_in(&self, text: &str) -> Calls {
-        Calls::of(text, std::slice::from_ref(&self.name), &self.words)
     }
 
     /// Returns the byte ranges at which a text mentions this user. The text must not contain code or links, because

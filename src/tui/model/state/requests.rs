@@ -127,16 +127,21 @@ impl State {
         Effect::Net(Command::Ask { re, frame })
     }
 
-    /// Sends a request, and remembers its purpose until the response arrives.
+    /// Returns the effect that sends a request, and remembers its purpose until the response arrives. It serves the
+    /// functions that promise other programs such an effect; a new handler calls `request`.
     pub fn send_request(&mut self, about: PendingRequest, frame: ClientFrame) -> Effect {
+        let re = self.next_request_id;
+        self.next_request_id += 1;
+        self.remember_request(re, about);
+        Effect::Net(Command::Ask { re, frame })
+    }
+
+    pub(super) fn remember_request(&mut self, re: i64, about: PendingRequest) {
         if self.asked.len() >= PENDING_REQUESTS_MAX {
             self.asked
                 .retain(|_, asked| is_room_request(asked, &RoomRequest::Leaving));
         }
-        let re = self.next_request_id;
-        self.next_request_id += 1;
         self.asked.insert(re, about);
-        Effect::Net(Command::Ask { re, frame })
     }
 
     /// Removes and returns the request that a response answers.

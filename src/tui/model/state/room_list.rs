@@ -1,13 +1,15 @@
 //! The order and the titles of the rooms on the screen.
 
 use super::State;
+use crate::layout;
+use crate::model::device_settings::RoomSection;
 use crate::model::directory::group_title;
-use crate::model::room::room_title;
+use crate::model::room::{TuiRoom, room_title};
 
 impl State {
-    /// Returns the indexes of the rooms in the order of the list, which is that of the page: the rooms by name, then
-    /// the conversations.
-    pub(crate) fn listed_rooms(&self) -> Vec<usize> {
+    /// Returns the indexes of all rooms in the order of the list, which is that of the page: the favourites, the rooms
+    /// by name, then the conversations.
+    pub(crate) fn ordered_rooms(&self) -> Vec<usize> {
         let mut order: Vec<usize> = (0..self.rooms.len()).collect();
         order.sort_by_cached_key(|at| {
             let room = &self.rooms[*at];
@@ -17,11 +19,45 @@ impl State {
                 room.name.clone()
             };
             (
+                self.section_of(room),
                 room.is_conversation(),
                 name.trim_start_matches(['@', '&']).to_lowercase(),
             )
         });
         order
+    }
+
+    /// Like [`ordered_rooms`](Self::ordered_rooms), without the rooms that the list leaves out.
+    pub(crate) fn listed_rooms(&self) -> Vec<usize> {
+        let mut order = self.ordered_rooms();
+        order.retain(|at| self.is_listed(*at));
+        order
+    }
+
+    /// The shown room, and every room that calls the user, stay in the list whatever the user has folded.
+    pub(crate) fn is_listed(&self, at: usize) -> bool {
+        let room = &self.rooms[at];
+        let section = self.section_of(room);
+        let is_wanted = !self.device.lists_only_unread
+            || section == RoomSection::Favourites
+            || room.attention_count() > 0
+            || !room.composer.is_idle();
+        at == self.active || room.personal_unread() > 0 || (is_wanted && !self.is_folded(section))
+    }
+
+    /// Tabs have no headings, so a narrow screen folds nothing.
+    pub(crate) fn is_folded(&self, section: RoomSection) -> bool {
+        layout::has_room_list(self.size) && self.device.folded_sections.contains(&section)
+    }
+
+    pub(crate) fn section_of(&self, room: &TuiRoom) -> RoomSection {
+        if self.device.favourites.contains(&room.name) {
+            RoomSection::Favourites
+        } else if room.is_conversation() {
+            RoomSection::Conversations
+        } else {
+            RoomSection::Rooms
+        }
     }
 
     /// Returns the title of any room that the node names. The title is not sanitized.

@@ -12,6 +12,8 @@ pub(crate) struct ThreadPane {
     /// The first message.
     pub root: MessageId,
     pub room: TuiRoom,
+    /// Whether the user follows the thread, once the node has said so.
+    pub is_followed: Option<bool>,
 }
 
 impl State {

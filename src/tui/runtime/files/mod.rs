@@ -1,6 +1,7 @@
 //! Does the work on files that the handlers ask for, and shows the images that are escape sequences.
 
 mod local;
+mod portraits;
 mod servers;
 mod transfers;
 
@@ -145,6 +146,16 @@ impl Runtime {
             FileJob::Save(id, link) => {
                 let save = transfers::save(work.servers.clone(), id, link, Arc::clone(&done));
                 (id, work.tasks.spawn(save))
+            }
+            FileJob::OwnPicture(path) => {
+                work.tasks.spawn_blocking(move || portraits::scale(&path));
+                return None;
+            }
+            FileJob::Portrait(uid, jpeg) => {
+                let (support, cell) = (work.support, self.state.files.previews.cell());
+                work.tasks
+                    .spawn_blocking(move || portraits::encode(uid, &jpeg, support, cell));
+                return None;
             }
             FileJob::Preview { link, shape, slot } => {
                 let mut support = work.support;

@@ -18,12 +18,12 @@ fn an_idle_client_asks_nothing_until_a_pin_expires() {
     );
     alice.wait(5);
     alice.take_effects();
-    alice.state.extensions.outgoing.clear();
+    alice.state.requests.outgoing.clear();
     for _ in 0..12 {
         alice.wait(5);
         alice.hear(json!({"type": "expired", "before": pinned.ts}));
     }
-    assert!(!has_pinged(&mut alice) && alice.state.extensions.outgoing.is_empty());
+    assert!(!has_pinged(&mut alice) && alice.state.requests.outgoing.is_empty());
 
     alice.hear(json!({"type": "expired", "before": pinned.ts.0 + 1}));
     assert!(alice.request("pins").is_some());

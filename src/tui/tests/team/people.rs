@@ -122,18 +122,6 @@ fn an_app_is_marked_beside_its_whole_name() {
 }
 
 #[test]
-fn the_people_of_a_room_get_different_colours() {
-    let alice = Alice::in_lobby(Vec::new());
-    let colours = &alice.state.rooms[0].details.colours;
-    let given =
-        ["ben", "maya", "noor", "ivo", "lena", "bob", "alice"].map(|name| colours.of(&uid(name)));
-    assert_eq!(
-        given.iter().collect::<std::collections::HashSet<_>>().len(),
-        7
-    );
-}
-
-#[test]
 fn a_name_after_a_comma_and_a_space_is_not_taken_for_a_recipient() {
     let mut alice = Alice::in_lobby(Vec::new());
     alice.submit("/msg ivo, lena is late again");

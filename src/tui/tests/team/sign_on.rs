@@ -22,6 +22,6 @@ fn a_reminder_at_the_start_waits_for_the_room() {
     alice.hear(json!({"type": "sign_on_due", "until": now}));
     alice.joined("lobby", Vec::new(), false);
     alice.wait(1);
-    assert_eq!(alice.state.extensions.sign_on_reminder, None);
+    assert_eq!(alice.state.account.sign_on_reminder, None);
     alice.sees("your sign-on runs out");
 }

@@ -1,5 +1,4 @@
-//! The requests that came after version 0.2.0. The public `Effect` and `PendingRequest` cannot hold them, so they wait
-//! here until the runtime sends them, and their purposes until the answers arrive.
+//! [`State::request`], by which handlers send a request of any kind, and the purposes of the requests that await answers.
 
 use std::collections::HashMap;
 use std::sync::Arc;
@@ -9,21 +8,25 @@ use chat_client::extensions::AnyCommand;
 use chat_protocol::accounts::AccountRequest;
 use chat_protocol::accounts::{DeviceInfo, PersonInfo};
 use chat_protocol::requests::{
-    AnyRequest, ExtensionBody, ExtensionRequest, FactorSetup, NamedUser, PeopleList, Person,
-    RoomCounts, RoomUnread, WayIn,
+    AnyRequest, ExtensionRequest, FactorSetup, NamedUser, PeopleList, Person, RoomCounts,
+    RoomUnread, WayIn,
 };
 use chat_protocol::server::RoomInfo;
-use chat_protocol::{ClientFrame, MessageId, Re, RoomRef, Ts, Uid, VersionVector};
+use chat_protocol::{ClientFrame, MessageId, Re, Ts, VersionVector};
 
+use super::calls::CallRequest;
+use super::personal::PersonalRequest;
 use super::{PendingRequest, State};
 use crate::model::event::Effect;
-use crate::model::factor_prompt::FactorExchange;
+
 use crate::model::message_list::ListKind;
 use crate::model::outcome::Outcome;
 
 /// What the client does with the answer. `update/extensions.rs` has a case for each.
 #[derive(Clone, Debug)]
 pub(crate) enum Purpose {
+    /// A purpose that other programs see in `State::asked`. `update/responses.rs` has a case for each.
+    Released(PendingRequest),
     /// Shows the answer as a note in the current room.
     Show,
     /// Reads the list of rooms to its end, because the answer `cut` to the request `asked` may lack some.
@@ -123,6 +126,8 @@ pub(crate) enum Asked {
     },
     CopyLink,
     OpenLink,
+    Calls(CallRequest),
+    Personal(PersonalRequest),
 }
 
 /// A request about an address for notifications.
@@ -137,66 +142,63 @@ pub(crate) enum TargetStep {
     Test(HashMap<String, String>),
 }
 
+/// The requests on their way to the node and back.
 #[derive(Clone, Debug, Default)]
-pub(crate) struct Extensions {
+pub(crate) struct Requests {
     /// Whether somebody sends `outgoing`. Another program that calls `update` sends only the effects.
     pub are_sent: bool,
+    /// The commands that the public `Effect` cannot hold. The runtime sends them after the effects of the same event.
     pub outgoing: Vec<AnyCommand>,
     /// The purposes by request id. The network client answers each request, or reports it as unanswered.
     pub pending: HashMap<i64, Purpose>,
-    /// The time before which `/audit older` continues.
-    pub audit_continues: Option<Ts>,
-    /// The private room whose audit log was requested last; `None` for that of the chat.
-    pub audit_room: Option<RoomRef>,
-    /// When the client last reminded the user to sign on again, while that is due.
-    pub sign_on_reminded: Option<Ts>,
-    /// A reminder that waits until a room is loaded and can show it.
-    pub sign_on_reminder: Option<ExtensionBody>,
-    /// Leaves out the hints that lead nowhere over SSH. It forbids nothing: the runtime's `Confinement` does.
-    pub is_over_ssh: bool,
-    /// The user who has just agreed that their SSH key is remembered, until the runtime passes that on.
-    pub key_accepted_by: Option<Uid>,
-    pub factor: FactorExchange,
-    /// The ids of what `/devices` has numbered after the devices.
-    pub ways_in: Vec<String>,
-    /// Whether `end_access` follows the new password that the user is choosing.
-    pub is_securing_account: bool,
+}
+
+impl<T: Into<Asked>> From<T> for Purpose {
+    fn from(asked: T) -> Purpose {
+        Purpose::Team(asked.into())
+    }
+}
+
+impl From<PendingRequest> for Purpose {
+    fn from(asked: PendingRequest) -> Purpose {
+        Purpose::Released(asked)
+    }
 }
 
 impl State {
-    /// Sends a request of either kind, and remembers its purpose until the answer arrives.
-    pub(crate) fn ask_extension(
+    /// Sends a request, and remembers its purpose until the answer arrives. The caller passes the outcome on.
+    pub(crate) fn request(
         &mut self,
-        purpose: Purpose,
+        purpose: impl Into<Purpose>,
         request: impl Into<AnyRequest>,
     ) -> Outcome {
         self.check_online()?;
         let re = self.next_request_id;
-        self.next_request_id += 1;
         let mut effects = Vec::new();
         match request.into() {
             AnyRequest::Released(frame) => effects.push(Effect::Net(Command::Ask { re, frame })),
-            AnyRequest::Extension(request) if self.extensions.are_sent => {
-                self.extensions
-                    .outgoing
-                    .push(AnyCommand::Ask { re, request });
+            AnyRequest::Extension(request) if self.requests.are_sent => {
+                self.requests.outgoing.push(AnyCommand::Ask { re, request });
             }
             AnyRequest::Extension(_) => {
                 return Err("this program cannot send that request".to_owned());
             }
         }
-        self.extensions.pending.insert(re, purpose);
+        self.next_request_id += 1;
+        match purpose.into() {
+            Purpose::Released(asked) => self.remember_request(re, asked),
+            purpose => drop(self.requests.pending.insert(re, purpose)),
+        }
         Ok(effects)
     }
 
-    /// Sends a request for which the user waits.
-    pub(crate) fn ask_team(&mut self, asked: Asked, request: ExtensionRequest) -> Outcome {
-        self.ask_extension(Purpose::Team(asked), request)
-    }
-
     /// Sends a request that nobody waits for. Without a connection it is dropped, because a new session asks anew.
-    pub(crate) fn ask_in_background(&mut self, asked: Asked, request: ExtensionRequest) {
-        let _ = self.ask_team(asked, request);
+    pub(crate) fn ask_in_background(
+        &mut self,
+        asked: impl Into<Purpose>,
+        request: ExtensionRequest,
+    ) {
+        let _ = self.request(asked, request);
     }
 
     /// Asks for the list of rooms.
@@ -227,14 +229,14 @@ impl State {
 
     /// Returns whether such a request is unanswered.
     pub(crate) fn is_asking(&self, is_it: impl Fn(&Asked) -> bool) -> bool {
-        let mut pending = self.extensions.pending.values();
+        let mut pending = self.requests.pending.values();
         pending.any(|purpose| matches!(purpose, Purpose::Team(asked) if is_it(asked)))
     }
 
     /// Removes and returns the purpose of the request that a frame answers.
     pub(crate) fn take_purpose(&mut self, re: Option<&Re>) -> Option<Purpose> {
         match re {
-            Some(Re::Number(re)) => self.extensions.pending.remove(re),
+            Some(Re::Number(re)) => self.requests.pending.remove(re),
             Some(Re::Text(_)) | None => None,
         }
     }

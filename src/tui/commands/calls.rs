@@ -1,0 +1,88 @@
+//! The commands about whom messages call: followed threads, groups and urgent messages.
+
+use chat_protocol::requests::{ExtensionRequest, Group};
+
+use super::administration::parse_users;
+use super::reading::{picked, picked_or_newest};
+use super::support::{reject, split_word};
+use crate::dialogs::thread_list;
+use crate::model::outcome::Outcome;
+use crate::model::state::calls::CallRequest;
+use crate::model::state::{State, same_name};
+use crate::text::sanitize::sanitize_text;
+use crate::threads::following;
+use crate::urgent::{alerts, sending};
+
+pub(super) fn threads(state: &mut State, _: &str) -> Outcome {
+    thread_list::open(state)
+}
+
+pub(super) fn follow(state: &mut State, _: &str) -> Outcome {
+    set_following(state, true)
+}
+
+pub(super) fn unfollow(state: &mut State, _: &str) -> Outcome {
+    set_following(state, false)
+}
+
+fn set_following(state: &mut State, on: bool) -> Outcome {
+    let id = match &state.thread {
+        Some(pane) => pane.root.clone(),
+        None => picked_or_newest(state)?,
+    };
+    following::follow(state, id, on)
+}
+
+pub(super) fn urgent(state: &mut State, arguments: &str) -> Outcome {
+    if arguments.is_empty() {
+        return reject("what is urgent? /urgent @NAME TEXT");
+    }
+    sending::send(state, arguments)
+}
+
+pub(super) fn acknowledge(state: &mut State, _: &str) -> Outcome {
+    alerts::acknowledge(state, picked(state)?)
+}
+
+pub(super) fn resolve(state: &mut State, _: &str) -> Outcome {
+    alerts::resolve(state, picked(state)?)
+}
+
+pub(super) fn group(state: &mut State, arguments: &str) -> Outcome {
+    state.check_has_calls()?;
+    let (name, people) = split_word(arguments);
+    let name = name.trim_start_matches('@').to_owned();
+    let users = match people {
+        "" => return show_groups(state, &name),
+        "off" => Vec::new(),
+        people => match parse_users(state, &people.replace(',', " "))? {
+            users if users.is_empty() => return reject("who is in it? /group NAME PERSON…"),
+            users => users,
+        },
+    };
+    state.request(
+        CallRequest::SetGroup(name.clone()),
+        ExtensionRequest::SetGroup { name, users },
+    )
+}
+
+/// Shows the group with this name, or all if the name is empty.
+fn show_groups(state: &mut State, name: &str) -> Outcome {
+    let groups = state
+        .calls
+        .groups
+        .iter()
+        .filter(|group| name.is_empty() || same_name(&group.name, name));
+    let text = match (Vec::from_iter(groups.map(Group::line)), name) {
+        (lines, "") if lines.is_empty() => {
+            "there are no groups: /group NAME PERSON… makes one".to_owned()
+        }
+        (lines, _) if lines.is_empty() => {
+            return reject(format!("there is no group @{name}: /group lists them"));
+        }
+        (lines, _) => lines.join("\n"),
+    };
+    let room = state.room().map(|room| room.name.clone());
+    state.add_note(&room.unwrap_or_default(), sanitize_text(&text, true));
+    Ok(Vec::new())
+}

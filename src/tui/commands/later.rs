@@ -1,0 +1,23 @@
+//! The commands that keep messages for later.
+
+use chat_protocol::dates::parse_reminder;
+
+use super::reading::picked_or_newest;
+use crate::dialogs::message_list;
+use crate::model::outcome::Outcome;
+use crate::model::state::State;
+use crate::personal::saved;
+
+pub(super) fn save(state: &mut State, _: &str) -> Outcome {
+    saved::toggle(state, picked_or_newest(state)?)
+}
+
+pub(super) fn remind(state: &mut State, arguments: &str) -> Outcome {
+    let at = parse_reminder(arguments, &state.zone, state.now)
+        .ok_or("when? /remind 30m, 2h, 3d, 14:00, tomorrow, or a later date")?;
+    saved::remind(state, picked_or_newest(state)?, at)
+}
+
+pub(super) fn list(state: &mut State, _: &str) -> Outcome {
+    message_list::open_saved(state)
+}

@@ -1,0 +1,90 @@
+//! The card of a person: who they are, whether they are here, and their picture.
+
+use base64::Engine;
+use base64::prelude::BASE64_STANDARD;
+use chat_protocol::accounts::UserRef;
+use chat_protocol::requests::ExtensionRequest;
+use chat_protocol::server::Message;
+use chat_protocol::{Uid, UserName};
+
+use crate::input::keys::ListAction;
+use crate::model::event::Effect;
+use crate::model::files::FileJob;
+use crate::model::files::previews::{Graphics, Preview};
+use crate::model::outcome::Outcome;
+use crate::model::panel::{Card, Panel, PanelInput};
+use crate::model::state::State;
+use crate::model::state::personal::PersonalRequest;
+use crate::rooms::membership;
+
+pub fn open(state: &mut State, uid: Uid) -> Outcome {
+    let person = state
+        .directory
+        .people
+        .get(&uid)
+        .ok_or("they are not among the people of this chat")?;
+    let shows_picture = person.picture.is_some() && state.files.previews.graphics != Graphics::Off;
+    let newest = ExtensionRequest::Find {
+        query: format!("from:{}", person.name),
+        room: None,
+        before: None,
+        limit: Some(1),
+    };
+    if shows_picture {
+        let user = UserRef::Uid(uid.clone());
+        state.ask_in_background(
+            PersonalRequest::CardPicture,
+            ExtensionRequest::Picture { user },
+        );
+    }
+    state.ask_in_background(PersonalRequest::CardMessage(uid.clone()), newest);
+    state.panel = Some(Panel::Card(Box::new(Card {
+        uid,
+        last_wrote: None,
+        picture: Vec::new(),
+    })));
+    Ok(Vec::new())
+}
+
+fn shown<'a>(state: &'a mut State, uid: &Uid) -> Option<&'a mut Card> {
+    match state.panel.as_mut()? {
+        Panel::Card(card) if card.uid == *uid => Some(card),
+        _ => None,
+    }
+}
+
+pub fn message_found(state: &mut State, uid: &Uid, newest: Option<&Message>) {
+    if let Some(card) = shown(state, uid) {
+        card.last_wrote = newest.map(|message| (message.room.clone(), message.ts));
+    }
+}
+
+/// Has the runtime encode the picture, which is a JPEG in base64.
+pub fn picture_arrived(state: &mut State, uid: Uid, data: &str) {
+    if let (Some(_), Ok(jpeg)) = (shown(state, &uid), BASE64_STANDARD.decode(data)) {
+        state.files.jobs.push_back(FileJob::Portrait(uid, jpeg));
+    }
+}
+
+pub fn picture_encoded(state: &mut State, uid: &Uid, preview: Result<Preview, String>) {
+    if let (Some(card), Ok(Preview::Rows(rows))) = (shown(state, uid), preview) {
+        card.picture = rows;
+    }
+}
+
+/// Enter opens the conversation with the person, and a click closes the card.
+pub fn handle(state: &mut State, input: PanelInput<'_>) -> Vec<Effect> {
+    let is_taken =
+        matches!(input, PanelInput::Key(key) if state.keys.choice(key) == Some(ListAction::Take));
+    let closed = state
+        .panel
+        .take_if(|_| is_taken || matches!(input, PanelInput::Click(_)));
+    let Some(Panel::Card(card)) = closed.filter(|_| is_taken) else {
+        return Vec::new();
+    };
+    let person = state.directory.people.get(&card.uid);
+    match person.and_then(|person| UserName::parse(&person.name).ok()) {
+        Some(name) => membership::open_conversation(state, &name),
+        None => Vec::new(),
+    }
+}

@@ -1,0 +1,31 @@
+//! What the commands and dialogs about the account remember between two steps, and the state of an SSH session.
+
+use chat_protocol::requests::ExtensionBody;
+use chat_protocol::{RoomRef, Ts, Uid};
+
+use crate::model::factor_prompt::FactorExchange;
+
+#[derive(Clone, Debug, Default)]
+pub(crate) struct Account {
+    /// The time before which `/audit older` continues.
+    pub audit_continues: Option<Ts>,
+    /// The private room whose audit log was requested last; `None` for that of the chat.
+    pub audit_room: Option<RoomRef>,
+    /// When the client last reminded the user to sign on again, while that is due.
+    pub sign_on_reminded: Option<Ts>,
+    /// A reminder that waits until a room is loaded and can show it.
+    pub sign_on_reminder: Option<ExtensionBody>,
+    pub factor: FactorExchange,
+    /// The ids of what `/devices` has numbered after the devices.
+    pub ways_in: Vec<String>,
+    /// Whether `end_access` follows the new password that the user is choosing.
+    pub is_securing_account: bool,
+}
+
+#[derive(Clone, Debug, Default)]
+pub(crate) struct Ssh {
+    /// Leaves out the hints that lead nowhere over SSH. It forbids nothing: the runtime's `Confinement` does.
+    pub is_in_use: bool,
+    /// The user who has just agreed that their SSH key is remembered, until the runtime passes that on.
+    pub key_accepted_by: Option<Uid>,
+}

@@ -1,0 +1,192 @@
+//! Whom messages call: the user's names and groups, followed threads, and urgent messages.
+
+use chat_markup::{Calls, fold_name, group_words, signed_names};
+use chat_protocol::requests::{Group, ThreadState, Urgency, UrgentMessage};
+use chat_protocol::server::Message;
+use chat_protocol::{MessageId, Nonce, Ts, Uid};
+
+use super::State;
+use super::purposes::Asked;
+use crate::model::room::TuiRoom;
+
+#[derive(Clone, Debug, Default)]
+pub(crate) struct CallState {
+    pub support: Support,
+    /// Whether the client has yet to ask this session for preferences, groups, threads and urgent messages.
+    pub is_due: bool,
+    /// When a busy node has refused that, so that the client asks again.
+    pub refused_at: Option<Ts>,
+    pub groups: Vec<Group>,
+    /// The followed threads that have unread replies: the first page of them.
+    pub unread_threads: Vec<ThreadState>,
+    pub has_more_unread_threads: bool,
+    pub are_threads_stale: bool,
+    /// The urgent messages of the last day, the oldest first.
+    pub urgent: Vec<UrgentMessage>,
+    /// When `urgent` has last failed, so that the next attempt waits.
+    pub urgent_failed_at: Option<Ts>,
+}
+
+/// Whether the node has the requests of version 0.4.0. The answer stays until the next session gives its own.
+#[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
+pub(crate) enum Support {
+    #[default]
+    Unknown,
+    Yes,
+    No,
+}
+
+/// A request about threads, groups or urgent messages. `update/calls.rs` has a case for each.
+#[derive(Clone, Debug)]
+pub(crate) enum CallRequest {
+    UnreadThreads,
+    /// A page for the open list of threads.
+    ThreadList {
+        before: Option<Ts>,
+    },
+    /// Reads the open thread, or only asks for its state.
+    ReadThread,
+    /// Learns whether the user follows the thread, to change that.
+    ToggleFollow,
+    Follow,
+    Groups,
+    SetGroup(String),
+    UrgentList,
+    /// Makes the user's message with this nonce urgent.
+    MakeUrgent(Nonce),
+    Acknowledge,
+    Resolve,
+}
+
+impl From<CallRequest> for Asked {
+    fn from(request: CallRequest) -> Asked {
+        Asked::Calls(request)
+    }
+}
+
+impl State {
+    /// Returns whether the node has followed threads, groups, urgent messages, preferences and `find`.
+    pub(crate) fn has_calls(&self) -> bool {
+        self.calls.support == Support::Yes
+    }
+
+    /// Returns an error for the user if the node is known to lack them.
+    pub(crate) fn check_has_calls(&self) -> Result<(), &'static str> {
+        let why = "this node is too old for that: it has to be upgraded";
+        (self.calls.support != Support::No).then_some(()).ok_or(why)
+    }
+
+    /// Returns the ways in which a text calls the user.
+    pub(crate) fn calls_in(&self, text: &str) -> Calls {
+        let Some(me) = &self.me else {
+            return Calls::default();
+        };
+        let mut names = self.directory.own_former_names.clone();
+        let keywords = Vec::from_iter(
+            me.words
+                .iter()
+                .filter(|word| !names.contains(word))
+                .cloned(),
+        );
+        names.push(me.name.clone());
+        let bare_names = !self.has_calls() || self.personal.preferences.bare_names;
+        let mut calls = Calls::of_person(text, &names, &keywords, bare_names);
+        if !calls.signed_name && text.contains('@') {
+            let has_me = |group: &&Group| group.members.iter().any(|member| member.uid == me.uid);
+            let groups = Vec::from_iter(
+                self.calls
+                    .groups
+                    .iter()
+                    .filter(has_me)
+                    .map(|group| group.name.clone()),
+            );
+            calls.signed_name = !groups.is_empty() && Calls::of(text, &groups, &[]).signed_name;
+            calls.word |= calls.signed_name;
+        }
+        calls
+    }
+
+    /// Returns whether somebody else names or answers the user. `@here` counts if the user `was_online`.
+    pub(crate) fn is_addressed_by(&self, message: &Message, was_online: bool) -> bool {
+        self.is_named_in(message, was_online) || self.is_answered_by(message)
+    }
+
+    /// Returns whether the client can tell by itself that a message calls the user. A node with followed threads says
+    /// which replies do.
+    pub(crate) fn is_called_by(&self, message: &Message, was_online: bool) -> bool {
+        self.is_named_in(message, was_online) || (!self.has_calls() && self.is_answered_by(message))
+    }
+
+    fn is_named_in(&self, message: &Message, was_online: bool) -> bool {
+        let text = message
+            .text
+            .as_deref()
+            .filter(|_| !self.is_me(&message.uid));
+        let calls = text.map(|text| self.calls_in(text));
+        calls.is_some_and(|calls| calls.word || calls.room || (calls.here && was_online))
+    }
+
+    fn is_answered_by(&self, message: &Message) -> bool {
+        let answers_me = message
+            .reply_to
+            .as_ref()
+            .is_some_and(|id| self.is_me(&id.uid()));
+        answers_me && message.text.is_some() && !self.is_me(&message.uid)
+    }
+
+    /// Returns whether the word with `@` at the start of `text` calls somebody in this room. Without the directory,
+    /// the client has to assume so.
+    pub(crate) fn calls_somebody(&self, room: &TuiRoom, text: &str) -> bool {
+        let may_read = |uid: &Uid| match (&room.members, &room.with) {
+            (Some(members), _) => members.iter().any(|member| member.uid == *uid),
+            (None, Some(other)) => other == uid || self.is_me(uid),
+            (None, None) => true,
+        };
+        let is_known = |word: &str| {
+            let is_it = |name: &str| match name.is_ascii() && word.is_ascii() {
+                true => name.eq_ignore_ascii_case(word),
+                false => fold_name(name) == fold_name(word),
+            };
+            let mut groups = self.calls.groups.iter();
+            let mut people = self.directory.people.values();
+            group_words().any(is_it)
+                || groups.any(|group| {
+                    is_it(&group.name) && group.members.iter().any(|member| may_read(&member.uid))
+                })
+                || people.any(|person| is_it(&person.name) && may_read(&person.uid))
+        };
+        self.directory.loaded_at.is_none() || signed_names(text).any(is_known)
+    }
+
+    /// Returns the followed thread with this first message, if it has unread replies.
+    pub(crate) fn unread_thread(&self, root: &MessageId) -> Option<&ThreadState> {
+        self.calls
+            .unread_threads
+            .iter()
+            .find(|thread| thread.id == *root)
+    }
+
+    /// Notes that something was read in this room, or in any, which may have read replies too.
+    pub(crate) fn recount_threads_in(&mut self, room: Option<&str>) {
+        let mut threads = self.calls.unread_threads.iter();
+        self.calls.are_threads_stale |=
+            threads.any(|thread| room.is_none_or(|room| thread.room == room));
+    }
+
+    pub(crate) fn urgent_message(&self, id: &MessageId) -> Option<&UrgentMessage> {
+        self.calls.urgent.iter().find(|urgent| urgent.id == *id)
+    }
+
+    /// Returns whether an urgent message names the user, and is still open.
+    pub(crate) fn is_awaited_by(&self, urgent: &UrgentMessage) -> bool {
+        urgent.state == Urgency::Open && urgent.people.iter().any(|person| self.is_me(&person.uid))
+    }
+
+    /// Returns the urgent messages that wait for the user, the oldest first.
+    pub(crate) fn awaiting_me(&self) -> impl Iterator<Item = &UrgentMessage> {
+        self.calls
+            .urgent
+            .iter()
+            .filter(|urgent| self.is_awaited_by(urgent))
+    }
+}

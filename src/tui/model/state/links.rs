@@ -1,0 +1,13 @@
+//! Links to messages that the client has not finished with.
+
+use chat_protocol::MessageId;
+
+#[derive(Clone, Debug, Default)]
+pub(crate) struct PendingLinks {
+    /// The message whose link was passed to the program at startup.
+    pub at_start: Option<MessageId>,
+    /// The link that the client is copying, to show it afterwards.
+    pub copied: Option<String>,
+    /// While a command runs: the message that the user was answering when typing it.
+    pub answered: Option<MessageId>,
+}

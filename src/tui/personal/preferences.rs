@@ -1,0 +1,211 @@
+//! Favourites, muted rooms, and the two settings about calls. Muting also works without a connection and at an older
+//! node, because each change waits on this device until a node has taken it.
+
+use chat_protocol::requests::{ExtensionRequest, UserPreferences};
+use chat_protocol::{ErrorCode, RoomRef};
+
+use crate::conversation;
+use crate::model::event::Effect;
+use crate::model::outcome::Outcome;
+use crate::model::state::State;
+use crate::model::state::calls::Support;
+use crate::model::state::personal::PersonalRequest;
+use crate::model::state::purposes::Asked;
+
+/// After a failure, the next attempt to send a muted room waits for this many microseconds.
+const RETRY_US: i64 = 5_000_000;
+
+/// A change of the preferences.
+pub enum Change {
+    Nothing,
+    Favourite(RoomRef, bool),
+    Muted(RoomRef, bool),
+    BareNames(bool),
+    UrgentWhenQuiet(bool),
+}
+
+impl Change {
+    pub fn request(self) -> ExtensionRequest {
+        let (mut room, mut favourite, mut muted, mut bare_names, mut urgent_when_quiet) =
+            Default::default();
+        match self {
+            Change::Nothing => {}
+            Change::Favourite(of, on) => (room, favourite) = (Some(of), Some(on)),
+            Change::Muted(of, on) => (room, muted) = (Some(of), Some(on)),
+            Change::BareNames(on) => bare_names = Some(on),
+            Change::UrgentWhenQuiet(on) => urgent_when_quiet = Some(on),
+        }
+        ExtensionRequest::Preferences {
+            room,
+            favourite,
+            muted,
+            bare_names,
+            urgent_when_quiet,
+        }
+    }
+}
+
+pub fn apply(state: &mut State, preferences: UserPreferences) -> Vec<Effect> {
+    let was_known = std::mem::replace(&mut state.calls.support, Support::Yes) == Support::Yes;
+    let before = std::mem::replace(&mut state.personal.preferences, preferences.clone());
+    state.counting.are_all_stale |= was_known && before.bare_names != preferences.bare_names;
+    let is_new_conversation =
+        |name: &&String| name.starts_with('@') && !before.favourites.contains(name);
+    for name in preferences.favourites.iter().filter(is_new_conversation) {
+        if RoomRef::parse(name).is_ok() {
+            conversation::open(state, name, None);
+        }
+    }
+    let device = &mut state.device;
+    device.favourites = preferences.favourites.into_iter().collect();
+    if !std::mem::replace(&mut device.has_moved_muted, true) {
+        for room in state
+            .muted
+            .iter()
+            .filter(|room| !preferences.muted.contains(room))
+        {
+            device.unsent_muting.insert(room.clone(), true);
+        }
+    }
+    let mut muted = preferences.muted;
+    muted.retain(|room| !device.unsent_muting.contains_key(room));
+    muted.extend(
+        device
+            .unsent_muting
+            .iter()
+            .filter(|(_, on)| **on)
+            .map(|(room, _)| room.clone()),
+    );
+    let muted = muted.into_iter().collect();
+    if state.muted == muted {
+        return Vec::new();
+    }
+    state.muted = muted;
+    store_muted(state)
+}
+
+/// Makes the room at this index a favourite, or ends that.
+pub fn toggle_favourite(state: &mut State, at: usize) -> Outcome {
+    let room = &state.rooms[at];
+    let on = !state.device.favourites.contains(&room.name);
+    let text = match on {
+        true => format!("{} is a favourite; /favourite ends that", room.title()),
+        false => format!("{} is not a favourite any more", room.title()),
+    };
+    let change = Change::Favourite(room.to_room_ref().ok_or("there is no room")?, on);
+    state.request(PersonalRequest::Prefer(text), change.request())
+}
+
+pub fn set_bare_names(state: &mut State, on: bool) -> Outcome {
+    state.request(
+        PersonalRequest::Prefer(bare_names_text(on).to_owned()),
+        Change::BareNames(on).request(),
+    )
+}
+
+pub fn set_urgent_when_quiet(state: &mut State, on: bool) -> Outcome {
+    state.request(
+        PersonalRequest::Prefer(urgent_text(on).to_owned()),
+        Change::UrgentWhenQuiet(on).request(),
+    )
+}
+
+/// Returns the lines of `/notify` about these two settings.
+pub fn lines(state: &State) -> Vec<String> {
+    let preferences = &state.personal.preferences;
+    let lines = [
+        format!(
+            "{} (/notify names on|off)",
+            bare_names_text(preferences.bare_names)
+        ),
+        format!(
+            "{} (/notify urgent on|off)",
+            urgent_text(preferences.urgent_when_quiet)
+        ),
+    ];
+    lines.into_iter().filter(|_| state.has_calls()).collect()
+}
+
+fn bare_names_text(on: bool) -> &'static str {
+    match on {
+        true => "your name calls you, also without @",
+        false => "within a sentence, your name calls you only with @",
+    }
+}
+
+fn urgent_text(on: bool) -> &'static str {
+    match on {
+        true => "urgent messages notify you in quiet hours and pauses too",
+        false => "urgent messages are silent in quiet hours and pauses",
+    }
+}
+
+pub fn set_muted(state: &mut State, room: String, on: bool) -> Vec<Effect> {
+    state.device.unsent_muting.insert(room.clone(), on);
+    match on {
+        true => state.muted.insert(room),
+        false => state.muted.remove(&room),
+    };
+    store_muted(state)
+}
+
+fn store_muted(state: &mut State) -> Vec<Effect> {
+    for room in &mut state.rooms {
+        room.muted = state.muted.contains(&room.name);
+    }
+    let muted = state
+        .muted
+        .iter()
+        .filter_map(|name| RoomRef::parse(name).ok());
+    vec![Effect::KeepMuted(muted.collect())]
+}
+
+/// Sends the next change of muting that no node knows of. The client calls this after each event.
+pub fn send_muting(state: &mut State) {
+    let Some((room, on)) = state
+        .device
+        .unsent_muting
+        .first_key_value()
+        .filter(|_| state.has_calls())
+    else {
+        return;
+    };
+    let has_just_failed = state
+        .personal
+        .muting_failed_at
+        .is_some_and(|at| at.is_within(RETRY_US, state.now));
+    if has_just_failed
+        || state.is_asking(|asked| matches!(asked, Asked::Personal(PersonalRequest::Mute { .. })))
+    {
+        return;
+    }
+    let (room, on) = (room.clone(), *on);
+    match RoomRef::parse(&room) {
+        Ok(reference) => state.ask_in_background(
+            PersonalRequest::Mute { room, on },
+            Change::Muted(reference, on).request(),
+        ),
+        Err(_) => muting_answered(state, &room, on),
+    }
+}
+
+/// Forgets the change, unless the user has made another meanwhile.
+pub fn muting_answered(state: &mut State, room: &str, on: bool) {
+    state
+        .device
+        .unsent_muting
+        .retain(|name, wanted| name != room || *wanted != on);
+}
+
+/// Handles a request that has failed. `code` is absent if the answer was lost.
+pub fn muting_failed(state: &mut State, room: &str, on: bool, code: Option<ErrorCode>, why: &str) {
+    if code.is_none_or(|code| code.is_passing() || code == ErrorCode::UnknownType) {
+        state.personal.muting_failed_at = Some(state.now);
+    } else {
+        muting_answered(state, room, on);
+        state.flash_news(format!(
+            "muting {} was not saved: {why}",
+            state.title_of(room)
+        ));
+    }
+}

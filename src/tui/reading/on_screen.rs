@@ -1,0 +1,126 @@
+//! Reports what the user has seen of a room or a thread without reaching its end, so that reading goes on from there.
+
+use chat_protocol::requests::ExtensionRequest;
+use chat_protocol::{MessageId, Ts};
+
+use super::visibility;
+use crate::model::room::ScrollPosition;
+use crate::model::selection::MessageTarget;
+use crate::model::state::State;
+use crate::model::state::calls::CallRequest;
+use crate::model::state::personal::PersonalRequest;
+use crate::model::unread::Opening;
+use crate::rows::screen::timeline_view;
+
+/// The shortest time between two looks at the screen, in microseconds. Each one lays the messages out.
+const CHECK_INTERVAL_US: i64 = 1_000_000;
+
+/// The client calls this after each event.
+pub fn follow_up(state: &mut State) {
+    let checked = state.personal.screen_checked_at;
+    if checked.is_none_or(|at| !at.is_within(CHECK_INTERVAL_US, state.now)) {
+        report(state);
+    }
+}
+
+/// Tells the node up to which message the screen shows the room or the thread, if that is further than before.
+pub fn report(state: &mut State) {
+    if !state.has_calls() || !state.is_online() || !visibility::is_watching(state) {
+        return;
+    }
+    match state.thread.is_some() {
+        true => read_thread(state),
+        false => read_room(state),
+    }
+}
+
+/// Reads the message alone to which the user has jumped in the room at index `at`.
+pub fn jumped(state: &mut State, at: usize, id: &MessageId) {
+    if !state.has_calls() {
+        return;
+    }
+    let room = &mut state.rooms[at];
+    room.count.has_jumped = true;
+    state.personal.screen_checked_at = None;
+    let has_unread_thread = state
+        .calls
+        .unread_threads
+        .iter()
+        .any(|thread| thread.room == room.name);
+    if (room.unread > 0 || !room.count.is_known || has_unread_thread) && !state.is_me(&id.uid()) {
+        state.ask_in_background(
+            PersonalRequest::ReadPart,
+            ExtensionRequest::ReadMessage { id: id.clone() },
+        );
+    }
+}
+
+fn read_room(state: &mut State) {
+    let Some(room) = state
+        .room()
+        .filter(|room| room.count.is_known && !room.count.is_marked)
+    else {
+        return;
+    };
+    let has_jumped = room.count.has_jumped && room.found.is_some();
+    let Some(oldest) = room.count.oldest() else {
+        state.rooms[state.active].count.has_jumped = false;
+        return;
+    };
+    let is_midway = room.position != ScrollPosition::Newest || has_jumped;
+    if !is_midway || room.count.opening != Opening::Done || room.holes {
+        return;
+    }
+    let shown = look(state);
+    let (Some((_, top)), Some((id, bottom))) = (shown.first(), shown.last()) else {
+        return;
+    };
+    if has_jumped && oldest.ts < *top {
+        return;
+    }
+    let room = &mut state.rooms[state.active];
+    room.count.has_jumped = false;
+    if *bottom < oldest.ts || room.count.read_up_to >= Some(*bottom) {
+        return;
+    }
+    room.count.read_up_to = Some(*bottom);
+    if let Some(room) = room.to_room_ref() {
+        let (id, folded) = (id.clone(), state.device.folds_replies.then_some(true));
+        state.ask_in_background(
+            PersonalRequest::ReadPart,
+            ExtensionRequest::ReadUpTo { room, id, folded },
+        );
+    }
+}
+
+fn read_thread(state: &mut State) {
+    let is_behind = state
+        .room()
+        .is_some_and(|room| room.count.read_up_to < room.timeline.newest_ts());
+    if !is_behind {
+        return;
+    }
+    let last = look(state).pop();
+    if let (Some((id, ts)), Some(room)) = (last, state.room_mut())
+        && room.count.read_up_to < Some(ts)
+    {
+        room.count.read_up_to = Some(ts);
+        state.ask_in_background(CallRequest::ReadThread, ExtensionRequest::ReadThread { id });
+    }
+}
+
+/// Returns the messages that the screen shows in full, from the top down.
+fn look(state: &mut State) -> Vec<(MessageId, Ts)> {
+    state.personal.screen_checked_at = Some(state.now);
+    let Some(view) = timeline_view(state) else {
+        return Vec::new();
+    };
+    let stored = |target| match target {
+        MessageTarget::Post(id) => view.room.timeline.position(&id).map(|place| (id, place.ts)),
+        MessageTarget::Pending(_) => None,
+    };
+    view.fully_visible()
+        .into_iter()
+        .filter_map(stored)
+        .collect()
+}

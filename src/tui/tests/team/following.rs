@@ -1,0 +1,152 @@
+//! Tests followed threads.
+
+use super::*;
+
+fn question() -> Message {
+    message(1, "alice", "why does checkout fail?")
+}
+
+fn looking() -> Message {
+    reply(&question(), message(2, "bob", "looking"))
+}
+
+fn go_ahead() -> Message {
+    reply(&looking(), message(4, "lena", "OK to go ahead?"))
+}
+
+fn thread(following: bool, unread: u32) -> Value {
+    json!({"type": "thread_state", "room": "lobby", "id": question().id, "from": "alice", "text": question().text,
+        "replies": 2, "last": go_ahead().ts, "following": following, "unread": unread, "first_unread": go_ahead().id})
+}
+
+fn called(alice: &mut Alice, reply: Message) {
+    alice.receive_message(reply.clone());
+    alice.hear(json!({"type": "thread_called", "thread": question().id, "message": reply}));
+}
+
+/// Returns a client whose user has asked a question, and has not seen its last reply.
+fn with_unread_reply() -> Alice {
+    let mut alice = Alice::with_calls(vec![question(), looking(), message(3, "ivo", "lunch?")]);
+    alice.looks_away();
+    called(&mut alice, go_ahead());
+    alice.answer(
+        "followed_threads",
+        json!({"type": "followed_threads", "threads": [thread(true, 1)]}),
+    );
+    let summary = json!({"id": question().id, "replies": 2, "people": [named("bob"), named("lena")], "last": 1});
+    let roots =
+        json!({looking().id.as_str(): question().id, go_ahead().id.as_str(): question().id});
+    for _ in 0..2 {
+        alice.answer(
+            "threads",
+            json!({"type": "threads", "room": "lobby", "threads": [summary], "roots": roots}),
+        );
+    }
+    alice
+}
+
+#[test]
+fn a_session_asks_for_four_things_and_goes_on_at_an_older_node() {
+    let mut alice = Alice::in_lobby(Vec::new());
+    alice.request("none");
+    let kinds = Vec::from_iter(
+        alice
+            .requests
+            .iter()
+            .map(|it| it["type"].as_str().unwrap().to_owned()),
+    );
+    let new = [
+        "preferences",
+        "groups",
+        "followed_threads",
+        "urgent_messages",
+    ];
+    assert!(kinds.windows(4).any(|four| four == new), "{kinds:?}");
+    for kind in new {
+        alice.refuse(kind, "unknown_type", "there is no such request");
+    }
+    alice.does_not_see("too old");
+
+    alice.looks_away();
+    alice.receive_message(looking());
+    alice.receive_message(message(3, "bob", "I think alice knows"));
+    assert_eq!(alice.counts("lobby"), (2, 2));
+    alice.submit("/threads");
+    alice.sees("this node is too old");
+}
+
+#[test]
+fn a_reply_to_somebody_else_calls_the_one_who_asked() {
+    let mut alice = with_unread_reply();
+    assert_eq!(alice.bells(), 1);
+    insta::assert_snapshot!(alice.screen());
+}
+
+#[test]
+fn a_reply_rings_once_and_not_at_all_after_unfollowing() {
+    let mut alice = Alice::with_calls(vec![question()]);
+    alice.looks_away();
+    called(
+        &mut alice,
+        reply(&question(), message(2, "bob", "@alice looking")),
+    );
+    alice.wait(5);
+    assert_eq!(alice.bells(), 1);
+
+    alice.submit("/unfollow");
+    assert_eq!(alice.answer("follow_thread", thread(false, 0))["on"], false);
+    alice.receive_message(reply(&question(), message(3, "bob", "found it")));
+    assert_eq!(alice.bells(), 0);
+}
+
+#[test]
+fn the_list_opens_a_thread_and_what_is_seen_there_is_read() {
+    let mut alice = with_unread_reply();
+    alice.alt(KeyCode::Char('l'));
+    alice.handle_event(crate::model::event::TuiEvent::Focus(true));
+    alice.answer(
+        "followed_threads",
+        json!({"type": "followed_threads", "threads": [thread(true, 1)]}),
+    );
+    insta::assert_snapshot!(alice.screen());
+
+    alice.press(KeyCode::Enter);
+    let messages = [question(), looking(), go_ahead()];
+    alice.answer("thread", json!({"type": "thread", "room": "lobby", "id": question().id, "messages": messages, "more": false}));
+    assert_eq!(
+        alice.answer("read_thread", thread(true, 0))["id"],
+        json!(go_ahead().id)
+    );
+    alice.sees("followed (/unfollow)");
+    alice.sees("─ new ─");
+    alice.does_not_see("!1 thread");
+    assert!(!alice.has_sent_read());
+    alice.wait(5);
+    assert_eq!(alice.request("read_thread"), None);
+}
+
+#[test]
+fn reading_a_room_with_folded_replies_leaves_them_unread_in_their_thread() {
+    let mut alice = with_unread_reply();
+    alice.submit("/replies fold");
+    alice.handle_event(crate::model::event::TuiEvent::Focus(true));
+    alice.wait(2);
+    let read = alice.request("read_up_to").unwrap();
+    assert_eq!(
+        (&read["id"], &read["folded"]),
+        (&json!(go_ahead().id), &json!(true))
+    );
+    assert!(!alice.has_sent_read());
+    alice.does_not_see("OK to go ahead?");
+    alice.sees("↳ 2 replies · 1 new");
+}
+
+#[test]
+fn one_key_follows_the_thread_of_the_selected_message() {
+    let mut alice = Alice::with_calls(vec![question()]);
+    alice.alt(KeyCode::Char('m'));
+    alice.press(KeyCode::Char('f'));
+    alice.answer("thread_state", thread(false, 0));
+    assert_eq!(alice.answer("follow_thread", thread(true, 0))["on"], true);
+    alice.sees("you follow this thread");
+}

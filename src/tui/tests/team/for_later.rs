@@ -1,0 +1,142 @@
+//! Tests saved messages, reminders, the conversation with oneself, and a person's card.
+
+use chat_protocol::dates::parse_reminder;
+use image::{ImageFormat, RgbImage};
+
+use super::*;
+use crate::model::files::{FileEvent, FileJob};
+use crate::test_support::MORNING;
+use crate::tty::pictures::profile_picture;
+
+fn review() -> Message {
+    message(1, "bob", "please review")
+}
+
+fn saved(entries: Value) -> Value {
+    json!({"type": "saved", "entries": entries})
+}
+
+#[test]
+fn saving_a_saved_message_forgets_it_even_if_it_is_on_a_later_page() {
+    let mut alice = Alice::with_calls(vec![review()]);
+    alice.submit("/save");
+    alice.answer("saved", saved(json!([])));
+    assert_eq!(alice.answer("save", json!({"type": "done"}))["on"], true);
+    alice.sees("saved for later");
+
+    alice.submit("/save");
+    alice.answer("saved", with(saved(json!([])), "next", json!(9)));
+    alice.answer(
+        "saved",
+        saved(json!([{"message": review(), "saved_at": 5}])),
+    );
+    assert_eq!(alice.request("save").unwrap()["on"], false);
+}
+
+#[test]
+fn a_reminder_is_set_for_the_selected_message_and_listed() {
+    let mut alice = Alice::with_calls(vec![review(), message(2, "ivo", "lunch?")]);
+    alice.alt(KeyCode::Char('m'));
+    alice.press(KeyCode::Up);
+    alice.press(KeyCode::Char('m'));
+    alice.submit("tomorrow");
+    let request = alice.answer("save", json!({"type": "done"}));
+    assert_eq!(request["id"], json!(review().id));
+    alice.sees("reminder on Mon 23 Nov at 09:00");
+
+    alice.submit("/saved");
+    alice.answer(
+        "saved",
+        saved(json!([{"message": review(), "saved_at": 5, "remind_at": request["remind_at"]}])),
+    );
+    insta::assert_snapshot!(alice.screen());
+    alice.press(KeyCode::Char('b'));
+    assert_eq!(alice.request("save").unwrap()["on"], false);
+    alice.sees("nothing is saved");
+}
+
+#[test]
+fn the_time_of_a_reminder_lies_ahead() {
+    let minutes = |text| {
+        Some((parse_reminder(text, &jiff::tz::TimeZone::UTC, MORNING)?.0 - MORNING.0) / 60_000_000)
+    };
+    let cases = [
+        ("30m", 30),
+        ("1h 30m", 90),
+        ("3D", 4320),
+        ("14:00", 300),
+        ("8:00", 1380),
+        ("tomorrow 9:30", 1470),
+        ("2026-11-24", 2880),
+    ];
+    for (text, expected) in cases {
+        assert_eq!(minutes(text), Some(expected), "{text}");
+    }
+    for text in [
+        "",
+        "0m",
+        "30",
+        "-5m",
+        "soon",
+        "yesterday",
+        "25:00",
+        "99999999999999999d",
+    ] {
+        assert_eq!(minutes(text), None, "{text}");
+    }
+}
+
+#[test]
+fn a_note_to_oneself_stays_in_one_conversation_and_is_not_unread() {
+    let mut alice = Alice::with_calls(Vec::new());
+    alice.submit("/msg alice buy milk");
+    let nonce = alice.pending_messages(1)[0].nonce.clone();
+    alice.acknowledge_in("@alice", &nonce, 1);
+    alice.receive_message(in_room("@alice", message(2, "alice", "and tea")));
+    assert_eq!(alice.listed(), ["#lobby", "@alice"]);
+    assert_eq!(alice.counts("@alice"), (0, 0));
+    alice.sees("and tea");
+}
+
+#[test]
+fn a_card_says_who_somebody_is_and_leads_to_a_conversation() {
+    let mut alice = Alice::with_calls(vec![message(1, "ivo", "lunch?")]);
+    let ivo = json!({"name": "ivo", "uid": uid("ivo"), "presence": "away", "full_name": "Ivo Novak", "status": "in Brno"});
+    alice.hear(json!({"type": "directory", "people": [ivo], "apps": []}));
+    alice.submit("/whois ivo");
+    alice.answer("find", json!({"type": "found", "messages": [message(1, "ivo", "lunch?")], "more": true, "indexed": true}));
+    insta::assert_snapshot!(alice.screen());
+    alice.press(KeyCode::Enter);
+    assert_eq!(alice.state.room().unwrap().name, "@ivo");
+}
+
+#[test]
+fn even_noise_becomes_a_small_square_picture() {
+    let noise = RgbImage::from_fn(200, 96, |x, y| {
+        let [red, green, blue, _] = (x * 97 + y)
+            .wrapping_pow(3)
+            .wrapping_mul(0x9e37_79b9)
+            .to_be_bytes();
+        [red, green, blue].into()
+    });
+    let mut png = std::io::Cursor::new(Vec::new());
+    noise.write_to(&mut png, ImageFormat::Png).unwrap();
+    let jpeg = profile_picture(png.get_ref()).unwrap();
+    let picture = image::load_from_memory_with_format(&jpeg, ImageFormat::Jpeg).unwrap();
+    assert!(jpeg.len() <= 8192 && (picture.width(), picture.height()) == (96, 96));
+    assert_eq!(profile_picture(b"no image"), None);
+
+    let mut alice = Alice::with_calls(Vec::new());
+    alice.submit("/picture ~/me.png");
+    assert_eq!(
+        alice.state.files.jobs.pop_front(),
+        Some(FileJob::OwnPicture("~/me.png".to_owned()))
+    );
+    alice.file_event(FileEvent::OwnPicture(Ok(jpeg)));
+    assert!(
+        alice.request("set_picture").unwrap()["data"]
+            .as_str()
+            .unwrap()
+            .starts_with("/9j/")
+    );
+}

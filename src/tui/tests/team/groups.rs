@@ -1,0 +1,93 @@
+//! Tests groups, and that only what calls somebody looks like a mention.
+
+use ratatui::style::Modifier;
+
+use super::*;
+
+fn is_bold(alice: &Alice, word: &str) -> bool {
+    let screen = alice.screen();
+    let (y, line) = screen
+        .lines()
+        .enumerate()
+        .find(|(_, line)| line.contains(word))
+        .unwrap();
+    let x = line[..line.find(word).unwrap()].chars().count();
+    alice.buffer()[(x as u16, y as u16)]
+        .modifier
+        .contains(Modifier::BOLD)
+}
+
+#[test]
+fn only_a_mention_that_calls_somebody_is_marked() {
+    let mut alice = Alice::with_calls(vec![message(
+        1,
+        "alice",
+        "@Lena, @oncall @here @noor @cron",
+    )]);
+    let marked = ["@Lena", "@oncall", "@here", "@noor", "@cron"].map(|word| is_bold(&alice, word));
+    assert_eq!(marked, [true, true, true, false, false]);
+
+    let word =
+        json!({"word": "noor", "text": "@noor has called nobody: did you mean @noor.haddad?"});
+    alice.hear(json!({"type": "uncalled", "room": "lobby", "id": message(1, "alice", "").id, "words": [word]}));
+    assert!(
+        alice
+            .message_rows()
+            .last()
+            .unwrap()
+            .contains("did you mean @noor.haddad?")
+    );
+}
+
+#[test]
+fn a_group_calls_its_members_and_a_bare_name_only_those_who_want_that() {
+    let mut alice = Alice::with_calls(Vec::new());
+    alice.looks_away();
+    let texts = [
+        "@oncall disk full",
+        "the oncall rota",
+        "I think alice knows",
+        "alice: look",
+    ];
+    for ((n, text), mentions) in (1..).zip(texts).zip([1, 1, 1, 2]) {
+        alice.receive_message(message(n, "bob", text));
+        assert_eq!(alice.counts("lobby").1, mentions, "{text}");
+    }
+
+    alice.submit("/notify names on");
+    let request = alice.answer(
+        "preferences",
+        with(preferences(), "bare_names", json!(true)),
+    );
+    assert_eq!(request["bare_names"], true);
+    alice.hear(json!({"type": "groups", "groups": []}));
+    alice.receive_message(message(5, "bob", "ask alice"));
+    alice.receive_message(message(6, "bob", "@oncall again"));
+    assert_eq!(alice.counts("lobby").1, 3);
+}
+
+#[test]
+fn groups_are_listed_completed_set_and_removed() {
+    let mut alice = Alice::with_calls(Vec::new());
+    alice.submit("/group");
+    alice.sees("@oncall: alice, ivo");
+    alice.type_text("@onc");
+    alice.press(KeyCode::Tab);
+    alice.sees("> @oncall");
+    alice.ctrl('c');
+
+    alice.submit("/group @db ivo, lena");
+    let db = json!({"name": "db", "members": [named("ivo"), named("lena")]});
+    let request = alice.answer("set_group", json!({"type": "groups", "groups": [db]}));
+    assert_eq!(
+        (&request["name"], &request["users"]),
+        (&json!("db"), &json!(["ivo", "lena"]))
+    );
+    alice.sees("@db: ivo, lena");
+    alice.submit("/group db off");
+    assert_eq!(
+        alice.answer("set_group", json!({"type": "groups", "groups": []}))["users"],
+        json!([])
+    );
+    alice.sees("@db is removed");
+}

@@ -1,0 +1,78 @@
+//! Tests the list of 60 rooms: favourites, folding, only unread rooms, and muting on all devices.
+
+use super::*;
+
+/// Returns a client in the lobby with 60 more rooms. Something is unread in two, and the last one calls alice.
+fn with_60_rooms() -> Alice {
+    let mut alice = Alice::with_calls(Vec::new());
+    alice.hear(json!({"type": "unread_changed"}));
+    let counts = |n| match n {
+        7 | 30 => (4, 0),
+        60 => (3, 2),
+        _ => (0, 0),
+    };
+    let rooms = (1..=60).map(|n| entry(&format!("team-{n:02}"), counts(n).0, counts(n).1, None));
+    alice.counted(Value::from_iter(rooms), 0);
+    alice.state.size = (90, 24);
+    alice
+}
+
+#[test]
+fn favourites_come_first_and_a_call_below_the_edge_is_counted_there() {
+    let mut alice = with_60_rooms();
+    alice.submit("/star team-42");
+    let request = alice.answer(
+        "preferences",
+        with(preferences(), "favourites", json!(["team-42", "@lena"])),
+    );
+    assert_eq!(
+        (&request["room"], &request["favourite"]),
+        (&json!("team-42"), &json!(true))
+    );
+    insta::assert_snapshot!(alice.screen());
+}
+
+#[test]
+fn a_folded_section_keeps_the_shown_room_and_those_that_call() {
+    let mut alice = with_60_rooms();
+    alice.alt(KeyCode::Char('o'));
+    assert_eq!(alice.listed(), ["#lobby", "#team-60"]);
+    alice.sees("▸ rooms      8");
+    alice.alt(KeyCode::Char('o'));
+    alice.alt(KeyCode::Char('n'));
+    assert_eq!(
+        alice.listed(),
+        ["#lobby", "#team-07", "#team-30", "#team-60"]
+    );
+}
+
+#[test]
+fn tabs_count_the_calls_that_they_have_no_space_for() {
+    let mut alice = with_60_rooms();
+    alice.state.size = (80, 24);
+    alice.state.rooms[1..11]
+        .iter_mut()
+        .for_each(|room| (room.unread, room.mentions) = (1, 1));
+    let screen = alice.screen();
+    insta::assert_snapshot!(screen.lines().last().unwrap());
+}
+
+#[test]
+fn the_rooms_that_only_this_device_had_muted_move_to_the_node_once() {
+    let muted = |rooms: &[&str]| with(preferences(), "muted", json!(rooms));
+    let mut alice = Alice::in_lobby(Vec::new());
+    alice.state.muted.insert("lobby".to_owned());
+    alice.answer_first_requests(muted(&["random"]));
+    alice.refuse("preferences", "unavailable", "the disk is full");
+    assert_eq!(Vec::from_iter(&alice.state.muted), ["lobby", "random"]);
+    alice.wait(6);
+    let request = alice.answer("preferences", muted(&["lobby", "random"]));
+    assert_eq!(
+        (&request["room"], &request["muted"]),
+        (&json!("lobby"), &json!(true))
+    );
+
+    alice.hear(muted(&["random"]));
+    assert!(!alice.state.rooms[0].muted);
+    assert_eq!(alice.request("preferences"), None);
+}

@@ -1,0 +1,95 @@
+//! Tests urgent messages.
+
+use super::*;
+
+fn outage() -> Message {
+    message(1, "bob", "@oncall the shop is down")
+}
+
+fn urgent(state: &str, round: u32) -> Value {
+    let mut urgent = json!({"room": "lobby", "id": outage().id, "from": "bob", "text": outage().text,
+        "people": [named("alice"), named("ivo")], "since": outage().ts, "state": state, "round": round});
+    if state == "acknowledged" {
+        urgent["acknowledged_by"] = named("alice");
+    }
+    json!({"type": "urgent_messages", "messages": [urgent]})
+}
+
+/// Sends an urgent message, which a node then stores.
+fn send(alice: &mut Alice) {
+    alice.submit("/urgent @ivo the shop is down");
+    assert_eq!(alice.request("urgent"), None);
+    let nonce = alice.pending_messages(0)[0].nonce.clone();
+    alice.acknowledge(&nonce, 1);
+}
+
+#[test]
+fn an_urgent_message_stays_in_sight_and_alerts_at_each_round_until_it_is_taken() {
+    let mut alice = Alice::with_calls(vec![outage()]);
+    for (round, bells) in [(0, 1), (0, 0), (1, 1)] {
+        alice.hear(urgent("open", round));
+        assert_eq!(alice.bells(), bells);
+    }
+    insta::assert_snapshot!(alice.screen());
+
+    alice.alt(KeyCode::Char('y'));
+    alice.answer("acknowledge", urgent("acknowledged", 1));
+    alice.does_not_see("URGENT");
+    alice.sees("urgent · acknowledged by alice");
+}
+
+#[test]
+fn a_pause_silences_urgent_messages_only_for_those_who_want_that() {
+    let mut alice = Alice::with_calls(vec![outage()]);
+    alice.submit("/dnd 1h");
+    alice.hear(urgent("open", 0));
+    assert_eq!(alice.bells(), 1);
+    alice.submit("/notify urgent off");
+    alice.answer(
+        "preferences",
+        with(preferences(), "urgent_when_quiet", json!(false)),
+    );
+    alice.hear(urgent("open", 1));
+    assert_eq!(alice.bells(), 0);
+    alice.sees("URGENT");
+}
+
+#[test]
+fn a_message_becomes_urgent_after_a_lost_connection_and_after_a_restart() {
+    let mut alice = Alice::with_calls(Vec::new());
+    send(&mut alice);
+    let lost = alice.request("urgent").unwrap();
+    alice.offline();
+    alice.client_event(ClientEvent::Unanswered {
+        re: lost["re"].as_i64().unwrap(),
+    });
+    alice.online("n2");
+    alice.wait(3);
+    assert_eq!(alice.request("urgent").unwrap()["id"], lost["id"]);
+
+    let saved = serde_json::to_string(&alice.state.device).unwrap();
+    let mut alice = Alice::with_calls(Vec::new());
+    alice.state.device = serde_json::from_str(&saved).unwrap();
+    alice.wait(1);
+    assert_eq!(alice.answer("urgent", urgent("open", 0))["id"], lost["id"]);
+    alice.wait(10);
+    assert_eq!(alice.request("urgent"), None);
+}
+
+#[test]
+fn a_refusal_says_that_the_message_was_sent_all_the_same() {
+    let mut alice = Alice::with_calls(Vec::new());
+    send(&mut alice);
+    alice.refuse("urgent", "forbidden", "guests cannot");
+    alice.sees("your message was sent, but is not urgent: guests cannot");
+    alice.wait(10);
+    assert_eq!(alice.request("urgent"), None);
+}
+
+#[test]
+fn an_urgent_text_that_names_nobody_stays_in_the_composer() {
+    let mut alice = Alice::with_calls(Vec::new());
+    alice.submit("/urgent the shop is down");
+    alice.sees("whom shall it alert?");
+    assert!(alice.sent_writes().is_empty());
+}

@@ -1,0 +1,100 @@
+//! Keeps the states of urgent messages, alerts the user whom one names, and ends one.
+
+use chat_protocol::MessageId;
+use chat_protocol::requests::{ExtensionRequest, Urgency, UrgentMessage};
+
+use crate::model::event::Effect;
+use crate::model::outcome::Outcome;
+use crate::model::state::State;
+use crate::model::state::calls::CallRequest;
+use crate::reading::attention;
+
+/// The client keeps this many urgent messages. The oldest that is over goes first.
+const KEPT_MAX: usize = 500;
+
+/// Applies the whole list of a new session. What it lacks has ended, or is not this user's to see.
+pub fn replace(state: &mut State, messages: Vec<UrgentMessage>) -> Vec<Effect> {
+    state
+        .calls
+        .urgent
+        .retain(|known| messages.iter().any(|urgent| urgent.id == known.id));
+    apply(state, messages)
+}
+
+/// Applies the messages that have changed, and alerts the user once for each round.
+pub fn apply(state: &mut State, messages: Vec<UrgentMessage>) -> Vec<Effect> {
+    let may_alert =
+        state.personal.preferences.urgent_when_quiet || !state.is_silenced_at(state.now);
+    let mut effects = Vec::new();
+    for urgent in messages {
+        let known = state.urgent_message(&urgent.id);
+        if may_alert
+            && state.is_awaited_by(&urgent)
+            && known.is_none_or(|known| known.round < urgent.round)
+        {
+            let title = format!("Urgent: {}", origin(state, &urgent));
+            effects = attention::alert(state, &title, &urgent.text);
+        }
+        let all = &mut state.calls.urgent;
+        all.retain(|known| known.id != urgent.id);
+        all.insert(
+            all.partition_point(|known| known.since <= urgent.since),
+            urgent,
+        );
+        if all.len() > KEPT_MAX {
+            all.remove(
+                all.iter()
+                    .position(|known| known.state != Urgency::Open)
+                    .unwrap_or(0),
+            );
+        }
+    }
+    effects
+}
+
+/// Returns who has written the message, and where. The text is not sanitized.
+pub fn origin(state: &State, urgent: &UrgentMessage) -> String {
+    match urgent.room.starts_with('@') {
+        true => urgent.from.clone(),
+        false => format!("{} in {}", urgent.from, state.title_of(&urgent.room)),
+    }
+}
+
+/// Acknowledges this message, or else all that wait for the user.
+pub fn acknowledge(state: &mut State, id: Option<MessageId>) -> Outcome {
+    state.check_has_calls()?;
+    if !state
+        .awaiting_me()
+        .any(|urgent| id.as_ref().is_none_or(|id| urgent.id == *id))
+    {
+        return Err(match id {
+            Some(_) => "this message does not wait for you".to_owned(),
+            None => "no urgent message waits for you".to_owned(),
+        });
+    }
+    state.request(
+        CallRequest::Acknowledge,
+        ExtensionRequest::Acknowledge { id },
+    )
+}
+
+/// Ends this urgent message of the user, or else the newest that is open.
+pub fn resolve(state: &mut State, id: Option<MessageId>) -> Outcome {
+    state.check_has_calls()?;
+    let is_own =
+        |urgent: &&UrgentMessage| urgent.state == Urgency::Open && state.is_me(&urgent.id.uid());
+    let newest = state
+        .calls
+        .urgent
+        .iter()
+        .rfind(is_own)
+        .map(|urgent| urgent.id.clone());
+    let id = id.or(newest).ok_or("you have no open urgent message")?;
+    state.request(
+        CallRequest::Resolve,
+        ExtensionRequest::Urgent {
+            id,
+            on: Some(false),
+        },
+    )
+}

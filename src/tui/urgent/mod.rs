@@ -1,0 +1,4 @@
+//! Urgent messages: making one's own message urgent, and being alerted by those of others.
+
+pub(super) mod alerts;
+pub(super) mod sending;
