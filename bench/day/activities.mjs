@@ -1,7 +1,7 @@
 // @ts-check
 // What people do in a working day. A new feature joins the day with a row here, and a method of the clients.
 
-import { ALERT_ROOM } from "./team.mjs";
+import { ALERT_ROOM, GROUP } from "./team.mjs";
 import { alert_text, message_text, word } from "./texts.mjs";
 
 /**
@@ -22,13 +22,17 @@ const text = ({ client, team, random }) => message_text(random, team.members_of(
  */
 export const ACTIVITIES = [
   { times: 30, act: read_another_room },
-  { times: 7.3, act: (scene) => scene.client.write(text(scene)) },
+  { times: 7.1, act: (scene) => scene.client.write(text(scene)) },
+  { times: 0.2, act: (scene) => scene.client.write(`@${GROUP} ${text(scene)}`) },
   { times: 1.4, act: (scene) => scene.client.reply(text(scene)) },
   { times: 0.5, act: (scene) => scene.client.write(text(scene)).then(() => scene.client.edit(text(scene))) },
   { times: 0.2, act: (scene) => scene.client.write(text(scene)).then(() => scene.client.delete()) },
   { times: 4, act: ({ client }) => client.react() },
   { times: 1, act: ({ client, random }) => client.search(`${word(random)} ${word(random)}`) },
   { times: 1, act: ({ client }) => client.show_mentions() },
+  { times: 1.5, act: ({ client }) => client.read_thread() },
+  { times: 0.3, act: ({ client }) => client.follow_thread() },
+  { times: 0.5, act: ({ client }) => client.save() },
   { times: 3, act: ({ client }) => client.lose_connection() },
   { times: 1, act: ({ client }) => client.restart() },
   { times: 1, act: raise_and_resolve_alert },

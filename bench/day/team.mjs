@@ -6,6 +6,8 @@
 
 export const HISTORY_DAYS = 320;
 export const ALERT_ROOM = "alerts";
+/** The first three people are in this group. */
+export const GROUP = "oncall";
 /** The account that writes the alerts. */
 export const MONITOR = "monitor";
 

@@ -6,7 +6,7 @@ import { setTimeout as sleep } from "node:timers/promises";
 import { ACTIVITIES } from "./activities.mjs";
 import { open_script } from "./clients/script.mjs";
 import { RETENTION_DAYS } from "./history.mjs";
-import { ALERT_ROOM, MONITOR, range } from "./team.mjs";
+import { ALERT_ROOM, GROUP, MONITOR, range } from "./team.mjs";
 import { Random } from "./texts.mjs";
 import { now_s } from "./usage.mjs";
 
@@ -28,6 +28,8 @@ export async function play(crowd, { team, accounts }, node, { share, seconds }) 
   const monitor = await open_script(node.address, { token: accounts[MONITOR].token });
   await monitor.ask({ type: "join", room: ALERT_ROOM, limit: 0 });
   node.shell("retention", String(RETENTION_DAYS.expiring_a_day), "--now");
+  if (crowd.clients[0].is_recent)
+    node.shell("group", "set", GROUP, ...team.people.slice(0, 3).map(({ name }) => name));
   const plans = make_plans(crowd.clients.length, share);
   const began_s = now_s();
   const watchdog = setTimeout(() => crowd.close(), OVERRUN_MAX * seconds * 1000);

@@ -2,7 +2,7 @@
 // their rooms, and replaces a subscription that the browser has lost. It stores no messages.
 
 /** The build replaces this line: see `listFilesInWorker` in vite.config.ts. */
-const BUILD = {"hash":"55c30fb02ade04f4","script":"assets/index-CYfXllUQ.js","assets":["assets/Dialogs-Bogb8VuK.js","assets/EmojiPicker-BCnoqqj8.js","assets/SearchPanel-DKdj9LyW.js","assets/SetupSteps-D3fcSIFk.js","assets/ShortcutsHelp-Dd3GGhnK.js","assets/Switcher-DqzClolS.js","assets/codeHighlight-DIQW8qjk.js","assets/emoji-cd8F1c5_.js","assets/index-CYfXllUQ.js","assets/index-DUVEOZHB.css","assets/qrCode-uTFMRd6U.js","assets/rolldown-runtime-XKyaHtl9.js"]};
+const BUILD = {"hash":"b0000d9c21ca9091","script":"assets/index-DZw2s6Uv.js","assets":["assets/Dialogs-Cbrk8jZY.js","assets/EmojiPicker-KxjNiTuq.js","assets/ListPanels-BPfN1NjA.js","assets/SearchPanel-gEtOiP8k.js","assets/SetupSteps-CrGzc3r5.js","assets/ShortcutsHelp-DFvC1NRx.js","assets/Switcher-C1y4TwkZ.js","assets/codeHighlight-DIQW8qjk.js","assets/commandHelp-lFG8pr1u.js","assets/emoji-Dz9hbMI4.js","assets/index-DZw2s6Uv.js","assets/index-k_byPWZP.css","assets/qrCode-uTFMRd6U.js","assets/rolldown-runtime-XKyaHtl9.js"]};
 
 /** The page's address. A proxy may serve the chat below a path, beside other chats that share the browser's caches. */
 const PAGE = new URL("./", location.href);
@@ -123,6 +123,8 @@ function readPush(payload) {
     body: text(notification?.body),
     tag: text(notification?.tag) || "chat",
     room: text(notification?.data?.room),
+    isRepeated: notification?.renotify === true,
+    requireInteraction: notification?.requireInteraction === true,
     count: Number.isSafeInteger(push?.app_badge) && push.app_badge >= 0 ? push.app_badge : undefined,
   };
 }
@@ -132,16 +134,18 @@ function showPush(push) {
   return inTurn("notifications", () => replaceNotification(push));
 }
 
-async function replaceNotification({ title, body, tag, room }) {
+async function replaceNotification({ title, body, tag, room, isRepeated, requireInteraction }) {
   // An open page may have alerted for the same message already. Its notification is then replaced without a sound.
   const shown = await registration.getNotifications({ tag }).catch(() => []);
-  const renotify = room === "" || !shown.some((other) => other.body === body && !other.data?.isPushed);
+  const renotify =
+    isRepeated || room === "" || !shown.some((other) => other.body === body && !other.data?.isPushed);
   const icon = new URL("icons/icon-192.png", PAGE).href;
   // Safari on macOS plays a sound only if `silent` is given.
   await registration.showNotification(title, {
     body,
     tag,
     renotify,
+    ...(requireInteraction && { requireInteraction }),
     silent: false,
     icon,
     data: { room, isPushed: true },

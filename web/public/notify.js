@@ -123,6 +123,8 @@ function readPush(payload) {
     body: text(notification?.body),
     tag: text(notification?.tag) || "chat",
     room: text(notification?.data?.room),
+    isRepeated: notification?.renotify === true,
+    requireInteraction: notification?.requireInteraction === true,
     count: Number.isSafeInteger(push?.app_badge) && push.app_badge >= 0 ? push.app_badge : undefined,
   };
 }
@@ -132,16 +134,18 @@ function showPush(push) {
   return inTurn("notifications", () => replaceNotification(push));
 }
 
-async function replaceNotification({ title, body, tag, room }) {
+async function replaceNotification({ title, body, tag, room, isRepeated, requireInteraction }) {
   // An open page may have alerted for the same message already. Its notification is then replaced without a sound.
   const shown = await registration.getNotifications({ tag }).catch(() => []);
-  const renotify = room === "" || !shown.some((other) => other.body === body && !other.data?.isPushed);
+  const renotify =
+    isRepeated || room === "" || !shown.some((other) => other.body === body && !other.data?.isPushed);
   const icon = new URL("icons/icon-192.png", PAGE).href;
   // Safari on macOS plays a sound only if `silent` is given.
   await registration.showNotification(title, {
     body,
     tag,
     renotify,
+    ...(requireInteraction && { requireInteraction }),
     silent: false,
     icon,
     data: { room, isPushed: true },

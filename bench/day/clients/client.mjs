@@ -37,6 +37,11 @@ export class Client extends Session {
   has_directory = false;
   /** The message that `edit` and `delete` change. */
   last_sent_id = "";
+  /** Whether the node of this version has followed threads, groups, saved messages and `find`. */
+  is_recent = true;
+  /** @type {{ room: string, id: string }[]} The followed threads with unread replies. */
+  unread_threads = [];
+  are_threads_due = false;
 
   /**
    * The client knows its rooms from an earlier visit, and shows the first.
@@ -116,11 +121,35 @@ export class Client extends Session {
 
   /** @param {string} query */
   search(query) {
-    return this.request({ type: "search", query, limit: this.limits.results });
+    return this.request({ type: this.is_recent ? "find" : "search", query, limit: this.limits.results });
   }
 
   show_mentions() {
     return this.request({ type: "mentions" });
+  }
+
+  /** Looks at the list of followed threads, and reads the first one. */
+  async read_thread() {
+    const thread = this.is_recent && (await this.request({ type: "followed_threads" }))?.threads?.[0];
+    if (!thread) return;
+    this.ask({ type: "thread_state", id: thread.id });
+    const id = (await this.request({ type: "thread", room: thread.room, id: thread.id }))?.messages?.at(
+      -1,
+    )?.id;
+    if (id) await this.request({ type: "read_thread", id });
+  }
+
+  follow_thread() {
+    const id = this.shown.messages.at(-1)?.id;
+    return this.is_recent && id && this.request({ type: "follow_thread", id, on: true });
+  }
+
+  /** Saves the newest message, and looks at the list. */
+  async save() {
+    const id = this.shown.messages.at(-1)?.id;
+    if (!this.is_recent || !id) return;
+    await this.request({ type: "save", id });
+    await this.request({ type: "saved" });
   }
 
   /** Starts afresh, as after a reload of the page. */
@@ -177,6 +206,28 @@ export class Client extends Session {
     });
   }
 
+  /** Asks how the user is called, at the start of a session. */
+  ask_calls() {
+    if (!this.is_recent) return;
+    this.ask({ type: "preferences" });
+    this.ask({ type: "groups" });
+    this.ask_unread_threads();
+    this.ask({ type: "urgent_messages" });
+  }
+
+  ask_unread_threads() {
+    this.are_threads_due = false;
+    this.ask(
+      { type: "followed_threads", unread: true },
+      (answer) => (this.unread_threads = answer?.threads ?? []),
+    );
+  }
+
+  /** @param {string} [name] The room in which messages were read; without it, all. */
+  recount_threads(name) {
+    this.are_threads_due ||= this.unread_threads.some(({ room }) => room === (name ?? room));
+  }
+
   list_rooms() {
     if (!this.is_asking("browse_rooms")) this.ask_pages({ type: "browse_rooms", counts: "none" });
   }
@@ -208,6 +259,7 @@ export class Client extends Session {
     const is_all_due = now >= this.count_all_at || this.stale.size > this.limits.recounts;
     if ((is_all_due || this.stale.size > 0) && now >= this.recount_from && !this.is_asking("unread"))
       this.count(is_all_due ? undefined : this.stale.values().next().value);
+    if (this.are_threads_due && !this.is_asking("followed_threads")) this.ask_unread_threads();
     const room = this.shown;
     if (room.phase !== "live") return;
     if (room.messages.length < this.limits.screenful && room.has_older) this.load_older(room);
@@ -225,6 +277,7 @@ export class Client extends Session {
     [room.marker, room.read_at] = [{ ...room.since }, now];
     room.set_counts();
     this.ask({ type: "read", room: room.name, since: room.since });
+    this.recount_threads(room.name);
   }
 
   /** @param {Room} room */
@@ -290,6 +343,7 @@ export class Client extends Session {
       case "message_update":
         return room && this.on_update(room, frame);
       case "read":
+        this.recount_threads(frame.room);
         return room && this.on_read_elsewhere(room);
       case "expired":
         return (room ? [room] : [...this.rooms.values()]).forEach((one) =>
@@ -297,7 +351,13 @@ export class Client extends Session {
         );
       case "mentioned":
         return this.recount(frame.message.room);
+      case "thread_called":
+      case "threads_changed":
+        this.are_threads_due = true;
+        return;
       case "unread_changed":
+        this.recount_threads(frame.room);
+        return this.recount(frame.room);
       case "gap":
         return this.recount(frame.room);
     }

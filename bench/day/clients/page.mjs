@@ -43,6 +43,7 @@ export class Page extends Client {
     this.ask_pages({ type: "directory" }, () => (this.has_directory = true));
     this.ask({ type: "notify" });
     this.ask({ type: "team" });
+    this.ask_calls();
   }
 
   open_rooms() {

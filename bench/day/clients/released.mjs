@@ -12,6 +12,7 @@ const STATS_EVERY_MS = 5000;
 const PING_EVERY_MS = 5000;
 
 export class ReleasedPage extends Page {
+  is_recent = false;
   stats_at = 0;
 
   sign_in() {
@@ -67,6 +68,7 @@ export class ReleasedPage extends Page {
 }
 
 export class ReleasedTerminal extends Terminal {
+  is_recent = false;
   ping_at = Infinity;
 
   /** @param {boolean} is_resumed */

@@ -56,6 +56,7 @@ export class Terminal extends Client {
     });
     this.ask({ type: "team" });
     this.list_rooms();
+    this.ask_calls();
   }
 
   ask_details(room) {

@@ -52,8 +52,11 @@ export function showNotification(effect: NotifyEffect, run: Run): void {
  * Several tabs of the browser may notify about the same message. Their notifications have the same `tag`, so the
  * browser shows only one.
  */
-function notificationOptions({ body, tag, room }: NotifyEffect, now: number): NotificationOptions {
-  const renotify = now - (alertedAt.get(tag) ?? 0) > BURST_MS;
+function notificationOptions(
+  { body, tag, room, isUrgent = false }: NotifyEffect,
+  now: number,
+): NotificationOptions {
+  const renotify = isUrgent || now - (alertedAt.get(tag) ?? 0) > BURST_MS;
   if (alertedAt.size >= TAGS_MAX) alertedAt.clear();
   if (renotify) alertedAt.set(tag, now);
   // TypeScript's types lack `renotify`, because Safari does not support it.
@@ -61,6 +64,7 @@ function notificationOptions({ body, tag, room }: NotifyEffect, now: number): No
     body,
     tag,
     renotify,
+    ...(isUrgent && { requireInteraction: true }),
     data: { room },
     icon: serverUrl("icons/icon-192.png"),
   } as NotificationOptions;

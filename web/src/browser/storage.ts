@@ -114,6 +114,10 @@ export function toTabChange(key: string, oldValue: string | null, value: string 
     }
     case "keywords":
     case "muted":
+    case "favourites":
+    case "changes":
+    case "moved":
+    case "sidebar":
     case "ignored":
     case "unsent":
     case "owner":

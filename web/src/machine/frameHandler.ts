@@ -17,6 +17,9 @@ import { relistRooms } from "./model/roomListAge";
 import type { UpdateContext } from "./model/updateContext";
 import { onDirectoryChanged } from "./session/directory";
 import { onRareFrame } from "./rareFrames";
+import { onUrgentMessages } from "./attention/urgent";
+import { forgetCallsIn, recountThreads } from "./model/calls";
+import { onThreadCalled, onThreadsChanged, onThreadState } from "./threads/following";
 
 export function onFrame(context: UpdateContext, frame: ServerFrame): void {
   updateNodeReachable(context, frame);
@@ -75,7 +78,17 @@ export function onFrame(context: UpdateContext, frame: ServerFrame): void {
     case "read":
       return onRead(context, frame);
     case "unread_changed":
+      recountThreads(context.state.calls, frame.room);
       return recount(context.state, frame.room ?? ALL_ROOMS);
+    case "thread_called":
+      return onThreadCalled(context, frame);
+    case "thread_state":
+      return onThreadState(context, frame);
+    case "threads_changed":
+      return onThreadsChanged(context);
+    case "urgent_messages":
+      if (request?.kind === "outbox_entry") confirmEntry(context, request.nonce);
+      return onUrgentMessages(context, frame);
     case "mentioned":
       return onMentioned(context, frame);
     case "directory":
@@ -219,6 +232,7 @@ function onDisconnect(context: UpdateContext, frame: Frame<"disconnect">): void 
     for (const { name } of [...state.rooms]) if (isPrivate(name)) loseRoom(context, name, frame.message);
     // Search results and mentions also come from private rooms that are not open here.
     state.search.results = state.search.results.filter(({ room }) => !isPrivate(room));
+    forgetCallsIn(state.calls, isPrivate);
     state.lossCount++;
   }
   // After `banned` and `kicked`, the page must not reconnect by itself. `banned`: an administrator has removed the

@@ -6,7 +6,7 @@ import { retryNow } from "./session/connection";
 import { retryEntry } from "./messages/outbox";
 import { openRoom } from "./rooms/rooms";
 import { MY_UID, TestClient, wireMessage } from "./testClient";
-import { COMMANDS } from "./commands/slashCommands";
+import { COMMANDS } from "./commands/commandTable";
 
 const MUTED = {
   type: "error",
@@ -163,18 +163,16 @@ describe("the commands of administrators", () => {
     expect(names).not.toContain("/unmute");
   });
 
-  test("/close makes an open room private, but not the lobby, and closes a conversation", () => {
+  test("/close leaves a room or closes a conversation, also for an administrator", () => {
     const client = TestClient.inLobby();
-    client.submitText("/close", "n1");
-    expect(client.lobby.note?.text).toContain("Everybody begins in the lobby");
-    client.run(openRoom, "ops");
-    client.submitText("/close", "n2");
-    expect(client.state.overlay.kind).toBe("none");
     client.receive({ type: "rank", rank: "administrator" });
-    client.submitText("/close", "n3");
-    expect(client.state.overlay).toEqual({ kind: "close_room", room: "ops" });
-    client.run(openRoom, "@bob");
-    client.submitText("/close", "n4");
-    expect(client.state.rooms.map(({ name }) => name)).toEqual(["lobby", "ops"]);
+    for (const room of ["ops", "@bob"]) {
+      client.run(openRoom, room);
+      client.submitText("/close", room);
+      expect([client.state.overlay.kind, client.state.rooms.map(({ name }) => name)]).toEqual([
+        "none",
+        ["lobby"],
+      ]);
+    }
   });
 });

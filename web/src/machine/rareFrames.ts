@@ -11,12 +11,24 @@ import { openInBackground } from "./rooms/roomNotices";
 import { onTeam } from "./session/team";
 import { findOrAddRoom, isWatched, nodeTime, signedName, isActiveTab } from "./model/state";
 import type { UpdateContext } from "./model/updateContext";
+import { onPreferences } from "./attention/preferences";
+import { onUncalled } from "./messages/messages";
 
 export function onRareFrame(context: UpdateContext, frame: ServerFrame): void {
   switch (frame.type) {
     case "notify":
       if (context.state.isMember) onNotifySettings(context, frame);
       return onAlertSettings(context, frame);
+    case "preferences":
+      return onPreferences(context, frame);
+    case "groups":
+      context.state.calls.groups = frame.groups;
+      return;
+    case "uncalled":
+      return onUncalled(context, frame);
+    case "saved_changed":
+      context.state.calls.savedChanges++;
+      return;
     case "team":
       return onTeam(context, frame);
     case "signed_in":

@@ -5,6 +5,7 @@ import { changeDraft } from "./messages/composer";
 import { submitComposer } from "./commands/slashCommands";
 import type { Effect, Action, Handler } from "./model/actionTypes";
 import {
+  emptyLists,
   findRoom,
   initialState,
   type OutboxEntry,
@@ -16,6 +17,18 @@ import { update } from "./update";
 
 export const ORIGIN = "n1-aaaa2222";
 export const MY_UID = "meuid2345678";
+
+/** The requests of a start that a node of version 0.2.0 does not know. */
+const NEWER_REQUESTS = [
+  "unread",
+  "directory",
+  "notify",
+  "team",
+  "preferences",
+  "groups",
+  "followed_threads",
+  "urgent_messages",
+];
 
 export class TestClient {
   readonly state = initialState();
@@ -37,7 +50,7 @@ export class TestClient {
       foldsReplies: false,
       activeTab: null,
       notify: "off",
-      lists: { muted: [], ignored: [], keywords: [], unsent: [], owner: [] },
+      lists: emptyLists(),
       outbox: [],
       drafts: new Map(),
     };
@@ -91,7 +104,7 @@ export class TestClient {
   /** Like `signIn`, at a node of version 0.2.0. The result lacks the requests that such a node refuses. */
   connect(): ClientFrame[] {
     const sent = this.signIn();
-    const isNewer = ({ type }: ClientFrame) => ["unread", "directory", "notify", "team"].includes(type);
+    const isNewer = ({ type }: ClientFrame) => NEWER_REQUESTS.includes(type);
     for (const { re = 0 } of sent.filter(isNewer))
       this.receive({ type: "error", re, code: "unknown_type", message: "unknown type" });
     return [...sent.filter((frame) => !isNewer(frame)), ...this.takeSent()];

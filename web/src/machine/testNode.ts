@@ -1,6 +1,6 @@
 /** Plays a node that counts unread messages: it answers the page's requests from what a test has set. */
 import type { ClientFrame, Frame, ServerFrame, WireMessage } from "../protocol/frames";
-import type { Person, RoomUnread } from "../protocol/generated";
+import type { Person, RoomUnread, ThreadState, UrgentMessage, UserPreferences } from "../protocol/generated";
 import { findRoom, type Room, type SavedState } from "./model/state";
 import { ORIGIN, roomFrame, TestClient } from "./testClient";
 
@@ -16,6 +16,9 @@ export class TestNode {
   messages: WireMessage[] = [];
   /** The names in the list of rooms. */
   openRooms: string[] = [];
+  threads: ThreadState[] = [];
+  urgent: UrgentMessage[] = [];
+  preferences: UserPreferences = { favourites: [], muted: [], bare_names: true, urgent_when_quiet: true };
   /** Answers a request in place of the default. */
   respond: (frame: ClientFrame) => ServerFrame | undefined = () => undefined;
 
@@ -69,6 +72,20 @@ export class TestNode {
         const page = messages.slice(0, end).filter(({ ts }) => ts > ("after" in frame ? frame.after : 0));
         return { type: "history", room: frame.room, messages: page, more: false };
       }
+      case "followed_threads":
+        return { type: "followed_threads", threads: this.threads.filter(({ unread }) => unread > 0) };
+      case "urgent":
+      case "urgent_messages":
+        return { type: "urgent_messages", messages: this.urgent };
+      case "preferences": {
+        const { room = "", muted, favourite } = frame;
+        const set = (rooms: string[], on?: boolean) =>
+          on === undefined ? rooms : [...rooms.filter((other) => other !== room), ...(on ? [room] : [])];
+        this.preferences.muted = set(this.preferences.muted, muted);
+        this.preferences.favourites = set(this.preferences.favourites, favourite);
+        return { type: "preferences", ...this.preferences };
+      }
+      case "read_up_to":
       case "add_member":
       case "mark_read":
       case "mark_unread":

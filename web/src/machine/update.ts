@@ -30,6 +30,9 @@ import { UpdateContext } from "./model/updateContext";
 import { followVisibility } from "./session/hiddenPage";
 import { startPage } from "./session/startPage";
 import { requestStaleCounts } from "./rooms/unreadCounts";
+import { sendDueChange } from "./attention/preferences";
+import { saveHeldRoom } from "./attention/reading";
+import { requestStaleThreads } from "./threads/following";
 
 export function update(state: State, action: Action, moment: Moment): Effect[] {
   const context = new UpdateContext(state, moment);
@@ -37,7 +40,10 @@ export function update(state: State, action: Action, moment: Moment): Effect[] {
   noticeSleep(context);
   handleAction(context, action);
   requestStaleCounts(context);
+  requestStaleThreads(context);
   requestDueRooms(context);
+  sendDueChange(context);
+  saveHeldRoom(context);
   followVisibility(context);
   return context.effects;
 }

@@ -1,6 +1,6 @@
 import { readFileSync } from "node:fs";
 import { describe, expect, test } from "vitest";
-import { colourClass, createPalette } from "./colour";
+import { colourClass } from "./colour";
 
 type Colour = [number, number, number];
 
@@ -72,12 +72,4 @@ test("a user always gets the same colour, and `styles.css` has a class for each 
   expect(classes.size).toBe(20);
   expect(css).toContain('@source inline("text-author-{0..19}")');
   for (const name of classes) expect(css).toContain(`${name.replace("text-", "--color-")}:`);
-});
-
-test("twenty people who are seen together get twenty colours, and keep them", () => {
-  const uids = Array.from({ length: 20 }, (_, i) => `user${i}`);
-  const palette = createPalette(uids.slice(0, 5));
-  const classes = uids.map(palette);
-  expect(new Set(classes).size).toBe(20);
-  expect([palette("late"), ...uids.map(palette)]).toEqual([colourClass("late"), ...classes]);
 });

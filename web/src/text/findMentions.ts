@@ -83,3 +83,8 @@ export function mentionedName(run: string): string {
   );
   return end < 0 ? run : chars.slice(0, end).join("");
 }
+
+/** Returns whether the name in this range begins a line, and a colon or a comma follows it. */
+export function isAddress(text: string, { from, to }: { from: number; to: number }): boolean {
+  return (from === 0 || text[from - 1] === "\n") && /[:,]/.test(text[to] ?? "");
+}

@@ -1,5 +1,5 @@
 /** Converts Markdown to plain text for one-line excerpts, and provides the whole-word matcher for mentions. */
-import { findMentions } from "./findMentions";
+import { findMentions, isAddress } from "./findMentions";
 import { sanitizeText } from "./sanitize";
 import type { Inline } from "./inlineMarkdown";
 import { parseMarkdown, type Block, type ListItem } from "./markdown";
@@ -65,4 +65,11 @@ export function mentionsName(text: string, name: string): boolean {
   const hasMention = (piece: string) => findMentions(piece, name).length > 0;
   // Checks the raw text first. This is cheap, and most messages then need no parsing.
   return hasMention(text) && mentionableTexts(parseMarkdown(sanitizeText(text))).some(hasMention);
+}
+
+/** Returns whether a line of the text begins with the name and a colon or a comma, outside code and links. */
+export function addressesName(text: string, name: string): boolean {
+  if (findMentions(text, name).length === 0) return false;
+  const prose = mentionableTexts(parseMarkdown(sanitizeText(text))).join("\n");
+  return findMentions(prose, name).some((range) => isAddress(prose, range));
 }

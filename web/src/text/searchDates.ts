@@ -12,11 +12,11 @@ const SEARCH_TS_MIN = 1_000_000_000_000;
 const TIME_OF_DAY = String.raw`\d{1,2}(?::\d{1,2}){1,2}`;
 
 /**
- * Matches one token of a query: a quoted phrase, a word, or a `before:` or `after:` filter with its value. The value is
+ * Matches one token of a query: a quoted phrase, a word, or a `before:`, `after:` or `on:` filter with its value. The value is
  * a quoted text, a date followed by a time, or a word.
  */
 const QUERY_PART = new RegExp(
-  String.raw`(before:|after:)(?:["“”„]([^"“”„]*)(?:["“”„]|$)|([^\s:"“”„][^\s:]*\s+${TIME_OF_DAY})(?!\S)|(\S*))|["“”„][^"“”„]*(?:["“”„]|$)|[^\s"“”„]+`,
+  String.raw`(before:|after:|on:)(?:["“”„]([^"“”„]*)(?:["“”„]|$)|([^\s:"“”„][^\s:]*\s+${TIME_OF_DAY})(?!\S)|(\S*))|["“”„][^"“”„]*(?:["“”„]|$)|[^\s"“”„]+`,
   "gi",
 );
 
@@ -26,8 +26,8 @@ const DATE_TIME = new RegExp(
 );
 
 /**
- * Replaces the dates and times after `before:` and `after:` with microseconds since the epoch. Invalid dates stay as
- * typed, so that the server refuses them.
+ * Replaces the dates and times after `before:` and `after:` with microseconds since the epoch, and `on:` with
+ * both. Invalid dates stay as typed, so that the server refuses them.
  */
 export function resolveSearchDates(query: string, nowMs: number): string {
   return query.replace(
@@ -38,8 +38,11 @@ export function resolveSearchDates(query: string, nowMs: number): string {
       const at = parseDateTime(phrase ?? word ?? "", nowMs);
       if (at === null) return phrase === undefined ? typed : `${filter}"${phrase}"`;
       // The server's `after:` is exclusive. Subtracting one microsecond makes it include the typed moment itself.
-      const bound = at * 1000 - Number(/^a/i.test(filter));
-      return filter + Math.max(SEARCH_TS_MIN, Math.min(Number.MAX_SAFE_INTEGER, bound));
+      if (!/^o/i.test(filter)) return filter + clamp(at * 1000 - Number(/^a/i.test(filter)));
+      const day = new Date(at);
+      const midnight = (days: number) =>
+        new Date(day.getFullYear(), day.getMonth(), day.getDate() + days).getTime() * 1000;
+      return `after:${clamp(midnight(0) - 1)} before:${clamp(midnight(1))}`;
     },
   );
 }
@@ -65,5 +68,7 @@ function parseDateTime(text: string, nowMs: number): number | null {
     return null;
   return new Date(year, month - 1, day, hour, minute, second).getTime();
 }
+
+const clamp = (ts: number): number => Math.max(SEARCH_TS_MIN, Math.min(Number.MAX_SAFE_INTEGER, ts));
 
 const pad = (number: number): string => `${number}`.padStart(2, "0");

@@ -6,7 +6,7 @@ export interface Segment {
 }
 
 /** Matches filters such as `from:alice`. They restrict a search, and are not words to highlight. */
-const FILTER = /^(?:from|room|in|before|after):/i;
+const FILTER = /^(?:from|room|in|before|after|on|has):/i;
 const EXCERPT_CHARS_MAX = 280;
 /** How many characters an excerpt of a message keeps before the first match. */
 const LEAD_CHARS = 60;

@@ -7,7 +7,7 @@ import { isUnspaced } from "./letters";
 /** The server refuses a longer query. */
 const QUERY_CHARS_MAX = 1000;
 
-const FILTER = /^(?:from|room|in|before|after):/i;
+const FILTER = /^(?:from|room|in|before|after|on|has):/i;
 /** The server refuses a `*` behind fewer than two letters. */
 const LAST_LETTERS = /[\p{Alphabetic}\p{N}]{2}$/u;
 

@@ -11,6 +11,8 @@ const timeFormat = format({ hour: "2-digit", minute: "2-digit" });
 const fullFormat = format({ dateStyle: "full", timeStyle: "medium" });
 const dayFormat = format({ weekday: "long", day: "numeric", month: "long" });
 const dateFormat = format({ day: "numeric", month: "long", year: "numeric" });
+const shortDayFormat = format({ day: "numeric", month: "short" });
+const shortDateFormat = format({ dateStyle: "medium" });
 
 const DAY_MS = 86_400_000;
 const MINUTE_MS = 60_000;
@@ -57,9 +59,10 @@ export function momentText(ms: number, nowMs: number): string {
   return dayNumber(ts) === dayNumber(now) ? clock : `${dayName(ts, nowMs)}, ${clock}`;
 }
 
-export function dayName(ts: number, nowMs: number): string {
+export function dayName(ts: number, nowMs: number, isShort = false): string {
   const ago = dayNumber(nowMs * 1000) - dayNumber(ts);
   if (ago === 0) return "Today";
   if (ago === 1) return "Yesterday";
+  if (isShort) return (ago < 300 ? shortDayFormat : shortDateFormat).format(localClockMs(ts));
   return (ago < 300 ? dayFormat : dateFormat).format(localClockMs(ts));
 }

@@ -8,15 +8,9 @@ import { ChatPage } from "./ChatPage";
 import { ChatContext } from "./context";
 import { SignInPage } from "./account/SignInPage";
 import { Toasts } from "./parts/Toasts";
-import { linkedMessage } from "../text/messageLink";
+import { keepHistory } from "./history";
 import { showAppName } from "../browser/appName";
 import { showAppBadge, showUnreadBadge } from "./status/badge";
-
-/**
- * The delay between opening a room and writing its name into the URL. Changing the URL is slow in Chromium, which even
- * fetches the page's icon again. So the page renders the room first.
- */
-const ADDRESS_WAIT_MS = 100;
 
 /** The page's background colours, as in `--color-paper` in `styles.css`. The browser's toolbar gets the same colour. */
 const THEME_COLOURS = { light: "#ffffff", dark: "#17181b" };
@@ -48,28 +42,7 @@ export function App(props: { chat: Chat }): JSX.Element {
     }),
   );
   createEffect(() => showAppName(state.teamName));
-  let knownHash = location.hash;
-  addEventListener("hashchange", () => (knownHash = location.hash));
-  createEffect(() => {
-    const room = state.current;
-    if (room === "") return;
-    const timer = setTimeout(() => {
-      const address = `#${encodeURIComponent(room)}`;
-      const { hash } = location;
-      // Writing the URL would cancel a Back or Forward navigation in progress, so the page skips the write in two
-      // cases:
-      // - The URL already names the room. The user may have just pressed Back, and be pressing it again.
-      // - The URL has changed, but `hashchange` has not fired yet. The user is already going to another room.
-      if (hash === address || (hash !== "" && hash !== knownHash)) return;
-      // A change of room adds a history entry, so that the Back button leads to the previous room. No entry is added
-      // for the first room, after a link to a message, or if the new URL differs only in letter case.
-      const isStep =
-        hash !== "" && linkedMessage(hash) === null && hash.toLowerCase() !== address.toLowerCase();
-      history[isStep ? "pushState" : "replaceState"](null, "", address);
-      knownHash = location.hash;
-    }, ADDRESS_WAIT_MS);
-    onCleanup(() => clearTimeout(timer));
-  });
+  keepHistory(props.chat);
   return (
     <ChatContext.Provider value={{ ...props.chat, systemDark }}>
       <Show

@@ -16,7 +16,7 @@ import { Toasts } from "./parts/Toasts";
 import { onRoomCovered } from "../machine/attention/unread";
 import { openMessageLink } from "../machine/rooms/jump";
 import { linkedMessage } from "../text/messageLink";
-import { keepColoursApart } from "./parts/colours";
+import { UrgentBar } from "./calls/urgent";
 import { watchAlerts } from "../browser/alerts";
 import { NoRoom } from "./rooms/NoRoom";
 import { NotifyOffer } from "./notifications/NotifyOffer";
@@ -30,7 +30,6 @@ export function ChatPage(): JSX.Element {
   const chat = useChat();
   const { state, run } = chat;
   listenForKeys(chat);
-  keepColoursApart(state);
   onMount(() => watchAlerts(chat));
   const room = createMemo(() => currentRoom(state));
   let opener: Element | null = null;
@@ -40,9 +39,7 @@ export function ChatPage(): JSX.Element {
     if (state.drawer !== "none") {
       if (previous === "none") opener = document.activeElement;
       document
-        .querySelector<HTMLElement>(
-          `[data-drawer="${state.drawer}"] a, [data-drawer="${state.drawer}"] button`,
-        )
+        .querySelector<HTMLElement>(`[data-drawer="${state.drawer}"] button:not([aria-pressed])`)
         ?.focus();
     } else if (previous !== "none" && opener instanceof HTMLElement) {
       const back = opener;
@@ -87,9 +84,18 @@ export function ChatPage(): JSX.Element {
           onClick={closeDrawer}
         />
       </Show>
+      <button
+        class="fixed top-2 left-2 z-40 rounded-lg bg-accent px-3 py-2 font-semibold text-accent-ink not-focus:sr-only"
+        onClick={() => run((context) => context.addEffect({ type: "focus_composer", evenOnPhones: true }))}
+      >
+        Skip to writing
+      </button>
       <RoomsPanel />
       <div class="flex min-w-0 flex-1 flex-col">
         <main class="contents" inert={state.drawer !== "none" || isCovered()}>
+          <Show when={!isCovered()}>
+            <UrgentBar />
+          </Show>
           <Show when={room()} keyed fallback={<NoRoom />}>
             {(open) => (
               <>

@@ -31,6 +31,10 @@ import { AddPeopleDialog, ConversationDialog } from "./people/pickPeopleDialogs"
 import { NotificationsDialog } from "./notifications/NotificationsDialog";
 import { JoinRoomDialog } from "./rooms/JoinRoomDialog";
 import { TeamDialog } from "./team/TeamDialog";
+import { PictureDialog } from "./account/PictureDialog";
+import { GroupsDialog } from "./calls/GroupsDialog";
+import { PersonCard } from "./people/PersonCard";
+import { RemindDialog } from "./saved/RemindDialog";
 
 export function Dialogs(): JSX.Element {
   const { state } = useChat();
@@ -47,6 +51,14 @@ function dialogFor(overlay: Overlay): JSX.Element {
       return <SettingsDialog />;
     case "notifications":
       return <NotificationsDialog />;
+    case "person":
+      return <PersonCard name={overlay.name} uid={overlay.uid} />;
+    case "picture":
+      return <PictureDialog />;
+    case "groups":
+      return <GroupsDialog />;
+    case "remind":
+      return <RemindDialog id={overlay.id} />;
     case "commands":
       return <CommandsDialog />;
     case "join_room":

@@ -1,28 +1,16 @@
-/** Chooses the panel beside the room for `state.panel`. */
-import { Match, Switch, type JSX } from "solid-js";
-import { currentRoom } from "../machine/model/state";
-import { MentionsPanel } from "./catchUp/MentionsPanel";
+/** The panel beside the room: the open thread, or a list whose code the page loads when the user first opens one. */
+import { Show, type JSX } from "solid-js";
 import { useChat } from "./context";
-import { FilesPanel } from "./files/FilesPanel";
-import { PinsPanel } from "./threads/PinsPanel";
+import { lazyView } from "./lazyView";
 import { ThreadPanel } from "./threads/ThreadPanel";
+
+const ListPanels = lazyView(() => import("./ListPanels").then((part) => part.ListPanels));
 
 export function Panels(): JSX.Element {
   const { state } = useChat();
   return (
-    <Switch>
-      <Match when={state.panel === "mentions"}>
-        <MentionsPanel />
-      </Match>
-      <Match when={state.panel === "pins" && currentRoom(state)} keyed>
-        {(room) => <PinsPanel room={room} />}
-      </Match>
-      <Match when={state.panel === "files" && currentRoom(state)} keyed>
-        {(room) => <FilesPanel room={room} />}
-      </Match>
-      <Match when={state.thread} keyed>
-        {(thread) => <ThreadPanel thread={thread} />}
-      </Match>
-    </Switch>
+    <Show when={state.thread} keyed fallback={<ListPanels />}>
+      {(thread) => <ThreadPanel thread={thread} />}
+    </Show>
   );
 }

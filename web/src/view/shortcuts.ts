@@ -42,6 +42,8 @@ export function listenForKeys({ state, run }: ViewContext): void {
     else if (isCommandKey && key === ",") toggle("settings");
     else if (!isUnderDialog() && event.altKey && event.shiftKey && event.code === "KeyM")
       run(setPanel, state.panel === "mentions" ? "none" : "mentions");
+    else if (!isUnderDialog() && event.altKey && event.shiftKey && event.code === "KeyT")
+      run(setPanel, state.panel === "threads" ? "none" : "threads");
     else if (!isUnderDialog() && event.altKey && event.shiftKey && event.code === "KeyN") run(openNextUnread);
     else if (!isUnderDialog() && event.shiftKey && key === "escape") run(markAsRead);
     else if (direction !== 0 && event.altKey && !event.ctrlKey && !event.metaKey && !isUnderDialog())

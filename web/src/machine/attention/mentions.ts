@@ -1,7 +1,7 @@
 /** Tells which messages call the user, by the node's rules. */
 import type { WireMessage } from "../../protocol/frames";
 import { IGNORED_MAX } from "../../protocol/limits";
-import { mentionsName } from "../../text/plainText";
+import { addressesName, mentionsName } from "../../text/plainText";
 import { isConversation, mentionCount, ownNames, type ListName, type Room, type State } from "../model/state";
 import type { UpdateContext } from "../model/updateContext";
 
@@ -13,11 +13,29 @@ export function unseenCount({ rooms }: State): number {
   return rooms.reduce((sum, room) => sum + mentionCount(room), 0);
 }
 
-/** Returns whether a message replies to the user, or has the user's name, former name, a keyword or a group mention. */
+/** Returns the user's groups, each with its `@`. */
+export function ownGroups({ calls, me }: State): string[] {
+  return calls.groups
+    .filter(({ members }) => members.some(({ uid }) => uid === me?.uid))
+    .map(({ name }) => `@${name}`);
+}
+
+/** Returns whether a message replies to the user, or has one of the user's names, groups or keywords, or calls the room. */
 export function callsUser(state: State, text = "", replyTo?: string | null): boolean {
   if (state.me && replyTo?.startsWith(`${state.me.uid}.`)) return true;
-  const words = [...ownNames(state), ...state.lists.keywords, ...(text.includes("@") ? GROUP_MENTIONS : [])];
-  return words.some((word) => mentionsName(text, word));
+  const names = ownNames(state);
+  const signed = text.includes("@")
+    ? [...names.map((name) => `@${name}`), ...ownGroups(state), ...GROUP_MENTIONS]
+    : [];
+  return (
+    names.some((name) => (state.calls.bareNames ? mentionsName : addressesName)(text, name)) ||
+    [...signed, ...state.lists.keywords].some((word) => mentionsName(text, word))
+  );
+}
+
+/** Like `callsUser`, for a message that arrives live. A node that knows followed threads tells which replies call. */
+export function callsUserLive(state: State, { text, reply_to }: WireMessage): boolean {
+  return callsUser(state, text, state.calls.isSupported ? null : reply_to);
 }
 
 /** Returns whether an edit may begin or end a mention of the user. `former` is absent if the message is not loaded. */
@@ -31,12 +49,15 @@ export function mayChangeMention(
   if (former === undefined) return room.mentions > 0 || callsUser(state, text);
   // In a message from before the user's membership, a name counts only with its `@`.
   const names = ownNames(state).flatMap((name) => [name, `@${name}`]);
-  const words = [...names, ...state.lists.keywords, ...GROUP_MENTIONS];
-  return words.some((word) => mentionsName(former, word) !== mentionsName(text, word));
+  const words = [...names, ...state.lists.keywords, ...ownGroups(state), ...GROUP_MENTIONS];
+  return (
+    callsUser(state, former) !== callsUser(state, text) ||
+    words.some((word) => mentionsName(former, word) !== mentionsName(text, word))
+  );
 }
 
 export function isMention(state: State, room: Room, message: WireMessage): boolean {
-  return isConversation(room) || callsUser(state, message.text, message.reply_to);
+  return isConversation(room) || callsUserLive(state, message);
 }
 
 /** Matches a uid or a name that the node can read. It refuses a whole request for one that it cannot. */

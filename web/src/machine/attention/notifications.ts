@@ -4,7 +4,7 @@ import { sanitizeLine, sanitizeText } from "../../text/sanitize";
 import { withFileNames } from "../../text/linkLabels";
 import { toOneLine } from "../../text/oneLine";
 import { alertsAt, isSilenced, levelOf } from "./alertRules";
-import { callsUser, isMention } from "./mentions";
+import { callsUser, callsUserLive } from "./mentions";
 import { canBeUnread, isReadingNewest } from "./unread";
 import { advance } from "../model/versionVector";
 import {
@@ -51,21 +51,34 @@ export function alertFor(context: UpdateContext, room: Room, message: WireMessag
   const { state } = context;
   const level = levelOf(state, room.name);
   if (level === "none" || !canBeUnread(state, message)) return;
-  const alerts = alertsAt(level, callsUser(state, message.text, message.reply_to));
+  const isCall = isLive ? callsUserLive(state, message) : callsUser(state, message.text, message.reply_to);
+  const alerts = alertsAt(level, isCall);
   // The sound is also for the other messages of rooms, unless the user has muted them.
   const sounds = state.sound && (alerts || !(isConversation(room) || state.lists.muted.includes(room.name)));
   if (!(alerts || sounds) || isSilenced(state, message.ts)) return;
-  if (alerts) noteAlert(context, room, message);
+  if (alerts) noteAlert(context, room, message, isCall);
   if (!isActiveTab(state)) return;
   const isInView = isWatched(state) && room.name === state.current;
   if (sounds && isLive && (!isInView || isDirect(room.name))) context.addEffect({ type: "play_sound" });
   if (alerts && state.notify === "on" && !isInView) showNotification(context, room, message);
 }
 
+/** Alerts for a reply that the node says has called the user, unless `alertFor` does that for its text or its room. */
+export function alertForReply(context: UpdateContext, room: Room, message: WireMessage): void {
+  const { state } = context;
+  if (levelOf(state, room.name) !== "mentions" || callsUserLive(state, message)) return;
+  if (!canBeUnread(state, message) || isSilenced(state, message.ts)) return;
+  noteAlert(context, room, message, true);
+  if (!isActiveTab(state) || (isWatched(state) && room.name === state.current)) return;
+  // In other rooms, every message has its sound already.
+  if (state.sound && state.lists.muted.includes(room.name)) context.addEffect({ type: "play_sound" });
+  if (state.notify === "on") showNotification(context, room, message);
+}
+
 /** The room's badge is an alert too, so the page notes the message even if it makes no sound and no notification. */
-function noteAlert(context: UpdateContext, room: Room, message: WireMessage): void {
+function noteAlert(context: UpdateContext, room: Room, message: WireMessage, isCall: boolean): void {
   const { alerts } = context.state;
-  if (isMention(context.state, room, message)) alerts.wasCalled = true;
+  if (isCall || isConversation(room)) alerts.wasCalled = true;
   if (alerts.targets.length === 0 || isReadingNewest(context, room)) return;
   const earlier = alerts.shown.find((alert) => alert.room === room.name && !alert.isSeen);
   if (earlier) advance(earlier.since, message.origin, message.seq);

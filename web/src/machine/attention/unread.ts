@@ -8,9 +8,20 @@ import { READ_MARKER_EVERY_MS, SLEEP_MS, UNREAD_MAX } from "../../protocol/limit
 import { isIgnored } from "./ignoring";
 import { isMention } from "./mentions";
 import { findMessage } from "../model/mergeMessages";
-import { currentRoom, findRoom, isDirect, isWatched, recount, type Room, type State } from "../model/state";
+import {
+  currentRoom,
+  findRoom,
+  isDirect,
+  isWatched,
+  recount,
+  type Message,
+  type Room,
+  type State,
+} from "../model/state";
 import { hasPendingRequest, type UpdateContext } from "../model/updateContext";
 import { covers, coversAll, merge } from "../model/versionVector";
+import { recountThreads } from "../model/calls";
+import { isSentMessage } from "../model/timeline";
 
 /** So many of the newest messages are on nearly every screen. */
 const ALWAYS_IN_VIEW = 3;
@@ -26,6 +37,7 @@ export function isReadingNewest({ state }: Pick<UpdateContext, "state">, room: R
     room.phase === "open" &&
     !room.opensAtUnread &&
     !room.isHeldUnread &&
+    !(room.hasJumped && room.unread > 0) &&
     !hasPendingRequest(state, (request) => request.kind === "around" && request.room === room.name)
   );
 }
@@ -79,8 +91,9 @@ export function setCounts(state: State, room: Room, entry: RoomUnread, since: Ve
   room.unread = Math.min(UNREAD_MAX, entry.count + arrivals.length);
   room.mentions = Math.min(UNREAD_MAX, entry.mentions + arrivals.filter((one) => one.isMention).length);
   const first = entry.first?.id ?? arrivals[0]?.id ?? null;
-  // The "New" line of the current room stays after the user has read the room.
-  if (first !== null || room.name !== state.current) room.firstUnread = first;
+  room.oldestUnread = first;
+  // The "New" line of the current room stays while the user reads on, and after they have read the room.
+  if ((first !== null && room.readUpTo === null) || room.name !== state.current) room.firstUnread = first;
 }
 
 /** Marks the room as read if its newest message is in view. */
@@ -96,6 +109,7 @@ export function clearCounts(room: Room): void {
   room.unread = 0;
   room.mentions = 0;
   room.countedFromTs = null;
+  room.readUpTo = null;
   room.newMessagesBelow = 0;
   if (room.arrivals.length > 0) room.arrivals = [];
 }
@@ -103,6 +117,8 @@ export function clearCounts(room: Room): void {
 /** Records that the user has seen all received events of the room. The read marker is sent later. */
 export function recordSeen({ state }: UpdateContext, room: Room): void {
   room.seenEvents = { ...room.since };
+  room.seenId =
+    room.timeline.findLast((item): item is Message => isSentMessage(item) && !item.deleted)?.id ?? null;
   // The `since` of a direct conversation covers only the logs of its loaded messages.
   if (isDirect(room.name) && room.catchUpPages === null) merge(room.seenEvents, room.counted);
   room.readBeforeRequest = state.nextRequestId;
@@ -156,7 +172,15 @@ export function tickReadMarkers(context: UpdateContext): void {
 }
 
 export function sendReadMarker(context: UpdateContext, room: Room): void {
-  if (!room.isReadPending || room.catchUpPages !== null || room.retryJoinAt !== null) return;
+  if (room.catchUpPages !== null || room.retryJoinAt !== null) return;
+  if (room.isReadPending) sendSeenEvents(context, room);
+  if (!room.readUpTo?.isPending) return;
+  room.readUpTo.isPending = false;
+  sendReadUpTo(context, room, room.readUpTo.id);
+}
+
+function sendSeenEvents(context: UpdateContext, room: Room): void {
+  const { calls, foldsReplies } = context.state;
   room.isReadPending = false;
   // Messages that arrived after the user looked away must stay unread. If nothing is unread, the marker also covers
   // later edits and reactions, because other clients count a room as read only if the marker covers everything.
@@ -165,13 +189,31 @@ export function sendReadMarker(context: UpdateContext, room: Room): void {
   if (coversAll(room.readMarker, read)) return;
   room.readSentAt = context.now;
   merge(room.readMarker, read);
+  // `read` would also cover the replies that the room hides.
+  if (foldsReplies && calls.isSupported !== false && room.seenId !== null)
+    return sendReadUpTo(context, room, room.seenId);
   context.request({ type: "read", room: room.name, since: read }, { kind: "other" });
+  recountThreads(calls, room.name);
+}
+
+function sendReadUpTo(context: UpdateContext, room: Room, id: string): void {
+  const { name } = room;
+  room.readSentAt = context.now;
+  const folded = context.state.foldsReplies ? { folded: true } : {};
+  context.ask({ type: "read_up_to", room: name, id, ...folded }, (answer, { state }) => {
+    const room = findRoom(state, name);
+    if (!room || answer?.type !== "error" || answer.code !== "unknown_type") return;
+    state.calls.isSupported = false;
+    room.readMarker = {};
+    room.isReadPending = room.unread === 0;
+  });
 }
 
 /** Applies a read marker from the server: the user has read messages in another client. */
 export function onRead(context: UpdateContext, frame: Frame<"read">): void {
   const room = findRoom(context.state, frame.room);
   if (!room) return;
+  recountThreads(context.state.calls, room.name);
   if (!coversAll(room.readMarker, frame.since)) context.state.alerts.usedElsewhereAt = context.now;
   merge(room.readMarker, frame.since);
   const { source, isAsking } = context.state.counts;

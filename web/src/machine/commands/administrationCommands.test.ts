@@ -2,7 +2,7 @@
 import { describe, expect, test } from "vitest";
 import type { PersonInfo, Rank } from "../../protocol/generated";
 import { TestClient, wireMessage } from "../testClient";
-import { COMMANDS } from "./slashCommands";
+import { COMMANDS } from "./commandTable";
 
 const PEOPLE: PersonInfo[] = [
   { name: "bob", uid: "oldbob", seen: 1 },

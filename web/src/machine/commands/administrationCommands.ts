@@ -69,7 +69,7 @@ export function changeRank(context: UpdateContext, _room: Room, argument: string
 /** Opens the dialog that closes or opens the chat. It preselects the guests who are named after `closed`. */
 export function changeAccess(context: UpdateContext, _room: Room, argument: string): ComposerNote | null {
   if (context.state.rank !== "owner") return warningNote("Only owners make the chat invite-only or open.");
-  if (!/^(open|closed?(\s[^]*)?)?$/.test(argument))
+  if (!/^(open|(closed?|invite-only)(\s[^]*)?)?$/.test(argument))
     return warningNote("Open or closed? /access open, or /access closed with the guests who may stay");
   setOverlay(context, { kind: "access", keep: wordsOf(argument).slice(1) });
   return null;

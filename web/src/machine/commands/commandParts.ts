@@ -2,7 +2,15 @@
  * Functions that all slash commands share. They read a command's arguments, and create the notes in which the composer
  * shows the command's result.
  */
-import { isDirect, type ComposerNote } from "../model/state";
+import { isDirect, type ComposerNote, type Room } from "../model/state";
+import type { UpdateContext } from "../model/updateContext";
+
+export type RunCommand = (
+  context: UpdateContext,
+  room: Room,
+  argument: string,
+  nonce: string,
+) => ComposerNote | null;
 
 /** Converts a typed room name, such as `#Ops`, to the form that the page uses, such as `ops`. */
 export function roomNamed(typed: string): string {

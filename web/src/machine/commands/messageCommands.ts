@@ -5,21 +5,25 @@
 import { linkedMessage } from "../../text/messageLink";
 import { isIgnored } from "../attention/ignoring";
 import { findMessage } from "../model/mergeMessages";
-import type { ComposerNote, Message, Room, State } from "../model/state";
+import { wholeText, type ComposerNote, type Message, type Room, type State } from "../model/state";
 import { isSentMessage } from "../model/timeline";
 import type { UpdateContext } from "../model/updateContext";
 import { markAsUnread } from "../rooms/catchingUp";
 import { openMessageLink } from "../rooms/jump";
 import { pinnedBy, setPinned } from "../threads/pins";
 import { openThread, setFolding } from "../threads/threads";
-import { infoNote, warningNote } from "./commandParts";
-
-type MessageCommand = (
-  context: UpdateContext,
-  room: Room,
-  argument: string,
-  nonce: string,
-) => ComposerNote | null;
+import { infoNote, warningNote, type RunCommand } from "./commandParts";
+import { splitLinks } from "../../text/fileLinks";
+import { parseReminderTime } from "../../text/reminderTime";
+import { clearDraft, deleteMessage, isSentBy, toggleReaction } from "../messages/composer";
+import { startEdit } from "../messages/editing";
+import { goToNewest } from "../messages/history";
+import { addToOutbox } from "../messages/outbox";
+import { forgetMessage, saveMessage } from "../messages/saving";
+import { setOverlay } from "../panels/ui";
+import { requestAnswer } from "../people/accountRequests";
+import { hasName } from "../people/knownPeople";
+import { followThread } from "../threads/following";
 
 export const unread = onMessage((context, { id }) => markAsUnread(context, id));
 export const thread = onMessage((context, { id }) => openThread(context, id));
@@ -31,16 +35,93 @@ export const unpin = onMessage(
   "No pinned message is in view. /pins lists all of them.",
 );
 
+export const follow = onMessage((context, { id }) => followThread(context, id, true));
+export const unfollow = onMessage((context, { id }) => followThread(context, id, false));
+
+export const save = onMessage((context, { id }) =>
+  requestAnswer(context, { type: "saved" }, (answer, context) => {
+    const isSaved = answer.type === "saved" && answer.entries.some(({ message }) => message.id === id);
+    (isSaved ? forgetMessage : saveMessage)(context, id);
+  }),
+);
+
+export const remind = onMessage((context, { id }, _nonce, when) => {
+  const at = parseReminderTime(when, context.now);
+  return at === null
+    ? warningNote("When? /remind 30m, 2h, 3d, tomorrow or 14:00")
+    : saveMessage(context, id, at);
+});
+
+/** Anything but an emoji opens the picker, which finds emoji by their names. */
+export const react = onMessage((context, { id }, nonce, emoji) =>
+  /^[^\sa-z]+$/i.test(emoji)
+    ? toggleReaction(context, id, emoji, nonce)
+    : setOverlay(context, { kind: "emoji", message: id }),
+);
+
+export const reply: RunCommand = (context, room, text, nonce) => {
+  const message = meantMessage(context.state, room, (one) => !isSentBy(one, context.state.me));
+  if (!message || text === "")
+    return warningNote(message ? "With what? /reply TEXT" : "There is no message to reply to.");
+  if (room.threadId === null) goToNewest(context, room);
+  addToOutbox(context, room.name, nonce, { kind: "send", text, replyTo: message.id });
+  return null;
+};
+
+const NOT_WRITTEN = "You have no message here.";
+
+export const edit: RunCommand = (context, room, text, nonce) => {
+  const message = meantMessage(context.state, room, (one) => isSentBy(one, context.state.me));
+  if (!message) return warningNote(NOT_WRITTEN);
+  clearDraft(context, room);
+  if (text === "") startEdit(context, message.id, room.threadId !== null);
+  else {
+    const { links } = splitLinks(message.id, message.text);
+    addToOutbox(context, room.name, nonce, {
+      kind: "edit",
+      id: message.id,
+      text: wholeText({ text, links }),
+    });
+  }
+  return null;
+};
+
+/** Deletes the user's last message or, after a second Enter, all loaded messages of the person who last had a name. */
+export const deleteMessages: RunCommand = (context, room, name, nonce) => {
+  if (name === "") {
+    const own = meantMessage(context.state, room, (one) => isSentBy(one, context.state.me));
+    if (own) deleteMessage(context, own.id, nonce);
+    return own ? null : warningNote(NOT_WRITTEN);
+  }
+  const messages = room.timeline.filter(isSentMessage).filter(({ deleted }) => !deleted);
+  const author = messages.findLast(({ from }) => hasName({ name: from }, name))?.uid;
+  const theirs = messages.filter(({ uid }) => uid === author);
+  if (theirs.length === 0)
+    return warningNote(`${name} has written nothing here. /delete alone deletes your last message.`);
+  const question = `Delete ${theirs.length === 1 ? "1 message" : `${theirs.length} messages`} of ${name} for good? Enter again does it.`;
+  if (room.note?.text !== question) return warningNote(question);
+  theirs.forEach(({ id }, at) => deleteMessage(context, id, `${nonce}${at}`));
+  return null;
+};
+
+/** Returns a command that acts on each failed message of the room. */
+export function onFailed(act: (context: UpdateContext, nonce: string) => void): RunCommand {
+  return (context, { name }) => {
+    const failed = context.state.outbox.filter(({ room, problem }) => room === name && problem !== null);
+    for (const { nonce } of failed) act(context, nonce);
+    return failed.length > 0 ? null : warningNote("No message has failed here.");
+  };
+}
+
 function onMessage(
-  act: (context: UpdateContext, message: Message, nonce: string) => void,
+  act: (context: UpdateContext, message: Message, nonce: string, argument: string) => ComposerNote | void,
   fits: (message: Message) => boolean = () => true,
   problem = "There is no message here.",
-): MessageCommand {
-  return (context, room, _argument, nonce) => {
+): RunCommand {
+  return (context, room, argument, nonce) => {
     const message = meantMessage(context.state, room, fits);
     if (!message) return warningNote(problem);
-    act(context, message, nonce);
-    return null;
+    return act(context, message, nonce, argument) ?? null;
   };
 }
 
@@ -54,15 +135,22 @@ function meantMessage(state: State, room: Room, fits: (message: Message) => bool
 }
 
 export function replies(context: UpdateContext, _room: Room, argument: string): ComposerNote | null {
-  if (argument !== "fold" && argument !== "show") return warningNote("/replies fold, or /replies show");
-  setFolding(context, argument === "fold");
+  if (!["fold", "show", ""].includes(argument)) return warningNote("/replies fold, or /replies show");
+  setFolding(context, argument === "" ? !context.state.foldsReplies : argument === "fold");
   return infoNote(
-    argument === "fold" ? "Replies are shown only in their threads." : "Replies are shown in the room.",
+    context.state.foldsReplies
+      ? "Replies are shown only in their threads."
+      : "Replies are shown in the room.",
   );
 }
 
-export function openLink(context: UpdateContext, _room: Room, argument: string): ComposerNote | null {
-  const id = linkedMessage(argument);
+export function openLink(context: UpdateContext, room: Room, argument: string): ComposerNote | null {
+  const text = argument || (meantMessage(context.state, room, () => true)?.text ?? "");
+  const id =
+    text
+      .split(/\s+/)
+      .map(linkedMessage)
+      .find((one) => one !== null) ?? null;
   if (id === null) return warningNote("That is no link to a message. /open LINK");
   openMessageLink(context, id);
   return null;

@@ -5,12 +5,12 @@ import { changeNotifySetting } from "../attention/notifySettings";
 import { findRoom, type ComposerNote, type Room } from "../model/state";
 import type { UpdateContext } from "../model/updateContext";
 import * as changes from "../panels/notifyChanges";
-import { keywordsProblem } from "../panels/settings";
+import { keywordsProblem, setCallPreference } from "../panels/settings";
 import { setOverlay } from "../panels/ui";
 import { infoNote, warningNote, wordsOf } from "./commandParts";
 
 const USAGE =
-  "/notify all|mentions|none, words WORD…, ntfy URL [TOKEN], mail ADDRESS, code CODE, text NUMBER all|open|none, off NUMBER, or test";
+  "/notify all|mentions|none, words WORD…, names on|off, urgent on|off, ntfy URL [TOKEN], mail ADDRESS, code CODE, text NUMBER all|open|none, off NUMBER, or test";
 const WHICH_TARGET = "Which one? /notify lists them with their numbers.";
 
 export function notify(context: UpdateContext, room: Room, argument: string): ComposerNote | null {
@@ -21,6 +21,7 @@ export function notify(context: UpdateContext, room: Room, argument: string): Co
     return null;
   }
   if (setting === "words") return setKeywords(context, wordsOf(words.join(" ")));
+  if (setting === "names" || setting === "urgent") return setCalling(context, setting, words.join(" "));
   if ((setting === "all" || setting === "mentions" || setting === "none") && words.length === 0)
     return noteOf(room, "", (report) => changes.setLevel(context, room.name, setting, report));
   return changeTargets(context, room, setting, words);
@@ -63,6 +64,19 @@ function changeTargets(
     default:
       return warningNote(USAGE);
   }
+}
+
+function setCalling(context: UpdateContext, setting: "names" | "urgent", word: string): ComposerNote | null {
+  const { bareNames, urgentWhenQuiet } = context.state.calls;
+  const isNames = setting === "names";
+  const on = word === "" ? (isNames ? bareNames : urgentWhenQuiet) : word === "on";
+  const text = isNames
+    ? `Your name without @ ${on ? "calls" : "does not call"} you within a sentence.`
+    : `Urgent messages ${on ? "notify" : "do not notify"} you in quiet hours and pauses.`;
+  if (word === "") return infoNote(text);
+  if (word !== "on" && word !== "off") return warningNote(`/notify ${setting} on, or off`);
+  setCallPreference(context, isNames ? "bare_names" : "urgent_when_quiet", on, text);
+  return null;
 }
 
 function setKeywords(context: UpdateContext, words: string[]): ComposerNote {

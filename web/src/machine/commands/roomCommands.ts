@@ -1,14 +1,12 @@
 /** The slash commands for private rooms, and those with which administrators mute and rename people. */
-import { requestAnswer } from "../people/accountRequests";
+import { requestAnswer, requestWithToast } from "../people/accountRequests";
 import { hasName } from "../people/knownPeople";
 import { canClose, isManager } from "../people/personActions";
 import { resolveUser } from "../people/personLookup";
 import { renameMember } from "../people/renaming";
-import { leaveRoom } from "../rooms/rooms";
 import { momentText } from "../../text/time";
-import { roomNamed, warningNote, wordsOf } from "./commandParts";
+import { warningNote, wordsOf } from "./commandParts";
 import {
-  findRoom,
   isDirect,
   isGroup,
   isPrivate,
@@ -47,6 +45,16 @@ export function expel(context: UpdateContext, room: Room, argument: string): Com
   return null;
 }
 
+export function makeManager(context: UpdateContext, room: Room, name: string): ComposerNote | null {
+  const problem = memberProblem(context, room);
+  if (problem !== null) return warningNote(problem);
+  const member = room.members.find((one) => hasName(one, name));
+  if (!member) return warningNote(name === "" ? "Whom? /manager NAME" : `${name} is not in ${room.name}.`);
+  const frame = { type: "member", room: room.name, user: `=${member.uid}`, on: true, manager: true } as const;
+  requestWithToast(context, frame, `${member.name} is a moderator of ${room.name} now.`);
+  return null;
+}
+
 /** Returns the reason why the user cannot add or remove members of this room, or null if the user can. */
 function memberProblem({ state }: UpdateContext, room: Room): string | null {
   if (isDirect(room.name))
@@ -68,18 +76,10 @@ export function makePrivate(context: UpdateContext, room: Room, argument: string
   return openCloseDialog(context, room, names.length > 0 ? { names } : {});
 }
 
-export function closeRoom(context: UpdateContext, commandRoom: Room, argument: string): ComposerNote | null {
-  const room = argument === "" ? commandRoom : findRoom(context.state, roomNamed(argument));
-  if (!room) return warningNote(`You are not in ${argument}.`);
-  if (!isDirect(room.name)) return openCloseDialog(context, room);
-  leaveRoom(context, room.name);
-  return null;
-}
-
 function openCloseDialog(
   context: UpdateContext,
   room: Room,
-  choice: { names?: string[] } = {},
+  choice: { names?: string[] },
 ): ComposerNote | null {
   if (isPrivate(room.name))
     return warningNote(`${room.name} is private already. /leave closes it on this page.`);

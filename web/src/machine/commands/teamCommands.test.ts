@@ -4,6 +4,7 @@ import { titleOf } from "../model/state";
 import { openRoom } from "../rooms/rooms";
 import { newMessageFrame, wireMessage } from "../testClient";
 import { BOB, entry, LENA, notifyFrame, only, TestNode } from "../testNode";
+import { emptyLists } from "../model/state";
 
 function started(): TestNode {
   const node = new TestNode();
@@ -62,7 +63,7 @@ test("the settings that a browser has kept go to a node that has none", () => {
   const node = new TestNode();
   node.respond = (frame) => (frame.type === "notify" && !frame.words ? notifyFrame() : undefined);
   const sent = node.start({
-    lists: { muted: [], ignored: ["bob", "stranger"], keywords: ["oncall"], unsent: [], owner: [] },
+    lists: { ...emptyLists(), ignored: ["bob", "stranger"], keywords: ["oncall"] },
   });
   expect(only("notify", sent).at(-1)).toMatchObject({ words: ["oncall"], ignore: ["=bob"] });
 });
@@ -90,5 +91,5 @@ test("only guests make lines when they come and go", () => {
 test("/whois knows a member who is offline", () => {
   const { client } = started();
   client.submitText("/whois @Bob", "n1");
-  expect(client.lobby.note?.text).toBe("bob: offline");
+  expect(client.state.overlay).toEqual({ kind: "person", name: "bob", uid: "bob" });
 });

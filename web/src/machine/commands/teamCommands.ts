@@ -3,14 +3,7 @@ import type { ClientFrame } from "../../protocol/frames";
 import { saveDraft } from "../messages/drafts";
 import { goToNewest } from "../messages/history";
 import { addToOutbox } from "../messages/outbox";
-import {
-  findRoom,
-  isConversation,
-  isPrivate,
-  presenceText,
-  type ComposerNote,
-  type Room,
-} from "../model/state";
+import { findRoom, isConversation, isPrivate, type ComposerNote, type Room } from "../model/state";
 import type { UpdateContext } from "../model/updateContext";
 import { setOverlay } from "../panels/ui";
 import { requestAnswer } from "../people/accountRequests";
@@ -18,7 +11,7 @@ import { hasName, knownPeople } from "../people/knownPeople";
 import { addMembers } from "../people/roomMembers";
 import { showConversation } from "../rooms/conversations";
 import { openRoom } from "../rooms/rooms";
-import { onDirectoryChanged } from "../session/directory";
+import { onDirectoryChanged, setPicture } from "../session/directory";
 import { infoNote, warningNote, wordsOf } from "./commandParts";
 import { takeReusedNameWarning } from "./reusedNames";
 import { addPeople } from "./roomCommands";
@@ -38,7 +31,7 @@ export function message(
   // `/msg ivo, lena is late` may be meant for ivo alone.
   if (/,\s/.test(list) && (text !== "" || names.some((name) => !state.directory.byName(name))))
     return warningNote("Write the names without spaces between them: /msg NAME,NAME [TEXT]");
-  const [name] = names;
+  const [name = state.calls.isSupported ? state.me?.name : undefined] = names;
   if (name === undefined) return warningNote("That is you.");
   const existing = state.rooms.find((one) => one.name.toLowerCase() === `@${name}`.toLowerCase())?.name;
   const known = state.directory.byName(name)?.name;
@@ -112,16 +105,20 @@ export function add(context: UpdateContext, room: Room, argument: string): Compo
   return null;
 }
 
-export function whois({ state }: UpdateContext, _room: Room, name: string): ComposerNote {
-  if (name === "") return warningNote("Who? /whois NAME");
-  const known = knownPeople(state).find((one) => hasName(one, name));
-  const person = state.directory.byName(name.replace(/^@/, ""));
-  if (!person)
-    return known
-      ? infoNote(`${known.name}: ${known.isHere ? "online" : "offline"}`)
-      : warningNote(`Nobody is called ${name}.`);
-  const facts = [person.full_name, person.guest && "guest", presenceText(state, person), person.status];
-  return infoNote(`${person.name}: ${facts.filter(Boolean).join(" · ")}`);
+export function whois(context: UpdateContext, _room: Room, typed: string): ComposerNote | null {
+  const { state } = context;
+  if (typed === "") return warningNote("Who? /whois NAME");
+  const person = [...state.directory, ...knownPeople(state)].find((one) => hasName(one, typed));
+  if (!person?.uid) return warningNote(`Nobody is called ${typed}.`);
+  setOverlay(context, { kind: "person", name: person.name, uid: person.uid });
+  return null;
+}
+
+export function picture(context: UpdateContext, _room: Room, argument: string): ComposerNote | null {
+  if (!context.state.isMember) return warningNote("That needs an account. /password sets a password.");
+  if (argument === "off") setPicture(context);
+  else setOverlay(context, { kind: "picture" });
+  return null;
 }
 
 export function showSettings(context: UpdateContext): null {

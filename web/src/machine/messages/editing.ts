@@ -4,6 +4,8 @@ import { findMessage } from "../model/mergeMessages";
 import { composerRoom, type Message } from "../model/state";
 import type { UpdateContext } from "../model/updateContext";
 import { focusComposer, isSentBy } from "./composer";
+import { findMentions } from "../../text/findMentions";
+import { addToOutbox } from "./outbox";
 
 export function startEdit(context: UpdateContext, id: string, inThread = false): void {
   const room = composerRoom(context.state, inThread);
@@ -41,4 +43,18 @@ export function editLastMessage(context: UpdateContext, inThread = false): void 
 export function removeLink(context: UpdateContext, link: string, inThread = false): void {
   const draft = composerRoom(context.state, inThread)?.draft;
   if (draft?.links) draft.links = draft.links.filter((other) => other !== link);
+}
+
+/** Replaces a mention that has called nobody with the name that was meant. */
+export function correctMention(
+  context: UpdateContext,
+  message: Message,
+  word: string,
+  meant: string,
+  nonce: string,
+): void {
+  let { text } = message;
+  for (const { from, to } of findMentions(text, `@${word}`).reverse())
+    text = `${text.slice(0, from)}@${meant}${text.slice(to)}`;
+  addToOutbox(context, context.state.current, nonce, { kind: "edit", id: message.id, text });
 }

@@ -126,6 +126,7 @@ export function reopen(context: UpdateContext, room: Room): void {
 export function goToNewest(context: UpdateContext, room: Room): void {
   room.opensAtUnread = false;
   room.isHeldUnread = false;
+  room.hasJumped = false;
   room.jumpTarget = null;
   dropRequests(context.state, (request) => request.kind === "around" && request.room === room.name);
   if (room.hasNewer) return requestNewest(context, room);

@@ -31,6 +31,7 @@ import { isLoadingHistory, type UpdateContext } from "../model/updateContext";
 import { advance } from "../model/versionVector";
 import { fromWire, changeOf } from "../model/wireMessages";
 import { saveJoined } from "../model/savedRooms";
+import { CALLS_KEPT } from "../model/calls";
 
 export function onNewMessage(context: UpdateContext, frame: Frame<"new_message">): void {
   const ignored = isIgnored(context.state, frame.from, frame.uid);
@@ -69,6 +70,11 @@ export function onNewMessage(context: UpdateContext, frame: Frame<"new_message">
   alertFor(context, room, frame, true);
 }
 
+/** Notes the words of the user's message that have called nobody. The message shows them below its text. */
+export function onUncalled({ state: { calls } }: UpdateContext, { id, words }: Frame<"uncalled">): void {
+  calls.uncalled = [...calls.uncalled.filter((other) => other.id !== id), { id, words }].slice(-CALLS_KEPT);
+}
+
 /** Lists a room in which somebody has called the user, who is not in it. */
 export function onMentioned(context: UpdateContext, { message }: Frame<"mentioned">): void {
   const { state } = context;
@@ -103,7 +109,7 @@ function addLiveMessage(
  * the `sent` frame is still on its way.
  */
 function confirmOwn(context: UpdateContext, frame: Frame<"new_message">): void {
-  if (findOutboxEntry(context.state, frame.nonce)) confirmEntry(context, frame.nonce);
+  if (findOutboxEntry(context.state, frame.nonce)) confirmEntry(context, frame.nonce, frame.id);
 }
 
 export function onSent(context: UpdateContext, frame: Frame<"sent">): void {
@@ -127,7 +133,7 @@ export function onSent(context: UpdateContext, frame: Frame<"sent">): void {
     // `since`: events before it may still be on their way, and the page would never request them.
     addLiveMessage(context, room, fromWire(wireMessage));
   }
-  confirmEntry(context, frame.nonce);
+  confirmEntry(context, frame.nonce, frame.id);
 }
 
 export function onMessageUpdate(context: UpdateContext, frame: Frame<"message_update">): void {

@@ -89,6 +89,8 @@ function toFrame(entry: OutboxEntry, newestTs: number): ClientFrame {
   switch (body.kind) {
     case "send":
       return { type: "send", ...base, text: body.text, ...(body.replyTo ? { reply_to: body.replyTo } : {}) };
+    case "urgent":
+      return { type: "urgent", id: body.id };
     case "edit":
       return { type: "edit", ...base, id: body.id, text: body.text };
     case "delete":
@@ -110,10 +112,14 @@ export function findOutboxEntry(state: State, nonce: string): OutboxEntry | unde
   return state.outbox.find((entry) => entry.nonce === nonce);
 }
 
-/** Removes an outbox entry after the server has stored it, and sends the next entry. */
-export function confirmEntry(context: UpdateContext, nonce: string): void {
-  const name = findOutboxEntry(context.state, nonce)?.room;
-  const room = name !== undefined && findRoom(context.state, name);
+/** Removes an outbox entry after the server has stored it, and sends the next entry. `id` is that of a new message. */
+export function confirmEntry(context: UpdateContext, nonce: string, id?: string): void {
+  const entry = findOutboxEntry(context.state, nonce);
+  const room = entry && findRoom(context.state, entry.room);
+  // Another tab may have seen the message arrive first, and added the same entry.
+  const next = `${nonce}u`;
+  if (id && entry?.body.kind === "send" && entry.body.isUrgent && !findOutboxEntry(context.state, next))
+    addToOutbox(context, entry.room, next, { kind: "urgent", id });
   // Clears the composer's warning, which may still say that the user is muted. The server has just accepted an entry,
   // so the user can write again.
   if (room && room.note?.tone === "warn") room.note = null;
@@ -147,7 +153,13 @@ export function onEntryRefused(context: UpdateContext, nonce: string, error: Fra
     : error.message;
   const { body } = entry;
   const room = findRoom(context.state, entry.room);
-  if (room && isMuted) room.note = { text: message, tone: "warn" };
+  if (body.kind === "urgent") {
+    const reason = error.code === "unknown_type" ? "The server is too old for that." : message;
+    const text = `The message was sent, but is not urgent. ${reason}`;
+    if (room?.name === context.state.current && !context.state.isRoomCovered)
+      room.note = { text, tone: "warn" };
+    else context.showToast(text, "warn");
+  } else if (room && isMuted) room.note = { text: message, tone: "warn" };
   else if (body.kind !== "send") context.showToast(message, "warn");
   if (body.kind === "send") failEntry(context, entry, message);
   else {

@@ -104,6 +104,7 @@ export type Effect =
         | "fold"
         | "notify"
         | "alerts"
+        | "pictures"
         | "used"
         | ListName;
       value: string | null;
@@ -125,4 +126,4 @@ export type AlertEffect =
   | { type: "request_notify_permission" }
   | { type: "stop_push" }
   /** The browser replaces an earlier notification with the same tag. */
-  | { type: "notify"; tag: string; room: string; title: string; body: string };
+  | { type: "notify"; tag: string; room: string; title: string; body: string; isUrgent?: boolean };

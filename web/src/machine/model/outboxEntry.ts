@@ -18,7 +18,9 @@ export interface OutboxEntry {
   made: number;
   body:
     /** `uploadedAt` is when the oldest of the message's files was uploaded, in milliseconds. */
-    | { kind: "send"; text: string; replyTo: string | null; uploadedAt?: number }
+    | { kind: "send"; text: string; replyTo: string | null; uploadedAt?: number; isUrgent?: boolean }
+    /** Follows a message with `isUrgent` when the server has stored it. */
+    | { kind: "urgent"; id: string }
     | { kind: "edit"; id: string; text: string }
     | { kind: "delete"; id: string }
     | { kind: "react"; id: string; emoji: string; on: boolean };

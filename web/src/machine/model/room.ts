@@ -206,6 +206,14 @@ export interface Room {
   opensAtUnread: boolean;
   /** Whether the user has marked the room as unread. Looking at it then does not mark it as read. */
   isHeldUnread: boolean;
+  /** The id of the oldest message in the node's count. The "New" line stays above it while the user reads on. */
+  oldestUnread: string | null;
+  /** The last message that was on the screen in this visit of the room, and whether the node has yet to hear of it. */
+  readUpTo: { id: string; ts: number; isPending: boolean } | null;
+  /** The newest message when `seenEvents` was recorded. */
+  seenId: string | null;
+  /** Whether the user has jumped to a message, and has not seen the first unread one since. That leaves the rest unread. */
+  hasJumped: boolean;
   /** Whether the view is at the newest message and scrolls along with new ones. */
   following: boolean;
   /** The number of messages that have arrived since the reader scrolled up. */
@@ -293,6 +301,10 @@ export function newRoom(name: string, draft = ""): Room {
     firstUnread: null,
     opensAtUnread: false,
     isHeldUnread: false,
+    oldestUnread: null,
+    readUpTo: null,
+    seenId: null,
+    hasJumped: false,
     following: true,
     newMessagesBelow: 0,
     jumpTarget: null,

@@ -7,6 +7,7 @@ import { DEFAULT_LIMITS } from "../../protocol/limits";
 import type { Attachment } from "../../text/fileLinks";
 import type { Person, TeamInfo } from "../../protocol/generated";
 import { initialAlerts, type Alerts, type NotifySetting } from "./alertState";
+import { initialCalls, type Calls } from "./calls";
 import type { CodeQuestion } from "./codeQuestion";
 import type { Connection, PendingRequest } from "./connection";
 import { Directory } from "./directory";
@@ -43,11 +44,28 @@ export interface CurrentUser {
  * The lists that the browser keeps for the next visit. `muted`: muted rooms. `ignored`: ignored people, in the forms
  * that `attention/ignoring.ts` describes. `keywords`: words that count as mentions. `unsent`: unsent texts for rooms to
  * which the user has lost access, each as `"<room> <text>"`. `owner`: the uid and the name of the user who has muted
- * and ignored.
+ * and ignored. `changes`: changes of `muted` and `favourites` that no node has stored, each as `"<list> on|off <room>"`.
+ * `moved`: the uid of the user whose muted rooms have become such changes. `held`: the current room, while it is marked
+ * as unread. `sidebar`: the folded sections of the list of rooms, and `unread` if it shows only unread rooms.
  */
-export const LIST_NAMES = ["muted", "ignored", "keywords", "unsent", "owner"] as const;
+export const LIST_NAMES = [
+  "muted",
+  "favourites",
+  "changes",
+  "moved",
+  "ignored",
+  "keywords",
+  "unsent",
+  "owner",
+  "held",
+  "sidebar",
+] as const;
 export type ListName = (typeof LIST_NAMES)[number];
 export type Lists = Record<ListName, string[]>;
+
+export function emptyLists(): Lists {
+  return Object.fromEntries(LIST_NAMES.map((name) => [name, [] as string[]])) as Lists;
+}
 
 export type Theme = "system" | "light" | "dark";
 
@@ -69,7 +87,16 @@ export type Overlay =
   | { kind: "none" }
   | { kind: "switcher" }
   | { kind: "keys" }
-  | { kind: "search" }
+  /** The panel searches for `query` at once. */
+  | { kind: "search"; query?: string }
+  /** A person's card. */
+  | { kind: "person"; name: string; uid: string }
+  /** Sets the user's profile picture. */
+  | { kind: "picture" }
+  /** Lists the groups, such as `@oncall`. An administrator changes them there. */
+  | { kind: "groups" }
+  /** Asks when to remind the user of a message. */
+  | { kind: "remind"; id: string }
   | { kind: "settings" }
   | { kind: "notifications" }
   /** Lists the slash commands. */
@@ -161,7 +188,7 @@ export type Overlay =
   | { kind: "emoji"; message: string | null; inThread?: boolean };
 
 /** The panel beside the room. It stays open under dialogs. */
-export type Panel = "none" | "thread" | "pins" | "mentions" | "files";
+export type Panel = "none" | "thread" | "pins" | "mentions" | "files" | "threads" | "saved";
 
 /** The page's requests for the counts of unread messages. */
 export interface Counts {
@@ -194,7 +221,7 @@ export interface SearchState {
    */
   query: string;
   serverQuery: string;
-  /** Whether the query has found nothing, so that `serverQuery` now asks for the words that begin with its words. */
+  /** Whether the query has found nothing at an older node, so that `serverQuery` now asks for the words that begin with its words. */
   byPrefix: boolean;
   /** The room to search; null means all rooms. */
   room: string | null;
@@ -262,7 +289,10 @@ export interface State {
   limits: Limits;
   rooms: Room[];
   current: string;
+  /** Whether the current room is only the default, because neither the address nor an earlier visit has named one. */
+  isRoomUnchosen: boolean;
   counts: Counts;
+  calls: Calls;
   directory: Directory;
   /** When the page last asked for the directory, in milliseconds. */
   directoryRequestedAt: number;
@@ -400,6 +430,8 @@ export function initialState(): State {
     limits: DEFAULT_LIMITS,
     rooms: [],
     current: "",
+    isRoomUnchosen: false,
+    calls: initialCalls(),
     counts: {
       source: "unknown",
       stale: [],
@@ -437,7 +469,7 @@ export function initialState(): State {
     notify: "unavailable",
     alerts: initialAlerts(),
     pageUrl: "",
-    lists: { muted: [], ignored: [], keywords: [], unsent: [], owner: [] },
+    lists: emptyLists(),
     visible: true,
     isPhone: false,
     focused: true,

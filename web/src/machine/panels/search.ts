@@ -41,7 +41,7 @@ export function loadMoreResults(context: UpdateContext): void {
 }
 
 function sendSearch(context: UpdateContext, before: number | null): void {
-  const { search, connection } = context.state;
+  const { search, connection, calls } = context.state;
   if (connection.phase !== "up") {
     search.phase = "done";
     search.problem = "There is no connection at the moment. Search again when it is back.";
@@ -52,7 +52,7 @@ function sendSearch(context: UpdateContext, before: number | null): void {
   const { serial } = search;
   context.request(
     {
-      type: "search",
+      type: calls.isSupported ? "find" : "search",
       query: search.serverQuery,
       limit: SEARCH_RESULTS,
       ...(search.room !== null ? { room: search.room } : {}),
@@ -66,13 +66,13 @@ function sendSearch(context: UpdateContext, before: number | null): void {
 function onAnswer(context: UpdateContext, answer: ServerFrame | null, serial: number): void {
   const { search } = context.state;
   if (serial !== search.serial) return;
-  if (answer?.type === "results") return addResults(context, answer);
+  if (answer?.type === "results" || answer?.type === "found") return addResults(context, answer);
   search.phase = "done";
   search.problem = answer?.type === "error" ? explainError(answer) : "No answer came. Try again.";
 }
 
-/** Adds results. If a search has found nothing, searches once more for the beginnings of words. */
-function addResults(context: UpdateContext, frame: Frame<"results">): void {
+/** Adds results. If an older node has found nothing, searches once more for the beginnings of words. */
+function addResults(context: UpdateContext, frame: Frame<"results" | "found">): void {
   const { search } = context.state;
   const knownIds = new Set(search.results.map((message) => message.id));
   const newResults = frame.messages.filter((message) => !knownIds.has(message.id));
@@ -81,7 +81,10 @@ function addResults(context: UpdateContext, frame: Frame<"results">): void {
   search.more = frame.more && newResults.length > 0;
   search.partial = frame.indexed === false;
   search.phase = "done";
-  const widened = search.results.length === 0 && !search.byPrefix ? asPrefixes(search.serverQuery) : null;
+  const widened =
+    frame.type === "results" && search.results.length === 0 && !search.byPrefix
+      ? asPrefixes(search.serverQuery)
+      : null;
   if (widened === null) return;
   Object.assign(search, { serverQuery: widened, byPrefix: true });
   sendSearch(context, null);

@@ -1,10 +1,12 @@
 /**
  * Changes the user's settings: theme, sound, keywords and profile.
  */
-import type { Theme } from "../model/state";
+import { ALL_ROOMS, recount, type Theme } from "../model/state";
 import type { UpdateContext } from "../model/updateContext";
 import { KEYWORD_CHARS_MAX, KEYWORDS_MAX } from "../../protocol/limits";
 import { sanitizeLine } from "../../text/sanitize";
+import { saveList } from "../attention/mentions";
+import { requestWithToast } from "../people/accountRequests";
 
 /**
  * Switches to the next theme. From "system", it goes to "light" if the OS theme is dark and to "dark" otherwise, so
@@ -34,4 +36,25 @@ export function keywordsProblem(words: string[]): string | null {
   if (words.some((word) => sanitizeLine(word) !== word)) return "A keyword cannot have invisible characters.";
   const isTooLong = words.some((word) => [...word].length > KEYWORD_CHARS_MAX);
   return isTooLong ? `A keyword has ${KEYWORD_CHARS_MAX} characters at most.` : null;
+}
+
+/** Changes when the user is called, on all devices. */
+export function setCallPreference(
+  context: UpdateContext,
+  name: "bare_names" | "urgent_when_quiet",
+  on: boolean,
+  success = "",
+): void {
+  requestWithToast(context, { type: "preferences", [name]: on }, success);
+  if (name === "bare_names") recount(context.state, ALL_ROOMS);
+}
+
+/** Folds a section of the list of rooms, or with `unread` shows only unread rooms; again, it ends that. */
+export function toggleSidebar(context: UpdateContext, key: string): void {
+  const { sidebar } = context.state.lists;
+  saveList(
+    context,
+    "sidebar",
+    sidebar.includes(key) ? sidebar.filter((other) => other !== key) : [...sidebar, key],
+  );
 }

@@ -17,7 +17,7 @@ export function setOverlay(context: UpdateContext, overlay: Overlay): void {
   if (overlay.kind !== "none") context.state.drawer = "none";
 }
 
-/** Shows the pins, the mentions or the files beside the room, or closes the panel. */
+/** Shows a list, such as the pins or the mentions, beside the room, or closes the panel. */
 export function setPanel({ state }: UpdateContext, panel: Exclude<Panel, "thread">): void {
   closePanel(state);
   state.panel = panel;

@@ -32,11 +32,13 @@ export function openNextUnread(context: UpdateContext): void {
   else context.showToast("Nothing is unread in other rooms.");
 }
 
-/** Returns how many of a room's unread messages remain for a reader who has scrolled to the message `topId`. */
+/** Returns how many of a room's unread messages remain for a reader who has scrolled to the message `topId`. A
+ * node that is told how far the user has read counts that itself. */
 export function unreadFrom(state: State, room: Room, topId: string | null): number {
   const { timeline, unread } = room;
   const [first, top] = [timeline.indexOf(room.firstUnread ?? ""), timeline.indexOf(topId ?? "")];
-  if (room.isHeldUnread || unread >= UNREAD_MAX || first < 0 || top <= first) return unread;
+  if (room.isHeldUnread || state.calls.isSupported || unread >= UNREAD_MAX || first < 0 || top <= first)
+    return unread;
   const passed = timeline
     .slice(first, top)
     .filter((item) => item.kind === "message" && canBeUnread(state, item));
@@ -67,6 +69,7 @@ export function markAsUnread(context: UpdateContext, id: string): void {
   // A `read` after the mark would end it.
   sendReadMarker(context, room);
   room.isReadPending = false;
+  room.readUpTo = null;
   room.isHeldUnread = true;
   sendMark(context, { type: "mark_unread", room: room.name, id }, room.name);
 }

@@ -8,6 +8,7 @@ import { closePanel, findOrAddRoom, findRoom, type PendingRequest } from "../mod
 import { findMessage } from "../model/mergeMessages";
 import { dropRequests, type UpdateContext } from "../model/updateContext";
 import { TRANSIENT_ERRORS } from "../messages/outbox";
+import { readJumpTarget } from "../attention/reading";
 
 const MESSAGE_GONE = "This message cannot be found any more.";
 
@@ -18,6 +19,7 @@ export function jumpToMessage(context: UpdateContext, name: string, id: string):
   if (name !== context.state.current) enterRoom(context, room);
   if (context.state.isRoomCovered) closePanel(context.state);
   room.opensAtUnread = false;
+  room.hasJumped = context.state.calls.isSupported === true;
   jumpInRoom(context, room, id);
 }
 
@@ -40,7 +42,9 @@ export function openMessageLink(context: UpdateContext, id: string): void {
 /** Ends the jump, after the view has scrolled to the message or could not show it. */
 export function finishJump(context: UpdateContext, name: string): void {
   const room = findRoom(context.state, name);
-  if (room) room.jumpTarget = null;
+  if (!room) return;
+  if (room.jumpTarget !== null && !room.isQuietJump) readJumpTarget(context, room, room.jumpTarget);
+  room.jumpTarget = null;
 }
 
 export function onAround(context: UpdateContext, frame: Frame<"history">, request: AroundRequest): void {

@@ -1,7 +1,7 @@
-/** Mutes rooms and ignores people, for menus and slash commands. */
+/** Mutes rooms, makes them favourites, and ignores people, for menus and slash commands. */
 import { sanitizeLine } from "../../text/sanitize";
 import { ignoreEntry, ignoringEntries, isIgnored } from "../attention/ignoring";
-import { saveList } from "../attention/mentions";
+import { toggleInList } from "../attention/preferences";
 import { changeNotifySetting } from "../attention/notifySettings";
 import { leaveRoom } from "./rooms";
 import { isDirect, titleOf, type Room } from "../model/state";
@@ -9,11 +9,17 @@ import type { UpdateContext } from "../model/updateContext";
 
 /** Mutes a room, so that only mentions count as unread, or unmutes it. Returns the message to show to the user. */
 export function toggleMute(context: UpdateContext, room: Room): string {
-  const { muted } = context.state.lists;
-  const isMuted = !muted.includes(room.name);
-  saveList(context, "muted", isMuted ? [...muted, room.name] : muted.filter((other) => other !== room.name));
+  const isMuted = toggleInList(context, "muted", room.name);
   const name = sanitizeLine(titleOf(room));
   return isMuted ? `Only mentions count in ${name} now.` : `Everything counts in ${name} again.`;
+}
+
+/** Keeps a room at the top of the list, or ends that. Returns the message to show to the user. */
+export function toggleFavourite(context: UpdateContext, room: Room): string {
+  const name = sanitizeLine(titleOf(room));
+  return toggleInList(context, "favourites", room.name)
+    ? `${name} is a favourite now.`
+    : `${name} is no favourite any more.`;
 }
 
 /** Hides everything that a person writes, or shows it again. Returns the message to show to the user. */

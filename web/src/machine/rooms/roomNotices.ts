@@ -9,6 +9,7 @@ import { findMessage } from "../model/mergeMessages";
 import { findOrAddRoom, findRoom, isDirect, isPrivate, recount, signedName, type Room } from "../model/state";
 import { dropRequests, type UpdateContext } from "../model/updateContext";
 import { saveRooms } from "../model/savedRooms";
+import { forgetCallsIn } from "../model/calls";
 
 /**
  * Adds a room to the list and loads it, after the user has joined it on another device. The user stays in the current
@@ -78,6 +79,7 @@ export function loseRoom(context: UpdateContext, name: string, why: string): voi
   state.outbox = state.outbox.filter((entry) => entry.room !== name);
   for (const { nonce } of unsent) context.addEffect({ type: "delete_outbox_entry", nonce });
   state.search.results = state.search.results.filter((message) => message.room !== name);
+  forgetCallsIn(state.calls, (room) => room === name);
   state.announcement = "";
   state.lossCount++;
   for (const key of draftKeys) saveDraft(context, key, "");
@@ -140,11 +142,12 @@ export function renameRoom(context: UpdateContext, from: string, to: string): bo
   if (kept?.draft.text === "") kept.draft.text = state.drafts.get(to) ?? "";
   // The node names the room's level by the new name now.
   if (state.alerts.stored.levels?.[from]) context.request({ type: "notify" }, { kind: "other" });
-  saveList(
-    context,
-    "muted",
-    state.lists.muted.map((name) => (name === from ? to : name)),
-  );
+  for (const list of ["muted", "favourites"] as const)
+    saveList(
+      context,
+      list,
+      state.lists[list].map((name) => (name === from ? to : name)),
+    );
   saveRooms(context);
   return stays;
 }

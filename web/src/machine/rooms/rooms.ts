@@ -169,7 +169,8 @@ export function openRoom(context: UpdateContext, name: string): void {
   const state = context.state;
   const trimmed = name.trim().replace(/^#/, "");
   const normalizedName = isDirect(trimmed) ? trimmed : trimmed.toLowerCase();
-  if (/^[@&]?$/.test(normalizedName) || (state.me && normalizedName === `@${state.me.name}`)) return;
+  if (/^[@&]?$/.test(normalizedName) || (normalizedName === `@${state.me?.name}` && !state.calls.isSupported))
+    return;
   state.drawer = "none";
   const isKnown =
     findRoom(state, normalizedName) ?? state.otherRooms.find(({ name }) => name === normalizedName);
@@ -193,11 +194,19 @@ export function enterRoom(context: UpdateContext, room: Room): void {
     previousRoom.newMessagesBelow = 0;
     previousRoom.isHeldUnread = false;
     previousRoom.jumpTarget = null;
+    previousRoom.hasJumped = false;
+    if (state.connection.phase === "up" && previousRoom.readUpTo) sendReadMarker(context, previousRoom);
+    if (previousRoom.readUpTo) previousRoom.firstUnread = previousRoom.oldestUnread;
+    previousRoom.readUpTo = null;
     if (previousRoom.unread === 0) previousRoom.firstUnread = null;
   }
-  if (state.current !== room.name && (state.panel !== "mentions" || state.isRoomCovered)) closePanel(state);
+  if (state.current !== room.name && (!["mentions", "saved"].includes(state.panel) || state.isRoomCovered))
+    closePanel(state);
   const needsJoin = !room.joined || room.phase === "none" || room.retryJoinAt !== null;
+  // A closed private room may be a conversation, whose people come with its counts.
+  if (!room.joined && isPrivate(room.name)) recount(state, room.name);
   if (!room.joined) room.asksMembership = true;
+  state.isRoomUnchosen = false;
   state.current = room.name;
   state.drawer = "none";
   if (state.connection.phase === "up") {
@@ -211,10 +220,10 @@ export function enterRoom(context: UpdateContext, room: Room): void {
   context.addEffect({ type: "focus_composer" });
 }
 
-/** Returns the user's rooms in display order: by name, with conversations last. */
+/** Returns the user's rooms in display order: by name, with favourites first and conversations last. */
 export function sortedRooms(state: State): Room[] {
   const keyOf = (room: Room) =>
-    `${Number(isConversation(room))}${titleOf(room).replace(/^&/, "").toLowerCase()}`;
+    `${Number(!state.lists.favourites.includes(room.name))}${Number(isConversation(room))}${titleOf(room).replace(/^&/, "").toLowerCase()}`;
   const keyed = state.rooms.map((room) => ({ room, key: keyOf(room) }));
   return keyed.sort((a, b) => (a.key < b.key ? -1 : 1)).map(({ room }) => room);
 }

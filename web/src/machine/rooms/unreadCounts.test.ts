@@ -32,11 +32,12 @@ describe("counts", () => {
     expect(counts(node)).toEqual([47, 2]);
   });
 
-  test("the number of new messages falls while the reader scrolls past them", () => {
+  test("at a node that is not told of it, the number of new messages falls while the reader scrolls past them", () => {
     const node = afterLunch();
     node.client.run(openRoom, "ops");
     node.client.advance(1500);
     node.answer();
+    node.client.state.calls.isSupported = false;
     const from = (id: string) => unreadFrom(node.client.state, node.room("ops"), id);
     expect(["bob.2", "bob.6", "bob.16", "bob.50"].map(from)).toEqual([45, 45, 35, 1]);
   });

@@ -158,6 +158,8 @@ function applyEntry(context: UpdateContext, entry: RoomUnread, since: Vector, re
     // Another device has marked as unread what was read here. Reading it again at once would undo that.
     const isMarked = room.unread === 0 && entry.first && findMessage(room, entry.first.id);
     if (isMarked && isReadingNewest(context, room)) room.isHeldUnread = true;
+    // The user may have read the room elsewhere since this browser saved the mark.
+    if (state.counts.awaitsFirst && entry.count === 0) room.isHeldUnread = false;
     setCounts(state, room, entry, since);
   } else if (!isReadingNewest(context, room)) {
     // The user has read the room while the node was counting.

@@ -5,6 +5,7 @@ import { DIRECTORY_FRESH_MS } from "../../protocol/limits";
 import { Directory } from "../model/directory";
 import type { UpdateContext } from "../model/updateContext";
 import { followRename } from "../rooms/renames";
+import { requestAnswer } from "../people/accountRequests";
 
 export function requestDirectory(context: UpdateContext, soFar = Directory.empty(), after?: string): void {
   context.state.directoryRequestedAt = context.now;
@@ -38,4 +39,19 @@ function followRenames(context: UpdateContext, people: Iterable<Person>): void {
     const former = context.state.directory.byUid(uid)?.name ?? name;
     if (former !== name && presence !== "removed") followRename(context, uid, former, name);
   }
+}
+
+/** Sets the user's profile picture, a JPEG in base64, or removes it. */
+export function setPicture(context: UpdateContext, data?: string): void {
+  requestAnswer(
+    context,
+    { type: "set_picture", ...(data === undefined ? {} : { data }) },
+    (answer, context) => {
+      if (answer.type === "error") context.showToast(answer.message, "warn");
+      if (answer.type !== "directory") return;
+      onDirectoryChanged(context, answer);
+      if (context.state.overlay.kind === "picture") context.state.overlay = { kind: "none" };
+      context.showToast(data === undefined ? "You have no picture now." : "Your picture is saved.");
+    },
+  );
 }

@@ -215,7 +215,16 @@ describe("choosing a password", () => {
     expect(effects).toContainEqual({ type: "save_value", key: "token", value: "new" });
     expect(effects).toContainEqual({ type: "save_value", key: "member", value: "mia" });
     expect([client.state.isMember, (await answer).type]).toEqual([true, "session"]);
-    expect(client.takeSent().map(({ type }) => type)).toEqual(["directory", "notify", "team", "unread"]);
+    expect(client.takeSent().map(({ type }) => type)).toEqual([
+      "directory",
+      "notify",
+      "team",
+      "preferences",
+      "groups",
+      "followed_threads",
+      "urgent_messages",
+      "unread",
+    ]);
   });
 
   test("a refusal, a lost connection and a late answer are problems that the user sees", async () => {

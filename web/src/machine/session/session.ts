@@ -21,6 +21,9 @@ import {
 } from "../../protocol/limits";
 import { relistRooms } from "../model/roomListAge";
 import { saveRooms } from "../model/savedRooms";
+import { requestPreferences } from "../attention/preferences";
+import { requestUrgentMessages } from "../attention/urgent";
+import { requestUnreadThreads } from "../threads/following";
 
 const SIGNED_OUT_NOTICE = "You were signed out on this device. What you wrote is still here.";
 
@@ -124,6 +127,10 @@ export function onSession(context: UpdateContext, frame: Frame<"session">, isSig
   requestDirectory(context);
   context.request({ type: "notify" }, { kind: "other" });
   context.request({ type: "team" }, { kind: "other" });
+  requestPreferences(context);
+  context.request({ type: "groups" }, { kind: "other" });
+  requestUnreadThreads(context);
+  requestUrgentMessages(context);
   if (state.linkedMessage !== null) openMessageLink(context, state.linkedMessage);
   flushOutbox(context);
 }
@@ -131,11 +138,9 @@ export function onSession(context: UpdateContext, frame: Frame<"session">, isSig
 /** Muted rooms, keywords and ignored people outlast a sign-out, until somebody with another uid and name signs in. */
 function takeOverLists(context: UpdateContext, { uid, user }: Frame<"session">): void {
   const [ownerUid = uid, ownerName] = context.state.lists.owner;
-  if (ownerUid !== uid && ownerName !== user) {
-    saveList(context, "muted", []);
-    saveList(context, "ignored", []);
-    saveList(context, "keywords", []);
-  }
+  if (ownerUid !== uid && ownerName !== user)
+    for (const list of ["muted", "favourites", "changes", "ignored", "keywords"] as const)
+      saveList(context, list, []);
   saveList(context, "owner", [uid, user]);
 }
 
@@ -250,7 +255,7 @@ function forgetUser(context: UpdateContext): void {
   for (const entry of state.outbox) context.addEffect({ type: "delete_outbox_entry", nonce: entry.nonce });
   // The next user of this browser must not see this user's drafts and rooms.
   for (const room of state.drafts.keys()) context.addEffect({ type: "save_draft", room, text: "" });
-  for (const key of ["name", "uid", "token", "current", "unsent"] as const)
+  for (const key of ["name", "uid", "token", "current", "unsent", "pictures"] as const)
     context.addEffect({ type: "save_value", key, value: null });
   resetUser(state);
   saveRooms(context);
@@ -273,6 +278,8 @@ export function resetUser(state: State): void {
     rooms: [],
     current: "",
     counts: initial.counts,
+    calls: initial.calls,
+    isRoomUnchosen: true,
     directory: initial.directory,
     team: initial.team,
     panel: "none",

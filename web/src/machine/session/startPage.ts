@@ -30,12 +30,14 @@ export function startPage(context: UpdateContext, action: StartAction): void {
   if (action.pollOnly) state.connection.transport = "poll";
   for (const name of savedState.rooms) findOrAddRoom(state, name).joined = true;
   const current = action.room ?? savedState.current;
+  state.isRoomUnchosen = !current;
   if (current) {
     state.current = isDirect(current) ? current : current.toLowerCase();
     const room = findOrAddRoom(state, state.current);
     // The address names the current room after a reload too. Only a link to another room asks to join it.
     room.asksMembership = !room.joined;
     room.joined = true;
+    room.isHeldUnread = state.lists.held.includes(room.name);
   }
   for (const entry of state.outbox) if (entry.body.kind === "send") showUnsent(state, entry);
   // Without a token, the saved name only prefills the sign-in form, because somebody else may have taken the name.

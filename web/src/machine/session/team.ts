@@ -3,6 +3,7 @@ import type { TeamInfo } from "../../protocol/generated";
 import { sanitizeLine } from "../../text/sanitize";
 import type { UpdateContext } from "../model/updateContext";
 import { openRoom } from "../rooms/rooms";
+import { currentRoom, findRoom } from "../model/state";
 
 /** Opens the welcome once for each visit, and never over another dialog. */
 export function onTeam(context: UpdateContext, team: TeamInfo): void {
@@ -10,6 +11,12 @@ export function onTeam(context: UpdateContext, team: TeamInfo): void {
   if (team.welcome && !state.team.welcome && state.overlay.kind === "none") state.overlay = { kind: "team" };
   state.team = { rooms: team.rooms, welcome: team.welcome === true, exposed: team.exposed === true };
   setTeamName(context, team.name);
+  // A member's new device would begin in the lobby, where a team often never writes.
+  const first = team.rooms.find((name) => findRoom(state, name)?.joined);
+  const room = currentRoom(state);
+  if (state.isRoomUnchosen && first && room?.newestTs === 0 && room.draft.text === "")
+    openRoom(context, first);
+  state.isRoomUnchosen = false;
 }
 
 /** The browser saves the name, so that the next visit shows it from the start. */

@@ -52,6 +52,7 @@ export function openThread(context: UpdateContext, id: string): void {
   const thread = { ...newRoom(room.name), threadId: rootId, timeline: Timeline.of(root ? [root] : []) };
   thread.draft.text = state.drafts.get(draftKey(thread)) ?? "";
   state.thread = thread;
+  state.calls.openThread = null;
 }
 
 /** Loads the open thread, page by page. Live events that arrive meanwhile are kept. */

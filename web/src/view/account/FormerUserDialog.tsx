@@ -1,5 +1,5 @@
 /** Switches back to the guest account that a person used in this browser before signing in as another user. */
-import { Show, type JSX } from "solid-js";
+import { onMount, Show, type JSX } from "solid-js";
 import { signInAgain } from "../../browser/codeRequests";
 import { loadFormerUser, saveFormerUser } from "../../browser/formerUser";
 import { endToken } from "../../browser/signOut";
@@ -31,6 +31,11 @@ export function FormerUserDialog(): JSX.Element {
     saveFormerUser(null);
     continueWithSession({ state, run }, session, true);
   };
+  onMount(() => {
+    if (guest) return;
+    close();
+    run((context) => context.showToast("You were nobody else in this browser before.", "warn"));
+  });
   return (
     <AccountDialog title={`Sign in as ${guestName} again?`}>
       <div class="space-y-2 text-sm">

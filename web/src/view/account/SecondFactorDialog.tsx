@@ -106,11 +106,10 @@ interface FormProps {
 }
 
 function TurnOnForm(props: FormProps & { setup: FactorSetup }): JSX.Element {
-  const { request, problem, isBusy } = useRequests();
+  const { request, refusal, problem, isBusy } = useRequests();
   let form!: HTMLFormElement;
   const passwordInput = () => form.elements.namedItem("password") as HTMLInputElement | null;
-  // A wrong code and a wrong password have the same error code. Only the words differ.
-  const isPasswordRefused = () => props.status.has_password && /password/.test(problem() ?? "");
+  const isPasswordRefused = () => props.status.has_password && refusal()?.code === "bad_password";
   createEffect(() => {
     if (!isPasswordRefused()) return;
     passwordInput()?.focus();

@@ -51,7 +51,12 @@ export function SecureAccountDialog(): JSX.Element {
       <Switch fallback={<LoadProblem text={problem()} retry={load} />}>
         <Match when={ended()}>
           {(all) => (
-            <Result ended={all()} nodes={nodes()} hasApps={ways().some(({ kind }) => kind === "app")} />
+            <Result
+              ended={all()}
+              nodes={nodes()}
+              hasApps={ways().some(({ kind }) => kind === "app")}
+              hasFactor={status()?.on === true}
+            />
           )}
         </Match>
         <Match when={hasNewPassword()}>
@@ -91,7 +96,12 @@ export function SecureAccountDialog(): JSX.Element {
   );
 }
 
-function Result(props: { ended: string[]; nodes: UnconfirmedNode[]; hasApps: boolean }): JSX.Element {
+function Result(props: {
+  ended: string[];
+  nodes: UnconfirmedNode[];
+  hasApps: boolean;
+  hasFactor: boolean;
+}): JSX.Element {
   const { state } = useChat();
   const close = useClose();
   return (
@@ -102,6 +112,12 @@ function Result(props: { ended: string[]; nodes: UnconfirmedNode[]; hasApps: boo
         nodes={props.nodes}
         effect="Some servers do not know it yet, and others can still act as you there:"
       />
+      <Show when={props.hasFactor}>
+        <p class="remote">
+          Two-factor authentication stays on. If you did not set it up, the operator removes it with{" "}
+          <code class="font-mono text-[0.9em]">chat 2fa --reset {sanitizeLine(state.me?.name ?? "")}</code>.
+        </p>
+      </Show>
       <Show when={props.hasApps}>
         <p>Make the apps and webhooks that you still need again, under “Apps and webhooks” in your menu.</p>
       </Show>

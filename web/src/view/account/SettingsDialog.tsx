@@ -12,6 +12,7 @@ import { useChat } from "../context";
 import { ThisDevice } from "../notifications/ThisDevice";
 import { Option } from "../parts/Option";
 import { AccountDialog, MAIN_BUTTON, Problem, useRequests } from "../parts/accountParts";
+import { Avatar } from "../parts/Avatar";
 
 const HEADING = "text-xs font-semibold text-muted";
 const LINK = "rounded text-accent underline pointer-coarse:min-h-11";
@@ -69,7 +70,7 @@ function DeviceSettings(): JSX.Element {
       <Option
         id="fold"
         label="Fold replies"
-        hint="Show replies only in their threads, unless they call you"
+        hint="Show replies only in their threads, unless they name or answer you"
         isOn={state.foldsReplies}
         toggle={() => run(setFolding, !state.foldsReplies)}
       />
@@ -111,6 +112,14 @@ function AccountSettings(): JSX.Element {
   return (
     <form class="mt-3 border-t border-line pt-4" onSubmit={save} onInput={() => setSaved(false)}>
       <h3 class={HEADING}>{nodeKeepsSettings(state) ? "Your account, on all devices" : "You"}</h3>
+      <Show when={hasProfile() && state.calls.isSupported}>
+        <div class="mt-2 flex items-center gap-3 text-sm">
+          <Avatar uid={state.me?.uid ?? ""} name={state.me?.name ?? ""} class="size-9 leading-9" />
+          <button type="button" class={LINK} onClick={() => run(setOverlay, { kind: "picture" })}>
+            Change your picture…
+          </button>
+        </div>
+      </Show>
       <Show when={hasProfile()}>
         <TextField
           id="full-name"

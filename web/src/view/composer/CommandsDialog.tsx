@@ -1,6 +1,6 @@
 /** The slash commands, in groups. */
 import { For, type JSX } from "solid-js";
-import { COMMAND_GROUPS } from "../../machine/commands/slashCommands";
+import { COMMAND_GROUPS } from "../../machine/commands/commandHelp";
 import { useClose } from "../parts/accountParts";
 import { Close } from "../parts/icons";
 import { Modal } from "../parts/Modal";
@@ -28,13 +28,13 @@ export function CommandsDialog(): JSX.Element {
               <h3 class="pb-1 text-xs font-semibold text-muted">{group.title}</h3>
               <dl>
                 <For each={group.commands}>
-                  {(command) => (
+                  {([name, args, does]) => (
                     <div class="gap-3 py-1 sm:flex">
                       <dt class="w-60 flex-none">
-                        <span class="font-semibold">/{command.names[0]}</span>{" "}
-                        <span class="text-xs text-muted">{command.arguments}</span>
+                        <span class="font-semibold">/{name}</span>{" "}
+                        <span class="text-xs text-muted">{args}</span>
                       </dt>
-                      <dd>{command.help}</dd>
+                      <dd>{does}</dd>
                     </div>
                   )}
                 </For>

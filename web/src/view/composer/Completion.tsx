@@ -4,7 +4,13 @@ import type { Room } from "../../machine/model/state";
 import { sanitizeLine } from "../../text/sanitize";
 import type { Trigger } from "../../text/trigger";
 import { Avatar } from "../parts/Avatar";
-import { findCompletions, isCompletedByEnter, type EmojiTable, type CompletionOption } from "./completions";
+import {
+  findCompletions,
+  isCompletedByEnter,
+  type EmojiTable,
+  type HelpTable,
+  type CompletionOption,
+} from "./completions";
 import { insertCompletion } from "./insertText";
 import { useChat } from "../context";
 import { RoomSign } from "../parts/icons";
@@ -40,7 +46,16 @@ export function Completion(props: CompletionProps): JSX.Element {
       () => undefined,
     );
   });
-  const found = createMemo(() => findCompletions(state, props.room, props.trigger, emoji()));
+  const [help, setHelp] = createSignal<HelpTable>([]);
+  createEffect(() => {
+    if (props.trigger.kind !== "command" || help().length > 0) return;
+    // Without the descriptions, the list still has the names.
+    import("../../machine/commands/commandHelp").then(
+      (table) => setHelp(table.COMMAND_HELP),
+      () => undefined,
+    );
+  });
+  const found = createMemo(() => findCompletions(state, props.room, props.trigger, emoji(), help()));
   /** The index of the option that Enter inserts, or -1 if Enter sends the message. */
   const picked = () => chosen() ?? (isCompletedByEnter(props.trigger, found()) ? 0 : -1);
   let list: HTMLUListElement | undefined;

@@ -1,7 +1,7 @@
 /** The composer: the text field, the length counter and the typing indicator. */
 import { createEffect, createSignal, on, onCleanup, onMount, Show, type JSX } from "solid-js";
 import { newNonce } from "../../browser/nonce";
-import { cancelReplyOrEdit, changeDraft, closeNote } from "../../machine/messages/composer";
+import { cancelReplyOrEdit, changeDraft, closeNote, messageTextOf } from "../../machine/messages/composer";
 import {
   currentRoom,
   isDirect,
@@ -33,14 +33,24 @@ const HEIGHT_PX_MAX = 220;
 /** Whether this is a touch device. A keyboard may still be attached to it. */
 const IS_TOUCH_DEVICE = matchMedia("(hover: none) and (pointer: coarse)").matches;
 
+/** An on-screen keyboard takes at least so many pixels of the window's height. */
+const KEYBOARD_PX_MIN = 150;
+
+/** A touch screen whose shorter side has fewer pixels is a phone's. */
+const TABLET_PX_MIN = 600;
+
 /**
- * Returns whether this press of Enter sends the message. On an on-screen keyboard, Enter inserts a line break instead,
- * because there is no Shift+Enter and the Send button is near. On-screen keys have an empty `event.code`.
+ * Returns whether this press of Enter sends the text. On an on-screen keyboard, Enter inserts a line break instead,
+ * because there is no Shift+Enter and the Send button is near. Android's keys have an empty `event.code`, but an
+ * iPhone's do not. A command has only one line, so Enter runs it everywhere.
  */
-function isSendKey(event: KeyboardEvent): boolean {
+function isSendKey(event: KeyboardEvent, text: string): boolean {
   if (event.ctrlKey || event.metaKey) return true;
   if (event.shiftKey || event.altKey) return false;
-  return !IS_TOUCH_DEVICE || event.code === "Enter" || event.code === "NumpadEnter";
+  if (!IS_TOUCH_DEVICE || messageTextOf(text) === null) return true;
+  const isPhone = Math.min(screen.width, screen.height) < TABLET_PX_MIN;
+  const showsKeyboard = innerHeight - (visualViewport?.height ?? innerHeight) >= KEYBOARD_PX_MIN;
+  return event.code.endsWith("Enter") && !isPhone && !showsKeyboard;
 }
 
 export function Composer(props: { room: Room }): JSX.Element {
@@ -86,7 +96,7 @@ export function Composer(props: { room: Room }): JSX.Element {
   };
   const onKeyDown = (event: KeyboardEvent) => {
     if (completionKeyHandler?.(event)) return;
-    if (event.key === "Enter" && isSendKey(event)) {
+    if (event.key === "Enter" && isSendKey(event, draft().text)) {
       event.preventDefault();
       submit();
     } else if (event.key === "Escape" && props.room.note !== null) {

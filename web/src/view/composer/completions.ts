@@ -9,7 +9,7 @@ import {
 } from "../../machine/model/state";
 import { bestMatches, foldText } from "../../text/fuzzy";
 import type { Trigger } from "../../text/trigger";
-import { COMMANDS } from "../../machine/commands/slashCommands";
+import { COMMANDS } from "../../machine/commands/commandTable";
 import { isInRoom, roomPeople } from "../../machine/people/roomMembers";
 
 export interface CompletionOption {
@@ -34,15 +34,19 @@ const GROUP_OPTIONS: CompletionOption[] = [
 /** The functions of the emoji module, which the caller loads on demand. */
 export type EmojiTable = typeof import("../../text/emoji");
 
+/** The descriptions of the commands, which the caller loads on demand too. */
+export type HelpTable = typeof import("../../machine/commands/commandHelp").COMMAND_HELP;
+
 export function findCompletions(
   state: State,
   room: Room,
   trigger: Trigger,
   emoji: EmojiTable | null,
+  help: HelpTable = [],
 ): CompletionOption[] {
   switch (trigger.kind) {
     case "command":
-      return completeCommands(trigger.query.toLowerCase());
+      return completeCommands(trigger.query.toLowerCase(), help);
     case "mention":
       return dropExactMatch(trigger, completePeople(state, room, trigger.query));
     case "room":
@@ -80,23 +84,18 @@ export function isCompletedByEnter({ kind, query }: Trigger, options: Completion
 }
 
 /** Returns nothing for the complete name of a command, so that Enter runs it. */
-function completeCommands(query: string): CompletionOption[] {
+function completeCommands(query: string, help: HelpTable): CompletionOption[] {
   if (COMMANDS.some(({ names }) => names.includes(query) && query.length > 1)) return [];
-  return COMMANDS.filter(({ names }) => names[0]?.startsWith(query)).map(
-    ({ names: [name = ""], arguments: hint, help }) => ({
-      text: `/${name}`,
-      name,
-      hint,
-      description: help,
-      uid: null,
-      symbol: "/",
-    }),
-  );
+  const listed = COMMANDS.map(({ names: [name = ""] }) => name).filter((name) => name.startsWith(query));
+  return listed.map((name) => {
+    const [, hint = "", description = ""] = help.find(([other]) => other === name) ?? [];
+    return { text: `/${name}`, name, hint, description, uid: null, symbol: "/" };
+  });
 }
 
 /**
  * Returns the completions for `@`. The people in the room come first, beginning with the most recent authors. Then come
- * authors and members who are offline, everybody else, and the words that call the whole room.
+ * authors and members who are offline, everybody else, the groups, and the words that call the whole room.
  */
 function completePeople(state: State, room: Room, query: string): CompletionOption[] {
   const found = new Map<string, CompletionOption>();
@@ -135,7 +134,14 @@ function completePeople(state: State, room: Room, query: string): CompletionOpti
       for (const user of other.users) add(user.name, user.uid, `in ${signedName(other.name)}`);
   }
   const groups = isConversation(room) || state.counts.source === "list" ? [] : GROUP_OPTIONS;
-  const options = [...found.values(), ...groups];
+  const named = state.calls.groups.map(({ name, members }) => ({
+    text: `@${name}`,
+    name,
+    description: members.map((member) => member.name).join(", "),
+    uid: null,
+    symbol: "@",
+  }));
+  const options = [...found.values(), ...named, ...groups];
   const byName = bestMatches(query, options, (option) => option.name);
   const fullName = ({ uid }: CompletionOption) => foldText(state.directory.byUid(uid ?? "")?.full_name ?? "");
   const byFullName = options.filter((option) => query !== "" && fullName(option).includes(foldText(query)));

@@ -1,6 +1,7 @@
 /**
  * The buttons over the list of messages. They jump to the first unread message, to mentions of the user, and to the
- * newest message. While they are mounted, the page also keeps the room's threads and members current.
+ * newest message. While they are mounted, the page also keeps the room's threads and members current, and
+ * notes what is read.
  */
 import type { JSX } from "solid-js";
 import type { Room } from "../../machine/model/state";
@@ -10,6 +11,7 @@ import type { VirtualList } from "./list/types";
 import { MentionsButton } from "./MentionsButton";
 import { useMembers } from "../people/useMembers";
 import { useThreads } from "../threads/useThreads";
+import { useReading } from "./useReading";
 
 export function JumpButtons(props: {
   room: Room;
@@ -22,6 +24,11 @@ export function JumpButtons(props: {
     () => props.list,
   );
   useMembers(() => props.room);
+  useReading(
+    () => props.room,
+    () => props.list,
+    () => props.view(),
+  );
   return (
     <>
       <div class="pointer-events-none absolute inset-x-0 top-3 z-20 flex flex-wrap justify-center gap-2 px-2 *:pointer-events-auto">

@@ -19,7 +19,7 @@ export function JumpToNewest(props: {
   const { state, run } = useChat();
   const shown = () =>
     props.room.phase === "open" && (!props.room.following || props.room.hasNewer || isHeld());
-  const isHeld = () => props.room.isHeldUnread && props.room.unread > 0;
+  const isHeld = () => (props.room.isHeldUnread || props.room.hasJumped) && props.room.unread > 0;
   const count = createMemo(() => unreadFrom(state, props.room, props.topId));
   let bar: HTMLDivElement | undefined;
   // Moves the focus to the newest message if the button disappears while it has the focus. This uses `createComputed`,

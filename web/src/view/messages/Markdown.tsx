@@ -3,9 +3,9 @@
  */
 import { onMount, type JSX } from "solid-js";
 import { openRoom } from "../../machine/rooms/rooms";
-import { findRoom, ownNames } from "../../machine/model/state";
+import { currentRoom, findRoom, ownNames } from "../../machine/model/state";
 import { lookForRoom } from "../../machine/rooms/unknownRooms";
-import { findMentionsOf, mentionedName } from "../../text/findMentions";
+import { findMentionsOf, isAddress, mentionedName } from "../../text/findMentions";
 import type { Inline } from "../../text/inlineMarkdown";
 import type { Block, ListItem } from "../../text/markdown";
 import type { Table } from "../../text/markdownTable";
@@ -13,6 +13,8 @@ import { countLines } from "../../text/plainText";
 import { FoldedBlock } from "./FoldedBlock";
 import { CodeBlock } from "./CodeBlock";
 import { useChat } from "../context";
+import { ownGroups } from "../../machine/attention/mentions";
+import { callsSomebody } from "../../machine/people/calledNames";
 
 /** A block with more lines than this is folded. */
 const UNFOLDED_LINES_MAX = 15;
@@ -224,14 +226,19 @@ function PlainText(props: { text: string }): JSX.Element {
   return [pieces, <TextWithMentions text={props.text.slice(at)} />];
 }
 
-/** Renders a text, and highlights mentions of the signed-in user. */
+/** Renders a text, and highlights the user's names where they call the user. */
 function TextWithMentions(props: { text: string }): JSX.Element {
   const { state } = useChat();
   const pieces: JSX.Element[] = [];
   let at = 0;
-  for (const { from, to } of findMentionsOf(ownNames(state), props.text)) {
-    pieces.push(props.text.slice(at, from), <OwnName text={props.text.slice(from, to)} />);
-    at = to;
+  for (const range of findMentionsOf(ownNames(state), props.text)) {
+    const name = props.text.slice(range.from, range.to);
+    const alwaysCalls = name.startsWith("@") || isAddress(props.text, range);
+    pieces.push(
+      props.text.slice(at, range.from),
+      <>{alwaysCalls || state.calls.bareNames ? <OwnName text={name} /> : name}</>,
+    );
+    at = range.to;
   }
   return at === 0 ? props.text : [pieces, props.text.slice(at)];
 }
@@ -241,16 +248,24 @@ function OwnName(props: { text: string }): JSX.Element {
 }
 
 /**
- * Renders a mention. `run` is the `@` and the name. In writing systems without spaces between words, it may also
+ * Renders a mention, which is marked only if it calls somebody. `run` is the `@` and the name. In writing systems without spaces between words, it may also
  * include the words that follow the name.
  */
 function Mention(props: { run: string }): JSX.Element {
   const { state } = useChat();
   if (findMentionsOf(ownNames(state), props.run).length > 0) return <TextWithMentions text={props.run} />;
   const name = mentionedName(props.run);
+  const look = () => {
+    const room = currentRoom(state);
+    if (ownGroups(state).includes(name.toLowerCase()))
+      return "rounded bg-accent px-1 font-medium text-accent-ink";
+    return !room || callsSomebody(state, room, name)
+      ? "rounded bg-accent-soft px-0.5 font-medium text-accent"
+      : "";
+  };
   return (
     <>
-      <span class="rounded bg-accent-soft px-0.5 font-medium text-accent">{name}</span>
+      <span class={look()}>{name}</span>
       {props.run.slice(name.length)}
     </>
   );

@@ -32,7 +32,9 @@ export function MentionsButton(props: {
     const ids = newMentions(state, props.room);
     if (isWatched(state)) for (const id of ids) if (isInView(id, props.view())) seen.add(id);
     setUnseen(ids.filter((id) => !seen.has(id) && !isInView(id, props.view())));
-    setUnloaded(Math.max(0, props.room.mentions - ids.length));
+    // The node may count replies that the page cannot tell from others.
+    const hasMore = props.room.hasNewer || props.room.timeline.indexOf(props.room.firstUnread ?? "") < 0;
+    setUnloaded(hasMore ? Math.max(0, props.room.mentions - ids.length) : 0);
   };
   createEffect(
     on(
@@ -73,7 +75,10 @@ function newMentions(state: State, { firstUnread, timeline }: Room): string[] {
     .slice(first, first + UNREAD_MAX)
     .filter(isSentMessage)
     .filter(({ uid, from, deleted }) => uid !== state.me?.uid && !deleted && !isIgnored(state, from, uid))
-    .filter(({ text, replyTo }) => callsUser(state, text, replyTo))
+    .filter(
+      ({ id, text, replyTo }) =>
+        callsUser(state, text, replyTo) || (!state.foldsReplies && state.calls.replies.includes(id)),
+    )
     .map(({ id }) => id);
 }
 

@@ -4,7 +4,7 @@ import { newNonce } from "../../browser/nonce";
 import { deleteMessage, isSentBy, startReply, toggleReaction } from "../../machine/messages/composer";
 import { startEdit } from "../../machine/messages/editing";
 import { keepsOrder } from "../../machine/people/personActions";
-import { currentRoom, type Message } from "../../machine/model/state";
+import { currentRoom, type Message, type State } from "../../machine/model/state";
 import { requestCopy, setOverlay } from "../../machine/panels/ui";
 import { sanitizeLine } from "../../text/sanitize";
 import { useChat } from "../context";
@@ -13,7 +13,9 @@ import { PersonMenu } from "../people/PersonMenu";
 import { markAsUnread } from "../../machine/rooms/catchingUp";
 import { pinnedBy, setPinned } from "../../machine/threads/pins";
 import { openThread } from "../../machine/threads/threads";
-import { MoreMenu, type MenuItem } from "../parts/MoreMenu";
+import { dialogItem, MoreMenu, type MenuItem } from "../parts/MoreMenu";
+import { saveMessage } from "../../machine/messages/saving";
+import { requestWithToast } from "../../machine/people/accountRequests";
 
 /**
  * The reactions that have their own buttons. Narrow screens show only the first of these buttons. The emoji picker
@@ -53,7 +55,7 @@ export function MessageActions(props: { message: Message; own: boolean; inThread
       ref={bar}
       role="toolbar"
       aria-label="Actions for this message"
-      class="absolute -top-4 right-3 z-10 flex rounded-xl border border-line bg-raised p-0.5 shadow-float pointer-coarse:static pointer-coarse:my-1 pointer-coarse:ml-[100%] pointer-coarse:w-max pointer-coarse:-translate-x-full pointer-coarse:shadow-none"
+      class="absolute -top-4 right-3 z-10 flex rounded-xl border border-line bg-raised p-0.5 shadow-float pointer-coarse:static pointer-coarse:my-1 pointer-coarse:scroll-mb-16 pointer-coarse:ml-[100%] pointer-coarse:w-max pointer-coarse:-translate-x-full pointer-coarse:shadow-none"
       onKeyDown={moveFocus}
     >
       <Show
@@ -121,13 +123,13 @@ export function MessageActions(props: { message: Message; own: boolean; inThread
             <Bin class="size-4.5" />
           </button>
         </Show>
-        <MoreMenu label="More actions" entries={menuItems(props.message)} class="tool" />
+        <MoreMenu label="More actions" entries={menuItems(state, props.message)} class="tool" />
       </Show>
     </div>
   );
 }
 
-function menuItems(message: Message): MenuItem[] {
+function menuItems(state: State, message: Message): MenuItem[] {
   const isPinned = pinnedBy(message).length > 0;
   return [
     { label: "Copy text", run: (context) => requestCopy(context, message.text) },
@@ -137,6 +139,20 @@ function menuItems(message: Message): MenuItem[] {
       run: (context) => setPinned(context, message, !isPinned, newNonce()),
     },
     { label: "Mark as unread", run: (context) => markAsUnread(context, message.id) },
+    ...(state.calls.isSupported ? laterItems(state, message) : []),
+  ];
+}
+
+function laterItems({ calls, me }: State, message: Message): MenuItem[] {
+  const { id } = message;
+  const urgentItem: MenuItem = {
+    label: "Make urgent",
+    run: (context) => requestWithToast(context, { type: "urgent", id }),
+  };
+  return [
+    { label: "Save for later", run: (context) => saveMessage(context, id) },
+    dialogItem("Remind me…", { kind: "remind", id }),
+    ...(isSentBy(message, me) && !calls.urgent.some((one) => one.id === id) ? [urgentItem] : []),
   ];
 }
 

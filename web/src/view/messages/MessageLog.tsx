@@ -17,9 +17,9 @@ import { finishJump } from "../../machine/rooms/jump";
 import { isIgnored } from "../../machine/attention/ignoring";
 import { callsUser } from "../../machine/attention/mentions";
 import type { TimelineItem, Message, PresenceNotice, Room, State } from "../../machine/model/state";
-import { findMessage } from "../../machine/model/mergeMessages";
+import { findMessage, lastSent } from "../../machine/model/mergeMessages";
 import { onScrolled } from "../../machine/attention/unread";
-import { inCurrentRoom } from "../../machine/model/updateContext";
+import { hasPendingRequest, inCurrentRoom } from "../../machine/model/updateContext";
 import { formatDay, isNewDay } from "../parts/displayTime";
 import { useChat } from "../context";
 import type { NavigableList } from "./list/keyboard";
@@ -29,9 +29,10 @@ import { MessageRow } from "./MessageRow";
 import { createJumpEffect } from "./jumpToMessage";
 import { createStagedRender } from "./stagedRender";
 import { copyMessages } from "./copyMessages";
-import { onListKey } from "./list/keyboard";
+import { leadToComposer, onListKey } from "./list/keyboard";
 import { JumpButtons } from "./JumpButtons";
 import { NoticeRow } from "./NoticeRow";
+import { Divider } from "./Divider";
 
 export function MessageLog(props: { room: Room }): JSX.Element {
   const { state, run } = useChat();
@@ -122,7 +123,13 @@ export function MessageLog(props: { room: Room }): JSX.Element {
 
   createJumpEffect({
     room: () => props.room,
-    ready: rendersAll,
+    // Without the messages after it, the target would stay at the bottom edge.
+    ready: () =>
+      rendersAll() &&
+      !(
+        isLastLoaded(props.room) &&
+        hasPendingRequest(state, (request) => "mode" in request && request.mode === "newer")
+      ),
     show: (index) => list.scrollToIndex(index, props.room.isQuietJump ? "top" : "middle"),
     row: (id) => view.querySelector<HTMLElement>(`article[data-message-id="${CSS.escape(id)}"]`),
     done: () => run(finishJump, props.room.name),
@@ -139,7 +146,10 @@ export function MessageLog(props: { room: Room }): JSX.Element {
         class="relative h-full overflow-x-hidden overflow-y-auto [overflow-anchor:none]"
         onScroll={list.onScroll}
         onCopy={(event) => copyMessages(event, state, props.room)}
-        onKeyDown={(event) => onListKey(event, toNavigableList(props.room, list, view, run, isMessage))}
+        onKeyDown={(event) => {
+          onListKey(event, toNavigableList(props.room, list, view, run, isMessage));
+          leadToComposer(event, "[data-composer]");
+        }}
         onPointerOver={(event) => event.pointerType === "mouse" && setActiveId(messageIdOf(event.target))}
         onPointerLeave={(event) => event.pointerType === "mouse" && setActiveId(null)}
         onClick={(event) => {
@@ -171,6 +181,10 @@ export function MessageLog(props: { room: Room }): JSX.Element {
       />
     </div>
   );
+}
+
+function isLastLoaded({ timeline, jumpTarget }: Room): boolean {
+  return jumpTarget !== null && lastSent(timeline)?.id === jumpTarget;
 }
 
 /** Returns whether a message is from an ignored person, or a folded reply. A reply that calls the user is never folded. */
@@ -293,20 +307,6 @@ function Row(props: {
       ) : (
         <NoticeRow notice={item() as PresenceNotice} />
       )}
-    </div>
-  );
-}
-
-function Divider(props: { text: string; accent?: boolean }): JSX.Element {
-  return (
-    <div
-      role="separator"
-      data-new-line={props.accent ? "" : undefined}
-      class={`flex items-center gap-3 px-4 py-3 text-xs font-medium ${props.accent ? "text-accent" : "text-muted"}`}
-    >
-      <span class={`h-px flex-1 ${props.accent ? "bg-accent" : "bg-line"}`} />
-      {props.text}
-      <span class={`h-px flex-1 ${props.accent ? "bg-accent" : "bg-line"}`} />
     </div>
   );
 }

@@ -7,12 +7,12 @@ import type { TimelineItem, Message, Room } from "../../machine/model/state";
 import { findMessage } from "../../machine/model/mergeMessages";
 import { MESSAGE_GROUP_US } from "../../protocol/limits";
 import { sanitizeLine, sanitizeText } from "../../text/sanitize";
-import { personColour } from "../parts/colours";
+import { colourClass } from "../../text/colour";
 import { fullTime, isoTime } from "../../text/time";
 import { Avatar } from "../parts/Avatar";
-import { formatClock } from "../parts/displayTime";
+import { formatClock, formatMoment } from "../parts/displayTime";
 import { useChat } from "../context";
-import { Check, Clock } from "../parts/icons";
+import { Check, Clock, Reply } from "../parts/icons";
 import { MessageText } from "./MessageText";
 import { toPreview } from "../../text/oneLine";
 import { ThreadSummaryLine } from "../threads/ThreadSummaryLine";
@@ -20,6 +20,10 @@ import { Attachments, textWithoutLinks } from "../files/Attachments";
 import { MessageActions } from "./MessageActions";
 import { Reactions } from "./Reactions";
 import { SendFailure } from "./SendFailure";
+import { setOverlay } from "../../machine/panels/ui";
+import type { UrgentMessage } from "../../protocol/generated";
+import { UncalledWords } from "../calls/UncalledWords";
+import { UrgentLine } from "../calls/urgent";
 
 interface MessageRowProps {
   room: Room;
@@ -39,24 +43,30 @@ export function MessageRow(props: MessageRowProps): JSX.Element {
   const message = () => props.message;
   const own = () => message().status !== "sent" || message().uid === state.me?.uid;
   const inThread = () => props.room.threadId !== null;
-  const quoted = () => (inThread() ? null : message().replyTo);
+  const replyTo = () => (inThread() ? null : message().replyTo);
+  const quoted = () => (replyTo() === props.previous?.id ? null : replyTo());
+  const urgent = () => state.calls.urgent.find(({ id }) => id === message().id);
   const summary = () => props.room.threads.summaries[message().id];
-  const mentionsMe = () => !own() && !message().deleted && callsUser(state, message().text, quoted());
+  const mentionsMe = () =>
+    !own() &&
+    !message().deleted &&
+    (callsUser(state, message().text, replyTo()) ||
+      (replyTo() !== null && state.calls.replies.includes(message().id)));
   const hasFiles = () => !message().deleted && message().text.includes("files/");
-  const grouped = createMemo(() => quoted() === null && continuesGroup(props.previous, message()));
+  const grouped = createMemo(() => replyTo() === null && continuesGroup(props.previous, message()));
   return (
     <article
       data-message-id={message().id}
       data-status={message().status}
       tabindex={props.isTabStop ? 0 : -1}
       aria-label={`${sanitizeLine(message().from)}, ${formatClock(message().ts)}${message().late ? ", arrived late" : ""}`}
-      class={`relative pr-3 pl-15 outline-offset-[-2px] sm:pr-4 sm:pl-16 ${grouped() ? "py-0.5" : "pt-2 pb-0.5"} ${mentionsMe() ? "to-me" : props.active ? "bg-hover/60" : ""}`}
+      class={`relative pr-3 pl-15 outline-offset-[-2px] sm:pr-4 sm:pl-16 ${grouped() ? "py-0.5" : "pt-2 pb-0.5"} ${urgent()?.state === "open" ? "urgent" : mentionsMe() ? "to-me" : props.active ? "bg-hover/60" : ""}`}
     >
       {quoted() !== null && <ReplyQuote room={props.room} id={quoted() ?? ""} />}
       {grouped() ? (
         props.active && <MarginTime ts={message().ts} />
       ) : (
-        <MessageHeader message={message()} active={props.active} />
+        <MessageHeader message={message()} active={props.active} answersAbove={replyTo() !== quoted()} />
       )}
       <div
         class={`${own() && !message().deleted ? "relative pr-5.5" : ""} ${message().status === "pending" ? "text-muted" : ""}`}
@@ -70,6 +80,8 @@ export function MessageRow(props: MessageRowProps): JSX.Element {
         {own() && !message().deleted && <DeliveryStatus message={message()} />}
       </div>
       {message().status === "failed" && <SendFailure message={message()} />}
+      {own() && state.calls.uncalled.length > 0 && <UncalledWords message={message()} />}
+      {urgent() && !message().deleted && <UrgentLine urgent={urgent() as UrgentMessage} />}
       <Reactions message={message()} />
       {(summary()?.replies ?? 0) > 0 && <ThreadSummaryLine room={props.room} message={message()} />}
       {props.active && message().status === "sent" && !message().deleted && (
@@ -80,8 +92,11 @@ export function MessageRow(props: MessageRowProps): JSX.Element {
 }
 
 /** The author and the time. Consecutive messages from the same author share one header, above the first of them. */
-function MessageHeader(props: { message: Message; active: boolean }): JSX.Element {
-  const { state } = useChat();
+function MessageHeader(props: { message: Message; active: boolean; answersAbove: boolean }): JSX.Element {
+  const { state, run } = useChat();
+  // By keyboard, the menu for the person in the toolbar leads to the card.
+  const showCard = () =>
+    run(setOverlay, { kind: "person", name: props.message.from, uid: props.message.uid });
   const message = () => props.message;
   const profile = () => state.directory.byUid(message().uid);
   return (
@@ -89,10 +104,14 @@ function MessageHeader(props: { message: Message; active: boolean }): JSX.Elemen
       <Avatar
         uid={message().uid}
         name={message().from}
-        class="absolute left-3 mt-0.5 size-9 leading-9 sm:left-4"
+        class="absolute left-3 mt-0.5 size-9 cursor-pointer leading-9 sm:left-4"
+        onClick={showCard}
       />
       <div class="flex items-baseline gap-2">
-        <span class={`remote min-w-0 truncate font-semibold ${personColour(message().uid)}`}>
+        <span
+          class={`remote min-w-0 cursor-pointer truncate font-semibold hover:underline ${colourClass(message().uid)}`}
+          onClick={showCard}
+        >
           {sanitizeLine(message().from)}
         </span>
         {state.directory.isApp(message().uid) && <span class="app-mark">app</span>}
@@ -109,8 +128,17 @@ function MessageHeader(props: { message: Message; active: boolean }): JSX.Elemen
           datetime={isoTime(message().ts)}
           title={props.active ? fullTime(message().ts) : undefined}
         >
-          {formatClock(message().ts)}
+          {formatMoment(message().ts)}
         </time>
+        {props.answersAbove && (
+          <span
+            class="flex flex-none items-center gap-0.5 text-xs text-muted select-none"
+            title="A reply to the message above"
+          >
+            <Reply class="size-3" />
+            reply
+          </span>
+        )}
         {message().late && (
           <span
             class="flex-none text-xs text-warn"
@@ -169,7 +197,7 @@ function ReplyQuote(props: { room: Room; id: string }): JSX.Element {
         <Show when={original()} fallback="an earlier message">
           {(message) => (
             <>
-              <span class={`font-medium ${personColour(message().uid)}`}>{sanitizeLine(message().from)}</span>{" "}
+              <span class={`font-medium ${colourClass(message().uid)}`}>{sanitizeLine(message().from)}</span>{" "}
               {message().deleted ? "deleted message" : toPreview(sanitizeText(message().text))}
             </>
           )}

@@ -12,6 +12,8 @@ import { AccountDialog } from "../parts/accountParts";
 import { FIELD, HINT, LINK, Section, SMALL_BUTTON, submitting, useOutcome } from "./parts";
 import { Targets } from "./Targets";
 import { ThisDevice } from "./ThisDevice";
+import { setCallPreference } from "../../machine/panels/settings";
+import { Option } from "../parts/Option";
 
 const PAUSES = [
   { label: "30 minutes", minutes: 30 },
@@ -67,12 +69,28 @@ function Levels(): JSX.Element {
         )}
       </For>
       <p class={`remote mt-1 ${HINT}`}>
-        Elsewhere: direct messages, mentions, replies to you and{" "}
+        Elsewhere: direct messages, mentions, threads that you follow and{" "}
         <button class="rounded text-accent underline" onClick={() => run(setOverlay, { kind: "settings" })}>
           your keywords
         </button>
         {state.lists.keywords.length > 0 ? ` (${sanitizeLine(state.lists.keywords.join(", "))}).` : "."}
       </p>
+      <Show when={state.isMember && state.calls.isSupported}>
+        <Option
+          id="bare-names"
+          label="Your name without @"
+          hint="Also calls you in the middle of a sentence"
+          isOn={state.calls.bareNames}
+          toggle={() => run(setCallPreference, "bare_names", !state.calls.bareNames)}
+        />
+        <Option
+          id="urgent-when-quiet"
+          label="Urgent messages at any time"
+          hint="They notify you even while notifications are paused"
+          isOn={state.calls.urgentWhenQuiet}
+          toggle={() => run(setCallPreference, "urgent_when_quiet", !state.calls.urgentWhenQuiet)}
+        />
+      </Show>
       <Outcome />
     </Section>
   );

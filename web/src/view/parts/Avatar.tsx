@@ -1,16 +1,50 @@
-/** A circle with the first letter of a person's name, in that person's colour. */
-import type { JSX } from "solid-js";
-import { initial } from "../../text/colour";
-import { personColour } from "./colours";
+/** A person's picture, or else a circle with the first letter of their name, in their colour. */
+import { createEffect, createSignal, onCleanup, onMount, Show, type JSX } from "solid-js";
+import { loadPicture, pictureOf } from "../../browser/pictures";
+import { colourClass, initial } from "../../text/colour";
+import { useChat } from "../context";
 
 /** `class` sets the size and an equal line height. The avatar is grey if the person's `uid` is unknown. */
-export function Avatar(props: { uid: string | null; name: string; class: string }): JSX.Element {
+export function Avatar(props: {
+  uid: string | null;
+  name: string;
+  class: string;
+  onClick?: () => void;
+}): JSX.Element {
+  const { state } = useChat();
+  const changedAt = () => state.directory.byUid(props.uid ?? "")?.picture;
   return (
     <span
-      class={`avatar ${props.class} ${props.uid === null ? "text-muted" : personColour(props.uid)}`}
+      class={`avatar ${props.class} ${props.uid === null ? "text-muted" : colourClass(props.uid)}`}
       aria-hidden="true"
+      data-initial={initial(props.name)}
+      onClick={() => props.onClick?.()}
     >
-      {initial(props.name)}
+      {changedAt() !== undefined && <Picture uid={props.uid ?? ""} changedAt={changedAt() ?? 0} />}
+    </span>
+  );
+}
+
+/** Asks for the picture only when its place is on the screen. */
+function Picture(props: { uid: string; changedAt: number }): JSX.Element {
+  const chat = useChat();
+  const [isSeen, setSeen] = createSignal(false);
+  let place!: HTMLSpanElement;
+  onMount(() => {
+    const observer = new IntersectionObserver((entries) =>
+      setSeen(entries.some((entry) => entry.isIntersecting)),
+    );
+    observer.observe(place);
+    onCleanup(() => observer.disconnect());
+  });
+  createEffect(() => {
+    if (isSeen() && chat.state.connection.phase === "up") loadPicture(chat.run, props.uid, props.changedAt);
+  });
+  return (
+    <span ref={place} class="-mt-[1lh] block h-full">
+      <Show when={pictureOf(props.uid, props.changedAt)}>
+        {(data) => <img class="size-full rounded-full" alt="" src={`data:image/jpeg;base64,${data()}`} />}
+      </Show>
     </span>
   );
 }

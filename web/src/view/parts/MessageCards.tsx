@@ -1,11 +1,11 @@
-/** A list of messages that the node gives in pages, the newest first. */
+/** A list of messages or threads that the node gives in pages, the newest first. */
 import { createEffect, createSignal, For, on, onCleanup, Show, type JSX } from "solid-js";
 import { createStore, reconcile } from "solid-js/store";
 import type { WireMessage } from "../../protocol/frames";
 import { LoadProblem, QUIET_BUTTON } from "./accountParts";
 
-export interface CardPage {
-  messages: WireMessage[];
+export interface CardPage<T = WireMessage> {
+  messages: T[];
   /** The `before` of the next page; undefined on the last page. */
   next: number | undefined;
 }
@@ -16,24 +16,24 @@ const RELOAD_WAIT_MS = 300;
 /** A page may be empty although older ones are not. The list asks for this many in a row by itself. */
 const EMPTY_PAGES_MAX = 5;
 
-export function MessageCards(props: {
+export function MessageCards<T extends { id: string } = WireMessage>(props: {
   /** Returns null if the request has failed. */
-  load: (before: number | undefined) => Promise<CardPage | null>;
+  load: (before: number | undefined) => Promise<CardPage<T> | null>;
   /** The list is loaded again when this changes. */
   version: string;
   /** The list is emptied at once when this changes, because the user may no longer see all of it. */
   losses?: number;
   problem: string | null;
   empty: string;
-  children: (message: WireMessage) => JSX.Element;
+  children: (message: T) => JSX.Element;
 }): JSX.Element {
-  const [list, setList] = createStore<CardPage>({ messages: [], next: undefined });
+  const [list, setList] = createStore<CardPage<T>>({ messages: [], next: undefined });
   const [isLoading, setLoading] = createSignal(true);
   let serial = 0;
   /** Reads on from `before`, until the list is longer than `count` messages. */
-  const load = async (kept: WireMessage[], before: number | undefined, count: number) => {
+  const load = async (kept: T[], before: number | undefined, count: number) => {
     const own = ++serial;
-    let read: CardPage = { messages: kept, next: before };
+    let read: CardPage<T> = { messages: kept, next: before };
     for (let empty = 0; empty < EMPTY_PAGES_MAX;) {
       const page = await props.load(read.next);
       if (own !== serial) return;

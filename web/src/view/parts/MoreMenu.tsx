@@ -4,7 +4,7 @@ import { loadFormerUser } from "../../browser/formerUser";
 import { losesBySigningOut, signOutHere } from "../../browser/signOut";
 import { continueInPrivate } from "../../machine/panels/continuation";
 import { canClose, isAdministrator, isManager } from "../../machine/people/personActions";
-import { toggleIgnore, toggleMute } from "../../machine/rooms/muting";
+import { toggleFavourite, toggleIgnore, toggleMute } from "../../machine/rooms/muting";
 import { isSilenced } from "../../machine/attention/alertRules";
 import { isIgnored } from "../../machine/attention/ignoring";
 import { requestRoomRemoval } from "../../machine/rooms/roomRemoval";
@@ -75,6 +75,9 @@ export function UserMenu(): JSX.Element {
     pauseItem(isPausing()),
     dialogItem("Notifications…", { kind: "notifications" }),
     dialogItem("Change your name", { kind: "name" }),
+    ...(state.isMember && state.calls.isSupported
+      ? [dialogItem("Change your picture", { kind: "picture" })]
+      : []),
     dialogItem(state.isMember ? "Change your password" : "Set a password", {
       kind: "password",
     }),
@@ -87,6 +90,9 @@ export function UserMenu(): JSX.Element {
         ]
       : []),
     ...(isAdministrator(state.rank) ? administration() : []),
+    ...(isAdministrator(state.rank) || state.calls.groups.length > 0
+      ? [dialogItem("Groups", { kind: "groups" })]
+      : []),
     ...formerUserItems(),
     signOutItem,
   ];
@@ -125,6 +131,10 @@ function useRoomMenuItems(room: () => Room): () => MenuItem[] {
         ? "Close room"
         : "Leave room";
     return [
+      {
+        label: state.lists.favourites.includes(name) ? "Remove from favourites" : "Add to favourites",
+        run: (context) => void toggleFavourite(context, room()),
+      },
       ...(isConversation(room()) ? conversationItems(state, room()) : roomItems(state, room())),
       dialogItem("Notifications…", { kind: "notifications" }),
       { label: "Pinned messages", run: (context) => setPanel(context, "pins") },
@@ -139,6 +149,7 @@ function useRoomMenuItems(room: () => Room): () => MenuItem[] {
 }
 
 function conversationItems(state: State, room: Room): MenuItem[] {
+  if (room.name === `@${state.me?.name}`) return [];
   const name = titleOf(room);
   const names = isGroup(room) ? room.people.map((person) => person.name) : conversationPartners(state, room);
   const adding = dialogItem("Add people, in a new conversation…", { kind: "conversation", names });

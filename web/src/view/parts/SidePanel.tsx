@@ -1,11 +1,18 @@
 /** A panel beside the room or, on narrow screens, over it. */
-import { onCleanup, onMount, type JSX } from "solid-js";
+import { onCleanup, onMount, Show, type JSX } from "solid-js";
 import { setPanel } from "../../machine/panels/ui";
 import { useChat } from "../context";
 import { Close } from "./icons";
+import { UrgentBar } from "../calls/urgent";
+import { OfflineBar } from "../status/OfflineBar";
 
-export function SidePanel(props: { title: string; detail?: string; children: JSX.Element }): JSX.Element {
-  const { run } = useChat();
+export function SidePanel(props: {
+  title: string;
+  detail?: string;
+  action?: JSX.Element;
+  children: JSX.Element;
+}): JSX.Element {
+  const { state, run } = useChat();
   const close = () => run(setPanel, "none");
   const before = document.activeElement;
   let panel!: HTMLElement;
@@ -37,10 +44,15 @@ export function SidePanel(props: { title: string; detail?: string; children: JSX
       <div class="flex h-14 flex-none items-center gap-2 border-b border-line pr-2 pl-4">
         <h2 class="flex-none font-semibold">{props.title}</h2>
         <span class="remote min-w-0 flex-1 truncate text-sm text-muted">{props.detail}</span>
+        {props.action}
         <button class="icon-button" aria-label={`Close ${props.title.toLowerCase()}`} onClick={close}>
           <Close />
         </button>
       </div>
+      <Show when={state.isRoomCovered}>
+        <UrgentBar />
+        <OfflineBar />
+      </Show>
       {props.children}
     </aside>
   );

@@ -30,3 +30,10 @@ export function isNewDay(before: number, ts: number): boolean {
   calendar();
   return dayNumber(before) !== dayNumber(ts);
 }
+
+/** Returns the time of day, after a short form of the day unless that is today. */
+export function formatMoment(ts: number): string {
+  const clock = formatClock(ts);
+  const day = dayName(ts, Date.now(), true);
+  return day === "Today" ? clock : `${day}, ${clock}`;
+}

@@ -114,3 +114,6 @@ export const Bubble = pathIcon(
 export const Person = pathIcon(
   "M15.5 8a3.5 3.5 0 1 1-7 0 3.5 3.5 0 0 1 7 0M5 20c.7-3.6 3.5-5.5 7-5.5s6.3 1.9 7 5.5",
 );
+export const Bookmark = pathIcon("M7 4h10v16l-5-4-5 4z");
+export const Filter = pathIcon("M4 7h16M7 12h10M10 17h4");
+export const Chevron = pathIcon("M7 10l5 5 5-5");

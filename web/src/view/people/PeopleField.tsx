@@ -22,15 +22,18 @@ export interface PeopleChoice {
 
 /**
  * Creates the state of a `PeopleField`. The people in `names` are preselected. The list of suggestions omits people for
- * whom `isExcluded` returns true. With `listsAll`, it suggests people before the user has typed anything.
+ * whom `isExcluded` returns true. With `listsAll`, it suggests people before the user has typed anything. With
+ * `withUser`, the user is among them.
  */
 export function createPeopleChoice(
   state: State,
   names: string[],
   isExcluded: (person: KnownPerson) => boolean = () => false,
   listsAll = false,
+  withUser = false,
 ): PeopleChoice {
   const people = knownPeople(state);
+  if (withUser && state.me) people.push({ name: state.me.name, uid: state.me.uid, isHere: true });
   const byName = (name: string) => findPeople(people, name).find((person) => hasName(person, name));
   const [chosen, setChosen] = createSignal(names.flatMap((name) => byName(name) ?? []));
   const [typed, setTyped] = createSignal("");

@@ -20,6 +20,7 @@ import { useChat } from "../context";
 import { Close, People, Plus } from "../parts/icons";
 import { PresenceDot } from "../parts/PresenceDot";
 import { PersonMenu } from "./PersonMenu";
+import { useOneTabStop } from "../parts/tabStop";
 
 /**
  * How many people to list at first, and how many to add when the reader scrolls near the end of the list. Few readers
@@ -46,6 +47,8 @@ export function PeoplePanel(props: { room: Room }): JSX.Element {
   const total = () => all().length + Math.max(0, props.room.total - props.room.users.length);
   const more = () => total() - people().size;
   const adding = createMemo(() => addingOf(state, props.room));
+  let list: HTMLUListElement | undefined;
+  useOneTabStop(() => list, uids);
   return (
     <Show when={!isDirect(props.room.name)}>
       <aside
@@ -76,9 +79,10 @@ export function PeoplePanel(props: { room: Room }): JSX.Element {
         </div>
         <ul
           aria-label="People"
+          ref={list}
           class="relative min-h-0 flex-1 overflow-y-auto px-2 pb-4"
-          onScroll={({ currentTarget: list }) => {
-            const below = list.scrollHeight - list.scrollTop - list.clientHeight;
+          onScroll={({ currentTarget }) => {
+            const below = currentTarget.scrollHeight - currentTarget.scrollTop - currentTarget.clientHeight;
             if (below < END_NEAR_PX && listedCount() < all().length)
               setListedCount(listedCount() + LISTED_STEP);
           }}
@@ -125,9 +129,9 @@ function Person(props: { person: RoomPerson | undefined; uid: string }): JSX.Ele
   return (
     <li class="group flex items-center rounded-lg hover:bg-hover">
       <button
-        disabled={self()}
+        disabled={self() && !state.calls.isSupported}
         class="flex min-w-0 flex-1 items-center gap-2.5 rounded-lg px-2 py-1 text-left"
-        title={self() ? undefined : `Write to ${sanitizeLine(person().name)}`}
+        title={self() ? "Notes to yourself" : `Write to ${sanitizeLine(person().name)}`}
         onClick={() => run(openRoom, `@${person().name}`)}
       >
         <span class="relative flex-none">

@@ -66,6 +66,7 @@ export function PersonMenu(props: PersonMenuProps): JSX.Element {
   const ignoring = createMemo(() =>
     ignoreItem(isIgnored(state, props.person.name, props.person.uid), props.person.name, props.person.uid),
   );
+  const card = createMemo(() => dialogItem("Show profile", { kind: "person", ...props.person }));
   const actions = () => {
     const person = props.info ?? found();
     const allowed = person ? actionsOn(person, state.rank) : [];
@@ -87,7 +88,7 @@ export function PersonMenu(props: PersonMenuProps): JSX.Element {
   return (
     <MoreMenu
       label={`More for ${sanitizeLine(props.person.name)}`}
-      entries={[ignoring(), ...actions()]}
+      entries={[...(props.info ? [] : [card()]), ignoring(), ...actions()]}
       class={props.class}
       onOpen={lookUp}
     >

@@ -8,6 +8,7 @@ import { sanitizeLine } from "../../text/sanitize";
 import { useChat } from "../context";
 import { AccountDialog, MAIN_BUTTON, QUIET_BUTTON, useClose } from "../parts/accountParts";
 import { RoomSign } from "../parts/icons";
+import { NameProposal } from "../account/NameProposal";
 
 const SHOWN_MAX = 50;
 
@@ -43,12 +44,18 @@ export function JoinRoomDialog(): JSX.Element {
             autocomplete="off"
             spellcheck={false}
             maxlength={state.limits.room + 1}
+            value={typed()}
             onInput={(event) => setTyped(event.currentTarget.value)}
           />
           <button type="submit" class={MAIN_BUTTON}>
             {isNew() ? "Create" : "Join"}
           </button>
         </div>
+        <NameProposal
+          typed={typed().replace(/^\s*[#&@]/, "")}
+          isRoom
+          accept={(name) => open(typed().startsWith("&") ? `&${name}` : name)}
+        />
       </form>
       <ul aria-label="Rooms that you are not in" class="-mx-2 mt-3 max-h-[35vh] overflow-y-auto empty:hidden">
         <For each={bestMatches(name(), state.otherRooms, (room) => room.name).slice(0, SHOWN_MAX)}>

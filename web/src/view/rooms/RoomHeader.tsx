@@ -3,6 +3,7 @@ import { createSignal, Show, type JSX } from "solid-js";
 import {
   isConversation,
   isDirect,
+  mentionCount,
   presenceText,
   titleOf,
   unreadCount,
@@ -17,17 +18,24 @@ import { ConversationSign, RoomName } from "./RoomTitle";
 import { RetentionLabel } from "./RetentionLabel";
 import { RoomMenu } from "../parts/MoreMenu";
 import { TopicField } from "./TopicField";
+import { countText } from "./UnreadBadge";
 
 export function RoomHeader(props: { room: Room }): JSX.Element {
   const { state, run } = useChat();
   const direct = () => isDirect(props.room.name);
   const partner = () => (direct() ? state.directory.byUid(props.room.people[0]?.uid ?? "") : undefined);
   const about = () =>
-    [partner()?.full_name, partner()?.status, partner() && presenceText(state, partner())]
-      .filter(Boolean)
-      .join(" · ");
+    props.room.name === `@${state.me?.name}`
+      ? "Notes to yourself: only you see them"
+      : [partner()?.full_name, partner()?.status, partner() && presenceText(state, partner())]
+          .filter(Boolean)
+          .join(" · ");
   const unread = () =>
     state.rooms.some((room) => unreadCount(state, room) > 0 && room.name !== state.current);
+  /** The calls in other rooms, and the threads whose unread replies no room counts any more. */
+  const calls = () =>
+    state.rooms.reduce((sum, room) => sum + (room.name === state.current ? 0 : mentionCount(room)), 0) ||
+    state.calls.unreadThreads.length;
   return (
     <header class="flex min-h-14 flex-none items-center gap-1 border-b border-line px-2 py-0.5 sm:px-4">
       <button
@@ -37,8 +45,16 @@ export function RoomHeader(props: { room: Room }): JSX.Element {
         onClick={() => run(toggleDrawer, "rooms")}
       >
         <Menu />
-        <Show when={unread()}>
-          <span class="absolute top-1.5 right-1.5 size-2 rounded-full bg-accent" aria-hidden="true" />
+        <Show when={unread() || calls() > 0}>
+          <span
+            class={
+              calls() > 0
+                ? "count absolute top-0 -right-1"
+                : "absolute top-1.5 right-1.5 size-2 rounded-full bg-accent"
+            }
+            aria-hidden="true"
+            data-count={calls() > 0 ? countText(calls()) : ""}
+          />
         </Show>
       </button>
       <div class="flex min-w-0 flex-1 flex-col sm:flex-row sm:items-baseline sm:gap-3">

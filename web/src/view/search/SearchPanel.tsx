@@ -6,12 +6,12 @@ import { placeName } from "../../machine/model/state";
 import { setOverlay } from "../../machine/panels/ui";
 import type { WireMessage } from "../../protocol/frames";
 import { sanitizeLine, sanitizeText } from "../../text/sanitize";
-import { personColour } from "../parts/colours";
+import { colourClass } from "../../text/colour";
 import { resolveSearchDates } from "../../text/searchDates";
 import { highlightMatches } from "../../text/searchHighlight";
 import { fullTime, isoTime } from "../../text/time";
 import { Avatar } from "../parts/Avatar";
-import { formatClock, formatDay } from "../parts/displayTime";
+import { formatMoment } from "../parts/displayTime";
 import { useChat } from "../context";
 import { Close, Magnifier } from "../parts/icons";
 import { toOneLine } from "../../text/oneLine";
@@ -40,6 +40,17 @@ export function SearchPanel(): JSX.Element {
       (back ?? document.querySelector<HTMLElement>("[data-composer]"))?.focus({ preventScroll: true });
     });
   });
+  createEffect(
+    on(
+      () => state.overlay,
+      (overlay) => {
+        if (overlay.kind !== "search" || !overlay.query) return;
+        setQuery(overlay.query);
+        if (onlyCurrentRoom()) setOnlyCurrentRoom(false);
+        else submit();
+      },
+    ),
+  );
   createEffect(on(onlyCurrentRoom, () => query().trim() !== "" && submit(), { defer: true }));
   return (
     <aside
@@ -113,7 +124,7 @@ function SearchResults(props: { query: string }): JSX.Element {
     if (count === 0)
       return search.byPrefix
         ? "Nothing was found, not even as the beginning of a word."
-        : "Nothing was found.";
+        : "Nothing was found in the rooms and conversations that you may read.";
     const found = `${count}${search.more ? " and more" : ""} found`;
     return search.byPrefix ? `No exact match. ${found} with words that begin so.` : `${found}, newest first`;
   };
@@ -139,7 +150,7 @@ function SearchResults(props: { query: string }): JSX.Element {
           The server has not read everything for searching yet. Search again soon, there may be more.
         </p>
       </Show>
-      <Show when={search.phase === "idle"}>
+      <Show when={search.phase !== "loading" && search.results.length === 0}>
         <SearchHelp />
       </Show>
       <ol class="px-2">
@@ -164,7 +175,11 @@ function SearchHelp(): JSX.Element {
     ["“disk full”", "one phrase"],
     ["deploy*", "words that begin so"],
     ["from:alice", "who wrote it"],
-    ["room:ops", "where"],
+    ["from:me", "what you wrote"],
+    ["in:ops", "where"],
+    ["has:link", "with a link"],
+    ["has:file", "with a file"],
+    ["on:yesterday", "on that day"],
     ["before:2026-01-31", "before that day"],
     ["after:yesterday", "since that day"],
     ["after:today 14:00", "since that time"],
@@ -201,8 +216,8 @@ function SearchResult(props: { message: WireMessage; query: string }): JSX.Eleme
       >
         <Avatar uid={message.uid} name={message.from} class="mt-0.5 size-7 text-xs leading-7" />
         <span class="min-w-0 flex-1">
-          <span class="flex items-baseline gap-2 text-[13px]">
-            <span class={`remote min-w-0 truncate font-semibold ${personColour(message.uid)}`}>
+          <span class="flex flex-wrap items-baseline gap-x-2 text-[13px]">
+            <span class={`remote min-w-0 truncate font-semibold ${colourClass(message.uid)}`}>
               {sanitizeLine(message.from)}
             </span>
             <span class="remote min-w-0 truncate text-muted">{room()}</span>
@@ -211,7 +226,7 @@ function SearchResult(props: { message: WireMessage; query: string }): JSX.Eleme
               datetime={isoTime(message.ts)}
               title={fullTime(message.ts)}
             >
-              {formatDay(message.ts)}, {formatClock(message.ts)}
+              {formatMoment(message.ts)}
             </time>
           </span>
           <span class="remote line-clamp-4 text-sm" dir="auto">

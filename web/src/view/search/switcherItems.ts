@@ -68,7 +68,8 @@ function scoreOf({ directory }: State, item: SwitcherItem, wanted: string): numb
   );
 }
 
-function describePerson({ directory }: State, uid: string | null): string {
+function describePerson({ directory, me }: State, uid: string | null): string {
+  if (uid === me?.uid) return "notes to yourself";
   const person = directory.byUid(uid ?? "");
   return [person?.full_name, person?.status, person?.presence === "online" ? "" : person?.presence]
     .filter(Boolean)
@@ -110,7 +111,12 @@ function allSwitcherItems(state: State): SwitcherItem[] {
   }));
   const known = new Set([...joined, ...others].map((item) => item.room));
   const people: SwitcherItem[] = [...uids]
-    .filter(([name, uid]) => uid !== state.me?.uid && !known.has(`@${name}`) && `@${name}` !== state.current)
+    .filter(
+      ([name, uid]) =>
+        (uid !== state.me?.uid || state.calls.isSupported) &&
+        !known.has(`@${name}`) &&
+        `@${name}` !== state.current,
+    )
     .sort(([a], [b]) => (a < b ? -1 : 1))
     .map(([name, uid]) => ({
       kind: "person",

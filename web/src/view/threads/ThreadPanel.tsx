@@ -14,7 +14,7 @@ import {
 import { isIgnored } from "../../machine/attention/ignoring";
 import { unsentMessages } from "../../machine/messages/outbox";
 import { findKnown, findMessage, keyOf } from "../../machine/model/mergeMessages";
-import { placeName, type Message, type Room } from "../../machine/model/state";
+import { isWatched, placeName, type Message, type Room } from "../../machine/model/state";
 import { isSentMessage } from "../../machine/model/timeline";
 import { loadThread } from "../../machine/threads/threads";
 import { sanitizeLine } from "../../text/sanitize";
@@ -24,6 +24,9 @@ import { MessageRow } from "../messages/MessageRow";
 import { formatDay, isNewDay } from "../parts/displayTime";
 import { SidePanel } from "../parts/SidePanel";
 import { repliesText } from "./ThreadSummaryLine";
+import { followThread, readThread, requestThreadState } from "../../machine/threads/following";
+import { leadToComposer } from "../messages/list/keyboard";
+import { Divider } from "../messages/Divider";
 
 /** A reader within this many pixels of the end stays at the end when a reply arrives. */
 const END_SLACK_PX = 48;
@@ -34,6 +37,12 @@ export function ThreadPanel(props: { thread: Room }): JSX.Element {
     on(
       () => state.sessionCount,
       () => run(loadThread),
+    ),
+  );
+  createEffect(
+    on(
+      () => [state.sessionCount, state.calls.isSupported, state.calls.threadChanges],
+      () => run(requestThreadState),
     ),
   );
   const messages = createMemo(() => {
@@ -59,14 +68,40 @@ export function ThreadPanel(props: { thread: Room }): JSX.Element {
     messages().filter(({ id, deleted }) => id !== props.thread.threadId && !deleted).length;
   let view!: HTMLDivElement;
   let content!: HTMLDivElement;
-  let isAtEnd = true;
+  let lastRead = "";
+  const [isAtEnd, setAtEnd] = createSignal(true);
+  const firstUnread = () => state.calls.openThread?.first_unread;
+  const isLoaded = createMemo(() => props.thread.phase === "open" && state.calls.openThread !== null);
+  createEffect(() => {
+    if (!isLoaded()) return;
+    // A thread with more than a screenful of unread replies opens at the first of them.
+    view.scrollTo(0, view.scrollHeight);
+    view.querySelector("[data-new-line]")?.scrollIntoView({ block: "nearest" });
+    noteEnd();
+  });
+  const noteEnd = () => setAtEnd(view.scrollHeight - view.scrollTop - view.clientHeight <= END_SLACK_PX);
+  const newestReply = createMemo(
+    () =>
+      messages().findLast(({ status, replyTo, deleted }) => status === "sent" && replyTo !== null && !deleted)
+        ?.id,
+  );
+  const isUnread = createMemo(() => state.calls.unreadThreads.some(({ id }) => id === props.thread.threadId));
+  createEffect(() => {
+    const id = newestReply();
+    if (id && isLoaded() && isAtEnd() && isWatched(state) && (isUnread() || id !== lastRead))
+      run(readThread, (lastRead = id));
+  });
   onMount(() => {
-    const observer = new ResizeObserver(() => isAtEnd && view.scrollTo(0, view.scrollHeight));
+    const observer = new ResizeObserver(() => isAtEnd() && view.scrollTo(0, view.scrollHeight));
     for (const element of [view, content]) observer.observe(element);
     onCleanup(() => observer.disconnect());
   });
   return (
-    <SidePanel title="Thread" detail={sanitizeLine(placeName(state, props.thread.name))}>
+    <SidePanel
+      title="Thread"
+      detail={sanitizeLine(placeName(state, props.thread.name))}
+      action={<FollowButton />}
+    >
       <div
         ref={view}
         role="group"
@@ -74,12 +109,16 @@ export function ThreadPanel(props: { thread: Room }): JSX.Element {
         aria-busy={props.thread.phase !== "open"}
         data-messages
         class="relative min-h-0 flex-1 overflow-x-hidden overflow-y-auto"
-        onScroll={() => (isAtEnd = view.scrollHeight - view.scrollTop - view.clientHeight <= END_SLACK_PX)}
+        onScroll={noteEnd}
         onPointerOver={(event) => event.pointerType === "mouse" && activate(event)}
         onPointerLeave={(event) => event.pointerType === "mouse" && setActiveId(null)}
         onClick={(event) => event.target.closest("button, a") || activate(event)}
         onFocusIn={(event) => event.target.matches(":focus-visible") && activate(event)}
-        onKeyDown={moveFocus}
+        onKeyDown={(event) => {
+          moveFocus(event);
+          // Escape closes the thread.
+          if (event.key !== "Escape") leadToComposer(event, "[data-thread-composer]");
+        }}
       >
         <div ref={content} class="pt-3 pb-3">
           <For each={[...byKey().keys()]}>
@@ -95,10 +134,13 @@ export function ThreadPanel(props: { thread: Room }): JSX.Element {
               return (
                 <>
                   <p class="px-4 pt-1 text-xs font-medium text-muted empty:hidden">{day() || undefined}</p>
+                  {firstUnread() === message().id && <Divider text="New" accent />}
                   <MessageRow
                     room={props.thread}
                     message={message()}
-                    previous={index() > 1 && day() === "" ? previous() : undefined}
+                    previous={
+                      index() > 1 && day() === "" && firstUnread() !== message().id ? previous() : undefined
+                    }
                     active={activeId() === message().id}
                     isTabStop={index() === messages().length - 1}
                   />
@@ -116,6 +158,23 @@ export function ThreadPanel(props: { thread: Room }): JSX.Element {
       </div>
       <Composer room={props.thread} />
     </SidePanel>
+  );
+}
+
+function FollowButton(): JSX.Element {
+  const { state, run } = useChat();
+  return (
+    <Show when={state.calls.openThread}>
+      {(thread) => (
+        <button
+          class="flex-none rounded-lg border border-line-strong px-2.5 py-1 text-sm font-medium hover:bg-hover pointer-coarse:min-h-11"
+          title="Each reply in a thread that you follow calls you"
+          onClick={() => run(followThread, thread().id, !thread().following)}
+        >
+          {thread().following ? "Unfollow" : "Follow"}
+        </button>
+      )}
+    </Show>
   );
 }
 

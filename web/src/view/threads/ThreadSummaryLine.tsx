@@ -15,6 +15,7 @@ export function repliesText(count: number): string {
 export function ThreadSummaryLine(props: { room: Room; message: Message }): JSX.Element {
   const { state, run } = useChat();
   const summary = () => props.room.threads.summaries[props.message.id];
+  const unread = () => state.calls.unreadThreads.find(({ id }) => id === props.message.id)?.unread ?? 0;
   const people = () =>
     (summary()?.people ?? [])
       .filter(({ name, uid }) => !isIgnored(state, name, uid))
@@ -33,6 +34,7 @@ export function ThreadSummaryLine(props: { room: Room; message: Message }): JSX.
       <span class="flex-none font-semibold text-accent group-hover:underline">
         {repliesText(summary()?.replies ?? 0)}
       </span>
+      {unread() > 0 && <span class="count">{countText(unread())} new</span>}
       <span class="remote truncate text-muted">{joinNames(people().map(({ name }) => name))}</span>
     </button>
   );

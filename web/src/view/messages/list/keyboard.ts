@@ -67,3 +67,11 @@ function nearestMessage(list: NavigableList, from: number, step: 1 | -1): number
   const there = nextMessage(list, Math.max(0, Math.min(from, list.length() - 1)), step);
   return there >= 0 ? there : nextMessage(list, from, step === 1 ? -1 : 1);
 }
+
+/** Moves the focus from a message to the composer at Escape, and at a letter, which then appears there. */
+export function leadToComposer(event: KeyboardEvent, composer: string): void {
+  if (event.defaultPrevented || event.ctrlKey || event.metaKey || event.altKey) return;
+  if ((event.target as Element).closest("[role=menu], input, textarea, video, audio")) return;
+  if (event.key === "Escape" ? !event.shiftKey : /^\S$/u.test(event.key))
+    document.querySelector<HTMLElement>(composer)?.focus();
+}

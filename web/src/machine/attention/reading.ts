@@ -1,0 +1,37 @@
+/** Remembers how far the user has read a room whose end they have not reached, and that a room is marked as unread. */
+import { findMessage } from "../model/mergeMessages";
+import { currentRoom, isWatched, type Room } from "../model/state";
+import type { UpdateContext } from "../model/updateContext";
+import { saveList } from "./mentions";
+import { markRead } from "./unread";
+
+/** Counts the messages of the current room as read up to `lastId`. `firstId` and `lastId` are on the screen. */
+export function onMessagesSeen(context: UpdateContext, firstId: string, lastId: string): void {
+  const { state } = context;
+  const room = currentRoom(state);
+  const [first, last] = room ? [findMessage(room, firstId), findMessage(room, lastId)] : [];
+  if (!room || !first || !last || !state.calls.isSupported || !isWatched(state) || state.isRoomCovered)
+    return;
+  if (room.isHeldUnread || room.opensAtUnread || room.jumpTarget !== null) return;
+  const oldestTs = room.countedFromTs ?? room.arrivals[0]?.ts ?? Infinity;
+  if (room.unread === 0 || (first.ts <= oldestTs && oldestTs <= last.ts)) room.hasJumped = false;
+  if (room.hasJumped) return;
+  markRead(context, room);
+  if (room.unread > 0 && last.ts >= oldestTs && last.ts > (room.readUpTo?.ts ?? 0))
+    room.readUpTo = { id: last.id, ts: last.ts, isPending: true };
+}
+
+/** Reads the target of a jump alone. */
+export function readJumpTarget(context: UpdateContext, room: Room, id: string): void {
+  const { calls, connection } = context.state;
+  const hasUnread = room.unread > 0 || calls.unreadThreads.some((thread) => thread.room === room.name);
+  if (calls.isSupported && hasUnread && !room.isHeldUnread && connection.phase === "up")
+    context.request({ type: "read_message", id }, { kind: "other" });
+}
+
+/** Saves that the current room is marked as unread, so that a reload does not read it. */
+export function saveHeldRoom(context: UpdateContext): void {
+  const room = currentRoom(context.state);
+  const held = room?.isHeldUnread ? [room.name] : [];
+  if (held[0] !== context.state.lists.held[0]) saveList(context, "held", held);
+}

@@ -1,0 +1,59 @@
+/** Keeps the urgent messages of the last day, and alerts the user at each round of one that names them. */
+import type { Frame } from "../../protocol/frames";
+import type { UrgentMessage } from "../../protocol/generated";
+import { sanitizeLine } from "../../text/sanitize";
+import { isActiveTab, nodeTime, type State } from "../model/state";
+import type { UpdateContext } from "../model/updateContext";
+import { isSilenced } from "./alertRules";
+import { isIgnored } from "./ignoring";
+
+/** A page that stays open for weeks keeps only so many. */
+const URGENT_KEPT = 500;
+
+export function awaitsUser(state: State, message: UrgentMessage): boolean {
+  return (
+    message.state === "open" &&
+    message.people.some(({ uid }) => uid === state.me?.uid) &&
+    !isIgnored(state, message.from, authorOf(message))
+  );
+}
+
+export function authorOf({ id }: UrgentMessage): string {
+  return id.slice(0, id.indexOf("."));
+}
+
+export function requestUrgentMessages(context: UpdateContext): void {
+  context.ask({ type: "urgent_messages" }, (answer, { state: { calls } }) => {
+    // A message may have been deleted, or the user taken out of its room, while the page had no connection.
+    if (answer?.type === "urgent_messages")
+      calls.urgent = calls.urgent.filter(({ id }) => answer.messages.some((listed) => listed.id === id));
+  });
+}
+
+export function onUrgentMessages(context: UpdateContext, { messages }: Frame<"urgent_messages">): void {
+  const { state } = context;
+  for (const message of messages) {
+    const known = state.calls.urgent.find(({ id }) => id === message.id);
+    if (awaitsUser(state, message) && (known?.state !== "open" || message.round > known.round))
+      alert(context, message);
+    state.calls.urgent = [...state.calls.urgent.filter((other) => other !== known), message].slice(
+      -URGENT_KEPT,
+    );
+  }
+}
+
+function alert(context: UpdateContext, message: UrgentMessage): void {
+  const { state } = context;
+  if (!isActiveTab(state) || (!state.calls.urgentWhenQuiet && isSilenced(state, nodeTime(state)))) return;
+  if (state.sound) context.addEffect({ type: "play_sound" });
+  if (state.notify !== "on") return;
+  context.addEffect({
+    type: "notify",
+    // With the tag of the message's ordinary notification, this one replaces it.
+    tag: `${authorOf(message)} ${message.room}`,
+    room: message.room,
+    title: `Urgent from ${sanitizeLine(message.from)}`,
+    body: sanitizeLine(message.text),
+    isUrgent: true,
+  });
+}

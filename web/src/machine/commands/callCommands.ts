@@ -1,0 +1,58 @@
+/** The slash commands for urgent messages and groups. */
+import { authorOf, awaitsUser } from "../attention/urgent";
+import { threadReplyTarget } from "../messages/composer";
+import { goToNewest } from "../messages/history";
+import { addToOutbox } from "../messages/outbox";
+import type { ComposerNote, Room } from "../model/state";
+import type { UpdateContext } from "../model/updateContext";
+import { setOverlay } from "../panels/ui";
+import { requestWithToast } from "../people/accountRequests";
+import { hasName } from "../people/knownPeople";
+import { countScalars } from "../../text/countScalars";
+import { infoNote, warningNote, wordsOf } from "./commandParts";
+import { takeReusedNameWarning } from "./reusedNames";
+
+export function urgent(context: UpdateContext, room: Room, text: string, nonce: string): ComposerNote | null {
+  const { state } = context;
+  if (text === "") return warningNote("What is urgent, and for whom? /urgent @NAME TEXT");
+  if (countScalars(text) > state.limits.text) return warningNote("Not sent: the text is too long.");
+  const warning = takeReusedNameWarning(state, room.name);
+  if (warning) return warning;
+  if (room.threadId === null) goToNewest(context, room);
+  const replyTo = room.draft.replyTo ?? threadReplyTarget(state, room);
+  addToOutbox(context, room.name, nonce, { kind: "send", text, replyTo, isUrgent: true });
+  return null;
+}
+
+export function acknowledge(context: UpdateContext): ComposerNote | null {
+  const waiting = context.state.calls.urgent.filter((message) => awaitsUser(context.state, message));
+  for (const { id } of waiting) requestWithToast(context, { type: "acknowledge", id }, "Acknowledged.");
+  return waiting.length > 0 ? null : warningNote("No urgent message waits for you.");
+}
+
+export function resolve(context: UpdateContext): ComposerNote | null {
+  const { calls, me } = context.state;
+  const own = calls.urgent.filter((message) => message.state === "open" && authorOf(message) === me?.uid);
+  const [newest] = own.sort((a, b) => b.since - a.since);
+  if (!newest) return warningNote("You have no open urgent message.");
+  requestWithToast(context, { type: "urgent", id: newest.id, on: false }, "Resolved.");
+  return null;
+}
+
+export function group(context: UpdateContext, _room: Room, argument: string): ComposerNote | null {
+  const [name, ...people] = wordsOf(argument).map((word) => word.replace(/^@/, ""));
+  const known = context.state.calls.groups.find((one) => hasName(one, name ?? ""));
+  const isOff = people.join() === "off";
+  if (name === undefined) setOverlay(context, { kind: "groups" });
+  else if (!known && (isOff || people.length === 0))
+    return warningNote(`There is no group @${name}. /group lists them.`);
+  else if (people.length === 0)
+    return infoNote(`@${name} calls ${known?.members.map((member) => member.name).join(", ")}.`);
+  else
+    requestWithToast(
+      context,
+      { type: "set_group", name, users: isOff ? [] : people },
+      isOff ? `@${name} is removed.` : `@${name} calls ${people.join(", ")} now.`,
+    );
+  return null;
+}

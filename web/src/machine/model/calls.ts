@@ -1,0 +1,70 @@
+/** What the node has told about the ways in which the user is called: threads, groups and urgent messages. */
+import type { Group, ThreadState, UncalledWord, UrgentMessage } from "../../protocol/generated";
+
+export interface Calls {
+  /**
+   * Whether the node knows followed threads, and with them the other requests of version 0.4.0. Null until it has
+   * answered.
+   */
+  isSupported: boolean | null;
+  /** The followed threads with unread replies. */
+  unreadThreads: ThreadState[];
+  /** `stale`: the page has to ask for `unreadThreads` again. `doubtful`: only if the awaited answer has any. */
+  threadsAre: "current" | "doubtful" | "stale";
+  isAskingThreads: boolean;
+  /** The earliest time of the next request for threads, in milliseconds. */
+  threadsNotBefore: number;
+  /** Grows whenever a followed thread may have changed. */
+  threadChanges: number;
+  /** The thread in the panel. Its `first_unread` stays as it was when the user opened it. */
+  openThread: ThreadState | null;
+  /** The ids of the newest replies that have called the user. */
+  replies: string[];
+  groups: Group[];
+  /** The urgent messages of the last day. */
+  urgent: UrgentMessage[];
+  /** The words of the user's newest messages that have called nobody. */
+  uncalled: { id: string; words: UncalledWord[] }[];
+  /** Whether the user's name without `@` calls them within a sentence. */
+  bareNames: boolean;
+  urgentWhenQuiet: boolean;
+  /** When to send the next of `lists.changes`, in milliseconds; null while the node cannot take one. */
+  changeDueAt: number | null;
+  /** Grows whenever the saved messages change. */
+  savedChanges: number;
+}
+
+/** The page keeps so many entries of `replies` and `uncalled`, which is more than a screen shows. */
+export const CALLS_KEPT = 100;
+
+export function initialCalls(): Calls {
+  return {
+    isSupported: null,
+    unreadThreads: [],
+    threadsAre: "current",
+    isAskingThreads: false,
+    threadsNotBefore: 0,
+    threadChanges: 0,
+    openThread: null,
+    replies: [],
+    groups: [],
+    urgent: [],
+    uncalled: [],
+    bareNames: true,
+    urgentWhenQuiet: true,
+    changeDueAt: null,
+    savedChanges: 0,
+  };
+}
+
+/** Notes that messages were read in a room, or in all, which may end the unread marks of threads there. */
+export function recountThreads(calls: Calls, room?: string): void {
+  if (calls.unreadThreads.some((thread) => thread.room === (room ?? thread.room))) calls.threadsAre = "stale";
+  else if (calls.isAskingThreads && calls.threadsAre === "current") calls.threadsAre = "doubtful";
+}
+
+/** Drops the texts from rooms that the user may not read any more. */
+export function forgetCallsIn(calls: Calls, isLost: (room: string) => boolean): void {
+  calls.unreadThreads = calls.unreadThreads.filter(({ room }) => !isLost(room));
+  calls.urgent = calls.urgent.filter(({ room }) => !isLost(room));
+}

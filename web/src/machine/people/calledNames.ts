@@ -1,0 +1,22 @@
+/** Tells whether a word with `@` calls anybody, so that the page marks only those. */
+import { findMentions } from "../../text/findMentions";
+import { GROUP_MENTIONS } from "../attention/mentions";
+import { isDirect, isPrivate, type Room, type State } from "../model/state";
+import { hasName } from "./knownPeople";
+
+/** `signed` is the `@` and the name. In scripts without spaces, further words may follow the name. */
+export function callsSomebody(state: State, room: Room, signed: string): boolean {
+  // An older node has no directory, so any name may be somebody's.
+  if (state.directory.size === 0 || GROUP_MENTIONS.includes(signed.toLowerCase())) return true;
+  const isAscii = /^[ -~]*$/.test(signed);
+  const isMeant = (named: { name: string }) =>
+    isAscii ? hasName(named, signed) : findMentions(signed, named.name).some(({ from }) => from === 0);
+  const called =
+    state.calls.groups.find(isMeant)?.members ?? [...state.directory, ...room.users].filter(isMeant);
+  return called.some((person) => canRead(room, person));
+}
+
+function canRead({ name, members }: Room, person: { name: string; uid: string }): boolean {
+  if (isDirect(name)) return hasName(person, name);
+  return !isPrivate(name) || members.length === 0 || members.some(({ uid }) => uid === person.uid);
+}

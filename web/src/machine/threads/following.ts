@@ -1,0 +1,103 @@
+/** Follows threads, and keeps their unread marks as the node has them. */
+import type { Frame } from "../../protocol/frames";
+import type { ThreadState } from "../../protocol/generated";
+import { alertForReply } from "../attention/notifications";
+import { RETRY_WAIT_MS, TRANSIENT_ERRORS } from "../messages/outbox";
+import { CALLS_KEPT } from "../model/calls";
+import { currentRoom, findRoom, recount } from "../model/state";
+import type { UpdateContext } from "../model/updateContext";
+import { requestWithToast } from "../people/accountRequests";
+import { openRoom } from "../rooms/rooms";
+import { openThread } from "./threads";
+import { coversAll } from "../model/versionVector";
+
+/** Asks for the unread threads if they are out of date. A read marker that is about to go out would change the answer. */
+export function requestStaleThreads(context: UpdateContext): void {
+  const { calls, connection } = context.state;
+  if (calls.threadsAre !== "stale" || calls.isAskingThreads || context.now < calls.threadsNotBefore) return;
+  const room = currentRoom(context.state);
+  const isMarkerDue = room?.isReadPending && !coversAll(room.readMarker, room.seenEvents);
+  if (connection.phase === "up" && !isMarkerDue) requestUnreadThreads(context);
+}
+
+export function requestUnreadThreads(
+  context: UpdateContext,
+  soFar: ThreadState[] = [],
+  before?: number,
+): void {
+  const { calls } = context.state;
+  if (before === undefined) calls.threadsAre = "current";
+  calls.isAskingThreads = true;
+  const page = before === undefined ? {} : { before };
+  context.ask({ type: "followed_threads", unread: true, ...page }, (answer, context) => {
+    const { calls } = context.state;
+    calls.isAskingThreads = false;
+    if (answer?.type === "followed_threads") {
+      const threads = [...soFar, ...answer.threads];
+      calls.isSupported = true;
+      if (calls.threadsAre === "doubtful") calls.threadsAre = threads.length > 0 ? "stale" : "current";
+      if (answer.next !== undefined && answer.next < (before ?? Infinity))
+        requestUnreadThreads(context, threads, answer.next);
+      else calls.unreadThreads = threads;
+    } else if (answer?.type === "error" && !TRANSIENT_ERRORS.has(answer.code)) {
+      calls.isSupported = false;
+      calls.threadsAre = "current";
+      calls.unreadThreads = [];
+    } else {
+      calls.threadsAre = "stale";
+      calls.threadsNotBefore = context.now + RETRY_WAIT_MS;
+    }
+  });
+}
+
+export function onThreadsChanged({ state: { calls } }: UpdateContext): void {
+  calls.threadsAre = "stale";
+  calls.threadChanges++;
+}
+
+export function onThreadCalled(context: UpdateContext, { message }: Frame<"thread_called">): void {
+  const { state } = context;
+  onThreadsChanged(context);
+  if (state.calls.replies.includes(message.id)) return;
+  state.calls.replies = [...state.calls.replies, message.id].slice(-CALLS_KEPT);
+  state.callCount++;
+  const room = findRoom(state, message.room);
+  if (room) alertForReply(context, room, message);
+}
+
+export function onThreadState({ state: { calls, thread: shown } }: UpdateContext, thread: ThreadState): void {
+  const others = calls.unreadThreads.filter(({ id }) => id !== thread.id);
+  calls.unreadThreads = thread.unread > 0 && thread.following ? [...others, thread] : others;
+  if (!shown || (shown.threadId !== thread.id && !shown.timeline.byId(thread.id))) return;
+  if (calls.openThread?.id === thread.id) calls.openThread.following = thread.following;
+  else calls.openThread = { ...thread };
+}
+
+/** Asks whether the user follows the open thread, and where its unread replies begin. */
+export function requestThreadState(context: UpdateContext): void {
+  const { thread, calls, connection } = context.state;
+  if (thread?.threadId && calls.isSupported && connection.phase === "up")
+    context.request({ type: "thread_state", id: thread.threadId }, { kind: "other" });
+}
+
+/** Marks the replies of the open thread as read, up to the one with this id. */
+export function readThread(context: UpdateContext, id: string): void {
+  const { state } = context;
+  const room = currentRoom(state);
+  if (!room || room.isHeldUnread || !state.calls.isSupported || state.connection.phase !== "up") return;
+  context.request({ type: "read_thread", id }, { kind: "other" });
+  if (room.unread > 0) recount(state, room.name);
+}
+
+/** `id` is any message of the thread. */
+export function followThread(context: UpdateContext, id: string, on: boolean): void {
+  const text = on
+    ? "You follow this thread: each reply calls you."
+    : "You do not follow this thread any more.";
+  requestWithToast(context, { type: "follow_thread", id, on }, text);
+}
+
+export function openThreadIn(context: UpdateContext, room: string, id: string): void {
+  if (room !== context.state.current) openRoom(context, room);
+  if (room === context.state.current) openThread(context, id);
+}

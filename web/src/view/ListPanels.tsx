@@ -1,0 +1,32 @@
+/** Chooses the list beside the room for `state.panel`. The page loads these panels together, as one file. */
+import { Match, Switch, type JSX } from "solid-js";
+import { currentRoom } from "../machine/model/state";
+import { MentionsPanel } from "./catchUp/MentionsPanel";
+import { useChat } from "./context";
+import { FilesPanel } from "./files/FilesPanel";
+import { SavedPanel } from "./saved/SavedPanel";
+import { PinsPanel } from "./threads/PinsPanel";
+import { ThreadsPanel } from "./threads/ThreadsPanel";
+
+export function ListPanels(): JSX.Element {
+  const { state } = useChat();
+  return (
+    <Switch>
+      <Match when={state.panel === "mentions"}>
+        <MentionsPanel />
+      </Match>
+      <Match when={state.panel === "threads"}>
+        <ThreadsPanel />
+      </Match>
+      <Match when={state.panel === "saved"}>
+        <SavedPanel />
+      </Match>
+      <Match when={state.panel === "pins" && currentRoom(state)} keyed>
+        {(room) => <PinsPanel room={room} />}
+      </Match>
+      <Match when={state.panel === "files" && currentRoom(state)} keyed>
+        {(room) => <FilesPanel room={room} />}
+      </Match>
+    </Switch>
+  );
+}

@@ -1,0 +1,80 @@
+/** Urgent messages: their state below the text, and a bar for the people whom they wait for. */
+import { createMemo, Show, type JSX } from "solid-js";
+import { authorOf, awaitsUser } from "../../machine/attention/urgent";
+import { placeName } from "../../machine/model/state";
+import { requestWithToast } from "../../machine/people/accountRequests";
+import { jumpToMessage } from "../../machine/rooms/jump";
+import type { UrgentMessage } from "../../protocol/generated";
+import { sanitizeLine } from "../../text/sanitize";
+import { useChat } from "../context";
+import { Warning } from "../parts/icons";
+import { joinNames } from "../parts/noticeText";
+
+export function UrgentLine(props: { urgent: UrgentMessage }): JSX.Element {
+  const { state, run } = useChat();
+  const isOpen = () => props.urgent.state === "open";
+  const text = () =>
+    ({
+      open: `waiting for ${joinNames(props.urgent.people.map(({ name }) => name))}`,
+      acknowledged: `${sanitizeLine(props.urgent.acknowledged_by?.name ?? "somebody")} has acknowledged it`,
+      resolved: "resolved",
+      unanswered: "nobody has acknowledged it",
+    })[props.urgent.state];
+  return (
+    <p
+      class={`remote text-[13px] ${isOpen() || props.urgent.state === "unanswered" ? "text-bad" : "text-muted"}`}
+    >
+      <Warning class="inline size-3.5 align-[-0.15em]" /> <strong class="font-semibold">Urgent:</strong>{" "}
+      {text()}{" "}
+      <Show when={isOpen() && authorOf(props.urgent) === state.me?.uid}>
+        <button
+          class="text-button"
+          onClick={() => run(requestWithToast, { type: "urgent", id: props.urgent.id, on: false })}
+        >
+          Resolve
+        </button>
+      </Show>
+    </p>
+  );
+}
+
+/** Shows the oldest urgent message that waits for the user, whichever room is open. */
+export function UrgentBar(): JSX.Element {
+  const { state, run } = useChat();
+  const waiting = createMemo(() =>
+    state.calls.urgent.filter((message) => awaitsUser(state, message)).sort((a, b) => a.since - b.since),
+  );
+  const acknowledge = (id: string) => {
+    run(requestWithToast, { type: "acknowledge", id }, "Acknowledged.");
+    if (waiting().length === 1) run((context) => context.addEffect({ type: "focus_composer" }));
+  };
+  return (
+    <Show when={waiting()[0]}>
+      {(message) => (
+        <div
+          role="alert"
+          class="flex flex-none items-center gap-2 border-b border-bad bg-bad-soft px-3 py-1.5 text-sm"
+        >
+          <Warning class="size-5 flex-none text-bad" />
+          <button
+            class="remote min-w-0 flex-1 text-left hover:underline"
+            onClick={() => run(jumpToMessage, message().room, message().id)}
+          >
+            <strong class="block truncate font-semibold text-bad">
+              Urgent{waiting().length > 1 && ` (1 of ${waiting().length})`} from{" "}
+              {sanitizeLine(message().from)}
+              {!message().room.startsWith("@") && ` in ${sanitizeLine(placeName(state, message().room))}`}
+            </strong>
+            <span class="block truncate">{sanitizeLine(message().text)}</span>
+          </button>
+          <button
+            class="rounded-lg bg-bad px-3 py-1.5 font-semibold text-paper hover:opacity-90 pointer-coarse:min-h-11"
+            onClick={() => acknowledge(message().id)}
+          >
+            Acknowledge
+          </button>
+        </div>
+      )}
+    </Show>
+  );
+}

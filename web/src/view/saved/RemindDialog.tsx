@@ -1,0 +1,67 @@
+/** Asks when to remind the user of a message. */
+import { createSignal, For, type JSX } from "solid-js";
+import { saveMessage } from "../../machine/messages/saving";
+import { parseReminderTime } from "../../text/reminderTime";
+import { useChat } from "../context";
+import { AccountDialog, MAIN_BUTTON, Problem, QUIET_BUTTON, useClose } from "../parts/accountParts";
+
+const CHOICES = [
+  ["In 30 minutes", "30m"],
+  ["In 2 hours", "2h"],
+  ["Tomorrow morning", "tomorrow"],
+  ["In a week", "1w"],
+] as const;
+
+export function RemindDialog(props: { id: string }): JSX.Element {
+  const { run } = useChat();
+  const close = useClose();
+  const [problem, setProblem] = createSignal<string | null>(null);
+  let field!: HTMLInputElement;
+  const remind = (at: number | null) => {
+    if (at === null || !(at > Date.now())) return void setProblem("Choose a time in the future.");
+    run(saveMessage, props.id, at);
+    close();
+  };
+  return (
+    <AccountDialog title="Remind me">
+      <div class="grid grid-cols-2 gap-2 text-sm">
+        <For each={CHOICES}>
+          {([label, when], index) => (
+            <button
+              class={QUIET_BUTTON}
+              autofocus={index() === 0}
+              onClick={() => remind(parseReminderTime(when, Date.now()))}
+            >
+              {label}
+            </button>
+          )}
+        </For>
+      </div>
+      <form
+        class="mt-4"
+        onSubmit={(event) => {
+          event.preventDefault();
+          remind(new Date(field.value).getTime());
+        }}
+      >
+        <label for="remind-at" class="mb-1.5 block text-sm font-medium">
+          At another time
+        </label>
+        <div class="flex gap-2">
+          <input
+            ref={field}
+            id="remind-at"
+            type="datetime-local"
+            required
+            class="field min-w-0 flex-1 px-3 py-2"
+          />
+          <button type="submit" class={MAIN_BUTTON}>
+            Set
+          </button>
+        </div>
+        <Problem class="mt-2" text={problem()} />
+      </form>
+      <p class="mt-2 text-sm text-muted">The message is saved, and the reminder comes as a direct message.</p>
+    </AccountDialog>
+  );
+}

@@ -1,0 +1,69 @@
+/** The messages that the user has saved for later, with their reminders. */
+import type { JSX } from "solid-js";
+import { forgetMessage } from "../../machine/messages/saving";
+import { setOverlay } from "../../machine/panels/ui";
+import { openRoom } from "../../machine/rooms/rooms";
+import type { SavedMessage } from "../../protocol/generated";
+import { momentText } from "../../text/time";
+import { useChat } from "../context";
+import { useRequests } from "../parts/accountParts";
+import { MessageCard } from "../parts/MessageCard";
+import { MessageCards, type CardPage } from "../parts/MessageCards";
+import { SidePanel } from "../parts/SidePanel";
+
+export function SavedPanel(): JSX.Element {
+  const { state, run } = useChat();
+  const { request, problem } = useRequests();
+  const load = async (
+    before: number | undefined,
+  ): Promise<CardPage<SavedMessage & { id: string }> | null> => {
+    const page = await request("saved", { type: "saved", ...(before === undefined ? {} : { before }) });
+    return (
+      page && { messages: page.entries.map((entry) => ({ ...entry, id: entry.message.id })), next: page.next }
+    );
+  };
+  return (
+    <SidePanel
+      title="Saved"
+      action={
+        <button class="text-button text-sm text-accent" onClick={() => run(openRoom, `@${state.me?.name}`)}>
+          Notes to yourself
+        </button>
+      }
+    >
+      <MessageCards
+        load={load}
+        version={`${state.sessionCount} ${state.calls.savedChanges}`}
+        losses={state.lossCount}
+        problem={problem()}
+        empty="Choose “Save for later” or “Remind me…” in the menu of a message. Only you see this list."
+      >
+        {(entry) => (
+          <>
+            <MessageCard message={entry.message} showsRoom />
+            <p class="flex flex-wrap items-center gap-x-2 pl-10.5 text-xs text-muted">
+              <button
+                class={`text-button ${entry.remind_at ? "font-semibold text-accent" : ""}`}
+                onClick={() => run(setOverlay, { kind: "remind", id: entry.id })}
+              >
+                {entry.remind_at
+                  ? `Reminder: ${momentText(entry.remind_at / 1000, Date.now())}`
+                  : "Remind me…"}
+              </button>
+              <button
+                class="text-button"
+                onClick={(event) => {
+                  // The button disappears with the message.
+                  event.currentTarget.closest("aside")?.focus();
+                  run(forgetMessage, entry.id);
+                }}
+              >
+                Remove
+              </button>
+            </p>
+          </>
+        )}
+      </MessageCards>
+    </SidePanel>
+  );
+}

@@ -1,0 +1,63 @@
+/** The threads that the user follows, in all rooms, the last active first. */
+import { createMemo, type JSX } from "solid-js";
+import { placeName } from "../../machine/model/state";
+import { openThreadIn } from "../../machine/threads/following";
+import type { ThreadState } from "../../protocol/generated";
+import { sanitizeLine } from "../../text/sanitize";
+import { useChat } from "../context";
+import { useRequests } from "../parts/accountParts";
+import { formatMoment } from "../parts/displayTime";
+import { MessageCards, type CardPage } from "../parts/MessageCards";
+import { SidePanel } from "../parts/SidePanel";
+import { countText } from "../rooms/UnreadBadge";
+import { repliesText } from "./ThreadSummaryLine";
+
+export function ThreadsPanel(): JSX.Element {
+  const { state, run } = useChat();
+  const { request, problem } = useRequests();
+  const load = async (before: number | undefined): Promise<CardPage<ThreadState> | null> => {
+    const page = await request("followed_threads", {
+      type: "followed_threads",
+      ...(before === undefined ? {} : { before }),
+    });
+    return page && { messages: page.threads, next: page.next };
+  };
+  const version = createMemo(
+    () =>
+      `${state.sessionCount} ${state.calls.threadChanges} ${state.calls.unreadThreads.map(({ unread }) => unread).join()}`,
+  );
+  return (
+    <SidePanel title="Threads">
+      <MessageCards
+        load={load}
+        version={version()}
+        losses={state.lossCount}
+        problem={problem()}
+        empty="You follow the threads that you begin, write in or are mentioned in. They appear here."
+      >
+        {(thread) => (
+          <button
+            class={`block w-full rounded-lg px-3 py-2 text-left ${thread.unread > 0 ? "to-me" : "hover:bg-hover"}`}
+            onClick={() => run(openThreadIn, thread.room, thread.id)}
+          >
+            <span class="remote block truncate text-[13px] text-muted">
+              <span class="font-semibold text-ink">{sanitizeLine(thread.from)}</span> in{" "}
+              {sanitizeLine(placeName(state, thread.room))}
+            </span>
+            <span
+              class={`remote line-clamp-2 text-sm ${thread.text === "" ? "text-muted italic" : ""}`}
+              dir="auto"
+            >
+              {sanitizeLine(thread.text) || "The first message was deleted."}
+            </span>
+            <span class="mt-0.5 flex items-center gap-2 text-[13px]">
+              <span class="font-semibold text-accent">{repliesText(thread.replies)}</span>
+              {thread.unread > 0 && <span class="count">{countText(thread.unread)} new</span>}
+              <span class="ml-auto text-xs text-muted">{formatMoment(thread.last)}</span>
+            </span>
+          </button>
+        )}
+      </MessageCards>
+    </SidePanel>
+  );
+}
