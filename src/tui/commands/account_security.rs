@@ -68,7 +68,7 @@ pub(super) fn second_factor(state: &mut State, arguments: &str) -> Outcome {
         "on" => factor_request(Some(FactorAction::Begin)),
         "off" => {
             state.check_online()?;
-            factor_prompt::ask_to_turn_off(state);
+            factor_prompt::ask_to_turn_off(state, None);
             return Ok(Vec::new());
         }
         "who" => policy(None),

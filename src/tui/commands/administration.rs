@@ -131,6 +131,9 @@ pub(super) fn reset(state: &mut State, arguments: &str) -> Outcome {
 }
 
 pub(super) fn app(state: &mut State, arguments: &str) -> Outcome {
+    if arguments.is_empty() {
+        return reject("/app NAME ROOM… makes a token for a script; /app NAME off revokes it");
+    }
     let mut words = arguments.split_whitespace();
     let name = UserName::parse(words.next().unwrap_or_default());
     let name = name.map_err(|refusal| refusal.message)?;

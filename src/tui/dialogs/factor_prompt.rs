@@ -2,10 +2,11 @@
 
 use chat_client::Command;
 use chat_client::extensions::AnyCommand;
-use chat_protocol::ClientFrame;
 use chat_protocol::accounts::AccountRequest;
 use chat_protocol::password::Password;
 use chat_protocol::requests::{ExtensionRequest, FactorAction, FactorSetup, Hidden};
+use chat_protocol::server::ErrorFrame;
+use chat_protocol::{ClientFrame, ErrorCode};
 
 use crate::input::keys::{Action, ListAction, TextEdit};
 use crate::model::event::Effect;
@@ -66,8 +67,32 @@ pub(crate) fn set_up(
     open(state, purpose, Some(setup), &why);
 }
 
-pub(crate) fn ask_to_turn_off(state: &mut State) {
-    open(state, FactorPurpose::TurnOff, None, ASK_CODE);
+/// Asks again for what the node has refused: the password, or else only the code.
+pub(crate) fn setup_refused(
+    state: &mut State,
+    setup: FactorSetup,
+    password: Option<Password>,
+    error: &ErrorFrame,
+) {
+    if error.code == ErrorCode::BadPassword {
+        return set_up(state, setup, password.is_some(), Some(&error.message));
+    }
+    open(
+        state,
+        FactorPurpose::TurnOn(password),
+        Some(setup),
+        &error.message,
+    );
+}
+
+/// Asks for the code, or for another one with the reason why the node has refused the last.
+pub(crate) fn ask_to_turn_off(state: &mut State, problem: Option<&str>) {
+    open(
+        state,
+        FactorPurpose::TurnOff,
+        None,
+        problem.unwrap_or(ASK_CODE),
+    );
 }
 
 fn open(state: &mut State, purpose: FactorPurpose, setup: Option<FactorSetup>, why: &str) {
@@ -145,20 +170,13 @@ fn submit(state: &mut State) -> Vec<Effect> {
             Ok(Vec::new())
         }
         (FactorPurpose::TurnOn(password), Some(setup)) => {
-            let has_password = password.is_some();
             let request = ExtensionRequest::SecondFactor {
                 action: Some(FactorAction::On),
                 setup: id,
                 code: Some(code),
-                password: password.map(|it| Hidden(it.as_str().to_owned())),
+                password: password.as_ref().map(|it| Hidden(it.as_str().to_owned())),
             };
-            state.request(
-                Purpose::TurnFactorOn {
-                    setup,
-                    has_password,
-                },
-                request,
-            )
+            state.request(Purpose::TurnFactorOn { setup, password }, request)
         }
         (FactorPurpose::TurnOn(_) | FactorPurpose::TurnOff, _) => {
             let request = ExtensionRequest::SecondFactor {
@@ -167,7 +185,7 @@ fn submit(state: &mut State) -> Vec<Effect> {
                 code: Some(code),
                 password: None,
             };
-            state.request(Purpose::Show, request)
+            state.request(Purpose::TurnFactorOff, request)
         }
         (attempt, setup) => {
             state

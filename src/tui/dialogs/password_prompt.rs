@@ -119,7 +119,7 @@ pub(crate) fn secure_account(state: &mut State, has_password: bool) {
 }
 
 fn end_access(state: &mut State) {
-    if let Err(why) = state.request(Purpose::Show, ExtensionRequest::EndAccess { id: None }) {
+    if let Err(why) = state.request(Purpose::EndAccess, ExtensionRequest::EndAccess { id: None }) {
         state.flash_error(why);
     }
 }

@@ -70,6 +70,13 @@ fn commands_make_apps_and_invitations_close_the_chat_and_show_its_lists() {
 }
 
 #[test]
+fn the_command_for_apps_alone_shows_its_usage() {
+    let mut alice = TestClient::in_lobby(80, 24, Vec::new());
+    alice.submit("/app");
+    assert!(alice.screen().contains("/app NAME ROOM…"));
+}
+
+#[test]
 fn a_device_is_signed_out_by_its_number_in_the_list() {
     let mut alice = TestClient::in_lobby(120, 20, Vec::new());
     let devices = json!([

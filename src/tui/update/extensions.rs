@@ -134,7 +134,23 @@ fn answer_about_account(state: &mut State, purpose: Purpose, body: ExtensionBody
             show_ways_in(state, so_far);
         }
         (Purpose::SecureAccount, ExtensionBody::SecondFactor(status)) => {
+            state.account.has_second_factor = status.on;
             password_prompt::secure_account(state, status.has_password)
+        }
+        (Purpose::EndAccess, body) => {
+            state.show_flash("done");
+            show(state, &body);
+            if let Some(me) = state
+                .me
+                .as_ref()
+                .filter(|_| state.account.has_second_factor)
+            {
+                let text = format!(
+                    "two-factor authentication stays on; if it is not yours, the operator removes it with: chat 2fa --reset {}",
+                    me.name
+                );
+                show_lines(state, &[text]);
+            }
         }
         (_, ExtensionBody::SecondFactor(status)) if let Some(setup) = status.setup.clone() => {
             factor_prompt::set_up(state, setup, status.has_password, None);
@@ -216,14 +232,13 @@ fn released_answer(state: &mut State, purpose: Purpose, frame: ServerFrame) -> V
         (Purpose::Monitor(request), _) => monitor::take_refusal(state, &request),
         (Purpose::WaysIn { .. }, ServerFrame::Error(error))
             if error.code == ErrorCode::UnknownType => {}
-        (
-            Purpose::TurnFactorOn {
-                setup,
-                has_password,
-            },
-            ServerFrame::Error(error),
-        ) if error.code == ErrorCode::BadPassword => {
-            factor_prompt::set_up(state, setup, has_password, Some(&error.message));
+        (Purpose::TurnFactorOn { setup, password }, ServerFrame::Error(error)) => {
+            factor_prompt::setup_refused(state, setup, password, &error);
+        }
+        (Purpose::TurnFactorOff, ServerFrame::Error(error))
+            if error.code != ErrorCode::UnknownType =>
+        {
+            factor_prompt::ask_to_turn_off(state, Some(&error.message));
         }
         (Purpose::Audit(request) | Purpose::ShowOr(request), ServerFrame::Error(error))
             if error.code == ErrorCode::UnknownType =>

@@ -9,7 +9,7 @@ use unicode_segmentation::UnicodeSegmentation;
 
 use crate::input::keys::Action;
 use crate::model::state::State;
-use crate::text::sanitize::terminal_cells;
+use crate::text::sanitize::{terminal_cells, width};
 
 /// The cells that a panel's border adds to the width and to the height: one on each side.
 pub(super) const BORDER: u16 = 2;
@@ -21,6 +21,11 @@ pub(super) fn draw_panel(title: &str, border: Style, area: Rect, buffer: &mut Bu
     Clear.render(area, buffer);
     block.render(area, buffer);
     inner
+}
+
+/// Returns the columns that a panel needs to show this title in full.
+pub(super) fn columns_for(title: &str) -> u16 {
+    u16::try_from(width(title)).map_or(u16::MAX, |cells| cells.saturating_add(BORDER))
 }
 
 /// Returns a part of a panel's title such as ` · Esc closes`, or nothing if the action has no key.

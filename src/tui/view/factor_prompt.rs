@@ -5,7 +5,7 @@ use ratatui::buffer::Buffer;
 use ratatui::layout::{Constraint, Position, Rect};
 use ratatui::text::{Line, Span};
 
-use super::drawing::{BORDER, draw_lines, draw_panel, key_hint};
+use super::drawing::{BORDER, columns_for, draw_lines, draw_panel, key_hint};
 use super::link::QrPicture;
 use super::name_prompt::draw_prompt;
 use crate::input::keys::Action;
@@ -56,8 +56,12 @@ pub fn draw(
     };
     let picture = QrPicture::new(&setup.url).filter(|it| state.theme.colour && fits(it));
     let left = picture.as_ref().map_or(0, |it| it.columns() + 1);
-    let text_columns = (columns - left).min(TEXT_COLUMNS.1);
-    let text = instructions(setup, picture.is_some());
+    let title = title(state);
+    let wanted = TEXT_COLUMNS
+        .1
+        .max(columns_for(&title).saturating_sub(left + BORDER));
+    let text_columns = (columns - left).min(wanted);
+    let text = instructions(setup, picture.is_some(), state.theme.colour);
     let mut lines = wrap(
         &[(&text, state.theme.plain()), (&why, state.theme.accent())],
         text_columns.into(),
@@ -73,14 +77,7 @@ pub fn draw(
         Constraint::Length(left + text_columns + BORDER),
         Constraint::Length(height + BORDER),
     );
-    let hints = key_hint(state, Action::Send, "turns it on")
-        + &key_hint(state, Action::Interrupt, "cancels");
-    let inner = draw_panel(
-        &format!(" {TITLE}{hints} "),
-        state.theme.strong(),
-        area,
-        buffer,
-    );
+    let inner = draw_panel(&title, state.theme.strong(), area, buffer);
     if let Some(picture) = picture {
         picture.draw(inner.x, inner.y, buffer);
     }
@@ -99,9 +96,18 @@ pub fn draw(
     })
 }
 
-fn instructions(setup: &FactorSetup, has_picture: bool) -> String {
+fn title(state: &State) -> String {
+    let turns_on = key_hint(state, Action::Send, "turns it on");
+    let cancels = key_hint(state, Action::Interrupt, "cancels");
+    format!(" {TITLE}{turns_on}{cancels} ")
+}
+
+fn instructions(setup: &FactorSetup, has_picture: bool, has_colour: bool) -> String {
     let how = match has_picture {
         true => "Scan this with an authenticator app, or give it this key:",
+        false if has_colour => {
+            "A larger window shows a QR code. Or give an authenticator app this key:"
+        }
         false => "Give an authenticator app this key:",
     };
     let (key, codes) = (&setup.key, setup.recovery_codes.join("  "));

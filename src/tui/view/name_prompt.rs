@@ -4,7 +4,7 @@ use ratatui::buffer::Buffer;
 use ratatui::layout::{Constraint, Position, Rect};
 use ratatui::text::{Line, Span};
 
-use super::drawing::{draw_lines, draw_panel, key_hint};
+use super::drawing::{columns_for, draw_lines, draw_panel, key_hint};
 use crate::input::composer::Composer;
 use crate::input::keys::Action;
 use crate::model::password_prompt::{PasswordPrompt, PasswordPurpose};
@@ -83,7 +83,10 @@ pub(super) fn draw_prompt(
     buffer: &mut Buffer,
 ) -> Option<Position> {
     let theme = state.theme;
-    let columns = screen.width.min(COLUMNS_MAX);
+    let send = key_hint(state, Action::Send, send);
+    let interrupt = key_hint(state, Action::Interrupt, interrupt);
+    let title = format!(" {title}{send}{interrupt} ");
+    let columns = screen.width.min(COLUMNS_MAX.max(columns_for(&title)));
     let mut lines = wrap(
         &[(why, theme.accent())],
         usize::from(columns.saturating_sub(2)),
@@ -91,9 +94,7 @@ pub(super) fn draw_prompt(
     let reason_rows = u16::try_from(lines.len()).unwrap_or(u16::MAX);
     let rows = reason_rows.max(REASON_ROWS_MIN).saturating_add(OTHER_ROWS);
     let area = screen.centered(Constraint::Max(columns), Constraint::Max(rows));
-    let send = key_hint(state, Action::Send, send);
-    let interrupt = key_hint(state, Action::Interrupt, interrupt);
-    let title = format!(" {title}{send}{interrupt} ");
+
     let inner = draw_panel(&title, theme.strong(), area, buffer);
     lines.truncate(usize::from(inner.height).saturating_sub(2));
     lines.push(Line::default());

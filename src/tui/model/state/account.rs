@@ -20,6 +20,8 @@ pub(crate) struct Account {
     pub ways_in: Vec<String>,
     /// Whether `end_access` follows the new password that the user is choosing.
     pub is_securing_account: bool,
+    /// Whether the user had two-factor authentication at the start of `/signout all`.
+    pub has_second_factor: bool,
 }
 
 #[derive(Clone, Debug, Default)]

@@ -7,6 +7,7 @@ use chat_client::Command;
 use chat_client::extensions::AnyCommand;
 use chat_protocol::accounts::AccountRequest;
 use chat_protocol::accounts::{DeviceInfo, PersonInfo};
+use chat_protocol::password::Password;
 use chat_protocol::requests::{
     AnyRequest, ExtensionRequest, FactorSetup, NamedUser, PeopleList, Person, RoomCounts,
     RoomUnread, WayIn,
@@ -49,8 +50,12 @@ pub(crate) enum Purpose {
     /// After a refusal, the same setup is shown again.
     TurnFactorOn {
         setup: FactorSetup,
-        has_password: bool,
+        password: Option<Password>,
     },
+    /// After a refusal, the prompt opens again, so that the next code does not go to the room.
+    TurnFactorOff,
+    /// Shows what `/signout all` has ended.
+    EndAccess,
     /// Shows the answer. A node that is too old gets this request instead.
     ShowOr(AccountRequest),
     /// Shows a page of the audit log. A node that is too old gets this request instead.
