@@ -104,6 +104,7 @@ mod tests {
                 "chat-forget.1",
                 "chat-forward.1",
                 "chat-get.1",
+                "chat-group.1",
                 "chat-hook.1",
                 "chat-import.1",
                 "chat-invite.1",

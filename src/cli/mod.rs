@@ -193,6 +193,9 @@ fn run_any_command(chat: AnyChat) -> Result<(), ExitError> {
             machine::run(&args),
         ),
         AnyChatCommand::Files(args) => files::run(&args),
+        AnyChatCommand::Group(args) => {
+            run_async(&args.shell.common, "warn", operator::group(&args))
+        }
         AnyChatCommand::Signon(args) => {
             run_async(&args.shell.common, "warn", operator::sign_on_links(&args))
         }

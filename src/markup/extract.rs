@@ -34,6 +34,16 @@ pub fn plain_text(text: &str) -> String {
     }
 }
 
+/// Returns the beginning of a text as one plain line, for a list.
+pub fn excerpt(text: &str) -> String {
+    const CHARS_MAX: usize = 200;
+    let line = Vec::from_iter(plain_text(text).split_whitespace()).join(" ");
+    match line.chars().nth(CHARS_MAX) {
+        Some(_) => line.chars().take(CHARS_MAX - 1).chain(['…']).collect(),
+        None => line,
+    }
+}
+
 fn plain_blocks(blocks: Vec<Block>) -> String {
     let row =
         |cells: Vec<Vec<Inline>>| Vec::from_iter(cells.into_iter().map(plain_inlines)).join(" | ");

@@ -22,7 +22,7 @@ mod word_index;
 pub use blocks::{Block, ListItem, parse_blocks};
 pub use calls::{Calls, fold_name, group_words, signed_mentions, signed_names};
 use chat_protocol::limits::TEXT_CHARS_MAX;
-pub use extract::{link_addresses, plain_text, prose};
+pub use extract::{excerpt, link_addresses, plain_text, prose};
 pub use inline::{Inline, Link, Mark};
 pub use mention_match::{is_unspaced, mentions_in, name_prefix};
 pub use table::{Alignment, Table};

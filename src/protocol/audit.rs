@@ -91,8 +91,14 @@ pub enum Decision {
     },
     SignOnUnlinked,
     SecondFactorReset,
+    SecondFactorAdded,
     SecondFactorRequired {
         on: bool,
+    },
+    /// Without members, the group is gone.
+    GroupSet {
+        name: String,
+        members: Vec<String>,
     },
     /// `version` is such as `version 0.4.0`.
     VersionRequired {
@@ -258,6 +264,8 @@ impl Decision {
             Decision::SecondFactorReset => {
                 format!("set {user} to have no two-factor authentication")
             }
+            Decision::SecondFactorAdded => format!("set {user} to have two-factor authentication"),
+            Decision::GroupSet { name, members } => group_phrase(name, members),
             Decision::SecondFactorRequired { on } => {
                 let rule = if *on { "required" } else { "optional" };
                 format!("set two-factor authentication to be {rule}")
@@ -267,18 +275,7 @@ impl Decision {
             }
             Decision::EverybodySignedOut => "set everybody to be signed out".to_owned(),
             Decision::TeamStarted { name } => format!("set up the team {name}"),
-            Decision::TeamSet { name, rooms } => {
-                let name = name
-                    .as_ref()
-                    .map(|name| format!("the team's name to \"{name}\""));
-                let rooms = rooms
-                    .as_ref()
-                    .map(|it| format!("the rooms of new members to {}", it.join(", ")));
-                format!(
-                    "set {}",
-                    Vec::from_iter(name.into_iter().chain(rooms)).join(", and ")
-                )
-            }
+            Decision::TeamSet { name, rooms } => team_phrase(name.as_deref(), rooms.as_deref()),
             Decision::Other => "set something".to_owned(),
         }
     }
@@ -322,4 +319,20 @@ impl Decision {
         let mut all = ranks.into_iter().chain(roles).chain(others);
         all.find(|decision| decision.released_phrase("") == did)
     }
+}
+
+fn group_phrase(name: &str, members: &[String]) -> String {
+    match members {
+        [] => format!("set the group @{name} to be removed"),
+        _ => format!("set the group @{name} to {}", members.join(", ")),
+    }
+}
+
+fn team_phrase(name: Option<&str>, rooms: Option<&[String]>) -> String {
+    let name = name.map(|name| format!("the team's name to \"{name}\""));
+    let rooms = rooms.map(|it| format!("the rooms of new members to {}", it.join(", ")));
+    format!(
+        "set {}",
+        Vec::from_iter(name.into_iter().chain(rooms)).join(", and ")
+    )
 }

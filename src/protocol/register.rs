@@ -4,13 +4,19 @@
 //! Released nodes pass on no new kind of row, so a register travels and is stored as rows of a read marker. Such a row
 //! is a number, of which the greater wins. Only this module knows the encoding.
 
+mod message_marks;
 mod notifications;
 mod unread_marks;
 
 use std::marker::PhantomData;
 use std::sync::LazyLock;
 
-pub use self::notifications::{Preference, Sent, Stamped};
+pub use self::message_marks::{
+    FollowingSince, ListedRow, MessageKey, PagedRounds, ReadAlone, RegisterList, SavedMarks,
+    ThreadMarks,
+};
+pub use self::notifications::{Preference, RoomFlag, Sent, Stamped};
+use self::notifications::{ROOM_FLAGS_PREFIX, first_room};
 pub use self::unread_marks::UnreadMarks;
 use super::error::Refusal;
 use super::ids::{Origin, Seq, Uid, VersionVector};

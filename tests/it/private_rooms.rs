@@ -324,6 +324,7 @@ fn requests_about_a_room(id: &Value) -> Vec<Value> {
     }
     requests.extend([
         json!({"type": "search", "query": "zanzibar"}),
+        json!({"type": "find", "query": "zanzibar"}),
         json!({"type": "member", "user": "olga"}),
         json!({"type": "access"}),
         json!({"type": "retention"}),
@@ -355,6 +356,24 @@ async fn an_administrator_learns_nothing_of_a_private_room() {
         }
         assert_eq!(answers[0], answers[1], "{request}");
     }
+    let mut by_id = golden_requests();
+    by_id.retain(|request| request["id"].to_string().contains('.') && request["room"].is_null());
+    for mut request in by_id
+        .into_iter()
+        .filter(|request| request["type"] != "urgent")
+    {
+        request["id"] = said["id"].clone();
+        request["remind_at"] = Value::Null;
+        assert_eq!(
+            olga.error_code(request.clone()).await,
+            "no_such_message",
+            "{request}"
+        );
+    }
+    let found = olga
+        .request(json!({"type": "find", "query": "zanzibar"}))
+        .await;
+    assert_eq!(found["messages"], json!([]));
     let elsewhere = json!({"type": "history", "room": "lobby", "id": said["id"]});
     assert_eq!(olga.request(elsewhere).await["code"], "no_such_message");
     for request in [

@@ -12,10 +12,10 @@ use chat_protocol::requests::ExtensionRequest;
 use super::control_client::ControlClient;
 use super::manage_people::{local_time, print_lines};
 use crate::cli::args::{
-    ClaimArgs, EndAccessArgs, EraseArgs, ForwardArgs, SecondFactorArgs, Shell, SignOnLinksArgs,
-    TestMailArgs,
+    ClaimArgs, EndAccessArgs, EraseArgs, ForwardArgs, GroupAction, GroupArgs, SecondFactorArgs,
+    Shell, SignOnLinksArgs, TestMailArgs,
 };
-use crate::cli::process::exit_error::{ExitError, failure, print_output};
+use crate::cli::process::exit_error::{ExitError, failure, print_output, usage_error};
 
 pub(crate) async fn forward(args: &ForwardArgs) -> Result<(), ExitError> {
     let request = match (args.name.clone(), args.room.clone(), args.to.clone()) {
@@ -64,6 +64,26 @@ pub(crate) async fn second_factor(args: &SecondFactorArgs) -> Result<(), ExitErr
     let request = ExtensionRequest::SecondFactorPolicy {
         required: (args.required || args.optional).then_some(args.required),
         reset: args.reset.clone(),
+    };
+    run_extension(&args.shell, request).await
+}
+
+pub(crate) async fn group(args: &GroupArgs) -> Result<(), ExitError> {
+    let request = match (args.action, args.name.clone()) {
+        (GroupAction::Set, Some(name)) => ExtensionRequest::SetGroup {
+            name,
+            users: args.people.clone(),
+        },
+        (GroupAction::Remove, Some(name)) if args.people.is_empty() => ExtensionRequest::SetGroup {
+            name,
+            users: Vec::new(),
+        },
+        (GroupAction::List, None) => ExtensionRequest::Groups {},
+        _ => {
+            return Err(usage_error(
+                "use chat group, chat group set NAME PERSON…, or chat group remove NAME",
+            ));
+        }
     };
     run_extension(&args.shell, request).await
 }

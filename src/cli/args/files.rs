@@ -55,6 +55,9 @@ pub(crate) struct SendFiles {
     /// Keep the metadata of images, such as where a photo was taken
     #[arg(long)]
     pub original: bool,
+    /// Notify the people and groups that the text names every five minutes, until one of them acknowledges it
+    #[arg(long)]
+    pub urgent: bool,
 }
 
 #[derive(Debug, Default, Args)]

@@ -11,6 +11,7 @@ mod doctor;
 mod erase;
 mod files;
 mod former_secret;
+mod group;
 mod health;
 mod import;
 mod irc;
@@ -43,6 +44,7 @@ pub(crate) use self::files::{
     BackupFiles, ExportFiles, FileLimits, FileOptions, FilesArgs, GetArgs, ImportFiles, SendFiles,
 };
 pub(crate) use self::former_secret::FormerSecretArgs;
+pub(crate) use self::group::{GroupAction, GroupArgs};
 pub(crate) use self::health::HealthArgs;
 pub(crate) use self::import::{AnyImport, UndoImport};
 pub use self::import::{Import, ImportFormat};
@@ -114,6 +116,7 @@ pub(crate) enum AnyChatCommand {
     // The help lists it beside `remove`.
     #[command(display_order = 9)]
     Erase(EraseArgs),
+    Group(GroupArgs),
     Signon(SignOnLinksArgs),
     #[command(name = "2fa")]
     SecondFactor(SecondFactorArgs),

@@ -7,7 +7,8 @@ use chat_client::ClientEvent;
 use chat_protocol::accounts::AccountAnswer;
 use chat_protocol::outgoing_text::{messages, verbatim};
 use chat_protocol::printed::printed;
-use chat_protocol::{ClientFrame, Nonce, RoomRef, ServerFrame, Text, account_text};
+use chat_protocol::requests::{AnyFrame, ExtensionRequest};
+use chat_protocol::{ClientFrame, MessageId, Nonce, RoomRef, ServerFrame, Text, account_text};
 use tokio::time::{Instant, timeout, timeout_at};
 
 use super::files::upload;
@@ -37,7 +38,7 @@ pub(crate) async fn run(args: &Send, options: &SendFiles) -> Result<(), ExitErro
         last_nonce =
             Some(upload::attach(&mut script, args, &files, options.original, &mut texts).await?);
     }
-    deliver(script, &args.room, texts, last_nonce).await
+    deliver(script, &args.room, texts, last_nonce, options.urgent).await
 }
 
 pub(crate) fn nothing_to_send() -> ExitError {
@@ -45,11 +46,13 @@ pub(crate) fn nothing_to_send() -> ExitError {
 }
 
 /// Sends the texts one after the other, and closes the connection. `last_nonce` is that of a last message with files.
+/// Only the first text can be urgent.
 pub(crate) async fn deliver(
     mut script: ScriptClient,
     room: &RoomRef,
     texts: Vec<Text>,
     mut last_nonce: Option<Nonce>,
+    is_urgent: bool,
 ) -> Result<(), ExitError> {
     let mut is_new = false;
     if !room.is_direct() {
@@ -59,7 +62,7 @@ pub(crate) async fn deliver(
         script.client.join(room.clone(), Some(1)).map_err(failure)?;
     }
     let mut course = SendProgress::default();
-    let count = texts.len();
+    let (count, mut first) = (texts.len(), None);
     for (number, text) in (1..).zip(texts) {
         let send = ClientFrame::Send {
             room: room.clone(),
@@ -71,13 +74,27 @@ pub(crate) async fn deliver(
         let nonce = script.client.write(send).map_err(failure)?;
         let stored = wait_until_stored(&mut script, &nonce, &mut course);
         let in_time = timeout_at(Instant::now() + SEND_TIMEOUT, stored).await;
-        in_time.map_err(|_| timeout_error(&course))??;
+        let id = in_time.map_err(|_| timeout_error(&course))??;
+        first = first.or(Some(id));
     }
     if is_new {
         script.report_new_room(room).await;
     }
+    if let Some(id) = first.filter(|_| is_urgent) {
+        make_urgent(&mut script, id).await?;
+    }
     script.client.close().await;
     Ok(())
+}
+
+async fn make_urgent(script: &mut ScriptClient, id: MessageId) -> Result<(), ExitError> {
+    let asking = script.ask_any(ExtensionRequest::Urgent { id, on: None }.into());
+    let why = match timeout(SEND_TIMEOUT, asking).await {
+        Ok(Ok(AnyFrame::Released(ServerFrame::Error(error)))) => error.message,
+        Ok(answer) => return answer.map(drop),
+        Err(_) => "no node answers any more".to_owned(),
+    };
+    Err(failure(format!("sent, but not as urgent: {why}")))
 }
 
 /// Returns the Markdown to send. By default, text that the user typed is taken as Markdown, and piped input is
@@ -121,10 +138,10 @@ async fn wait_until_stored(
     script: &mut ScriptClient,
     nonce: &Nonce,
     course: &mut SendProgress,
-) -> Result<(), ExitError> {
+) -> Result<MessageId, ExitError> {
     loop {
         match script.next_event().await? {
-            ClientEvent::Sent(sent) if sent.nonce == *nonce => return Ok(()),
+            ClientEvent::Sent(sent) if sent.nonce == *nonce => return Ok(sent.id),
             ClientEvent::PutOff { error, .. } => course.last_error = Some(error.message),
             ClientEvent::Frame(frame) => report_successor(&frame),
             ClientEvent::Offline { reason, .. } => course.disconnect_reason = Some(reason),

@@ -97,7 +97,7 @@ async fn serve(start: Start) -> Result<(), ExitError> {
             if texts.is_empty() {
                 return Err(send::nothing_to_send());
             }
-            send::deliver(script, &room, texts, None).await
+            send::deliver(script, &room, texts, None, false).await
         }
         Task::Tail {
             room,

@@ -75,7 +75,8 @@ impl Translator {
 
     fn handle_extension(&mut self, body: &ExtensionBody) {
         match body {
-            ExtensionBody::SignOnDue { .. } => {
+            ExtensionBody::UrgentMessages { messages } => self.show_urgent(messages),
+            ExtensionBody::SignOnDue { .. } | ExtensionBody::Uncalled { .. } => {
                 let lines = body.lines(|ts| self.time_text(ts));
                 self.notice(&lines.join("\n"));
             }

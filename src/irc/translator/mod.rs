@@ -6,6 +6,7 @@
 //! the answer ([`requests`]). Live frames pass meanwhile. Only messages may follow each other without
 //! waiting ([`pipelining`]).
 
+mod calls;
 mod channels;
 mod commands;
 mod gaps;

@@ -71,6 +71,7 @@ impl Translator {
     pub(super) fn request_notices(&mut self) {
         if let (true, Ok(lobby)) = (self.is_member(), RoomRef::parse(FIRST_ROOM)) {
             self.send_unanswered(unread_request(lobby));
+            self.request_urgent();
         }
     }
 

@@ -1,7 +1,7 @@
 //! `*chat`, the nick of the gateway itself. It takes the requests for which IRC has no command.
 
 use chat_protocol::accounts::{AccountRequest, UserRef};
-use chat_protocol::requests::{AnyFrame, ExtensionRequest};
+use chat_protocol::requests::{AnyFrame, ExtensionBody, ExtensionFrame, ExtensionRequest};
 use chat_protocol::server::{Results, UserListUpdate};
 use chat_protocol::{
     ClientFrame, ErrorCode, Refusal, RoomRef, ServerFrame, UserName, account_text,
@@ -34,6 +34,9 @@ const COMMANDS: &[Row] = &[
     Row("create &room", Translator::create_room, "creates a private room; /invite adds people"),
     Row("who &room", Translator::show_readers, "lists who can read a private room"),
     Row("search WORDS", Translator::search, "finds messages; from:NICK, in:ROOM and before:DATE narrow it"),
+    Row("urgent ROOM|NICK TEXT", Translator::send_urgent, "notifies those whom it names until one acknowledges it"),
+    Row("ack", Translator::acknowledge, "acknowledges the urgent messages that name you"),
+    Row("group [NAME NICK…|NAME off]", Translator::group, "lists the groups such as @oncall; administrators set one"),
     Row("silence NICK MINUTES [ROOM] [REASON]", Translator::silence, "lets somebody only read; 0 minutes end it"),
     Row("ban NICK [REASON]", Translator::ban, "removes somebody from the chat"),
     Row("unban NICK", Translator::unban, "lets somebody in again"),
@@ -59,7 +62,11 @@ impl Translator {
     }
 
     pub(super) fn service_reply(&mut self, text: &str) {
-        let line = Line::new(&format!("{SERVICE}!{HOST}@{HOST}"), "NOTICE").param(self.nick());
+        self.service_message("NOTICE", text);
+    }
+
+    pub(super) fn service_message(&mut self, command: &'static str, text: &str) {
+        let line = Line::new(&format!("{SERVICE}!{HOST}@{HOST}"), command).param(self.nick());
         self.out.reply(&wrapped(&line, text));
     }
 
@@ -121,13 +128,45 @@ impl Translator {
     }
 
     fn search(&mut self, query: &str) -> Result<(), Refusal> {
-        let request = ClientFrame::Search {
-            query: query.replace("in:#", "in:").replace("room:#", "room:"),
+        let query = query.replace("in:#", "in:").replace("room:#", "room:");
+        let limit = Some(SEARCH_RESULTS as u32);
+        let find = ExtensionRequest::Find {
+            query: query.clone(),
             room: None,
             before: None,
-            limit: Some(SEARCH_RESULTS),
+            limit,
         };
-        self.ask_for_service(request, String::new());
+        self.ask_any(find.into(), move |this, answer| match answer {
+            Ok(AnyFrame::Extension(ExtensionFrame {
+                body:
+                    ExtensionBody::Found {
+                        messages,
+                        more,
+                        indexed,
+                    },
+                ..
+            })) => {
+                let results = Results {
+                    re: None,
+                    messages: messages.clone(),
+                    more: *more,
+                    indexed: Some(*indexed),
+                };
+                this.service_reply(&this.results_text(&results));
+            }
+            Err(refusal) if refusal.code != ErrorCode::UnknownType => {
+                this.service_reply(&refusal.message)
+            }
+            Ok(_) | Err(_) => {
+                let released = ClientFrame::Search {
+                    query,
+                    room: None,
+                    before: None,
+                    limit: Some(SEARCH_RESULTS),
+                };
+                this.ask_for_service(released, String::new());
+            }
+        });
         Ok(())
     }
 
@@ -241,7 +280,7 @@ impl Translator {
     }
 }
 
-fn next_word(text: &str) -> (&str, &str) {
+pub(super) fn next_word(text: &str) -> (&str, &str) {
     let (word, rest) = text.trim().split_once(' ').unwrap_or((text.trim(), ""));
     (word, rest.trim_start())
 }

@@ -4,14 +4,17 @@ use std::net::IpAddr;
 use std::sync::Arc;
 
 use chat_protocol::notify::{NotifyChange, TargetChange};
+use chat_protocol::register::RoomFlag;
 use chat_protocol::requests::{ExtensionBody, ExtensionFrame, ExtensionRequest};
 use chat_protocol::text::parse_reason;
 use chat_protocol::{ErrorCode, Re, Refusal, UserName};
 
 use super::accounts::second_factor::{self, FactorRequest};
 use super::accounts::ways_in;
-use super::team::{conversations, directory, receipts, room_members, settings, targets};
-use super::unread::{self, MessageFilter};
+use super::calls::{groups, urgent};
+use super::team::preferences::{self, PreferenceChange};
+use super::team::{conversations, directory, receipts, room_members, saved, settings, targets};
+use super::unread::{self, MessageFilter, ThreadAction};
 use super::{
     Actor, RequestContext, RequestError, accounts, health, message_links, node_status, pins,
     room_list, search, threads,
@@ -76,6 +79,64 @@ async fn answer(
         ExtensionRequest::ExtraFigures {} => Ok(health::extra_figures(context).await?),
         ExtensionRequest::Health {} => Ok(health::health(context).await?),
         ExtensionRequest::LoadHistory { node } => Ok(health::load_history(context, node).await?),
+        request => answer_about_attention(context, request, (is_secure, from)).await,
+    }
+}
+
+/// Runs the requests by which people read, follow, find and keep messages, and call each other.
+async fn answer_about_attention(
+    context: &RequestContext,
+    request: ExtensionRequest,
+    (is_secure, from): (bool, IpAddr),
+) -> Result<ExtensionBody, RequestError> {
+    use ExtensionRequest as R;
+    match request {
+        R::ThreadState { id } => unread::change_thread(context, id, ThreadAction::Look).await,
+        R::FollowThread { id, on } => {
+            unread::change_thread(context, id, ThreadAction::Follow(on)).await
+        }
+        R::ReadThread { id } => unread::change_thread(context, id, ThreadAction::Read).await,
+        R::FollowedThreads { before, unread } => {
+            unread::followed_threads(context, before, unread == Some(true)).await
+        }
+        R::ReadUpTo { room, id, folded } => {
+            unread::read_up_to(context, &room, id, folded == Some(true)).await
+        }
+        R::ReadMessage { id } => unread::read_message(context, id).await,
+        R::Urgent { id, on } => urgent::change(context, id, on != Some(false)).await,
+        R::UrgentMessages {} => urgent::list(context).await,
+        R::Acknowledge { id } => urgent::acknowledge(context, id).await,
+        R::Find {
+            query,
+            room,
+            before,
+            limit,
+        } => search::wide(context, &query, room, before, limit).await,
+        R::Save { id, on, remind_at } => {
+            saved::save(context, id, on != Some(false), remind_at).await
+        }
+        R::Saved { before } => saved::page(context, before).await,
+        R::SetPicture { data } => Ok(preferences::set_picture(context, data).await?),
+        R::Picture { user } => Ok(preferences::picture(context, &user)?),
+        R::Preferences {
+            room,
+            favourite,
+            muted,
+            bare_names,
+            urgent_when_quiet,
+        } => {
+            let flags = [(RoomFlag::Favourite, favourite), (RoomFlag::Muted, muted)];
+            preferences::change(
+                context,
+                PreferenceChange {
+                    room,
+                    flags,
+                    bare_names,
+                    urgent_when_quiet,
+                },
+            )
+            .await
+        }
         request => Ok(answer_about_accounts(context, request, is_secure, from).await?),
     }
 }
@@ -189,6 +250,10 @@ pub(crate) async fn administrate_extension(
             accounts::people_page(shared, actor, after, guests == Some(true))
         }
         ExtensionRequest::NodeState {} => Ok(shared.node_state()),
+        ExtensionRequest::Groups {} => Ok(shared.groups()),
+        ExtensionRequest::SetGroup { name, users } => {
+            groups::set(shared, actor, &name, &users).await
+        }
         ExtensionRequest::AuditLog {
             room,
             before,

@@ -53,7 +53,7 @@ pub(super) async fn unpin(
             .find(|room| room.to_string() == message.room);
         Ok((
             stored.ok_or(StoreError::NoSuchMessage)?,
-            reader.pinned_by(&asked)?,
+            reader.reacted_by(&asked, PIN)?,
         ))
     };
     let (stored, users) = shared.store.read(read).await?;

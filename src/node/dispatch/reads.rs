@@ -139,23 +139,35 @@ pub(super) fn move_read_marker(
         };
         let (marker, cleared) = shared.store.read(read).await?;
         let was_marked = !cleared.is_empty();
-        let changed = shared.store.merge_soft([marker, cleared].concat()).await?;
-        if !changed.is_empty() {
-            // Without `soft_changed`, the engine sends the markers of many readers together.
-            shared.replicator().soft_written(&changed);
-            shared.show_read(&user.uid, &room, since, Some(user.session));
-            // A closed conversation that has opened for a new message stays open after that is read.
-            if let RoomKey::Room(name) = &room
-                && name.is_of_conversation()
-            {
-                own_rooms::make_member(shared, &user.uid, name, Some(user.session)).await?;
-            }
-        }
+        store_marker(&context, &room, [marker, cleared].concat(), since).await?;
         if was_marked {
             shared.show_unread_changed(&user.uid, Some(&room));
         }
         Ok(Answer::frame(context.ok_frame()))
     }))
+}
+
+/// Stores the rows of a read marker, and shows `since` to the user's other sessions. Returns the rows that were news.
+pub(super) async fn store_marker(
+    context: &RequestContext,
+    room: &RoomKey,
+    rows: Vec<SoftRow>,
+    since: VersionVector,
+) -> Result<Vec<SoftRow>, RequestError> {
+    let (shared, user) = (&context.shared, &context.user);
+    let changed = shared.store.merge_soft(rows).await?;
+    if !changed.is_empty() {
+        // Without `soft_changed`, the engine sends the markers of many readers together.
+        shared.replicator().soft_written(&changed);
+        shared.show_read(&user.uid, room, since, Some(user.session));
+        // A closed conversation that has opened for a new message stays open after that is read.
+        if let RoomKey::Room(name) = room
+            && name.is_of_conversation()
+        {
+            own_rooms::make_member(shared, &user.uid, name, Some(user.session)).await?;
+        }
+    }
+    Ok(changed)
 }
 
 /// Returns the rows to store for the marker that a client has sent.

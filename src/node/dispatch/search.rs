@@ -1,10 +1,13 @@
-//! `search` finds messages, and `room_files` those with files.
+//! `search` finds messages in the session's rooms, `find` in all that the user may read, and `room_files` those with files.
+
+use std::collections::BTreeSet;
 
 use chat_protocol::limits::{HISTORY_DEFAULT, SEARCH_DEFAULT};
 use chat_protocol::requests::ExtensionBody;
-use chat_protocol::server::Results;
-use chat_protocol::{RoomKey, RoomRef, ServerFrame, Ts};
+use chat_protocol::server::{Message, Results};
+use chat_protocol::{NameKey, RoomKey, RoomRef, ServerFrame, Ts, UserName};
 
+use super::unread::existing_room;
 use super::{RequestContext, RequestError};
 use crate::session::{Answer, Handling};
 use crate::store::{Query, Scope, SearchHits, StoreError};
@@ -25,14 +28,7 @@ pub(super) fn search(
     let limit = limit.unwrap_or(SEARCH_DEFAULT);
     Ok(context.run_alone(move |context| async move {
         let found = find(&context, query, scope, limit).await?;
-        let mut messages = found.messages;
-        messages.retain_mut(|message| {
-            let Ok(room) = RoomKey::try_from(message.room.clone()) else {
-                return false;
-            };
-            context.view(&room).apply_to(message);
-            context.check_still_visible(&room).is_ok()
-        });
+        let messages = shown(&context, found.messages);
         Ok(Answer::frame(ServerFrame::Results(Results {
             re: context.re,
             messages,
@@ -40,6 +36,87 @@ pub(super) fn search(
             indexed: (!found.indexed).then_some(false),
         })))
     }))
+}
+
+/// Answers `find`.
+pub(super) async fn wide(
+    context: &RequestContext,
+    query: &str,
+    room: Option<RoomRef>,
+    before: Option<Ts>,
+    limit: Option<u32>,
+) -> Result<ExtensionBody, RequestError> {
+    let (shared, uid) = (&context.shared, &context.user.uid);
+    let mut query = Query::parse_wide(query)?;
+    query.replace_authors(|name| authors(context, name));
+    shared
+        .accounts
+        .look(|accounts| query.add_all_former_names(|name| accounts.names_before(name)));
+    query.before = [query.before, before].into_iter().flatten().min();
+    let mut rooms = Vec::new();
+    for typed in &query.rooms {
+        rooms.extend(existing_room(context, Some(typed.clone())).await?);
+    }
+    let is_everywhere = room.is_none() && rooms.is_empty();
+    if let Some(room) = existing_room(context, room).await? {
+        rooms = Vec::from_iter((rooms.is_empty() || rooms.contains(&room)).then_some(room));
+    }
+    if is_everywhere {
+        let all = shared.store.read(|reader| reader.room_names()).await?;
+        rooms.extend(
+            all.into_iter()
+                .map(RoomKey::Room)
+                .filter(|room| shared.may_see(room, uid)),
+        );
+    }
+    let scope = Scope {
+        rooms: rooms
+            .iter()
+            .flat_map(|room| context.stored_rooms(room))
+            .collect(),
+        directs_of: is_everywhere.then(|| uid.clone()),
+    };
+    let found = find(
+        context,
+        query,
+        scope,
+        limit.map_or(SEARCH_DEFAULT, |limit| limit as usize),
+    )
+    .await?;
+    Ok(ExtensionBody::Found {
+        messages: shown(context, found.messages),
+        more: found.more,
+        indexed: found.indexed,
+    })
+}
+
+/// Returns the names that a `from:` stands for: the user's for `me`, and the only one that begins so if nobody has it.
+fn authors(context: &RequestContext, typed: &NameKey) -> Vec<NameKey> {
+    let people = context.shared.people();
+    if UserName::parse("me").is_ok_and(|me| me.key() == *typed) {
+        let identities = people.identities(&context.user.uid);
+        return identities
+            .iter()
+            .filter_map(|uid| people.name(uid))
+            .map(UserName::key)
+            .collect();
+    }
+    let keys = people.names.records().map(|record| record.name.key());
+    let longer = BTreeSet::from_iter(keys.filter(|key| key.as_str().starts_with(typed.as_str())));
+    let only = longer.first().filter(|_| longer.len() == 1);
+    [typed].into_iter().chain(only).cloned().collect()
+}
+
+/// Returns the messages as the user sees them, without those of rooms that the user has lost meanwhile.
+fn shown(context: &RequestContext, mut messages: Vec<Message>) -> Vec<Message> {
+    messages.retain_mut(|message| {
+        let Ok(room) = RoomKey::try_from(message.room.clone()) else {
+            return false;
+        };
+        context.view(&room).apply_to(message);
+        context.check_still_visible(&room).is_ok()
+    });
+    messages
 }
 
 pub(super) async fn files(

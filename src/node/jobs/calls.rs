@@ -1,5 +1,6 @@
-//! Delivers the calls that clients cannot see in their rooms: `@name` to somebody who is not in the room, and a new
-//! message in a conversation that is closed. Also records whom `@here` has reached.
+//! Delivers the calls that clients cannot see in their rooms: `@name` to somebody who is not in the room, a new
+//! message in a conversation that is closed, and a reply in a followed thread. Also records whom `@here` has reached, and
+//! tells an author of mentions that call nobody.
 //!
 //! It runs beside the publishing task, so that no message waits for it.
 
@@ -7,27 +8,27 @@ use std::collections::BTreeSet;
 use std::sync::Arc;
 use std::sync::atomic::{AtomicBool, Ordering};
 
-use chat_markup::{Calls, signed_names};
+use chat_markup::Calls;
 use chat_protocol::register::Register;
 use chat_protocol::requests::ExtensionBody;
 use chat_protocol::server::Message;
-use chat_protocol::text::clean;
-use chat_protocol::{RoomKey, RoomName, RoomNameExt, Ts, Uid, UserName};
+use chat_protocol::{OriginExt, RoomKey, RoomName, RoomNameExt, Ts, Uid};
 use tokio::sync::mpsc;
 
+use crate::dispatch::reply_effect;
 use crate::shared::Shared;
-use crate::store::{Committed, Outcome, Reader, UpdateKind};
+use crate::store::{Committed, Outcome, Reader, StoreError, UpdateKind};
 
 /// Maximum messages that wait. Beyond it, all watchers are told to ask for their counts again.
 const QUEUE_MAX: usize = 1024;
 
 /// A message that arrives later than this many microseconds, for example after a partition, has not found the people
-/// online who are now.
-const HERE_FRESH_US: i64 = 60_000_000;
+/// online who are now, and its author has moved on.
+const FRESH_US: i64 = 60_000_000;
 
 /// A message that can call somebody, or has stopped doing so.
 struct Candidate {
-    room: RoomName,
+    room: RoomKey,
     message: Message,
     /// False after an edit or a deletion.
     is_new: bool,
@@ -70,11 +71,11 @@ pub(crate) fn start(shared: Arc<Shared>) -> (CallQueue, impl Future<Output = ()>
 }
 
 fn candidate(committed: &Committed) -> Option<Candidate> {
-    let RoomKey::Room(room) = &committed.event.room else {
-        return None;
-    };
+    let room = &committed.event.room;
     let may_call = |message: &Message| {
-        room.is_of_conversation() || message.text.as_ref().is_some_and(|text| text.contains('@'))
+        matches!(room, RoomKey::Room(name) if name.is_of_conversation())
+            || (message.reply_to.is_some() && !message.origin.is_of_import())
+            || message.text.as_ref().is_some_and(|text| text.contains('@'))
     };
     let (message, is_new) = match &committed.outcome {
         Outcome::Message(message) if may_call(message) => (message, true),
@@ -88,12 +89,79 @@ fn candidate(committed: &Committed) -> Option<Candidate> {
     })
 }
 
-async fn deliver(shared: &Shared, candidate: Candidate) {
+async fn deliver(shared: &Arc<Shared>, candidate: Candidate) {
     let Candidate {
         room,
         message,
         is_new,
     } = candidate;
+    tell_of_uncalled(shared, &room, &message);
+    if is_new
+        && message.reply_to.is_some()
+        && let Err(error) = call_followers(shared, &room, &message).await
+    {
+        tracing::warn!(%error, "cannot call the followers of a thread");
+    }
+    if let RoomKey::Room(name) = room {
+        call_in_room(shared, name, message, is_new).await;
+    }
+}
+
+fn tell_of_uncalled(shared: &Shared, room: &RoomKey, message: &Message) {
+    let is_fresh = shared.now().0 - message.edited.unwrap_or(message.ts).0 < FRESH_US;
+    let text = message
+        .text
+        .as_deref()
+        .filter(|_| is_fresh && shared.watchers.contains(&message.uid));
+    let words = text.map_or_else(Vec::new, |text| {
+        shared.uncalled_words(text, room, message.ts)
+    });
+    if !words.is_empty() {
+        let (room, id) = (shared.room_label(room, &message.uid), message.id.clone());
+        shared.tell_watchers([&message.uid], ExtensionBody::Uncalled { room, id, words });
+    }
+}
+
+async fn call_followers(
+    shared: &Arc<Shared>,
+    room: &RoomKey,
+    reply: &Message,
+) -> Result<(), StoreError> {
+    let (node, key, id, ts) = (Arc::clone(shared), room.clone(), reply.id.clone(), reply.ts);
+    let effect = shared
+        .store
+        .read(move |reader| reply_effect(&node, reader, &key, &id, ts));
+    let Some(effect) = effect.await? else {
+        return Ok(());
+    };
+    // Every node stores the same rows, so they need not travel at once.
+    let changed = shared.store.merge_soft(effect.rows).await?;
+    shared.replicator().soft_written(&changed);
+    for uid in &effect.called {
+        let is_in_room = match room {
+            RoomKey::Room(name) => shared
+                .people()
+                .presence
+                .rooms_of(uid)
+                .any(|open| open == name),
+            RoomKey::Direct(..) => true,
+        };
+        if is_in_room && shared.watchers.contains(uid) && shared.may_see(room, uid) {
+            let (thread, mut message) = (effect.thread.clone(), Box::new(reply.clone()));
+            shared.view(room, uid).apply_to(&mut message);
+            shared.tell_watchers([uid], ExtensionBody::ThreadCalled { thread, message });
+            shared.show_unread_changed(uid, Some(room));
+        }
+    }
+    // Their clients have counted a reply to their own message as a call.
+    effect
+        .stopped
+        .iter()
+        .for_each(|uid| shared.show_unread_changed(uid, Some(room)));
+    Ok(())
+}
+
+async fn call_in_room(shared: &Shared, room: RoomName, message: Message, is_new: bool) {
     let key = RoomKey::Room(room.clone());
     let mut called = absent_and_called(shared, &room, &message);
     if !is_new {
@@ -110,7 +178,7 @@ async fn deliver(shared: &Shared, candidate: Candidate) {
         shared.tell_watchers([uid], ExtensionBody::Mentioned { message });
     }
     let text = message.text.as_deref().unwrap_or_default();
-    if Calls::of(text, &[], &[]).here && shared.now().0 - message.ts.0 < HERE_FRESH_US {
+    if Calls::of(text, &[], &[]).here && shared.now().0 - message.ts.0 < FRESH_US {
         record_here(shared, &room, &message.uid, message.ts).await;
     }
 }
@@ -119,7 +187,7 @@ async fn deliver(shared: &Shared, candidate: Candidate) {
 fn absent_and_called(shared: &Shared, room: &RoomName, message: &Message) -> BTreeSet<Uid> {
     let mut called = match room.is_of_conversation() {
         true => shared.private_members(room).into_iter().collect(),
-        false => called_by_name(shared, message.text.as_deref().unwrap_or_default()),
+        false => shared.people_named_in(message.text.as_deref().unwrap_or_default(), message.ts),
     };
     let key = RoomKey::Room(room.clone());
     let is_in_room = |uid: &Uid| {
@@ -139,25 +207,13 @@ fn absent_and_called(shared: &Shared, room: &RoomName, message: &Message) -> BTr
             .any(|ignored| ignored.uid == message.uid)
     };
     called.retain(|uid| {
-        *uid != message.uid && !is_in_room(uid) && shared.may_see(&key, uid) && !ignores_author(uid)
+        shared.watchers.contains(uid)
+            && *uid != message.uid
+            && !is_in_room(uid)
+            && shared.may_see(&key, uid)
+            && !ignores_author(uid)
     });
     called
-}
-
-fn called_by_name(shared: &Shared, text: &str) -> BTreeSet<Uid> {
-    let cleaned = clean(text, true);
-    let words: BTreeSet<&str> = signed_names(&cleaned).collect();
-    let called = words.into_iter().filter_map(|word| {
-        let name = UserName::parse(word).ok()?;
-        let uid = {
-            let people = shared.people();
-            people.names.resolve(&name, &people.presence)?
-        };
-        let is_called = shared.watchers.contains(&uid)
-            && Calls::of(text, &shared.mention_names(&uid), &[]).signed_name;
-        is_called.then_some(uid)
-    });
-    called.collect()
 }
 
 /// Records for this node's users in the room that they were online at the time of a message with `@here`.

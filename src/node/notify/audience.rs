@@ -3,7 +3,7 @@
 use std::collections::{BTreeMap, HashMap};
 use std::sync::Arc;
 
-use chat_markup::WordIndex;
+use chat_markup::{Calls, WordIndex};
 use chat_protocol::fact::targets::{Target, TargetId};
 use chat_protocol::notify::QuietHours;
 use chat_protocol::{MessageId, Ts, Uid, UserName};
@@ -72,6 +72,12 @@ impl Recipient {
         })
     }
 
+    /// The text has one of the user's names without `@`.
+    fn is_called_without_sign(&self, text: &str) -> bool {
+        let names = || Vec::from_iter(self.names.iter().map(ToString::to_string));
+        !self.settings.needs_at_sign || Calls::of_person(text, &names(), &[], false).word
+    }
+
     pub fn is_quiet_at(&self, ts: Ts) -> bool {
         let quiet = self.quiet.as_ref();
         quiet.is_some_and(|quiet| quiet.end_after(ts).is_some())
@@ -110,15 +116,22 @@ impl Audience {
         self.recipients.keys()
     }
 
-    /// Returns the users whom a message mentions by a name or a keyword, or by replying to them.
-    pub fn mentioned(&self, text: &str, reply_to: Option<&MessageId>) -> BTreeMap<Uid, Reason> {
+    /// Returns the user who has written a message, perhaps as a guest.
+    pub fn author_of(&self, id: &MessageId) -> Uid {
+        self.successors
+            .get(&id.uid())
+            .cloned()
+            .unwrap_or_else(|| id.uid())
+    }
+
+    /// Returns the users whom a message mentions by a name or a keyword.
+    pub fn mentioned(&self, text: &str) -> BTreeMap<Uid, Reason> {
         let mut mentioned = BTreeMap::new();
-        if let Some(author) = reply_to.map(MessageId::uid) {
-            let user = self.successors.get(&author).unwrap_or(&author);
-            mentioned.insert(user.clone(), Reason::Mention);
-        }
         for (users, is_signed) in self.words.find(text) {
             for (uid, is_name) in users {
+                if *is_name && !is_signed && !self.recipients[uid].is_called_without_sign(text) {
+                    continue;
+                }
                 let reason = mentioned.entry(uid.clone()).or_insert(Reason::Mention);
                 if is_signed && *is_name {
                     *reason = Reason::SignedName;

@@ -20,6 +20,7 @@ pub enum Content {
     Code(String),
     /// The oldest first.
     Messages(Vec<Excerpt>),
+    Urgent(Excerpt),
 }
 
 pub struct Excerpt {
@@ -45,8 +46,22 @@ pub struct Alert {
 }
 
 impl Content {
+    pub fn is_urgent(&self) -> bool {
+        matches!(self, Content::Urgent(_))
+    }
+
     /// Returns the newest message, with the number of the others.
     pub fn alert(&self, allowed: TargetText) -> Alert {
+        if let Content::Urgent(excerpt) = self {
+            let alert = excerpt.alert(allowed);
+            let title = alert
+                .body
+                .as_ref()
+                .map_or("Urgent message".to_owned(), |_| {
+                    format!("Urgent: {}", alert.title)
+                });
+            return Alert { title, ..alert };
+        }
         let Content::Messages(all) = self else {
             return Alert {
                 title: "Test".to_owned(),

@@ -274,6 +274,7 @@ fn compose(
     // Each attempt of each node has the same id for the same messages, so mail programs show one of them.
     let about = match content {
         Content::Messages(all) => String::from_iter(all.iter().map(|it| format!("{} ", it.id))),
+        Content::Urgent(excerpt) => format!("urgent {}", excerpt.id),
         Content::Code(_) | Content::Test => {
             getrandom::u64().map_err(|it| it.to_string())?.to_string()
         }
@@ -293,12 +294,22 @@ fn compose(
             "1.0".to_owned(),
         ))
         .header(ContentType::TEXT_PLAIN);
+    let importance = HeaderValue::new(
+        HeaderName::new_from_ascii_str("Importance"),
+        "high".to_owned(),
+    );
+    let mail = if content.is_urgent() {
+        mail.raw_header(importance)
+    } else {
+        mail
+    };
     Ok(mail.body(text)?)
 }
 
 fn subject_and_text(content: &Content, (allowed, page): Shown<'_>) -> (String, String) {
     let all = match content {
         Content::Messages(all) => all,
+        Content::Urgent(excerpt) => std::slice::from_ref(excerpt),
         // The address is not confirmed, so the mail has nothing that the member has chosen.
         Content::Code(code) => {
             let text = format!(
@@ -325,6 +336,7 @@ fn subject_and_text(content: &Content, (allowed, page): Shown<'_>) -> (String, S
     }
     parts.push("To end these mails, type /notify in the chat.\n".to_owned());
     let subject = match all.len() {
+        _ if content.is_urgent() => "An urgent message in the chat".to_owned(),
         1 => "An unread message in the chat".to_owned(),
         count => format!("{count} unread messages in the chat"),
     };

@@ -1,7 +1,7 @@
 //! Notifications for people who are not looking: Web Push, ntfy and e-mail. `jobs::notifying` connects these parts with
 //! the log.
 //!
-//! Reading order: `audience` and `preferences` (whom a message notifies), `schedule` (which node sends, and when),
+//! Reading order: `audience` and `preferences` (whom a message notifies), `schedule` and `turns` (which node sends, and when),
 //! `content` (what it says), `delivery` with `web_push`, `ntfy` and `mail` (one attempt), `health` (problems and alarms).
 
 mod audience;
@@ -13,6 +13,7 @@ mod ntfy;
 mod options;
 mod preferences;
 mod schedule;
+mod turns;
 mod web_push;
 
 use std::collections::HashMap;
@@ -31,6 +32,7 @@ pub(crate) use self::mail::{check_mail_address, check_server, send_test};
 pub use self::options::{MailOptions, NotifyOptions, Waits};
 pub(crate) use self::preferences::Preferences;
 pub(crate) use self::schedule::{Attempt, MAIL_FRESH_US, Note, QueueKey, Schedule};
+pub(crate) use self::turns::{Turn, end_of_rounds, round_at};
 pub(crate) use self::web_push::{check_subscription, new_push_key};
 
 /// A node's state about notifications.

@@ -19,7 +19,11 @@ pub fn request(
         .page
         .as_ref()
         .map(|page| ("click", alert.link(page)));
-    for (name, value) in title.into_iter().chain(click) {
+    let priority = sending
+        .content
+        .is_urgent()
+        .then(|| ("priority", "5".to_owned()));
+    for (name, value) in title.into_iter().chain(click).chain(priority) {
         destination.url.query_pairs_mut().append_pair(name, &value);
     }
     if let Some(token) = token {

@@ -54,6 +54,10 @@ pub struct Waits {
     pub mail: Duration,
     /// Between two mails to a target.
     pub mail_gap: Duration,
+    /// Between two rounds of an urgent message.
+    pub urgent: Duration,
+    /// Between two searches for reminders that are due.
+    pub reminders: Duration,
 }
 
 impl NotifyOptions {
@@ -83,6 +87,8 @@ impl Default for Waits {
             everybody: seconds(600),
             mail: seconds(900),
             mail_gap: seconds(3600),
+            urgent: seconds(300),
+            reminders: seconds(10),
         }
     }
 }
@@ -107,6 +113,8 @@ impl FromStr for Waits {
                 "test" => &mut waits.test,
                 "everybody" => &mut waits.everybody,
                 "mail" => &mut waits.mail,
+                "urgent" => &mut waits.urgent,
+                "reminders" => &mut waits.reminders,
                 "mail-gap" => &mut waits.mail_gap,
                 _ => return Err(wrong()),
             };

@@ -1,11 +1,11 @@
-//! The users' levels and pauses. They are registers in the store, and this copy in memory spares each message a query.
+//! The users' levels, pauses and flags of rooms. They are registers in the store, and this copy in memory spares each message a query.
 
 use std::collections::{HashMap, HashSet};
 use std::sync::Mutex;
 
 use chat_common::lock::lock;
 use chat_protocol::notify::NotifyLevel;
-use chat_protocol::register::{Preference, Stamped};
+use chat_protocol::register::{Preference, RoomFlag, Stamped};
 use chat_protocol::{RoomKey, Uid};
 
 #[derive(Default)]
@@ -15,6 +15,7 @@ pub struct Preferences(Mutex<Tables>);
 struct Tables {
     pauses: HashMap<Uid, Stamped>,
     levels: HashMap<Uid, HashMap<RoomKey, Stamped>>,
+    flags: HashMap<Uid, HashMap<(RoomKey, RoomFlag), Stamped>>,
     /// For each room, the users who have chosen the level `all`.
     followers: HashMap<RoomKey, HashSet<Uid>>,
 }
@@ -26,6 +27,15 @@ impl Preferences {
         match preference {
             Preference::Pause(new) => {
                 let known = tables.pauses.entry(uid).or_default();
+                *known = new.max(*known);
+            }
+            Preference::Flag(room, flag, new) => {
+                let known = tables
+                    .flags
+                    .entry(uid)
+                    .or_default()
+                    .entry((room, flag))
+                    .or_default();
                 *known = new.max(*known);
             }
             Preference::Level(room, new) => {
@@ -62,6 +72,24 @@ impl Preferences {
         let chosen = chosen.filter_map(|(room, value)| Some((room.clone(), value.level()?)));
         chosen
             .filter(|(room, level)| *level != NotifyLevel::default_in(room))
+            .collect()
+    }
+
+    pub fn flag(&self, uid: &Uid, room: &RoomKey, flag: RoomFlag) -> Stamped {
+        let tables = lock(&self.0);
+        tables
+            .flags
+            .get(uid)
+            .and_then(|all| all.get(&(room.clone(), flag)))
+            .copied()
+            .unwrap_or_default()
+    }
+
+    pub fn flagged(&self, uid: &Uid, flag: RoomFlag) -> Vec<RoomKey> {
+        let tables = lock(&self.0);
+        let all = tables.flags.get(uid).into_iter().flatten();
+        all.filter(|((_, kind), value)| *kind == flag && value.is_on())
+            .map(|((room, _), _)| room.clone())
             .collect()
     }
 

@@ -90,6 +90,7 @@ pub fn request(
         sending.content.alert(sending.target.text),
         page,
         sending.unread,
+        sending.content.is_urgent(),
     );
     let body = subscription.encrypt(payload.as_bytes());
     // There is no `Topic`, with which a service would replace a waiting push by the next: Google delays replaceable
@@ -103,12 +104,15 @@ pub fn request(
 }
 
 /// Returns the payload in the declarative form, which Safari shows without the page's service worker.
-fn payload(mut alert: Alert, page: Option<&str>, unread: Option<u32>) -> String {
+fn payload(mut alert: Alert, page: Option<&str>, unread: Option<u32>, is_urgent: bool) -> String {
     loop {
         // Safari on macOS plays a sound only if `silent` is given.
         let mut shown = json!({"title": alert.title, "tag": alert.tag, "silent": false});
         if let Some(body) = &alert.body {
             shown["body"] = json!(body);
+        }
+        if is_urgent {
+            (shown["requireInteraction"], shown["renotify"]) = (json!(true), json!(true));
         }
         if let Some(page) = page {
             shown["navigate"] = json!(alert.link(page));
@@ -297,7 +301,7 @@ mod tests {
         let mut longest = excerpt(&"𠀀".repeat(48), &"𠀀".repeat(300));
         longest.author = "𠀀".repeat(32);
         let page = format!("https://chat.example/{}/", "a".repeat(178));
-        let payload = payload(longest.alert(TargetText::All), Some(&page), None);
+        let payload = payload(longest.alert(TargetText::All), Some(&page), None, true);
         assert!(payload.len() <= PAYLOAD_BYTES_MAX && payload.contains("𠀀…"));
     }
 }

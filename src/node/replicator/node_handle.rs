@@ -356,6 +356,7 @@ impl NodeHandle {
     pub async fn take_soft(&self, rows: Vec<SoftRow>) -> Result<(), StoreError> {
         let news = self.shared.store.merge_soft(rows).await?;
         self.shared.take_preferences(&news);
+        self.shared.show_marks(&news);
         let now = self.shared.now();
         let mut read: BTreeMap<(&Uid, &RoomKey), VersionVector> = BTreeMap::new();
         for row in &news {

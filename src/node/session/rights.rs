@@ -66,6 +66,8 @@ fn check_app(
     find: impl Fn(&RoomRef) -> Option<RoomName>,
 ) -> Result<(), Refusal> {
     let room = match (rule.right, rule.room.room()) {
+        // Such a request is about one of the app's own messages.
+        (Right::AppSends, None) => return Ok(()),
         (Right::AppSends, Some(room)) => room,
         (Right::AppReads, Some(room)) if read => room,
         (Right::AppReads, _) => {

@@ -65,6 +65,7 @@ impl Shared {
         why: &str,
         mut changes: Vec<Change>,
     ) -> Result<Arc<Fact>, Refusal> {
+        changes.extend(self.defaults_of(&self.newcomers(&changes)));
         name_secret(&mut changes, &self.config.secret);
         let stopping = || Refusal::new(ErrorCode::Unavailable, "the node is stopping");
         let (shared, why) = (self.to_arc().ok_or_else(stopping)?, why.to_owned());
@@ -106,8 +107,9 @@ impl Shared {
         &self,
         revision: u64,
         why: &str,
-        changes: Vec<Change>,
+        mut changes: Vec<Change>,
     ) -> Result<bool, Refusal> {
+        changes.extend(self.defaults_of(&self.newcomers(&changes)));
         let stopping = || Refusal::new(ErrorCode::Unavailable, "the node is stopping");
         let (shared, why) = (self.to_arc().ok_or_else(stopping)?, why.to_owned());
         let deciding = self.tasks.spawn_boxed(async move {

@@ -106,6 +106,7 @@ impl Shared {
             return;
         }
         let (mut changed, mut may_see_new_apps) = (BTreeSet::new(), BTreeSet::new());
+        let mut has_other_groups = false;
         for change in facts.iter().flat_map(|fact| &fact.changes) {
             match (change, change.extension()) {
                 (Change::Name { uid, .. } | Change::Removed { uid, .. }, _) => {
@@ -115,7 +116,17 @@ impl Shared {
                 (Change::RoomRole { uid, room, .. }, _) if !room.is_of_conversation() => {
                     may_see_new_apps.insert(uid);
                 }
-                (_, Some(ExtensionChange::Profile { uid, .. })) => {
+                (_, Some(ExtensionChange::Group { .. })) => has_other_groups = true,
+                (_, Some(ExtensionChange::CallSettings { uid, .. })) => {
+                    self.announce_preferences(&uid);
+                    self.show_unread_changed(&uid, None);
+                }
+                (
+                    _,
+                    Some(
+                        ExtensionChange::Profile { uid, .. } | ExtensionChange::Picture { uid, .. },
+                    ),
+                ) => {
                     changed.insert(uid);
                 }
                 (
@@ -147,11 +158,20 @@ impl Shared {
                 _ => {}
             }
         }
+        let is_in_group = |it: &Accounts| {
+            it.groups
+                .all()
+                .any(|(_, members)| members.iter().any(|uid| changed.contains(uid)))
+        };
+        if has_other_groups || (!changed.is_empty() && self.accounts.look(is_in_group)) {
+            self.tell_watchers(&watchers, self.groups());
+        }
         self.announce_persons(&changed);
-        for uid in may_see_new_apps
-            .into_iter()
-            .filter(|uid| self.watchers.contains(uid))
-        {
+        self.announce_apps(may_see_new_apps);
+    }
+
+    fn announce_apps(&self, users: BTreeSet<&Uid>) {
+        for uid in users.into_iter().filter(|uid| self.watchers.contains(uid)) {
             let apps = self.accounts.look(|accounts| accounts.apps_seen_by(uid));
             if !apps.is_empty() {
                 self.tell_watchers([uid], notice(Vec::new(), apps));
@@ -207,6 +227,9 @@ fn person(people: &People, accounts: &Accounts, uid: &Uid) -> Option<Person> {
         full_name: shown(settings.full_name),
         status: shown(settings.status),
         dnd_until: None,
-        picture: None,
+        picture: settings
+            .picture
+            .filter(|_| !accounts.is_removed(uid))
+            .map(|(at, _)| at),
     })
 }

@@ -52,7 +52,10 @@ impl Shared {
         alarms.extend(clock.map(|text| Alarm::new(AlarmKind::Clock, text)));
         alarms.extend(self.catch_up.alarm());
         alarms.extend(self.files.alarm());
-        alarms.extend(self.accounts.gate.alarms());
+        let too_old = self.accounts.gate.alarms();
+        // A node that is too old ends its handshakes as one with another secret does.
+        alarms.retain(|alarm| too_old.is_empty() || alarm.kind != AlarmKind::OtherSecret);
+        alarms.extend(too_old);
         self.sweep_target_problems();
         alarms.extend(self.notifier.health.alarms(self.now()));
         alarms.extend(self.health.job_alarms());

@@ -7,6 +7,7 @@ mod directory;
 mod erasing;
 mod health;
 mod marked;
+mod named_people;
 mod notifications;
 mod own_messages;
 pub(super) mod own_rooms;
@@ -18,6 +19,7 @@ mod short_vectors;
 mod sign_on_notices;
 mod team;
 mod tuning;
+pub(super) mod urgent;
 mod versions;
 pub(super) mod watchers;
 

@@ -6,8 +6,8 @@ use chat_protocol::fact::Author;
 use chat_protocol::fact::extensions::ExtensionChange;
 use chat_protocol::fact::targets::{Target, TargetAddress, TargetId};
 use chat_protocol::notify::{NotifySettings, TargetInfo};
-use chat_protocol::register::Preference;
-use chat_protocol::requests::{ExtensionBody, IgnoredUser};
+use chat_protocol::register::{Preference, RoomFlag};
+use chat_protocol::requests::{ExtensionBody, IgnoredUser, UserPreferences};
 use chat_protocol::soft::SoftRow;
 use chat_protocol::{ErrorCode, Refusal, Ts, Uid};
 
@@ -77,7 +77,7 @@ impl Shared {
     }
 
     /// Returns until when the user does not want to be disturbed.
-    pub(super) fn undisturbed_until(&self, uid: &Uid) -> Option<Ts> {
+    pub(crate) fn undisturbed_until(&self, uid: &Uid) -> Option<Ts> {
         let hours = self.accounts.look(|accounts| accounts.quiet_hours(uid));
         let quiet = hours.and_then(|(hours, zone)| QuietTime::new(hours, &zone));
         let quiet_until = quiet.and_then(|quiet| quiet.end_after(self.now()));
@@ -92,19 +92,52 @@ impl Shared {
         }
     }
 
-    /// Applies the levels and pauses among these newly stored rows, and tells the clients.
+    pub(crate) fn user_preferences(&self, uid: &Uid) -> UserPreferences {
+        let rooms = |flag| {
+            let rooms = self.notifier.preferences.flagged(uid, flag).into_iter();
+            let labels = rooms
+                .filter(|room| self.may_see(room, uid))
+                .map(|room| self.room_label(&room, uid));
+            Vec::from_iter(BTreeSet::from_iter(labels))
+        };
+        let settings = self.accounts.look(|accounts| accounts.settings(uid));
+        UserPreferences {
+            favourites: rooms(RoomFlag::Favourite),
+            muted: rooms(RoomFlag::Muted),
+            bare_names: !settings.needs_at_sign,
+            urgent_when_quiet: !settings.forbids_urgent_when_quiet,
+        }
+    }
+
+    pub(super) fn announce_preferences(&self, uid: &Uid) {
+        if self.watchers.contains(uid) {
+            self.tell_watchers(
+                [uid],
+                ExtensionBody::Preferences(self.user_preferences(uid)),
+            );
+        }
+    }
+
+    /// Applies the levels, pauses and flags of rooms among these newly stored rows, and tells the clients.
     pub(crate) fn take_preferences(&self, rows: &[SoftRow]) {
-        let (mut changed, mut paused) = (BTreeSet::new(), BTreeSet::new());
+        let (mut changed, mut paused, mut flagged) =
+            (BTreeSet::new(), BTreeSet::new(), BTreeSet::new());
         for (uid, preference) in rows.iter().filter_map(Preference::in_row) {
             if matches!(preference, Preference::Pause(_)) {
                 paused.insert(uid.clone());
             }
-            changed.insert(uid.clone());
+            match preference {
+                Preference::Flag(..) => flagged.insert(uid.clone()),
+                Preference::Pause(_) | Preference::Level(..) => changed.insert(uid.clone()),
+            };
             self.notifier.preferences.merge(uid, preference);
         }
         changed
             .iter()
             .for_each(|uid| self.announce_notify_settings(uid));
+        flagged
+            .iter()
+            .for_each(|uid| self.announce_preferences(uid));
         self.announce_persons(&paused);
     }
 

@@ -4,7 +4,9 @@ use std::sync::LazyLock;
 
 use chat_protocol::fact::{Author, Change};
 use chat_protocol::presence::UserRecord;
-use chat_protocol::{Body, ErrorCode, Nonce, Refusal, RoomKey, Text, Uid, UserName};
+use chat_protocol::{
+    Body, ErrorCode, MessageId, Nonce, Refusal, RoomKey, Text, Uid, UserName, message_link,
+};
 
 use super::Shared;
 use crate::accounts::ALARMS_APP;
@@ -27,6 +29,38 @@ impl Shared {
         nonce: Nonce,
         text: &str,
     ) -> Result<(), Refusal> {
+        self.post_own_reply(room, nonce, text, None).await
+    }
+
+    /// Replies to a message, unless a reply with this `topic` was sent before.
+    pub(crate) async fn reply_once(
+        &self,
+        room: &RoomKey,
+        to: &MessageId,
+        topic: &str,
+        text: &str,
+    ) -> Result<(), Refusal> {
+        self.post_own_reply(
+            room.clone(),
+            nonce_of(&format!("{to} {topic}"))?,
+            text,
+            Some(to.clone()),
+        )
+        .await
+    }
+
+    /// Returns a link to a message, for the text of another.
+    pub(crate) fn link_to(&self, id: &MessageId) -> String {
+        message_link::link_to(self.public_url().as_ref(), id)
+    }
+
+    async fn post_own_reply(
+        &self,
+        room: RoomKey,
+        nonce: Nonce,
+        text: &str,
+        reply_to: Option<MessageId>,
+    ) -> Result<(), Refusal> {
         let event = NewEvent {
             nonce,
             room,
@@ -34,7 +68,7 @@ impl Shared {
             name: app_name(self).await?,
             body: Body::Message {
                 text: Text::parse(text)?,
-                reply_to: None,
+                reply_to,
             },
             after: None,
         };
@@ -49,11 +83,14 @@ impl Shared {
         topic: &str,
         text: &str,
     ) -> Result<(), Refusal> {
-        let hash = blake3::hash(format!("{uid} {topic}").as_bytes());
-        let nonce = Nonce::parse(&hash.to_hex()[..24])?;
+        let nonce = nonce_of(&format!("{uid} {topic}"))?;
         self.post_own_message(RoomKey::direct(&ALARMS_APP, uid), nonce, text)
             .await
     }
+}
+
+fn nonce_of(topic: &str) -> Result<Nonce, Refusal> {
+    Nonce::parse(&blake3::hash(topic.as_bytes()).to_hex()[..24])
 }
 
 /// Creates the app at its first message. It has no token, and its name is reserved like that of any app.

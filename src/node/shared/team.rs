@@ -176,6 +176,22 @@ impl Shared {
         })
     }
 
+    /// In a team's chat, the name of a new member calls them within a sentence only with `@`: "I will check" is not for Will.
+    pub(super) fn defaults_of(&self, newcomers: &[Uid]) -> Vec<Change> {
+        let is_team =
+            !newcomers.is_empty() && self.accounts.look(|accounts| accounts.team.is_started());
+        let settings =
+            newcomers
+                .iter()
+                .filter(|_| is_team)
+                .map(|uid| ExtensionChange::CallSettings {
+                    uid: uid.clone(),
+                    bare_names: Some(false),
+                    urgent_when_quiet: None,
+                });
+        settings.map(ExtensionChange::into_change).collect()
+    }
+
     pub(super) async fn land_newcomers(&self, newcomers: &[Uid]) {
         for uid in newcomers {
             self.land(uid, &self.landing_rooms()).await;

@@ -1,11 +1,13 @@
 //! Sends the notices about unread messages and people that came after version 0.2.0. They go only to *watchers*: users
 //! with a session on this node that has asked `unread`, `directory` or `notify`. So older clients and scripts get none.
 
-use std::collections::{HashMap, HashSet};
+use std::collections::{BTreeSet, HashMap, HashSet};
 use std::sync::Mutex;
 
 use chat_common::lock::lock;
+use chat_protocol::register::Register;
 use chat_protocol::requests::{ExtensionBody, ExtensionFrame};
+use chat_protocol::soft::SoftRow;
 use chat_protocol::{RoomKey, RoomName, Uid};
 
 use super::Shared;
@@ -96,6 +98,18 @@ impl Shared {
             .into_iter()
             .filter(|uid| self.watchers.take_room_change(uid));
         self.tell_watchers(users, ExtensionBody::RoomsChanged {});
+    }
+
+    /// Tells users which of these newly stored rows change their threads, their counts or their saved messages.
+    pub(crate) fn show_marks(&self, rows: &[SoftRow]) {
+        for (uid, room) in BTreeSet::from_iter(rows.iter().filter_map(Register::thread_change_in)) {
+            self.tell_watchers([&uid], ExtensionBody::ThreadsChanged {});
+            self.show_unread_changed(&uid, Some(room));
+        }
+        let savers = BTreeSet::from_iter(rows.iter().filter_map(Register::saved_change_in));
+        if !savers.is_empty() {
+            self.tell_watchers(&savers, ExtensionBody::SavedChanged {});
+        }
     }
 
     /// Tells the user's sessions to ask for the counts of a room again; of all rooms, if `room` is `None`.

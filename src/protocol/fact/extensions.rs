@@ -7,7 +7,7 @@ use super::targets::{PushKey, Target, TargetId};
 use super::{Change, Fact, TicketId};
 use crate::bridge::ssh_session::KeyFingerprint;
 use crate::version::Requirement;
-use crate::{Origin, RoomName, Ts, Uid, UserName};
+use crate::{MessageId, Origin, RoomKey, RoomName, Ts, Uid, UserName};
 
 /// Ends the id of an owner's link. Older nodes do not find such a ticket by its code, so they let nobody in with it.
 const OWNER_LINK_MARK: &str = "-owner";
@@ -135,6 +135,33 @@ pub enum ExtensionChange {
     SecondFactorRequired {
         on: bool,
     },
+    /// The group has these members from now on.
+    Group {
+        name: String,
+        members: Vec<Uid>,
+    },
+    /// The message notifies these people again and again.
+    Urgent {
+        id: MessageId,
+        room: RoomKey,
+        people: Vec<Uid>,
+    },
+    UrgentResolved {
+        id: MessageId,
+    },
+    CallSettings {
+        uid: Uid,
+        #[serde(default, skip_serializing_if = "Option::is_none")]
+        bare_names: Option<bool>,
+        #[serde(default, skip_serializing_if = "Option::is_none")]
+        urgent_when_quiet: Option<bool>,
+    },
+    /// `data` is a JPEG in base64; `None` removes the picture.
+    Picture {
+        uid: Uid,
+        #[serde(default, skip_serializing_if = "Option::is_none")]
+        data: Option<String>,
+    },
 }
 
 /// A code of a second factor, which works once.
@@ -207,6 +234,8 @@ impl ExtensionChange {
         match self {
             ExtensionChange::Profile { uid, .. }
             | ExtensionChange::NotifySettings { uid, .. }
+            | ExtensionChange::CallSettings { uid, .. }
+            | ExtensionChange::Picture { uid, .. }
             | ExtensionChange::NotifyTarget { uid, .. } => Some(uid),
             _ => None,
         }
@@ -229,6 +258,12 @@ impl ExtensionChange {
                 (*words, *ignore, *quiet, *zone) = (None, None, None, None);
             }
             ExtensionChange::NotifyTarget { to, .. } => *to = None,
+            ExtensionChange::Picture { data, .. } => *data = None,
+            ExtensionChange::CallSettings {
+                bare_names,
+                urgent_when_quiet,
+                ..
+            } => (*bare_names, *urgent_when_quiet) = (None, None),
             ExtensionChange::SignOn(it) => (it.subject, it.person_hash) = (String::new(), None),
             ExtensionChange::SshKey { key, .. } => *key = None,
             _ => return None,

@@ -9,6 +9,7 @@ use crate::soft::SoftRow;
 use crate::{FIRST_ROOM, Origin, RoomKey, RoomName, Seq, Ts, Uid, VersionVector};
 
 const PREFERENCES_PREFIX: &str = "notifyof";
+pub(super) const ROOM_FLAGS_PREFIX: &str = "0p";
 const SEEN_PREFIX: &str = "seenby";
 const SENT_PREFIX: &str = "sentto";
 
@@ -20,12 +21,14 @@ const LEVELS: [NotifyLevel; 3] = [NotifyLevel::All, NotifyLevel::Mentions, Notif
 /// Dummy origins. No node's name contains a colon.
 static LEVEL: LazyLock<Origin> = LazyLock::new(|| constant(Origin::parse("notify:level")));
 static PAUSE: LazyLock<Origin> = LazyLock::new(|| constant(Origin::parse("notify:pause")));
+static FAVOURITE: LazyLock<Origin> = LazyLock::new(|| constant(Origin::parse("mark:favourite")));
+static MUTED: LazyLock<Origin> = LazyLock::new(|| constant(Origin::parse("mark:muted")));
 static NEXT: LazyLock<Origin> = LazyLock::new(|| constant(Origin::parse("notify:next")));
 static HELD: LazyLock<Origin> = LazyLock::new(|| constant(Origin::parse("notify:held")));
 
 /// A small value below the millisecond of its change, so that the later change is the greater number.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq, PartialOrd, Ord)]
-pub struct Stamped(Seq);
+pub struct Stamped(pub(super) Seq);
 
 /// A setting that changes too often to be a fact.
 #[derive(Clone, Debug, PartialEq, Eq)]
@@ -33,6 +36,14 @@ pub enum Preference {
     /// The value is the minutes of "do not disturb".
     Pause(Stamped),
     Level(RoomKey, Stamped),
+    Flag(RoomKey, RoomFlag, Stamped),
+}
+
+/// How a user's devices list a room.
+#[derive(Clone, Copy, Debug, PartialEq, Eq, Hash)]
+pub enum RoomFlag {
+    Favourite,
+    Muted,
 }
 
 /// What the nodes have sent to a target about one room.
@@ -53,6 +64,28 @@ impl Stamped {
         self.changed(now, index.unwrap_or_default() as u16)
     }
 
+    #[must_use]
+    pub fn turned(self, now: Ts, on: bool) -> Stamped {
+        self.changed(now, on.into())
+    }
+
+    pub fn is_on(self) -> bool {
+        self.value() == 1
+    }
+
+    /// Returns when a switch was last turned, and how; `None` if it never was.
+    pub fn chosen(self) -> Option<(Ts, bool)> {
+        (self.0 > 0).then(|| (self.changed_at(), self.is_on()))
+    }
+
+    pub(super) fn value(self) -> u16 {
+        self.0 as u16
+    }
+
+    pub(super) fn with_value(self, value: u16) -> Stamped {
+        Stamped(self.0 >> VALUE_BITS << VALUE_BITS | Seq::from(value))
+    }
+
     pub fn changed_at(self) -> Ts {
         Ts((self.0 >> VALUE_BITS) as i64 * 1000)
     }
@@ -69,11 +102,17 @@ impl Stamped {
 
 impl Preference {
     pub fn row(&self, uid: &Uid) -> SoftRow {
-        let (room, slot, value) = match self {
-            Preference::Pause(value) => (first_room(), &*PAUSE, value),
-            Preference::Level(room, value) => (room.clone(), &*LEVEL, value),
+        let (prefix, room, slot, value) = match self {
+            Preference::Pause(value) => (PREFERENCES_PREFIX, &first_room(), &*PAUSE, value),
+            Preference::Level(room, value) => (PREFERENCES_PREFIX, room, &*LEVEL, value),
+            Preference::Flag(room, RoomFlag::Favourite, value) => {
+                (ROOM_FLAGS_PREFIX, room, &*FAVOURITE, value)
+            }
+            Preference::Flag(room, RoomFlag::Muted, value) => {
+                (ROOM_FLAGS_PREFIX, room, &*MUTED, value)
+            }
         };
-        let user = dummy_user(PREFERENCES_PREFIX, uid);
+        let (user, room) = (dummy_user(prefix, uid), room.clone());
         Register::<Stamped>::new(user, room, None).row_at(slot, value.0)
     }
 
@@ -88,12 +127,26 @@ impl Preference {
         else {
             return None;
         };
-        let uid = Uid::parse(uid.as_str().strip_prefix(PREFERENCES_PREFIX)?).ok()?;
-        match origin {
-            slot if *slot == *PAUSE => Some((uid, Preference::Pause(Stamped(*seq)))),
-            slot if *slot == *LEVEL => Some((uid, Preference::Level(room.clone(), Stamped(*seq)))),
-            _ => None,
-        }
+        let flag = |flag| {
+            (
+                ROOM_FLAGS_PREFIX,
+                Preference::Flag(room.clone(), flag, Stamped(*seq)),
+            )
+        };
+        let (prefix, preference) = match origin {
+            slot if *slot == *PAUSE => (PREFERENCES_PREFIX, Preference::Pause(Stamped(*seq))),
+            slot if *slot == *LEVEL => (
+                PREFERENCES_PREFIX,
+                Preference::Level(room.clone(), Stamped(*seq)),
+            ),
+            slot if *slot == *FAVOURITE => flag(RoomFlag::Favourite),
+            slot if *slot == *MUTED => flag(RoomFlag::Muted),
+            _ => return None,
+        };
+        Some((
+            Uid::parse(uid.as_str().strip_prefix(prefix)?).ok()?,
+            preference,
+        ))
     }
 }
 
@@ -150,7 +203,7 @@ impl Value for Sent {
 }
 
 /// Holds the values that concern no single room.
-fn first_room() -> RoomKey {
+pub(super) fn first_room() -> RoomKey {
     RoomKey::Room(constant(RoomName::parse(FIRST_ROOM)))
 }
 

@@ -2,8 +2,9 @@
 
 use serde::{Deserialize, Serialize};
 
-use super::NamedUser;
-use crate::{MessageId, Ts};
+use super::{ExtensionRequest, NamedUser};
+use crate::accounts::UserRef;
+use crate::{MessageId, Refusal, Ts};
 
 /// The reaction by which a person whom an urgent message names acknowledges it.
 pub const ACKNOWLEDGED: &str = "✅";
@@ -82,6 +83,31 @@ pub enum Urgency {
     Resolved,
     /// Its hour is over.
     Unanswered,
+}
+
+impl ExtensionRequest {
+    /// Returns the request of the command `group [NAME PERSON…|NAME off]`. With a name alone, it lists all groups.
+    ///
+    /// # Errors
+    /// If a person is no name.
+    pub fn of_group_command(arguments: &str) -> Result<ExtensionRequest, Refusal> {
+        let (name, people) = match Vec::from_iter(
+            arguments.split([' ', ',']).filter(|it| !it.is_empty()),
+        )
+        .as_slice()
+        {
+            [] | [_] => return Ok(ExtensionRequest::Groups {}),
+            [name, "off"] => ((*name).to_owned(), Vec::new()),
+            [name, people @ ..] => ((*name).to_owned(), people.to_vec()),
+        };
+        let users = people
+            .iter()
+            .map(|person| UserRef::parse(person.trim_start_matches('@')));
+        Ok(ExtensionRequest::SetGroup {
+            name,
+            users: users.collect::<Result<_, _>>()?,
+        })
+    }
 }
 
 impl Group {

@@ -357,6 +357,9 @@ impl ExtensionBody {
             ExtensionBody::Team(team) => team.lines(),
             ExtensionBody::TeamInvitation(invitation) => invitation.lines(None, time),
             ExtensionBody::Erased(erased) => erased.lines(),
+            ExtensionBody::Groups { groups } if groups.is_empty() => {
+                vec!["there are no groups".to_owned()]
+            }
             ExtensionBody::Groups { groups } => groups.iter().map(Group::line).collect(),
             ExtensionBody::Uncalled { words, .. } => {
                 words.iter().map(|it| it.text.clone()).collect()

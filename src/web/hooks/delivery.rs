@@ -14,6 +14,7 @@ use serde_json::{Value, json};
 use tokio::time::{Instant, sleep};
 
 use super::memory::Memory;
+use super::urgency::Paged;
 use super::{HookNotice, incidents};
 use crate::app::App;
 use crate::http_error::HttpError;
@@ -41,6 +42,7 @@ pub(super) struct Hook<'a> {
     pub(super) memory: &'a Memory,
     /// When the session was opened, by the clock of the web bridge.
     pub(super) opened: Ts,
+    pub(super) paged: Paged,
     session: BrowserSession,
     token: &'a str,
     uid: Uid,
@@ -55,6 +57,7 @@ impl<'a> Hook<'a> {
         app: &'a App,
         caller: &Caller,
         token: &'a str,
+        paged: Paged,
     ) -> Result<Hook<'a>, HttpError> {
         let opened = Ts(jiff::Timestamp::now().as_microsecond());
         let session = open_session(app, caller)?;
@@ -66,6 +69,7 @@ impl<'a> Hook<'a> {
             return Ok(Hook {
                 memory,
                 opened,
+                paged,
                 session,
                 token,
                 uid: user.uid.clone(),
@@ -95,14 +99,20 @@ impl<'a> Hook<'a> {
         .await?;
         let key = self.hash(&[]);
         let attempt = self.memory.attempt(key, body, Instant::now());
+        let is_urgent = matches!(notice, HookNotice::Urgent(_));
         match notice {
-            HookNotice::Text(parts) => {
+            HookNotice::Text(parts) | HookNotice::Urgent(parts) => {
                 let id = REQUEST_IDS.iter().find_map(|name| headers.get(*name));
                 let number = attempt.number.to_le_bytes();
                 let id = id.map_or(&number[..], |id| id.as_bytes());
                 for (at, part) in (0_u32..).zip(&parts) {
                     let nonce = self.hash(&[id, body.as_bytes(), &at.to_le_bytes()]);
-                    self.send(nonce, part.as_str()).await?;
+                    if is_urgent && at == 0 {
+                        self.send(nonce, &self.paged.before(part.as_str())).await?;
+                        self.set_urgent(nonce, true).await?;
+                    } else {
+                        self.send(nonce, part.as_str()).await?;
+                    }
                 }
             }
             HookNotice::Alerts(report) => incidents::show(self, report).await?,
@@ -132,7 +142,7 @@ impl<'a> Hook<'a> {
         nonce: Hash,
         text: &str,
     ) -> Result<bool, HttpError> {
-        let id = format!("{}.{}", self.uid, as_nonce(message));
+        let id = self.id_of(message);
         let edit = json!({"type": "edit", "room": self.room, "id": id, "text": text, "nonce": as_nonce(nonce)});
         let answer = self.write(&edit).await?;
         match ServerFrame::decode(&answer) {
@@ -141,9 +151,13 @@ impl<'a> Hook<'a> {
         }
     }
 
+    pub(super) fn id_of(&self, message: Hash) -> String {
+        format!("{}.{}", self.uid, as_nonce(message))
+    }
+
     /// Returns the node's answer. Waits if the node asks for that, because a retry of the whole request would reach the
     /// rate at the same write again.
-    async fn write(&self, frame: &Value) -> Result<String, HttpError> {
+    pub(super) async fn write(&self, frame: &Value) -> Result<String, HttpError> {
         let (frame, deadline) = (frame.to_string(), Instant::now() + RATE_WAIT_MAX);
         loop {
             let answer = ask_first(&self.session, &frame).await?;

@@ -69,11 +69,19 @@ impl Incident<'_> {
         let (memory, report, key) = (self.hook.memory, &self.report, self.key(leading));
         let (news, earlier) = (leading.clone(), self.earlier_names(leading));
         let text = self.compose(move |report| report.message(Some(&news), &earlier));
-        let text = text.await?;
+        let is_urgent = leading.is_critical() && !self.hook.paged.is_empty();
+        let text = if is_urgent {
+            self.hook.paged.before(&text.await?)
+        } else {
+            text.await?
+        };
         let mut group = memory.group(&self.group);
         // A new alert that is left out shows only in the count.
         let last_text = (report.left_out > group.left_out).then(|| report.continued_message());
-        send_or_edit(self.hook, key, &text, last_text.as_deref()).await?;
+        let message = send_or_edit(self.hook, key, &text, last_text.as_deref()).await?;
+        if is_urgent {
+            self.hook.set_urgent(message, true).await?;
+        }
 
         let others = report.newest_first().filter(|alert| alert.id != leading.id);
         let names = others.map(|other| (other.id, other.name_beside(leading)));
@@ -169,17 +177,17 @@ impl Incident<'_> {
 }
 
 /// Edits the alert's open message, or sends one. With `last_text`, it ends an open message with that text, and sends a
-/// new one.
+/// new one. Returns the message's nonce.
 async fn send_or_edit(
     hook: &Hook<'_>,
     alert: Hash,
     text: &str,
     last_text: Option<&str>,
-) -> Result<(), HttpError> {
+) -> Result<Hash, HttpError> {
     for number in 0..MESSAGES_MAX {
         let (message, end) = nonces(hook, alert, number);
         let is_over = match last_text {
-            Some(last_text) => hook.edit(message, end, last_text).await?,
+            Some(last_text) => end_message(hook, (message, end), last_text).await?,
             None => is_edit_stored(hook, end).await?,
         };
         if is_over {
@@ -187,17 +195,18 @@ async fn send_or_edit(
         }
         // Even an unchanged text is sent as an edit, because only an edit tells that the message has been deleted.
         if hook.edit(message, random_nonce(hook), text).await? {
-            return Ok(());
+            return Ok(message);
         }
         // `sent` also answers the nonce of a deleted message, with that message's time. Clocks may differ, so an
         // earlier time is only a reason to check.
         if hook.send(message, text).await? >= hook.opened
             || hook.edit(message, random_nonce(hook), text).await?
         {
-            return Ok(());
+            return Ok(message);
         }
     }
-    hook.send(random_nonce(hook), text).await.map(|_| ())
+    let message = random_nonce(hook);
+    hook.send(message, text).await.map(|_| message)
 }
 
 /// Returns whether the room has an edit with this nonce, and changes nothing. It edits a message that does not exist,
@@ -216,8 +225,7 @@ async fn end_messages(
 ) -> Result<bool, HttpError> {
     let (mut is_found, mut skips_left) = (false, u8::from(skips_deleted));
     for number in 0..MESSAGES_MAX {
-        let (message, end) = nonces(hook, alert, number);
-        if hook.edit(message, end, text).await? {
+        if end_message(hook, nonces(hook, alert, number), text).await? {
             // If all numbers are in use, the newest message may have a random nonce.
             is_found = number + 1 < MESSAGES_MAX;
         } else if skips_left > 0 {
@@ -227,6 +235,19 @@ async fn end_messages(
         }
     }
     Ok(is_found)
+}
+
+/// Gives a message its last text, and ends its urgency. Returns false if the room lacks the message.
+async fn end_message(
+    hook: &Hook<'_>,
+    (message, end): (Hash, Hash),
+    text: &str,
+) -> Result<bool, HttpError> {
+    let is_there = hook.edit(message, end, text).await?;
+    if is_there && !hook.paged.is_empty() {
+        hook.set_urgent(message, false).await?;
+    }
+    Ok(is_there)
 }
 
 fn random_nonce(hook: &Hook<'_>) -> Hash {

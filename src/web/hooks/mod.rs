@@ -13,6 +13,7 @@ mod json;
 mod memory;
 #[cfg(test)]
 mod tests;
+mod urgency;
 
 use std::sync::Arc;
 
@@ -26,6 +27,7 @@ use delivery::Hook;
 use formats::Markup;
 use formats::alerts::Report;
 use intake::Upload;
+use urgency::Paged;
 
 use super::app::App;
 use super::http_error::json_response;
@@ -43,6 +45,8 @@ pub struct HookState {
 enum HookNotice {
     /// One message, or several for a long text.
     Text(Vec<Text>),
+    /// The same, of which the first message is urgent.
+    Urgent(Vec<Text>),
     /// The state of a group of alerts, which may change earlier messages.
     Alerts(Report),
 }
@@ -64,7 +68,7 @@ pub async fn receive(
     let delivered = async {
         // The token is checked before a large body is read, so that only a hook's own senders can use up the budget.
         let upload = Upload::begin(&headers, body, app.tuning.body).await?;
-        let hook = Hook::sign_in(&app, &caller, &token).await?;
+        let hook = Hook::sign_in(&app, &caller, &token, Paged::of_query(uri.query())?).await?;
         let (notice, body_hash) = upload.finish(&app.hooks.budget, markup).await?;
         hook.deliver(&headers, body_hash, notice).await
     };

@@ -249,3 +249,22 @@ async fn a_large_room_lists_everybody_and_names_those_who_leave() {
     crowd[5].send("QUIT").await;
     assert!(alice.line(" PART #all").await.starts_with(":guest-5!"));
 }
+
+#[tokio::test]
+async fn an_urgent_message_comes_from_the_gateway_too_and_is_acknowledged_there() {
+    let chat = Chat::start();
+    let (mut ann, _bob) = (chat.member("ann").await, chat.member("bob").await);
+    let mut irc = chat
+        .irc_member("bob", crate::people_support::PASSWORD, "")
+        .await;
+    irc.line(" JOIN #ops").await;
+    irc.send("PRIVMSG *chat :urgent #ops @ann the shop is down")
+        .await;
+    irc.line("urgent, waiting for ann").await;
+    let sent = ann.say("ops", "@bob the disk is full").await;
+    ann.request(json!({"type": "urgent", "id": sent["id"]}))
+        .await;
+    assert!(irc.line("waiting for bob").await.contains(" PRIVMSG bob "));
+    irc.send("PRIVMSG *chat :ack").await;
+    irc.line("acknowledged by bob").await;
+}

@@ -10,6 +10,8 @@ mod rules;
 pub mod service;
 mod settings;
 mod targets;
+mod threads_and_groups;
+mod urgent;
 
 use serde_json::{Value, json};
 

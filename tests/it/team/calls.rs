@@ -15,8 +15,8 @@ async fn a_reply_mentions_the_author() {
         node.user_in("bob", "dev").await,
     );
     let question = ann.say("dev", "which port?").await;
-    let answer = reply(&mut bob, "dev", "9001", &question).await;
-    reply(&mut bob, "dev", "or 9002", &answer).await;
+    reply(&mut bob, "dev", "9001", &question).await;
+    bob.say("dev", "lunch?").await;
     assert_eq!(counts(&mut ann, "dev").await, (2, 1));
 }
 

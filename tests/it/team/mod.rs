@@ -3,12 +3,16 @@
 mod calls;
 mod conversations;
 mod first_start;
+mod followed_threads;
+mod for_later;
+mod groups;
 mod members;
 mod room_list;
 mod threads_and_pins;
 mod unread;
 mod unread_model;
 mod welcome;
+mod wide_search;
 
 use serde_json::{Value, json};
 

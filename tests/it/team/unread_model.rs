@@ -1,23 +1,19 @@
-//! Plays sends, edits, deletions, expiry, reads on two devices, outages and changes of node, and compares the counts of
+//! Plays sends, edits, deletions, expiry, replies in threads, changes of a group, reads on two devices, outages and changes of node, and compares the counts of
 //! two real nodes with a simple model. `CHAT_UNREAD_SEED` repeats one run.
 
 use chat::protocol::{RoomKey, RoomName, Ts};
 use serde_json::{Value, json};
 
 use crate::cluster::{ClusterNode, cut_link, linked_pair, wait_until};
-use crate::people_support::{accepted, mend};
+use crate::moderation::at_shell;
+use crate::people_support::{PASSWORD, accepted, mend, wait_agreed};
 use crate::support::Client;
 
 const ROOMS: [&str; 2] = ["dev", "ops"];
-const STEPS: usize = 60;
+const STEPS: usize = 80;
 
-/// Each text with whether it mentions ann.
-const TEXTS: [(&str, bool); 5] = [
-    ("hello", false),
-    ("`ann`", false),
-    ("@ann?", true),
-    ("ask Ann", true),
-    ("@all", true),
+const TEXTS: [&str; 7] = [
+    "hello", "hi", "`ann`", "@ann?", "ask Ann", "@all", "@oncall",
 ];
 
 /// A message as the model knows it.
@@ -27,8 +23,11 @@ struct Written {
     /// The node of its author.
     node: usize,
     is_own: bool,
-    names_ann: bool,
-    replies_to_ann: bool,
+    text: &'static str,
+    /// The message that it answers.
+    parent: Option<usize>,
+    was_ann_on_call: bool,
+    is_expired: bool,
     is_gone: bool,
     is_read: bool,
 }
@@ -43,6 +42,17 @@ struct Run {
     /// For each room, the time from which ann has marked it as unread.
     marked: [Option<i64>; 2],
     is_cut: bool,
+    is_ann_on_call: bool,
+}
+
+impl Written {
+    fn ts(&self) -> Option<i64> {
+        self.sent["ts"].as_i64()
+    }
+
+    fn names_ann_with_sign(&self) -> bool {
+        !self.is_gone && (self.text == "@ann?" || (self.text == "@oncall" && self.was_ann_on_call))
+    }
 }
 
 async fn enter(node: &ClusterNode, claim: Value) -> Client {
@@ -57,7 +67,9 @@ async fn enter(node: &ClusterNode, claim: Value) -> Client {
 impl Run {
     async fn start(seed: u64) -> Run {
         let (one, two) = linked_pair().await;
-        let laptop = enter(&one, json!({"name": "ann"})).await;
+        let mut laptop = enter(&one, json!({"name": "ann"})).await;
+        laptop.session = accepted(&mut laptop, json!({"type": "password", "new": PASSWORD})).await;
+        wait_agreed(&[&one, &two]).await;
         let phone = enter(&two, json!({"token": laptop.session["token"]})).await;
         let others = vec![
             enter(&one, json!({"name": "bob"})).await,
@@ -71,6 +83,7 @@ impl Run {
             messages: Vec::new(),
             marked: [None; 2],
             is_cut: false,
+            is_ann_on_call: false,
         }
     }
 
@@ -98,12 +111,14 @@ impl Run {
 
     async fn step(&mut self) {
         let (node, room) = (self.below(2), self.below(2));
-        match self.below(20) {
+        match self.below(25) {
             0..=8 => self.send(node, ROOMS[room]).await,
             9..=12 => self.change(node).await,
             13 | 14 => self.read(node, room).await,
             15 if !self.is_cut => self.mark_unread(node).await,
             16 if !self.is_cut => self.expire(node).await,
+            20 | 21 if !self.is_cut => self.change_group().await,
+            22..=24 => self.read_apart(node).await,
             17 => {
                 let token = self.devices[node].session["token"].clone();
                 self.devices[node] = enter(&self.nodes[node], json!({"token": token})).await;
@@ -121,15 +136,12 @@ impl Run {
     }
 
     async fn send(&mut self, node: usize, room: &'static str) {
-        let (is_own, (text, names_ann)) = (self.below(5) == 0, TEXTS[self.below(TEXTS.len())]);
-        let parent = self.choose(node).filter(|_| self.below(3) == 0);
-        let parent = parent.map(|at| {
-            (
-                self.messages[at].sent["id"].clone(),
-                self.messages[at].is_own,
-            )
-        });
-        let (reply_to, replies_to_ann) = parent.unwrap_or_default();
+        let (is_own, text) = (self.below(5) == 0, TEXTS[self.below(TEXTS.len())]);
+        let parent = self.choose(node).filter(|_| self.below(3) > 0);
+        let room = parent
+            .filter(|_| self.below(5) > 0)
+            .map_or(room, |at| self.messages[at].room);
+        let reply_to = parent.map(|at| &self.messages[at].sent["id"]);
         let send = json!({"type": "send", "room": room, "text": text, "reply_to": reply_to});
         let sent = accepted(self.author(node, is_own), send).await;
         self.messages.push(Written {
@@ -137,8 +149,10 @@ impl Run {
             room,
             node,
             is_own,
-            names_ann,
-            replies_to_ann,
+            text,
+            parent,
+            was_ann_on_call: self.is_ann_on_call,
+            is_expired: false,
             is_gone: false,
             is_read: false,
         });
@@ -147,9 +161,9 @@ impl Run {
     /// Edits or deletes a message.
     async fn change(&mut self, node: usize) {
         let Some(at) = self.choose(node) else { return };
-        let (deletes, (text, names_ann)) = (self.below(3) == 0, TEXTS[self.below(TEXTS.len())]);
+        let (deletes, text) = (self.below(3) == 0, TEXTS[self.below(TEXTS.len())]);
         let message = &mut self.messages[at];
-        (message.is_gone, message.names_ann) = (deletes, names_ann);
+        (message.is_gone, message.text) = (deletes, text);
         let kind = if deletes { "delete" } else { "edit" };
         let request =
             json!({"type": kind, "room": message.room, "id": message.sent["id"], "text": text});
@@ -204,8 +218,58 @@ impl Run {
             .iter_mut()
             .filter(|message| message.room == room)
         {
-            message.is_gone |= message.sent["ts"].as_i64() < cutoff;
+            message.is_expired |= message.ts() < cutoff;
+            message.is_gone |= message.is_expired;
         }
+    }
+
+    async fn change_group(&mut self) {
+        self.is_ann_on_call = !self.is_ann_on_call;
+        let users = [if self.is_ann_on_call { "ann" } else { "bob" }];
+        let [one, two] = &self.nodes;
+        let set = json!({"type": "set_group", "name": "oncall", "users": users});
+        assert_eq!(
+            at_shell(&one.node.shared().config.data, set).await["type"],
+            "groups"
+        );
+        wait_agreed(&[one, two]).await;
+    }
+
+    /// Reads a message alone.
+    async fn read_apart(&mut self, node: usize) {
+        let Some(at) = self.choose(node) else { return };
+        self.messages[at].is_read = true;
+        let request = json!({"type": "read_message", "id": self.messages[at].sent["id"]});
+        accepted(&mut self.devices[node], request).await;
+    }
+
+    /// Returns the first message of a message's thread. A chain of replies ends where the room lacks a message.
+    fn root(&self, at: usize) -> usize {
+        let is_linked = |parent: &usize| {
+            self.messages[*parent].room == self.messages[at].room
+                && !self.messages[*parent].is_expired
+        };
+        self.messages[at]
+            .parent
+            .filter(is_linked)
+            .map_or(at, |parent| self.root(parent))
+    }
+
+    fn calls_ann(&self, at: usize) -> bool {
+        let (message, root) = (&self.messages[at], self.root(at));
+        let makes_ann_follow = |(other, earlier): (usize, &Written)| {
+            let is_by_ann = earlier.is_own && (other == root || !earlier.is_gone);
+            self.root(other) == root
+                && earlier.ts() <= message.ts()
+                && (is_by_ann || earlier.names_ann_with_sign())
+        };
+        !message.is_own
+            && (message.names_ann_with_sign()
+                || ["ask Ann", "@all"].contains(&message.text)
+                || message
+                    .parent
+                    .is_some_and(|parent| self.messages[parent].is_own)
+                || self.messages.iter().enumerate().any(makes_ann_follow))
     }
 
     /// Returns the count, the mentions and the first unread message that the model expects in a room.
@@ -220,14 +284,14 @@ impl Run {
                 && (!message.is_own || ts == marked)
         };
         let unread: Vec<&Written> = self.messages.iter().filter(is_unread).collect();
-        let calls =
-            |message: &&&Written| !message.is_own && (message.names_ann || message.replies_to_ann);
+        let calls = (0..self.messages.len())
+            .filter(|at| is_unread(&&self.messages[*at]) && self.calls_ann(*at));
         let first = unread
             .iter()
             .min_by_key(|message| message.sent["ts"].as_i64());
         json!([
             unread.len(),
-            unread.iter().filter(calls).count(),
+            calls.count(),
             first.map(|first| &first.sent["id"])
         ])
     }

@@ -9,6 +9,7 @@ use chat_protocol::fact::targets::PushKey;
 use chat_protocol::fact::{Author, Change, Fact, Forward, PasswordHash, Rank, TicketId, TokenId};
 use chat_protocol::{NameKey, RoomName, Ts, Uid, UserName};
 
+use super::calls::{Groups, UrgentMessages};
 use super::decide::{Decision, Decisions};
 use super::erasures::Erasures;
 use super::former_users::FormerUserRecords;
@@ -134,6 +135,8 @@ pub struct Accounts {
     /// The oldest first.
     pub(super) push_keys: Vec<(PushKey, Made)>,
     pub(crate) secrets: Secrets,
+    pub(crate) groups: Groups,
+    pub(crate) urgent: UrgentMessages,
     pub(crate) second_factors: SecondFactors,
     /// For each app, all rooms to which it could ever send.
     pub(super) rooms_of_apps: BTreeMap<Uid, BTreeSet<RoomName>>,
@@ -419,12 +422,16 @@ impl Accounts {
         apps.filter(|(_, app)| app.token.is_some())
     }
 
-    /// Returns why an app that has a token can send to none of its rooms.
+    /// Returns why an app that has a token cannot send to its first room, which is that of its webhook.
     pub(crate) fn why_stopped(&self, uid: &Uid, app: &AppAccount) -> Option<AppStop> {
         if !self.secrets.can_recognise(&app.made) {
             return Some(AppStop::FormerSecret);
         }
-        let sends = self.may_run(app) && app.rooms.iter().any(|room| self.may_see(room, uid));
+        let sends = self.may_run(app)
+            && app
+                .rooms
+                .first()
+                .is_some_and(|room| self.may_see(room, uid));
         // Its maker's next sign-on brings an app back that reads.
         let is_paused = app.read && app.maker.as_ref().is_some_and(|it| self.has_lapsed(it));
         (!sends && !is_paused).then_some(AppStop::Maker)

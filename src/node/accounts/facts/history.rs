@@ -4,9 +4,10 @@
 use std::collections::HashMap;
 use std::sync::Arc;
 
+use chat_markup::fold_name;
 use chat_protocol::fact::extensions::{ExtensionChange, SignedOn};
 use chat_protocol::fact::{Change, Fact, TicketId};
-use chat_protocol::{ChangeExt, RoomName, Uid};
+use chat_protocol::{ChangeExt, MessageId, RoomName, Uid};
 
 use super::decide::{Decision, Decisions, decisions};
 use super::team::makes_owner;
@@ -26,6 +27,9 @@ pub(super) enum Subject {
     Secrets,
     PushKeys,
     Team,
+    /// The name is folded.
+    Group(String),
+    Urgent(MessageId),
     Successors,
     Imports,
     Erasures,
@@ -151,10 +155,14 @@ fn subject_of_extension(change: ExtensionChange) -> Option<Subject> {
     Some(match change {
         E::ImportUndone(_) => Subject::Imports,
         E::Erased { .. } => Subject::Erasures,
-        E::Profile { uid, .. } | E::NotifySettings { uid, .. } | E::NotifyTarget { uid, .. } => {
-            Subject::Settings(uid)
-        }
+        E::Profile { uid, .. }
+        | E::NotifySettings { uid, .. }
+        | E::CallSettings { uid, .. }
+        | E::Picture { uid, .. }
+        | E::NotifyTarget { uid, .. } => Subject::Settings(uid),
         E::TeamStarted { .. } | E::Team { .. } | E::TeamInvitation { .. } => Subject::Team,
+        E::Group { name, .. } => Subject::Group(fold_name(&name)),
+        E::Urgent { id, .. } | E::UrgentResolved { id } => Subject::Urgent(id),
         E::SshKey { uid, .. } => Subject::SshKeys(uid),
         E::PushKey(_) => Subject::PushKeys,
         E::SignOn(SignedOn { uid, .. }) | E::SignOnUnlinked { uid } => Subject::SignOns(uid),

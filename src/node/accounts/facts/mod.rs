@@ -9,6 +9,7 @@
 //! tickets that it names are calculated again. Otherwise everything is, by the same code.
 
 mod accounts;
+mod calls;
 mod decide;
 mod erasures;
 mod former_users;
@@ -38,6 +39,7 @@ use std::sync::Arc;
 
 pub(crate) use accounts::AppStop;
 pub use accounts::{Account, Accounts};
+pub(crate) use calls::Urgent;
 use chat_protocol::cluster_secret::Secret;
 use chat_protocol::fact::index::{FactIndex, IndexedFact, is_short_form};
 use chat_protocol::fact::{Author, Change, Fact};

@@ -19,12 +19,17 @@ pub(crate) struct PersonalSettings {
     /// Empty if the user has none, like `status`.
     pub full_name: String,
     pub status: String,
+    /// When it was set, and a JPEG in base64.
+    pub picture: Option<(Ts, Arc<str>)>,
+    /// Whether the user's name within a sentence calls them only with `@`.
+    pub needs_at_sign: bool,
+    pub forbids_urgent_when_quiet: bool,
     /// `None` if the user has never set them, like the next three.
     pub words: Option<Vec<String>>,
     pub ignore: Option<Vec<Ignored>>,
     pub quiet: Option<String>,
     pub zone: Option<String>,
-    /// When one of the last four has changed.
+    /// When one of the last six has changed.
     pub notify_changed: Ts,
     /// The oldest first. [`Accounts::targets`] leaves out those that have ended with their device.
     targets: Vec<(TargetId, Arc<Target>, Made)>,
@@ -54,6 +59,19 @@ impl PersonalSettings {
                     settings.quiet = quiet.or(settings.quiet);
                     settings.zone = zone.or(settings.zone);
                     settings.notify_changed = decision.fact.ts;
+                }
+                Some(ExtensionChange::CallSettings {
+                    bare_names,
+                    urgent_when_quiet,
+                    ..
+                }) => {
+                    settings.needs_at_sign = bare_names.map_or(settings.needs_at_sign, |on| !on);
+                    settings.forbids_urgent_when_quiet =
+                        urgent_when_quiet.map_or(settings.forbids_urgent_when_quiet, |on| !on);
+                    settings.notify_changed = decision.fact.ts;
+                }
+                Some(ExtensionChange::Picture { data, .. }) => {
+                    settings.picture = data.map(|data| (decision.fact.ts, data.into()));
                 }
                 Some(ExtensionChange::NotifyTarget { id, to, .. }) => {
                     settings.targets.retain(|(known, ..)| *known != id);
@@ -136,8 +154,8 @@ impl Accounts {
 }
 
 impl Facts {
-    /// Returns the settings that cannot count any more, each with its blank change: all those of an erased person, and
-    /// the targets that were removed or whose device the user has signed out. These have ended on all nodes, so it
+    /// Returns the settings that cannot count any more, each with its blank change: all those of an erased person,
+    /// former pictures, and the targets that were removed or whose device the user has signed out. These have ended on all nodes, so it
     /// does not matter which nodes have erased them.
     pub(super) fn spent_settings(&self, uid: &Uid) -> Vec<(&Decision, Change)> {
         let accounts = self.accounts();
@@ -149,11 +167,15 @@ impl Facts {
                 known == id && accounts.check_device_of(uid, target) != Err(SignedOut::ByUser)
             })
         };
+        let picture_at = accounts.settings(uid).picture.map(|(at, _)| at);
         let decisions = self.state.history.counted(&Subject::Settings(uid.clone()));
         let blanks = decisions.iter().filter_map(|decision| {
             let change = decision.change().extension()?;
-            let is_ended =
-                matches!(&change, ExtensionChange::NotifyTarget { id, .. } if !is_kept(id));
+            let is_ended = match &change {
+                ExtensionChange::NotifyTarget { id, .. } => !is_kept(id),
+                ExtensionChange::Picture { .. } => picture_at != Some(decision.fact.ts),
+                _ => false,
+            };
             let blank = change.blank().filter(|blank| *blank != change);
             let blank = blank.filter(|_| is_erased || is_ended)?;
             Some((decision, blank.into_change()))

@@ -56,6 +56,8 @@ impl Accounts {
                 Subject::SshKeys(uid) => self.ssh_keys.update(uid, &decisions),
                 Subject::SecondFactor(uid) => self.second_factors.update(uid, &decisions),
                 Subject::SecondFactorRequired => self.second_factors.update_requirement(&decisions),
+                Subject::Group(key) => self.groups.update(key, &decisions),
+                Subject::Urgent(id) => self.urgent.update(id, &decisions),
                 Subject::Secrets => self.secrets.update(&decisions),
                 Subject::PushKeys => self.push_keys = push_keys(&decisions),
                 Subject::Team => self.team = Team::new(history.counted(&subject)),

@@ -6,7 +6,9 @@ use chat_protocol::accounts::{APP_TOKEN_PREFIX, AccountAnswer, TicketCode, UserR
 use chat_protocol::fact::{Author, Change, Rank, TokenId};
 use chat_protocol::limits::APP_ROOMS_MAX;
 use chat_protocol::presence::UserRecord;
-use chat_protocol::{ErrorCode, Refusal, RoomKey, RoomName, RoomNameExt, RoomRef, Uid, UserName};
+use chat_protocol::{
+    ErrorCode, Refusal, RoomKey, RoomName, RoomNameExt, RoomRef, Ts, Uid, UserName,
+};
 
 use super::moderation::{end_access, wait_for_confirmations};
 use super::tickets::{hash_of, hashes_of, random_code, random_uid};
@@ -50,6 +52,17 @@ pub(super) async fn make(
     let _making = shared.redeeming.lock().await;
     let known = find_app(shared, actor, &name)?;
     let is_new = known.is_none();
+    let maker_of = |uid| {
+        shared.accounts.look(|it| {
+            it.get(uid)?
+                .app
+                .as_ref()
+                .filter(|app| !app.rooms.is_empty())?
+                .maker
+                .clone()
+        })
+    };
+    let former_maker = known.as_ref().and_then(maker_of);
     let uid = known.map_or_else(random_uid, Ok)?;
     if is_new {
         shared.check_name_free(&uid, &name)?;
@@ -69,6 +82,9 @@ pub(super) async fn make(
     let fact = shared.decide(author(actor), "", changes).await?;
     // A script may use the token on another node at once, so this waits until the other nodes know the token.
     wait_for_confirmations(shared).await;
+    if let Some(maker) = former_maker {
+        tell_of_replacement(shared, actor, &maker, &name, fact.ts).await;
+    }
     if is_new {
         shared.learn_of(UserRecord {
             uid,
@@ -84,6 +100,19 @@ pub(super) async fn make(
         url: shared.public_url().map(|page| page.hook(&token)),
         token,
     }))
+}
+
+async fn tell_of_replacement(shared: &Shared, actor: &Actor, maker: &Uid, app: &UserName, at: Ts) {
+    let text = format!(
+        "An administrator has replaced your app `{app}`, so its former token and address have ended."
+    );
+    if actor.user.as_ref().is_none_or(|(own, _)| own != maker)
+        && let Err(error) = shared
+            .tell_member(maker, &format!("replaced {}", at.0), &text)
+            .await
+    {
+        tracing::warn!(%error, "cannot tell a member that their app was replaced");
+    }
 }
 
 /// Revokes an app's token. The app's name stays taken, so that nobody can pose as the app.

@@ -156,7 +156,11 @@ fn is_about_chat(
         Change::TicketRevoked { id } if tickets.contains(id) => true,
         _ if matches!(
             change.extension(),
-            Some(ExtensionChange::SignOnUnlinked { .. })
+            Some(
+                ExtensionChange::SignOnUnlinked { .. }
+                    | ExtensionChange::SecondFactor { .. }
+                    | ExtensionChange::SecondFactorRemoved { .. }
+            )
         ) =>
         {
             true
@@ -191,7 +195,7 @@ fn entry(shared: &Shared, fact: &Fact, change: &Change, void: bool) -> Option<Au
             },
             Some(uid.clone()),
         ),
-        Change::Unknown(_) => describe_extension(change.extension()?)?,
+        Change::Unknown(_) => describe_extension(change.extension()?, name_of)?,
         _ => describe(change)?,
     };
     let by = match &fact.by {
@@ -288,7 +292,10 @@ fn describe(change: &Change) -> Option<(Decision, Option<Uid>)> {
     })
 }
 
-fn describe_extension(change: ExtensionChange) -> Option<(Decision, Option<Uid>)> {
+fn describe_extension(
+    change: ExtensionChange,
+    name_of: impl Fn(&Uid) -> String,
+) -> Option<(Decision, Option<Uid>)> {
     match change {
         ExtensionChange::Erased { uid } => Some((Decision::Erased, Some(uid))),
         ExtensionChange::Unpinned { uid, .. } => Some((Decision::Unpinned, Some(uid))),
@@ -310,6 +317,7 @@ fn describe_extension(change: ExtensionChange) -> Option<(Decision, Option<Uid>)
             let rooms = rooms.map(with_first);
             Some((Decision::TeamSet { name, rooms }, None))
         }
+        ExtensionChange::SecondFactor { uid, .. } => Some((Decision::SecondFactorAdded, Some(uid))),
         ExtensionChange::SecondFactorRemoved { uid } => {
             Some((Decision::SecondFactorReset, Some(uid)))
         }
@@ -321,13 +329,20 @@ fn describe_extension(change: ExtensionChange) -> Option<(Decision, Option<Uid>)
             Some((Decision::VersionRequired { version }, None))
         }
         ExtensionChange::SecretsRetired {} => Some((Decision::EverybodySignedOut, None)),
+        ExtensionChange::Group { name, members } => {
+            let members = members.iter().map(name_of).collect();
+            Some((Decision::GroupSet { name, members }, None))
+        }
         ExtensionChange::SignOn(_)
+        | ExtensionChange::Urgent { .. }
+        | ExtensionChange::UrgentResolved { .. }
+        | ExtensionChange::CallSettings { .. }
+        | ExtensionChange::Picture { .. }
         | ExtensionChange::SignOnLimitKept { .. }
         | ExtensionChange::FormerNameKept { .. }
         | ExtensionChange::CodeNotMailed { .. }
         | ExtensionChange::MadeWithSecret { .. }
         | ExtensionChange::SecretReplaced { .. }
-        | ExtensionChange::SecondFactor { .. }
         | ExtensionChange::SecondFactorUsed { .. }
         | ExtensionChange::Lapsed { .. }
         | ExtensionChange::Team { .. }

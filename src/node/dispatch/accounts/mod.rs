@@ -31,6 +31,7 @@ pub(super) use devices::{devices_page, make_room_for_device};
 pub(super) use erasing::erase;
 pub(super) use former_user::{return_to_guest, returning_guest};
 pub(crate) use imported_people::{claim, import_people, imported_people};
+pub(super) use moderation::wait_for_confirmations;
 pub(super) use moderation::{people_page, remove};
 pub(super) use muting::deleter;
 pub(super) use names::rename;
@@ -73,7 +74,7 @@ impl Actor {
         self.user.as_ref().map_or(Rank::Owner, |(_, rank)| *rank)
     }
 
-    fn author(&self) -> Author {
+    pub(super) fn author(&self) -> Author {
         match self.user.clone() {
             Some((uid, rank)) => Author::Rank { uid, rank },
             None => Author::Machine,
@@ -84,7 +85,7 @@ impl Actor {
     ///
     /// # Errors
     /// `forbidden`.
-    fn require(&self, least: Rank, what: &str) -> Result<(), Refusal> {
+    pub(super) fn require(&self, least: Rank, what: &str) -> Result<(), Refusal> {
         match &self.user {
             Some((_, rank)) if *rank < least => {
                 let who = match least {

@@ -299,7 +299,7 @@ pub(super) async fn end_access(
 
 /// Waits up to two seconds until all reachable nodes have confirmed that they have this node's account facts. Returns
 /// the nodes that have not confirmed, including the unreachable ones.
-pub(super) async fn wait_for_confirmations(shared: &Shared) -> Vec<UnconfirmedNode> {
+pub(in crate::dispatch) async fn wait_for_confirmations(shared: &Shared) -> Vec<UnconfirmedNode> {
     let held = shared.accounts.held();
     let until = tokio::time::Instant::now() + CONFIRMATION_MAX;
     loop {

@@ -108,7 +108,9 @@ fn summary(accounts: &Accounts) -> EndedAccess {
         format!("{name}: {} to {}", webhook.room, to.unwrap_or_default())
     });
     EndedAccess {
-        members: members(accounts).count(),
+        members: members(accounts)
+            .filter(|uid| !accounts.is_banned(uid))
+            .count(),
         second_factors: members(accounts)
             .filter(|uid| accounts.second_factor(uid).is_some())
             .count(),

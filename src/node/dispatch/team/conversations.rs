@@ -10,6 +10,7 @@ use chat_protocol::requests::ExtensionBody;
 use chat_protocol::{ErrorCode, Refusal, RoomKey, RoomName, RoomNameExt, Uid};
 
 use super::{check_may_add, find_recipient};
+use crate::dispatch::accounts::find_person;
 use crate::dispatch::{RequestContext, rooms};
 use crate::shared::Shared;
 
@@ -29,10 +30,19 @@ pub(in crate::dispatch) async fn open(
     };
     let mut people = BTreeSet::from([own.clone()]);
     for user in users {
-        people.insert(find_recipient(context, user)?);
+        people.insert(find_person(shared, user)?.0);
         if people.len() > CONVERSATION_PEOPLE_MAX {
             return Err(too_many());
         }
+    }
+    // A conversation that exists stays readable when one of its people is banned.
+    let exists = people.len() > 2
+        && shared
+            .private_members(&RoomName::of_conversation(&people))
+            .len()
+            == people.len();
+    for user in users.iter().filter(|_| !exists) {
+        find_recipient(shared, user)?;
     }
     let room = match people.len() {
         _ if users.is_empty() => return Err(Refusal::field("users", "is empty")),

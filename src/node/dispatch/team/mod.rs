@@ -3,8 +3,10 @@
 
 pub(super) mod conversations;
 pub(super) mod directory;
+pub(super) mod preferences;
 pub(super) mod receipts;
 pub(super) mod room_members;
+pub(super) mod saved;
 pub(super) mod settings;
 pub(super) mod targets;
 
@@ -14,11 +16,12 @@ use chat_protocol::{ErrorCode, Refusal, Uid};
 use super::RequestContext;
 use super::accounts::find_person;
 use crate::accounts::facts::{Accounts, DeviceSignIn};
+use crate::shared::Shared;
 
 /// Finds a person who can get into the chat, and so can read what others write to them.
-fn find_recipient(context: &RequestContext, user: &UserRef) -> Result<Uid, Refusal> {
-    let (uid, name) = find_person(&context.shared, user)?;
-    let why = context.shared.accounts.look(|accounts| {
+pub(super) fn find_recipient(shared: &Shared, user: &UserRef) -> Result<Uid, Refusal> {
+    let (uid, name) = find_person(shared, user)?;
+    let why = shared.accounts.look(|accounts| {
         let is_shut_out = || {
             accounts
                 .check_device(&uid, DeviceSignIn::default())

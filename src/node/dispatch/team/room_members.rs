@@ -73,7 +73,7 @@ pub(in crate::dispatch) async fn add(
     };
     shared.check_facts_possible()?;
     let other = user
-        .map(|user| find_recipient(context, &user))
+        .map(|user| find_recipient(&context.shared, &user))
         .transpose()?;
     match other.filter(|other| other != own) {
         Some(other) => add_other(context, room, &name, other).await?,

@@ -66,18 +66,26 @@ pub(in crate::dispatch) async fn notify(
         check_secure(is_secure, what)?;
         decide(context, change, &format!("{what} on all devices")).await?;
     }
-    let rows = Vec::from_iter(preferences.iter().flatten().map(|new| new.row(uid)));
-    if !rows.is_empty() {
-        // The task goes on if the client leaves, so that memory and disk agree.
-        let node = Arc::clone(shared);
-        let storing = shared.tasks.spawn_boxed(async move {
-            let stored = node.store_rows(rows).await;
-            stored.map(|news| node.take_preferences(&news))
-        });
-        storing.await.unwrap_or(Err(StoreError::Closed))?;
-    }
+    store_preferences(context, &Vec::from_iter(preferences.into_iter().flatten())).await?;
     shared.watchers.add(uid);
     Ok(ExtensionBody::Notify(notify_answer(context).await))
+}
+
+pub(super) async fn store_preferences(
+    context: &RequestContext,
+    preferences: &[Preference],
+) -> Result<(), StoreError> {
+    if preferences.is_empty() {
+        return Ok(());
+    }
+    let rows = Vec::from_iter(preferences.iter().map(|new| new.row(&context.user.uid)));
+    // The task goes on if the client leaves, so that memory and disk agree.
+    let node = Arc::clone(&context.shared);
+    let storing = context.shared.tasks.spawn_boxed(async move {
+        let stored = node.store_rows(rows).await;
+        stored.map(|news| node.take_preferences(&news))
+    });
+    storing.await.unwrap_or(Err(StoreError::Closed))
 }
 
 /// Records that the user has seen the alerts of these messages, so that no target gets them.

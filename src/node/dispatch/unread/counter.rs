@@ -1,19 +1,23 @@
 //! Counts a user's unread messages and mentions in a room.
 //!
 //! A message is unread if the read marker does not cover it and the user was a member when it was written, or if the user
-//! has marked it as unread. Outside of a membership, only a name with `@` counts. The user's own messages never count,
+//! has marked it as unread. One that was read alone or in its thread is not. Outside of a membership, only a name with `@` counts. The user's own messages never count,
 //! nor do those that are deleted, imported or from ignored people.
 
-use std::collections::BTreeSet;
+use std::cell::{OnceCell, RefCell};
+use std::collections::{BTreeSet, HashMap, HashSet};
 use std::ops::{ControlFlow, Range};
+use std::rc::Rc;
 
 use chat_protocol::limits::UNREAD_MAX;
-use chat_protocol::register::{Register, Switch, UnreadMarks};
+use chat_protocol::register::{Register, RegisterList, Switch, UnreadMarks};
 use chat_protocol::requests::{FirstUnread, Membership};
 use chat_protocol::{
-    FIRST_ROOM, OriginExt, RoomKey, RoomName, RoomNameExt, Ts, Uid, VersionVector,
+    FIRST_ROOM, MessageId, Origin, OriginExt, RoomKey, RoomName, RoomNameExt, Seq, Ts, Uid,
+    VersionVector,
 };
 
+use super::following::{Thread, UserThread, following_since};
 use super::{MessageFilter, is_listed};
 use crate::shared::Shared;
 use crate::store::{HeldLogs, Reader, ScannedMessage, StoreError};
@@ -35,6 +39,16 @@ pub(in crate::dispatch) struct Counter<'a> {
     pub joined: &'a [RoomName],
     pub filter: &'a MessageFilter,
     pub logs: &'a HeldLogs,
+    pub(super) cache: Cache,
+}
+
+/// What a counter has read once and needs again.
+#[derive(Default)]
+pub(super) struct Cache {
+    /// Leads from each message of a thread to the thread.
+    threads: RefCell<HashMap<MessageId, Rc<UserThread>>>,
+    read_alone: OnceCell<HashSet<(RoomKey, Ts)>>,
+    following_since: OnceCell<Ts>,
 }
 
 pub(in crate::dispatch) struct Counted {
@@ -54,19 +68,22 @@ pub(super) struct ReadState {
     pub member_since: Ts,
     /// Before this time, no mention from outside of the membership counts.
     outside_since: Ts,
-    marker: VersionVector,
-    marks: UnreadMarks,
+    pub marker: VersionVector,
+    pub marks: UnreadMarks,
     last: Ts,
     counts_mentions: bool,
 }
 
 impl ReadState {
-    pub fn is_unread(&self, message: &ScannedMessage<'_>, logs: &HeldLogs) -> bool {
-        let is_new = message.ts >= self.member_since.min(self.outside_since)
-            && !message.origin.is_of_import()
-            && !logs.is_read(&self.marker, &message.origin, message.seq);
-        let is_marked = self.marks.marked.is_some_and(|from| message.ts >= from);
-        (is_new || is_marked) && logs.held.covers(&message.origin, message.seq)
+    /// Returns whether the room's marker leaves the message at this place unread.
+    pub fn is_new(&self, ts: Ts, origin: &Origin, seq: Seq, logs: &HeldLogs) -> bool {
+        ts >= self.member_since.min(self.outside_since)
+            && !origin.is_of_import()
+            && !logs.is_read(&self.marker, origin, seq)
+    }
+
+    pub fn is_marked(&self, ts: Ts) -> bool {
+        self.marks.marked.is_some_and(|from| ts >= from)
     }
 
     /// Returns whether every message calls the user.
@@ -106,7 +123,7 @@ impl Counter<'_> {
             .look(|accounts| names.extend(accounts.rooms.rooms_of(uid).cloned()));
         let mut rooms: BTreeSet<RoomKey> = names.into_iter().map(RoomKey::Room).collect();
         rooms.extend(reader.visited_rooms(uid)?);
-        rooms.extend(reader.rooms_that_mention(&self.filter.names, mentioned_since)?);
+        rooms.extend(reader.rooms_that_mention(&self.filter.signed_words(), mentioned_since)?);
         let mut found = Vec::new();
         for room in rooms {
             if matches!(room, RoomKey::Room(_))
@@ -236,36 +253,141 @@ impl Counter<'_> {
         }
     }
 
+    /// Returns the thread of a message; `None` if the room lacks the message.
+    pub(super) fn thread(
+        &self,
+        room: &RoomKey,
+        id: &MessageId,
+    ) -> Result<Option<Rc<UserThread>>, StoreError> {
+        let mut threads = self.cache.threads.borrow_mut();
+        if let Some(known) = threads.get(id) {
+            return Ok(Some(Rc::clone(known)));
+        }
+        let Some(root) = Thread::root_of(self.reader, room, id)? else {
+            return Ok(None);
+        };
+        if !threads.contains_key(&root)
+            && let Some(thread) = Thread::read(self.reader, room, &root)?
+        {
+            let own = Rc::new(UserThread::new(
+                self.reader,
+                Rc::new(thread),
+                self.uid,
+                self.filter,
+            )?);
+            let ids = own
+                .thread
+                .replies
+                .iter()
+                .map(|reply| &reply.id)
+                .chain([&root]);
+            threads.extend(ids.map(|id| (id.clone(), Rc::clone(&own))));
+        }
+        Ok(threads.get(&root).cloned())
+    }
+
+    /// Returns how many messages of threads the counter has read.
+    pub(super) fn thread_messages_read(&self) -> usize {
+        self.cache.threads.borrow().len()
+    }
+
+    pub(super) fn following_since(&self) -> Result<Ts, StoreError> {
+        match self.cache.following_since.get() {
+            Some(since) => Ok(*since),
+            None => following_since(self.shared, self.reader)
+                .map(|since| *self.cache.following_since.get_or_init(|| since)),
+        }
+    }
+
+    pub(super) fn is_read_alone(&self, room: &RoomKey, ts: Ts) -> Result<bool, StoreError> {
+        if self.cache.read_alone.get().is_none() {
+            let rows = self.reader.list(&RegisterList::read_alone(self.uid))?;
+            self.cache.read_alone.get_or_init(|| {
+                rows.iter()
+                    .map(|row| (row.room.clone(), row.time()))
+                    .collect()
+            });
+        }
+        Ok(self
+            .cache
+            .read_alone
+            .get()
+            .is_some_and(|all| !all.is_empty() && all.contains(&(room.clone(), ts))))
+    }
+
+    /// Returns the thread of a reply.
+    pub(super) fn thread_of(
+        &self,
+        state: &ReadState,
+        message: &ScannedMessage<'_>,
+    ) -> Result<Option<Rc<UserThread>>, StoreError> {
+        match message.reply_to {
+            Some(_) => self.thread(&state.room, &message.id()?),
+            None => Ok(None),
+        }
+    }
+
+    pub(super) fn is_unread(
+        &self,
+        state: &ReadState,
+        message: &ScannedMessage<'_>,
+    ) -> Result<bool, StoreError> {
+        let ScannedMessage {
+            ts, origin, seq, ..
+        } = message;
+        Ok(self.logs.held.covers(origin, *seq)
+            && (state.is_marked(*ts)
+                || (state.is_new(*ts, origin, *seq, self.logs)
+                    && !self.is_read_alone(&state.room, *ts)?
+                    && self
+                        .thread_of(state, message)?
+                        .is_none_or(|own| own.marks.read < *ts))))
+    }
+
     /// Returns whether a message that the filter accepts calls the user.
-    pub(super) fn calls(&self, state: &ReadState, message: &ScannedMessage<'_>) -> bool {
+    pub(super) fn calls(
+        &self,
+        state: &ReadState,
+        message: &ScannedMessage<'_>,
+    ) -> Result<bool, StoreError> {
         if state.is_conversation() {
-            return true;
+            return Ok(true);
         }
-        let calls = self.filter.calls_in(message.text);
-        match message.ts >= state.member_since {
-            true => {
-                calls.word
-                    || calls.room
-                    || (calls.here && state.marks.was_here_at(message.ts))
-                    || self.filter.is_replied_to(message)
-            }
-            false => calls.signed_name,
+        let calls = self.filter.calls_in(message.text, message.ts);
+        if message.ts < state.member_since {
+            return Ok(calls.signed_name);
         }
+        if calls.word || calls.room || (calls.here && state.marks.was_here_at(message.ts)) {
+            return Ok(true);
+        }
+        let own = match message.reply_to.is_some() && message.ts >= self.following_since()? {
+            true => self.thread_of(state, message)?,
+            false => None,
+        };
+        let follows = own.and_then(|own| own.follows_at(message.ts));
+        Ok(follows.unwrap_or_else(|| self.filter.is_replied_to(message)))
+    }
+
+    /// Returns the time of the first message that the marker does not cover, and that from which on all may be unread.
+    pub(super) fn unread_from(&self, state: &ReadState) -> Result<(Ts, Ts), StoreError> {
+        if state.member_since == NEVER {
+            return Ok((Ts(0), NEVER));
+        }
+        let uncovered = self
+            .reader
+            .first_uncovered_time(&state.room, &state.marker, self.logs)?;
+        let uncovered = uncovered.unwrap_or(NEVER);
+        Ok((
+            uncovered,
+            uncovered
+                .max(state.member_since)
+                .min(state.marks.marked.unwrap_or(NEVER)),
+        ))
     }
 
     fn add_unread(&self, state: &ReadState, counted: &mut Counted) -> Result<(), StoreError> {
         let (room, marked) = (&state.room, state.marks.marked);
-        let uncovered = match state.member_since {
-            NEVER => Ts(0),
-            _ => (self
-                .reader
-                .first_uncovered_time(room, &state.marker, self.logs)?)
-            .unwrap_or(NEVER),
-        };
-        let mut from = uncovered.max(state.member_since);
-        if state.member_since != NEVER {
-            from = from.min(marked.unwrap_or(NEVER));
-        }
+        let (uncovered, from) = self.unread_from(state)?;
         let (mut end, mut scanned) = (NEVER, 0);
         if from != NEVER {
             self.reader.scan_forward(room, from..NEVER, |message| {
@@ -276,11 +398,9 @@ impl Counter<'_> {
                 }
                 let is_accepted = self.filter.accepts(message);
                 // The marked message counts even if it is the user's own, so that the room shows the mark.
-                if state.is_unread(message, self.logs)
-                    && (is_accepted || marked == Some(message.ts))
-                {
+                if (is_accepted || marked == Some(message.ts)) && self.is_unread(state, message)? {
                     let may_call = is_accepted && state.counts_mentions;
-                    counted.add(message, may_call && self.calls(state, message))?;
+                    counted.add(message, may_call && self.calls(state, message)?)?;
                 }
                 Ok(ControlFlow::Continue(()))
             })?;
@@ -288,7 +408,7 @@ impl Counter<'_> {
         // Before the membership and beyond the limit, the mention index finds the calls with `@`.
         let before = uncovered.max(state.outside_since)..from;
         if state.counts_mentions && !before.is_empty() {
-            self.add_mentions(state, before, &self.filter.names, counted)?;
+            self.add_mentions(state, before, &self.filter.signed_words(), counted)?;
         }
         if state.counts_mentions && end != NEVER {
             self.add_mentions(state, end..NEVER, &self.filter.calling_words(), counted)?;
@@ -304,8 +424,8 @@ impl Counter<'_> {
         counted: &mut Counted,
     ) -> Result<(), StoreError> {
         let add = |message: &ScannedMessage<'_>| {
-            let is_news = state.is_unread(message, self.logs) && self.filter.accepts(message);
-            match is_news && self.calls(state, message) {
+            let is_news = self.filter.accepts(message) && self.is_unread(state, message)?;
+            match is_news && self.calls(state, message)? {
                 true => counted.add(message, true),
                 false => Ok(()),
             }

@@ -1,10 +1,12 @@
 //! Whose messages a user sees, and by which words others call the user.
 
+use std::ops::Range;
+
 use chat_markup::{Calls, group_words};
 use chat_protocol::accounts::UserRef;
 use chat_protocol::limits::{IGNORED_MAX, KEYWORD_CHARS_MAX, KEYWORDS_MAX};
 use chat_protocol::text::parse_line;
-use chat_protocol::{NameKey, Refusal, Uid, UserName, UserNameExt};
+use chat_protocol::{NameKey, Refusal, Ts, Uid, UserName, UserNameExt};
 
 use crate::dispatch::RequestContext;
 use crate::shared::Shared;
@@ -13,7 +15,10 @@ use crate::store::ScannedMessage;
 pub(in crate::dispatch) struct MessageFilter {
     /// The user, and the guest accounts that the same person used earlier.
     pub identities: Vec<Uid>,
-    pub(super) names: Vec<String>,
+    names: Vec<String>,
+    /// The groups in which the user has ever been, each with the times of that.
+    groups: Vec<(String, Vec<Range<Ts>>)>,
+    bare_names: bool,
     keywords: Vec<String>,
     ignored: Vec<Uid>,
     ignored_names: Vec<NameKey>,
@@ -33,6 +38,10 @@ impl MessageFilter {
         MessageFilter {
             identities,
             names: shared.mention_names(uid),
+            groups: shared
+                .accounts
+                .look(|accounts| accounts.groups.of_user(uid)),
+            bare_names: !settings.needs_at_sign,
             keywords: settings.words.unwrap_or_default(),
             ignored_names: ignored_names.map(UserName::key).collect(),
             ignored: ignored.into_iter().map(|ignored| ignored.uid).collect(),
@@ -58,22 +67,45 @@ impl MessageFilter {
 
     /// Returns whether the message is from somebody else who is not ignored.
     pub(super) fn accepts(&self, message: &ScannedMessage<'_>) -> bool {
+        self.accepts_author(message.uid, message.name)
+    }
+
+    pub(super) fn accepts_author(&self, author: &str, name: &str) -> bool {
         let has_ignored_name = || {
-            let name = UserName::from_stored(message.name);
+            let name = UserName::from_stored(name);
             name.is_ok_and(|name| self.ignored_names.contains(&name.key()))
         };
         let mut unheard = self.identities.iter().chain(&self.ignored);
-        !unheard.any(|uid| uid.as_str() == message.uid)
+        !unheard.any(|uid| uid.as_str() == author)
             && (self.ignored_names.is_empty() || !has_ignored_name())
     }
 
-    pub(super) fn calls_in(&self, text: &str) -> Calls {
-        Calls::of(text, &self.names, &self.keywords)
+    /// A group in which the user was at the time `ts` counts as the user's name with `@`.
+    pub(super) fn calls_in(&self, text: &str, ts: Ts) -> Calls {
+        let mut calls = Calls::of_person(text, &self.names, &self.keywords, self.bare_names);
+        let is_by_group = text.contains('@')
+            && self.groups.iter().any(|(name, times)| {
+                times.iter().any(|time| time.contains(&ts))
+                    && Calls::of(text, std::slice::from_ref(name), &[]).signed_name
+            });
+        calls.signed_name |= is_by_group;
+        calls.word |= is_by_group;
+        calls
+    }
+
+    /// Returns the words that can call the user in any room if an `@` stands before them.
+    pub(super) fn signed_words(&self) -> Vec<String> {
+        self.names
+            .iter()
+            .chain(self.groups.iter().map(|(name, _)| name))
+            .cloned()
+            .collect()
     }
 
     /// Returns the words that can call a member of a room if an `@` stands before them.
     pub(super) fn calling_words(&self) -> Vec<String> {
-        let own = self.names.iter().chain(&self.keywords);
+        let signed = self.signed_words();
+        let own = signed.iter().chain(&self.keywords);
         let own = own.map(|word| word.trim_start_matches('@').to_owned());
         own.chain(group_words().map(str::to_owned)).collect()
     }

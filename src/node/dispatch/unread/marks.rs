@@ -1,11 +1,15 @@
-//! The requests `mark_unread` and `mark_read`.
+//! The requests `mark_unread`, `mark_read`, `read_up_to` and `read_message`.
 
-use chat_protocol::register::Register;
+use std::ops::ControlFlow;
+
+use chat_protocol::register::{MessageKey, Register};
 use chat_protocol::requests::{ExtensionBody, Membership};
 use chat_protocol::{MessageId, RoomKey, RoomRef, Ts, Uid};
 
-use super::{MessageFilter, existing_room, with_counter};
-use crate::dispatch::reads::marker_rows;
+use super::counter::NEVER;
+use super::{Counter, MessageFilter, existing_room, with_counter};
+use crate::dispatch::message_links::readable_message;
+use crate::dispatch::reads::{marker_rows, store_marker};
 use crate::dispatch::{RequestContext, RequestError};
 use crate::store::{Reader, SoftRow, StoreError};
 
@@ -53,11 +57,15 @@ pub(in crate::dispatch) async fn mark_read(
     let room = existing_room(context, room).await?;
     let only = room.clone();
     let ((rows, read), held) = with_counter(context, MessageFilter::of(context), move |counter| {
-        let counted = match only {
+        let counted = match only.clone() {
             Some(room) => vec![counter.count(room)?],
             None => counter.count_all()?,
         };
-        let (uid, mut rows, mut read) = (counter.uid, Vec::new(), Vec::new());
+        let (uid, mut rows, mut read) = (
+            counter.uid,
+            counter.release_replies(only.as_ref())?,
+            Vec::new(),
+        );
         for counted in counted.into_iter().filter(|counted| counted.count > 0) {
             let room = counted.room;
             rows.extend(clear_mark(counter.reader, uid, &room)?);
@@ -78,11 +86,78 @@ pub(in crate::dispatch) async fn mark_read(
         Ok((rows, read))
     })
     .await?;
-    shared.store_rows(rows).await?;
+    shared.show_marks(&shared.store_rows(rows).await?);
     let since = shared.retirement().shorten(&held);
     for room in read.iter().filter(|room| shared.may_see(room, uid)) {
         shared.show_read(uid, room, since.clone(), None);
     }
     shared.show_unread_changed(uid, room.as_ref());
+    Ok(ExtensionBody::Done {})
+}
+
+pub(in crate::dispatch) async fn read_up_to(
+    context: &RequestContext,
+    room: &RoomRef,
+    id: MessageId,
+    is_folded: bool,
+) -> Result<ExtensionBody, RequestError> {
+    let (shared, uid, room) = (
+        &context.shared,
+        &context.user.uid,
+        context.authorize_room(room)?,
+    );
+    let (rooms, key) = (context.stored_rooms(&room), room.clone());
+    let find_rows = move |counter: &Counter<'_>| {
+        let (reader, uid, logs) = (counter.reader, counter.uid, counter.logs);
+        let last = reader
+            .message_in(&rooms, &id)?
+            .ok_or(StoreError::NoSuchMessage)?
+            .ts;
+        let state = counter.read_state(&key, key.clone())?;
+        let marker = reader.marker_up_to(&key, &state.marker, last, logs)?;
+        let mut rows = marker_rows(reader, uid, &key, &marker, logs)?;
+        if is_folded {
+            rows.extend(counter.hold_replies(&state, last)?);
+        }
+        if state.is_marked(last) {
+            let mut next = None;
+            reader.scan_forward(&key, Ts(last.0 + 1)..NEVER, |message| {
+                next = Some(message.ts);
+                Ok(ControlFlow::Break(()))
+            })?;
+            rows.extend(Register::unread_marks(uid, key.clone()).marked_rows(&state.marks, next));
+        }
+        Ok((rows, marker))
+    };
+    let ((rows, marker), _) = with_counter(context, MessageFilter::of(context), find_rows).await?;
+    let changed = store_marker(context, &room, rows, shared.retirement().shorten(&marker)).await?;
+    if !changed.is_empty() {
+        shared.show_marks(&changed);
+        shared.show_unread_changed(uid, Some(&room));
+    }
+    Ok(ExtensionBody::Done {})
+}
+
+pub(in crate::dispatch) async fn read_message(
+    context: &RequestContext,
+    id: MessageId,
+) -> Result<ExtensionBody, RequestError> {
+    let (room, message) = readable_message(context, &id).await?;
+    let find_row = move |counter: &Counter<'_>| {
+        let state = counter.read_state(&room, room.clone())?;
+        let is_held = counter
+            .thread(&room, &id)?
+            .is_some_and(|own| own.marks.holds(message.ts));
+        let is_unread =
+            is_held || state.is_new(message.ts, &message.origin, message.seq, counter.logs);
+        Ok(is_unread.then(|| {
+            Register::read_alone(counter.uid, room, &MessageKey::of(&id)).alone_row(message.ts)
+        }))
+    };
+    if let (Some(row), _) = with_counter(context, MessageFilter::of(context), find_row).await? {
+        context
+            .shared
+            .show_marks(&context.shared.store_rows(vec![row]).await?);
+    }
     Ok(ExtensionBody::Done {})
 }

@@ -23,6 +23,9 @@ const FIRST_STEP_US: i64 = 24 * 3600 * 1_000_000;
 const STEP_MESSAGES_MAX: usize = 5_000;
 const SCANNED_MAX: usize = 10 * STEP_MESSAGES_MAX;
 
+/// A message that is read with its thread counts as this many.
+const THREAD_MESSAGE_COST: usize = 10;
+
 struct Found {
     id: MessageId,
     ts: Ts,
@@ -86,7 +89,10 @@ fn search(counter: &Counter<'_>, mut before: Ts) -> Result<(Vec<Found>, Ts), Sto
         scanned: 0,
     };
     let mut step = FIRST_STEP_US;
-    while before > Ts(0) && search.found.len() < PAGE_MESSAGES && search.scanned < SCANNED_MAX {
+    while before > Ts(0)
+        && search.found.len() < PAGE_MESSAGES
+        && search.scanned + THREAD_MESSAGE_COST * counter.thread_messages_read() < SCANNED_MAX
+    {
         let mut from = Ts((before.min(counter.shared.now()).0 - step).max(0));
         for state in &states {
             from = search.in_room(state, from..before)?;
@@ -119,7 +125,8 @@ impl Search<'_> {
         let outside = from..time.end.min(state.member_since);
         if !outside.is_empty() {
             let add = |message: &ScannedMessage<'_>| self.add(state, message);
-            let seen_from = reader.scan_mentions(&state.room, outside, &filter.names, add)?;
+            let seen_from =
+                reader.scan_mentions(&state.room, outside, &filter.signed_words(), add)?;
             if seen_from > from {
                 (from, self.scanned) = (seen_from, self.scanned + STEP_MESSAGES_MAX);
             }
@@ -130,12 +137,16 @@ impl Search<'_> {
     fn add(&mut self, state: &ReadState, message: &ScannedMessage<'_>) -> Result<(), StoreError> {
         if !message.origin.is_of_import()
             && self.counter.filter.accepts(message)
-            && self.counter.calls(state, message)
+            && self.counter.calls(state, message)?
         {
+            let own = self.counter.thread_of(state, message)?;
+            let is_held =
+                own.is_some_and(|own| own.marks.holds(message.ts) && own.marks.read < message.ts);
             self.found.push(Found {
                 id: message.id()?,
                 ts: message.ts,
-                is_unread: state.is_unread(message, self.counter.logs),
+                is_unread: self.counter.is_unread(state, message)?
+                    || (is_held && !self.counter.is_read_alone(&state.room, message.ts)?),
             });
         }
         Ok(())

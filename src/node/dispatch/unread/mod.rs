@@ -2,21 +2,29 @@
 //!
 //! - `filter` says whose messages a user sees, and which of them call the user.
 //! - `counter` counts in one room.
+//! - `following` says who follows a thread, and `followed_threads` has the requests about that.
 //! - `marks` has the requests that mark messages as unread or read, and `mentions` the list of mentions.
 
 mod counter;
 mod filter;
+mod followed_threads;
+mod following;
 mod marks;
 mod mentions;
 
 use std::sync::Arc;
 
+use chat_protocol::register::{MessageKey, Register};
 use chat_protocol::requests::{ExtensionBody, Membership, RoomUnread};
+use chat_protocol::server::Message;
 use chat_protocol::{ErrorCode, Refusal, RoomKey, RoomRef, Uid, VersionVector};
 
+use self::counter::Cache;
 pub(super) use self::counter::Counter;
 pub(super) use self::filter::{MessageFilter, check_ignored, check_keywords};
-pub(super) use self::marks::{clear_mark, mark_read, mark_unread};
+pub(super) use self::followed_threads::{ThreadAction, change_thread, followed_threads};
+pub(crate) use self::following::reply_effect;
+pub(super) use self::marks::{clear_mark, mark_read, mark_unread, read_message, read_up_to};
 pub(super) use self::mentions::mentions;
 use super::pages::{self, Page};
 use super::{RequestContext, RequestError};
@@ -76,12 +84,44 @@ pub(crate) fn count_calls(shared: &Shared, reader: &Reader, uid: &Uid) -> Result
         joined: &[],
         filter: &MessageFilter::of_user(shared, uid),
         logs: &shared.held_logs(Arc::new(shared.store.held())),
+        cache: Cache::default(),
     };
-    Ok(counter
+    let in_rooms: u32 = counter
         .count_all()?
         .iter()
         .map(|counted| counted.mentions)
-        .sum())
+        .sum();
+    Ok(in_rooms + counter.count_held_replies()?)
+}
+
+/// Returns whether the user has read the message in its thread, or alone.
+pub(crate) fn is_read_apart(
+    reader: &Reader,
+    uid: &Uid,
+    room: &RoomKey,
+    message: &Message,
+) -> Result<bool, StoreError> {
+    if reader
+        .register(&Register::read_alone(
+            uid,
+            room.clone(),
+            &MessageKey::of(&message.id),
+        ))?
+        .0
+    {
+        return Ok(true);
+    }
+    let root = message
+        .reply_to
+        .as_ref()
+        .map(|_| following::Thread::root_of(reader, room, &message.id));
+    let Some(root) = root.transpose()?.flatten() else {
+        return Ok(false);
+    };
+    Ok(reader
+        .register(&Register::thread(uid, room.clone(), &MessageKey::of(&root)))?
+        .read
+        >= message.ts)
 }
 
 /// Finds the room that a request names, which the session need not be in.
@@ -120,6 +160,7 @@ pub(super) async fn with_counter<T: Send + 'static>(
             joined: &own.user.rooms(),
             filter: &filter,
             logs: &logs,
+            cache: Cache::default(),
         })
     });
     Ok((read.await?, held))

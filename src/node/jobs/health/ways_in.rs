@@ -47,7 +47,7 @@ fn stopped_apps(accounts: &Accounts) -> Vec<Alarm> {
         let (why, fix) = match stop {
             AppStop::Maker => (
                 "its maker is banned, or no longer in its private room",
-                "let a member of that room make a new webhook, then:",
+                "let a member of that room make a webhook with another name, then end this one:",
             ),
             AppStop::FormerSecret => (
                 "its token was made with a former secret",

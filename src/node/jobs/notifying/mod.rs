@@ -2,11 +2,13 @@
 //! waits for it. It stores no queue: a starting node reads the end of its log again.
 //!
 //! Reading order: `follower` (the new messages), `noting` (whom each notifies), `sending` (the attempts),
-//! `recording` (their results).
+//! `recording` (their results). Beside them, `paging` repeats urgent messages, and `reminding` sends reminders.
 
 mod follower;
 mod noting;
+mod paging;
 mod recording;
+mod reminding;
 mod sending;
 
 use std::collections::BTreeSet;
@@ -41,8 +43,15 @@ const ATTEMPTS_QUEUED_MAX: usize = 1024;
 pub(crate) fn start(shared: Arc<Shared>) -> (MessageQueue, impl Future<Output = ()>) {
     let (queue, follower) = follower::new();
     let task = async move {
-        let both = async { tokio::join!(notify(&shared, follower), announce_quiet_hours(&shared)) };
-        shared.stop.run_until_cancelled(both).await;
+        let all = async {
+            tokio::join!(
+                notify(&shared, follower),
+                announce_quiet_hours(&shared),
+                paging::run(&shared),
+                reminding::run(&shared)
+            )
+        };
+        shared.stop.run_until_cancelled(all).await;
     };
     (queue, task)
 }

@@ -10,6 +10,7 @@ use chat_protocol::{
     Body, BodyErasure, Event, MessageId, RoomKey, RoomNameExt, Tombstone, Ts, Uid,
 };
 
+use crate::dispatch::reply_effect;
 use crate::notify::{Audience, MAIL_FRESH_US, Note, QueueKey, Reason, Recipient, Schedule};
 use crate::shared::Shared;
 
@@ -66,7 +67,20 @@ impl Noting {
             false => None,
         };
         let text = edited.as_deref().unwrap_or(text.as_str());
-        let mut called = audience.mentioned(text, reply_to.as_ref());
+        let mut called = audience.mentioned(text);
+        call(
+            &mut called,
+            self.shared.people_named_in(text, event.ts),
+            Reason::SignedName,
+        );
+        if let Some(answered) = reply_to {
+            call(
+                &mut called,
+                self.called_by_reply(event, audience.author_of(answered))
+                    .await,
+                Reason::Mention,
+            );
+        }
         if text.contains('@') && Calls::of(text, &[], &[]).room && self.may_call_everybody(event) {
             call(&mut called, audience.users().cloned(), Reason::Mention);
         }
@@ -91,6 +105,25 @@ impl Noting {
                 dropped,
                 "too many notifications wait; the oldest are dropped"
             );
+        }
+    }
+
+    /// Returns the followers of the reply's thread, and the author whom it answers unless they have stopped following.
+    async fn called_by_reply(&self, event: &Event, answered: Uid) -> Vec<Uid> {
+        let (node, room, ts) = (Arc::clone(&self.shared), event.room.clone(), event.ts);
+        let id = MessageId::new(&event.uid, &event.nonce);
+        let effect = self
+            .shared
+            .store
+            .read(move |reader| reply_effect(&node, reader, &room, &id, ts));
+        match effect.await {
+            Ok(Some(effect)) if effect.stopped.contains(&answered) => effect.called,
+            Ok(Some(effect)) => [effect.called, vec![answered]].concat(),
+            Ok(None) => vec![answered],
+            Err(error) => {
+                tracing::warn!(%error, "cannot notify the followers of a thread");
+                vec![answered]
+            }
         }
     }
 

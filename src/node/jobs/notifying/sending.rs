@@ -18,7 +18,8 @@ use tokio::sync::{Semaphore, mpsc};
 
 use super::noting::{is_open, is_paused_at};
 use super::recording::Recording;
-use crate::dispatch::count_calls;
+use crate::accounts::facts::Accounts;
+use crate::dispatch::{count_calls, is_read_apart};
 use crate::notify::{Attempt, Audience, Content, Excerpt, FailureKind, Note};
 use crate::shared::Shared;
 use crate::store::{Reader, StoreError};
@@ -224,6 +225,15 @@ fn check(
         else {
             return Ok(false);
         };
+        let is_paged = |accounts: &Accounts| {
+            accounts
+                .urgent
+                .get(&note.id)
+                .is_some_and(|it| it.people.contains(&uid))
+        };
+        if shared.accounts.look(is_paged) || is_read_apart(reader, &uid, &note.room, &message)? {
+            return Ok(false);
+        }
         // If two nodes have accepted the message, it stands at the earlier of its two positions.
         (note.origin, note.seq) = (message.origin.clone(), message.seq);
         messages.insert(note.id.clone(), message);

@@ -46,7 +46,7 @@ pub(crate) struct Findings {
     pub(super) people: Vec<Uid>,
     /// Whether `people` has changed, so that all logs have to be read again.
     pub(super) starts_again: bool,
-    /// Whether an erased person still has devices. A peer that was behind may have sent them again.
+    /// Whether an erased person still has devices or marks on messages. A peer that was behind may have sent them again.
     pub(super) has_devices: bool,
     /// Ordinary events, which all nodes and clients understand. They delete the messages of erased people, take their
     /// reactions back, and repeat edits.
@@ -109,7 +109,7 @@ impl Reader {
             ..Findings::default()
         };
         for uid in &found.people {
-            found.has_devices |= !self.devices(uid)?.is_empty();
+            found.has_devices |= !self.devices(uid)?.is_empty() || self.has_marks(uid)?;
         }
         found.starts_again = meta_number(self.conn(), PEOPLE_KEY)? != found.people_hash();
         if !found.starts_again {

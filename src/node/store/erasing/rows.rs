@@ -8,6 +8,7 @@ use super::duplicates::{duplicates, remember_duplicate};
 use super::findings::{Findings, PEOPLE_KEY, cursor_key};
 use super::{meta_number, set_meta_number};
 use crate::store::error::StoreError;
+use crate::store::soft::register_lists::erase_marks;
 use crate::store::soft::soft_state::REV_FLOOR_KEY;
 use crate::store::tables::event_rows::{StoredPosition, kind};
 use crate::store::tables::interner::Oid;
@@ -117,7 +118,9 @@ impl Log {
         let mut delete = self
             .conn
             .prepare("DELETE FROM soft_devices WHERE uid = ?1")?;
-        let deleted = people.iter().map(|uid| Ok(delete.execute([uid.as_str()])?));
+        let deleted = people.iter().map(|uid| {
+            Ok(delete.execute([uid.as_str()])? + erase_marks(&self.conn, &self.interner, uid)?)
+        });
         deleted.sum()
     }
 }

@@ -134,6 +134,52 @@ impl Reader {
         Ok(times.into_iter().min())
     }
 
+    /// Returns the ids of the room's replies of this time.
+    pub(crate) fn replies_in(
+        &self,
+        room: &RoomKey,
+        time: Range<Ts>,
+    ) -> Result<Vec<MessageId>, StoreError> {
+        let mut replies = Vec::new();
+        self.scan_forward(room, time, |message| {
+            replies.extend(message.reply_to.map(|_| message.id()).transpose()?);
+            Ok(ControlFlow::Continue(()))
+        })?;
+        Ok(replies)
+    }
+
+    /// Returns a marker that covers the room's messages up to this time, and no later one that `stored` leaves unread.
+    pub(crate) fn marker_up_to(
+        &self,
+        room: &RoomKey,
+        stored: &VersionVector,
+        time: Ts,
+        logs: &HeldLogs,
+    ) -> Result<VersionVector, StoreError> {
+        let (read, uncovered) = self.uncovered_logs(room, stored, logs)?;
+        let mut select = self.conn().prepare_cached(
+            "SELECT seq FROM events INDEXED BY events_by_room
+             WHERE rid = ?1 AND oid = ?2 AND seq > ?3 AND kind = 0 AND ts > ?4 ORDER BY seq LIMIT 1",
+        )?;
+        let (rid, mut marker) = (self.rid(room)?, VersionVector::new());
+        for (origin, last) in logs.held.iter() {
+            let later: Option<i64> = match uncovered.get(origin) {
+                0 => None,
+                _ => {
+                    let after = (
+                        rid,
+                        self.interner().oid(self.conn(), origin)?,
+                        read.get(origin) as i64,
+                        time.0,
+                    );
+                    select.query_row(after, |row| row.get(0)).optional()?
+                }
+            };
+            marker.advance(origin, later.map_or(last, |seq| last.min(seq as Seq - 1)));
+        }
+        Ok(marker)
+    }
+
     /// Returns the time of the room's newest message; 0 if it has none.
     pub(crate) fn newest_time(&self, room: &RoomKey) -> Result<Ts, StoreError> {
         let newest = self

@@ -4,7 +4,6 @@ use std::cmp::Reverse;
 use std::collections::BTreeSet;
 
 use chat_protocol::limits::HISTORY_MAX;
-use chat_protocol::requests::PIN;
 use chat_protocol::{MessageId, RoomKey, Ts, Uid, UserName, UserNameExt};
 
 use super::pages::Page;
@@ -34,13 +33,17 @@ impl Reader {
         Page::fill(pinned.into_iter().map(Ok), HISTORY_MAX)
     }
 
-    /// Returns the users who have pinned the message, each with their name at that time.
-    pub(crate) fn pinned_by(&self, id: &MessageId) -> Result<Vec<(Uid, UserName)>, StoreError> {
+    /// Returns the users who have given the message this reaction, each with their name at that time.
+    pub(crate) fn reacted_by(
+        &self,
+        id: &MessageId,
+        emoji: &str,
+    ) -> Result<Vec<(Uid, UserName)>, StoreError> {
         let mut select = self.conn().prepare_cached(
-            "SELECT by, name FROM reactions WHERE uid = ?1 AND nonce = ?2 AND emoji = ?3 AND active",
+            "SELECT by, name FROM reactions WHERE uid = ?1 AND nonce = ?2 AND emoji = ?3 AND active ORDER BY ts",
         )?;
         let (uid, nonce) = (id.uid(), id.nonce());
-        let users = select.query_and_then((uid.as_str(), nonce.as_str(), PIN), |row| {
+        let users = select.query_and_then((uid.as_str(), nonce.as_str(), emoji), |row| {
             let uid = Uid::parse(&row.get::<_, String>(0)?);
             let name = UserName::from_stored(&row.get::<_, String>(1)?);
             Ok((

@@ -5,8 +5,9 @@ use std::collections::{HashMap, HashSet};
 
 use chat_protocol::limits::HISTORY_MAX;
 use chat_protocol::names::name_from_stored;
-use chat_protocol::{MessageId, RoomKey, Ts};
+use chat_protocol::{MessageId, Origin, RoomKey, Seq, Ts};
 
+use super::current_message::MESSAGE_JOINS;
 use super::pages::Page;
 use super::reader::Reader;
 use crate::store::error::StoreError;
@@ -18,6 +19,10 @@ pub(crate) struct ThreadMessage {
     pub ts: Ts,
     /// The author's name at the time of writing.
     pub from: String,
+    pub origin: Origin,
+    pub seq: Seq,
+    /// The present text, if it has an `@`.
+    pub signed_text: Option<String>,
 }
 
 /// A message, and the one that it answers.
@@ -85,12 +90,13 @@ impl Reader {
         root: &MessageId,
         enough: usize,
     ) -> Result<Vec<ThreadMessage>, StoreError> {
-        let mut select = self.conn().prepare_cached(
-            "SELECT e.uid || '.' || e.nonce, e.ts, e.rid, e.name, c.deleted FROM events e INDEXED BY replies
-             CROSS JOIN timeline t ON t.rid = e.rid AND t.ts = e.ts AND t.oid = e.oid AND t.seq = e.seq
-             LEFT JOIN changed c ON c.uid = e.uid AND c.nonce = e.nonce
-             WHERE e.kind = 0 AND e.target = ?1 AND e.ts >= ?2",
-        )?;
+        let mut select = self.conn().prepare_cached(&format!(
+            "SELECT e.uid || '.' || e.nonce, e.ts, e.rid, e.name, c.deleted, e.oid, e.seq,
+               iif(instr(coalesce(x.text, e.text), '@'), coalesce(x.text, e.text), NULL)
+             FROM events e INDEXED BY replies
+             CROSS JOIN timeline t ON t.rid = e.rid AND t.ts = e.ts AND t.oid = e.oid AND t.seq = e.seq {MESSAGE_JOINS}
+             WHERE e.kind = 0 AND e.target = ?1 AND e.ts >= ?2"
+        ))?;
         // Most messages have no reply, and need not be looked up.
         if !select.exists((root.as_str(), 0))? {
             return Ok(Vec::new());
@@ -112,7 +118,14 @@ impl Reader {
                 parents.push((id.clone(), ts));
                 if row.get::<_, Option<bool>>(4)? != Some(true) {
                     let from = name_from_stored(&row.get::<_, String>(3)?);
-                    replies.push(ThreadMessage { id, ts, from });
+                    replies.push(ThreadMessage {
+                        id,
+                        ts,
+                        from,
+                        origin: self.origin(row.get(5)?)?,
+                        seq: row.get::<_, i64>(6)? as Seq,
+                        signed_text: row.get(7)?,
+                    });
                 }
             }
         }

@@ -4,6 +4,7 @@
 
 use std::collections::HashSet;
 
+use chat_markup::link_addresses;
 use chat_protocol::files::FileMessage;
 use chat_protocol::server::Message;
 use rusqlite::Connection;
@@ -27,6 +28,12 @@ const PREFIX_WORDS_MAX: usize = 64;
 
 /// Every link to a file has this word, so even an index that an older version has built finds the messages with files.
 const FILE_LINK_WORD: &str = "files";
+
+/// Every web address has one of these words.
+const LINK_WORDS: [&str; 3] = ["http", "https", "www"];
+
+/// With more rooms, the index is asked for the messages of all rooms, and those outside the scope are dropped afterwards.
+const TAGGED_ROOMS_MAX: usize = 200;
 
 /// Returns the newest messages in `scope` that match the query, up to `limit`. The limits of a history page
 /// also apply: 200 messages or about 256 KiB.
@@ -88,9 +95,19 @@ fn match_expression(
     if query.needs_files {
         all.push(phrase(&[FILE_LINK_WORD.to_owned()]));
     }
+    if query.needs_links {
+        all.push(any_of(
+            LINK_WORDS
+                .into_iter()
+                .map(|word| phrase(&[word.to_owned()])),
+        ));
+    }
     if !query.from.is_empty() {
         let writers = query.from.iter().map(|key| words::writer_tag(key.as_str()));
         all.push(any_of(writers.map(|word| phrase(&[word]))));
+    }
+    if rids.len() > TAGGED_ROOMS_MAX && !all.is_empty() {
+        return Ok(Some(all.join(" AND ")));
     }
     let rooms = rids.iter().map(|rid| words::room_tag(*rid));
     let sides = scope
@@ -171,9 +188,17 @@ fn is_in_scope(log: &Reader, scope: &Scope, rids: &HashSet<Rid>, rid: Rid) -> bo
 /// A file is found by its name, not by the words of its address.
 fn matches_query(query: &Query, message: &Message) -> bool {
     let text = message.text.as_deref().unwrap_or_default();
+    let matches = |text: &str| {
+        let has_link = || {
+            link_addresses(text)
+                .iter()
+                .any(|address| address.starts_with("http"))
+        };
+        query.matches(&words(text)) && (!query.needs_links || has_link())
+    };
     let Some(id) = FileMessage::parse(message.id.as_str()) else {
-        return !query.needs_files && query.matches(&words(text));
+        return !query.needs_files && matches(text);
     };
     let lacks_files = query.needs_files && id.attachments(text).is_empty();
-    !lacks_files && query.matches(&words(&id.without_addresses(text)))
+    !lacks_files && matches(&id.without_addresses(text))
 }

@@ -22,6 +22,8 @@ pub struct Query {
     pub(super) after: Option<Ts>,
     /// Only messages with attachments match.
     pub(super) needs_files: bool,
+    /// Only messages with a web address match.
+    pub(super) needs_links: bool,
 }
 
 impl Query {
@@ -69,6 +71,8 @@ enum Filter {
     Room,
     Before,
     After,
+    Has,
+    On,
 }
 
 /// The smallest number that `before:` and `after:` read as a Unix time in microseconds. They read a smaller number as a
@@ -85,22 +89,44 @@ const FILTERS: [(&str, Filter); 5] = [
     ("after:", Filter::After),
 ];
 
+/// The released request `search` takes these for words.
+const WIDE_FILTERS: [(&str, Filter); 2] = [("has:", Filter::Has), ("on:", Filter::On)];
+
+/// From this length on, `find` takes a word for the beginning of longer ones too.
+const LONGER_FORMS_CHARS_MIN: usize = 3;
+
+const DAY_US: i64 = 86_400_000_000;
+
 impl Query {
     /// Parses what the user typed.
     ///
     /// # Errors
     /// `bad_frame`, when the query is too long, has nothing to search for, or has an invalid filter.
     pub fn parse(text: &str) -> Result<Query, Refusal> {
+        Query::parse_as(text, false)
+    }
+
+    /// Does the same for `find`, which has more filters and finds the longer forms of words.
+    pub(crate) fn parse_wide(text: &str) -> Result<Query, Refusal> {
+        Query::parse_as(text, true)
+    }
+
+    /// Replaces each author in the `from:` filter by the names that the callback returns.
+    pub(crate) fn replace_authors(&mut self, names: impl Fn(&NameKey) -> Vec<NameKey>) {
+        self.from = self.from.iter().flat_map(names).collect();
+    }
+
+    fn parse_as(text: &str, is_wide: bool) -> Result<Query, Refusal> {
         if text.chars().count() > QUERY_CHARS_MAX {
             let wrong = format!("may have {QUERY_CHARS_MAX} characters");
             return Err(Refusal::field("query", wrong));
         }
         let mut query = Query::default();
         let mut parts = 0;
-        for piece in split_parts(text) {
+        for piece in split_parts(text, is_wide) {
             match piece.filter {
                 Some(filter) => query.add_filter(filter, &piece.text)?,
-                None => match parse_term(&piece)? {
+                None => match parse_term(&piece, is_wide)? {
                     Some(term) if query.terms.contains(&term) => continue,
                     Some(term) => query.terms.push(term),
                     None => continue,
@@ -133,6 +159,20 @@ impl Query {
                 Ok(room) => self.rooms.push(room),
                 Err(refusal) => return wrong("room:", &refusal.message),
             },
+            Filter::Has => match value.to_lowercase().trim_end_matches('s') {
+                "link" => self.needs_links = true,
+                "file" | "attachment" => self.needs_files = true,
+                _ => return wrong("has:", "wants link or file"),
+            },
+            Filter::On => {
+                let Some(begin) = parse_time(value, true).filter(|_| value.parse::<Date>().is_ok())
+                else {
+                    return wrong("on:", "wants a day, as in 2026-11-01");
+                };
+                let end = Ts(begin.0 + DAY_US);
+                self.after = self.after.max(Some(Ts(begin.0 - 1)));
+                self.before = Some(self.before.map_or(end, |known| known.min(end)));
+            }
             Filter::Before | Filter::After => {
                 let before = filter == Filter::Before;
                 let Some(moment) = parse_time(value, before) else {
@@ -171,13 +211,16 @@ impl Term {
 }
 
 /// Splits the query at spaces outside quotes. An unclosed quote extends to the end of the query.
-fn split_parts(text: &str) -> Vec<QueryPart> {
+fn split_parts(text: &str, is_wide: bool) -> Vec<QueryPart> {
     let mut pieces = Vec::new();
     // Curly quotes count as straight ones, because some keyboards insert them automatically.
     let text = text.replace(['“', '”', '„'], "\"");
     let mut rest = text.trim_start();
     while !rest.is_empty() {
-        let named = FILTERS.iter().find_map(|(name, filter)| {
+        let mut filters = FILTERS
+            .iter()
+            .chain(WIDE_FILTERS.iter().filter(|_| is_wide));
+        let named = filters.find_map(|(name, filter)| {
             let head = rest.get(..name.len())?;
             head.eq_ignore_ascii_case(name)
                 .then_some((name.len(), *filter))
@@ -202,13 +245,16 @@ fn split_parts(text: &str) -> Vec<QueryPart> {
 }
 
 /// Parses a part of the query that is a word or a phrase; `None` if it contains no words.
-fn parse_term(piece: &QueryPart) -> Result<Option<Term>, Refusal> {
+fn parse_term(piece: &QueryPart, is_wide: bool) -> Result<Option<Term>, Refusal> {
     let words = words(&piece.text);
     let Some(last) = words.last() else {
         return Ok(None);
     };
     let is_word = last.chars().next().is_some_and(char::is_alphanumeric);
-    let prefix = !piece.quoted && piece.text.ends_with('*') && is_word;
+    let has_longer_forms = is_wide
+        && last.chars().count() >= LONGER_FORMS_CHARS_MIN
+        && !last.ends_with(char::is_numeric);
+    let prefix = !piece.quoted && (piece.text.ends_with('*') || has_longer_forms) && is_word;
     // In writing systems without spaces, such as Chinese, each character is indexed as a word, so `*` has no effect.
     let alone = last.chars().all(is_unspaced);
     if prefix && !alone && last.chars().count() < QUERY_PREFIX_CHARS_MIN {

@@ -2,5 +2,6 @@
 
 pub(super) mod device_rows;
 pub(super) mod read_markers;
+pub(super) mod register_lists;
 pub(super) mod removed_rooms;
 pub(super) mod soft_state;

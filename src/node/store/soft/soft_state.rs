@@ -224,7 +224,7 @@ impl Reader {
         // Each step skips the other rows of a marker.
         let mut select = self.conn().prepare_cached(
             "SELECT uid, (SELECT seq FROM soft_reads o WHERE o.uid = r.uid AND o.rid = r.rid AND o.oid = ?3)
-             FROM soft_reads r INDEXED BY readers WHERE rid = ?1 AND uid > ?2 ORDER BY uid LIMIT 1",
+             FROM soft_reads r INDEXED BY readers WHERE rid = ?1 AND uid > ?2 AND length(uid) < 26 ORDER BY uid LIMIT 1",
         )?;
         let (rid, mut visitors, mut after) = (self.rid(room)?, HashMap::new(), String::new());
         while let Some((uid, count)) = select

@@ -23,6 +23,11 @@ impl Connection {
                     self.responses.push(handling);
                     continue;
                 }
+                if let Some(line) = text.next_extension_line() {
+                    self.responses
+                        .push_reply(dispatch::handle_line(&mut self.session, &line));
+                    continue;
+                }
                 if text.is_waiting() {
                     return;
                 }
@@ -120,7 +125,9 @@ impl Mode {
         }
         let team = shared.team_info(Some(Rank::Administrator));
         let mode = TextMode::new(TimeZone::system(), shared.now());
-        let mode = mode.with_access(shared.announced_access(), team);
+        let mode = mode
+            .with_access(shared.announced_access(), team)
+            .with_extensions();
         Mode::Text(Box::new(mode))
     }
 

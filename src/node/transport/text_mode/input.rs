@@ -26,6 +26,14 @@ const COMMANDS: &[(&str, &str)] = &[
     ("/who [ROOM]", "who is here, or in another room"),
     ("/msg NAME TEXT", "say something to one person"),
     ("/me TEXT", "say what you are doing"),
+    (
+        "/urgent TEXT",
+        "notify those whom it names, such as @oncall, until one of them types /ack",
+    ),
+    (
+        "/group [NAME PERSON…]",
+        "list the groups; administrators set one, or remove it with off",
+    ),
     ("/topic [TEXT]", "show or set this room's topic"),
     (
         "/history [N]",
@@ -161,6 +169,13 @@ fn run_command(
         "msg" => direct_message(mode, rest)?,
         "me" if rest.is_empty() => return Err(usage("me")),
         "me" => send_text(mode, &act(rest))?,
+        "urgent" if rest.is_empty() => return Err(usage("urgent")),
+        "urgent" if mode.has_extensions => {
+            send_text(mode, rest)?;
+            mode.make_urgent()?;
+        }
+        "ack" if mode.has_extensions => mode.acknowledge(),
+        "group" if mode.has_extensions => mode.group(rest)?,
         "history" => history(mode, rest)?,
         "search" | "find" if rest.is_empty() => return Err(usage("search")),
         "search" | "find" => search(mode, rest),
@@ -314,10 +329,14 @@ fn history(mode: &mut TextMode, rest: &str) -> Result<(), InputError> {
 }
 
 fn search(mode: &mut TextMode, query: &str) {
+    let query = dates::in_microseconds(query, &mode.zone, mode.now);
+    if mode.has_extensions {
+        return mode.find(query);
+    }
     mode.send_and_wait(
         AwaitedRequest::Search,
         ClientFrame::Search {
-            query: dates::in_microseconds(query, &mode.zone, mode.now),
+            query,
             room: None,
             before: None,
             limit: None,

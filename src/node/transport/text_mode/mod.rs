@@ -15,6 +15,7 @@
 //!
 //! So `printf 'bob\n/join ops\nhello\n' | nc` says hello in `ops`, and only after joining it.
 
+mod extensions;
 pub(crate) mod greeting;
 mod input;
 mod line_editing;
@@ -32,7 +33,7 @@ use std::collections::{BTreeMap, VecDeque};
 pub use chat_protocol::FIRST_ROOM;
 use chat_protocol::accounts::Access;
 use chat_protocol::names::RoomRef;
-use chat_protocol::requests::{AnyFrame, ExtensionBody, TeamInfo};
+use chat_protocol::requests::{AnyFrame, TeamInfo};
 use chat_protocol::{ClientFrame, Re, Refusal, Request, ServerFrame, Ts, Uid};
 pub use greeting::HINT;
 use jiff::civil::Date;
@@ -70,6 +71,9 @@ pub struct TextMode {
     rooms: BTreeMap<String, String>,
     /// Requests that the connection has to handle.
     requests: VecDeque<Request>,
+    /// Whether the connection also takes `extension_lines`.
+    has_extensions: bool,
+    extension_lines: VecDeque<String>,
     /// The request whose response must arrive before the next line is handled.
     awaited: Option<AwaitedRequest>,
     /// The chat messages that the person has sent and the server has not yet confirmed or refused.
@@ -131,6 +135,8 @@ impl TextMode {
             current: None,
             rooms: BTreeMap::new(),
             requests: VecDeque::new(),
+            has_extensions: false,
+            extension_lines: VecDeque::new(),
             awaited: None,
             unanswered: UnansweredTexts::default(),
             recent: RecentMessages::default(),
@@ -144,6 +150,13 @@ impl TextMode {
         TextMode {
             access,
             team,
+            ..self
+        }
+    }
+
+    pub(crate) fn with_extensions(self) -> TextMode {
+        TextMode {
+            has_extensions: true,
             ..self
         }
     }
@@ -183,7 +196,7 @@ impl TextMode {
     }
 
     pub fn has_requests(&self) -> bool {
-        !self.requests.is_empty()
+        !self.requests.is_empty() || !self.extension_lines.is_empty()
     }
 
     /// Returns whether the next line must wait for the response to a request.
@@ -227,18 +240,7 @@ impl TextMode {
                         self.frame(&frame, out);
                     }
                 }
-                AnyFrame::Extension(frame) => self.warn_of_sign_on(&frame.body, out),
-            }
-        }
-    }
-
-    /// Shows each limit once. The node repeats it whenever one of the user's devices connects.
-    fn warn_of_sign_on(&mut self, body: &ExtensionBody, out: &mut Vec<u8>) {
-        if let ExtensionBody::SignOnDue { until, .. } = body
-            && std::mem::replace(&mut self.sign_on_until, *until) != *until
-        {
-            for line in body.lines(|ts| line_parts::date_time(ts, &self.zone)) {
-                line_parts::write_notice(out, &line);
+                AnyFrame::Extension(frame) => self.extension_frame(frame, out),
             }
         }
     }

@@ -96,6 +96,7 @@ fn session_opened(mode: &mut TextMode, session: &Session, out: &mut Vec<u8>) {
         write_notice(out, OPEN_WARNING);
     }
     input::auto_join(mode, FIRST_ROOM, out);
+    mode.watch_urgent();
 }
 
 fn room_entered(mode: &mut TextMode, room: &Room, out: &mut Vec<u8>) {

@@ -175,6 +175,12 @@ impl Alert {
         }
     }
 
+    pub(in crate::hooks) fn is_critical(&self) -> bool {
+        self.labels
+            .get("severity")
+            .is_some_and(|it| it.eq_ignore_ascii_case("critical"))
+    }
+
     pub(in crate::hooks) fn is_firing(&self) -> bool {
         self.end.is_none()
     }

@@ -84,7 +84,7 @@ pub(super) fn notice(
         .and_then(|payload| json::parse(payload, MESSAGE_LIMITS).ok())
         && let Some(text) = message::convert(&payload.json, markup)
     {
-        return text_notice(&text, payload.used.is_cut);
+        return text_notice(&text, payload.used.is_cut).map(|it| with_priority(it, &payload.json));
     }
     let Parsed { json, used } = match parsed.used.exceeds(MESSAGE_LIMITS) {
         true => json::parse(&body, MESSAGE_LIMITS).map_err(|_| no_text())?,
@@ -93,7 +93,17 @@ pub(super) fn notice(
     let text = message::convert(&json, markup)
         .or(event)
         .unwrap_or_default();
-    text_notice(&text, used.is_cut)
+    text_notice(&text, used.is_cut).map(|it| with_priority(it, &json))
+}
+
+/// Applies Mattermost's `priority`.
+fn with_priority(notice: HookNotice, json: &Value) -> HookNotice {
+    match notice {
+        HookNotice::Text(parts) if text(json, "/priority/priority") == "urgent" => {
+            HookNotice::Urgent(parts)
+        }
+        other => other,
+    }
 }
 
 fn no_text() -> HttpError {

@@ -16,7 +16,7 @@ use chat_protocol::fact::{Author, Change, Rank};
 use chat_protocol::password::Password;
 use chat_protocol::requests::{ExtensionBody, FactorAction, FactorPolicy, FactorStatus, Hidden};
 use chat_protocol::version::FOR_SECOND_FACTOR;
-use chat_protocol::{Refusal, Uid};
+use chat_protocol::{ErrorCode, Refusal, Uid};
 pub(in crate::dispatch) use checking::{at_sign_in, check};
 pub(in crate::dispatch) use tokens::{check_token, issue_token};
 
@@ -27,6 +27,9 @@ use crate::session::CodeExchange;
 use crate::shared::Shared;
 
 const FEATURE: &str = "two-factor authentication";
+
+const TURNED_ON_NOTICE: &str = "Two-factor authentication is on for your account now. If that was not you, type \
+    `/signout all`, and ask the operator to type `chat 2fa --reset` with your name.";
 
 /// Maximum names in the answer to `second_factor_policy`.
 const NAMES_MAX: usize = 200;
@@ -91,7 +94,15 @@ async fn turn_on(
     let (shared, uid) = (&context.shared, &context.user.uid);
     let id = request.setup.ok_or_else(|| missing("setup"))?;
     let Hidden(code) = request.code.ok_or_else(|| missing("code"))?;
-    let mut changes = checking::enrolment(shared, uid, &id, &code)?;
+    // A client tells by the error code which of the two to ask for again.
+    let of_code = |refusal: Refusal| match refusal.code {
+        ErrorCode::BadPassword => Refusal {
+            code: ErrorCode::BadToken,
+            ..refusal
+        },
+        _ => refusal,
+    };
+    let mut changes = checking::enrolment(shared, uid, &id, &code).map_err(of_code)?;
     if shared.accounts.look(|it| it.has_chosen_password(uid)) {
         let Hidden(password) = request.password.ok_or_else(|| missing("password"))?;
         context
@@ -109,6 +120,9 @@ async fn turn_on(
         .await?;
     drop(alone);
     wait_for_confirmations(shared).await;
+    if let Err(error) = shared.tell_member(uid, &id, TURNED_ON_NOTICE).await {
+        tracing::warn!(%uid, %error, "cannot tell a member of their new second factor");
+    }
     Ok(())
 }
 

@@ -1,0 +1,118 @@
+//! The decisions about whom messages call: the groups with all their earlier members, and the urgent messages.
+
+use std::collections::BTreeMap;
+use std::ops::Range;
+
+use chat_markup::fold_name;
+use chat_protocol::fact::extensions::ExtensionChange;
+use chat_protocol::{ChangeExt, MessageId, RoomKey, Ts, Uid};
+
+use super::decide::Decisions;
+
+/// The key is the name in the form in which all its spellings are equal.
+#[derive(Debug, Default, PartialEq)]
+pub(crate) struct Groups(BTreeMap<String, GroupHistory>);
+
+#[derive(Debug, Default, PartialEq)]
+struct GroupHistory {
+    name: String,
+    /// The members from each time on, the oldest first. A group without members is gone.
+    versions: Vec<(Ts, Vec<Uid>)>,
+}
+
+#[derive(Debug, Default, PartialEq)]
+pub(crate) struct UrgentMessages(BTreeMap<MessageId, Urgent>);
+
+#[derive(Clone, Debug, PartialEq)]
+pub(crate) struct Urgent {
+    pub id: MessageId,
+    pub room: RoomKey,
+    pub people: Vec<Uid>,
+    pub since: Ts,
+    pub is_resolved: bool,
+}
+
+impl Groups {
+    pub(super) fn update(&mut self, key: &str, decisions: &Decisions) {
+        let mut group = GroupHistory::default();
+        for decision in &decisions.additions {
+            if let Some(ExtensionChange::Group { name, members }) = decision.change().extension() {
+                group.name = name;
+                group.versions.push((decision.fact.ts, members));
+            }
+        }
+        self.0.insert(key.to_owned(), group);
+    }
+
+    /// Returns each group's name and present members.
+    pub(crate) fn all(&self) -> impl Iterator<Item = (&str, &[Uid])> {
+        let all = self
+            .0
+            .values()
+            .map(|it| (it.name.as_str(), it.members_at(Ts(i64::MAX))));
+        all.filter(|(_, members)| !members.is_empty())
+    }
+
+    pub(crate) fn members_at(&self, name: &str, ts: Ts) -> &[Uid] {
+        self.0
+            .get(&fold_name(name))
+            .map_or(&[], |it| it.members_at(ts))
+    }
+
+    /// Returns the groups in which the user has ever been, each with the times of that.
+    pub(crate) fn of_user(&self, uid: &Uid) -> Vec<(String, Vec<Range<Ts>>)> {
+        let groups = self.0.values().map(|group| {
+            let ends = group.versions.iter().skip(1).map(|(since, _)| *since);
+            let versions = group.versions.iter().zip(ends.chain([Ts(i64::MAX)]));
+            let own = versions.filter(|((_, members), _)| members.contains(uid));
+            (
+                group.name.clone(),
+                Vec::from_iter(own.map(|((since, _), end)| *since..end)),
+            )
+        });
+        groups.filter(|(_, times)| !times.is_empty()).collect()
+    }
+}
+
+impl GroupHistory {
+    fn members_at(&self, ts: Ts) -> &[Uid] {
+        let known = self.versions.partition_point(|(since, _)| *since <= ts);
+        self.versions[..known]
+            .last()
+            .map_or(&[], |(_, members)| members)
+    }
+}
+
+impl UrgentMessages {
+    /// If two nodes have made a message urgent, the earlier one counts.
+    pub(super) fn update(&mut self, id: &MessageId, decisions: &Decisions) {
+        let (mut first, mut is_resolved) = (None, false);
+        for decision in &decisions.additions {
+            match decision.change().extension() {
+                Some(ExtensionChange::Urgent { room, people, .. }) => {
+                    first = first.or(Some((room, people, decision.fact.ts)));
+                }
+                _ => is_resolved = true,
+            }
+        }
+        let urgent = first.map(|(room, people, since)| Urgent {
+            id: id.clone(),
+            room,
+            people,
+            since,
+            is_resolved,
+        });
+        self.0.extend(urgent.map(|urgent| (id.clone(), urgent)));
+    }
+
+    pub(crate) fn get(&self, id: &MessageId) -> Option<&Urgent> {
+        self.0.get(id)
+    }
+
+    /// Returns those that have become urgent after this time, the oldest first.
+    pub(crate) fn after(&self, time: Ts) -> Vec<Urgent> {
+        let mut recent = Vec::from_iter(self.0.values().filter(|it| it.since > time).cloned());
+        recent.sort_by_key(|it| it.since);
+        recent
+    }
+}

@@ -1,0 +1,75 @@
+//! The request `set_group`.
+
+use chat_markup::{fold_name, group_words};
+use chat_protocol::accounts::UserRef;
+use chat_protocol::fact::Rank;
+use chat_protocol::fact::extensions::ExtensionChange;
+use chat_protocol::requests::ExtensionBody;
+use chat_protocol::{ErrorCode, Refusal, Uid, UserName};
+
+use crate::dispatch::Actor;
+use crate::dispatch::team::find_recipient;
+use crate::shared::Shared;
+
+/// With these limits, all groups fit into one frame.
+const GROUPS_MAX: usize = 100;
+const MEMBERS_MAX: usize = 50;
+
+pub(in crate::dispatch) async fn set(
+    shared: &Shared,
+    actor: &Actor,
+    name: &str,
+    users: &[UserRef],
+) -> Result<ExtensionBody, Refusal> {
+    actor.require(Rank::Administrator, "change groups")?;
+    let name = UserName::parse(name.strip_prefix('@').unwrap_or(name))?.to_string();
+    if users.len() > MEMBERS_MAX {
+        return Err(Refusal::field(
+            "users",
+            format!("has more than {MEMBERS_MAX} people"),
+        ));
+    }
+    let mut members = users
+        .iter()
+        .map(|user| find_recipient(shared, user))
+        .collect::<Result<Vec<Uid>, _>>()?;
+    members.sort_unstable();
+    members.dedup();
+    let now = chat_protocol::Ts(i64::MAX);
+    let (present, groups) = shared.accounts.look(|it| {
+        (
+            it.groups.members_at(&name, now).to_vec(),
+            it.groups.all().count(),
+        )
+    });
+    if present.is_empty() {
+        check_new(shared, &name, members.is_empty(), groups)?;
+    }
+    // A job of cron may set the same members every minute.
+    if members != present {
+        shared.check_facts_possible()?;
+        let change = ExtensionChange::Group { name, members }.into_change();
+        shared.decide(actor.author(), "", vec![change]).await?;
+    }
+    Ok(shared.groups())
+}
+
+fn check_new(shared: &Shared, name: &str, is_empty: bool, groups: usize) -> Result<(), Refusal> {
+    let (code, message) = if is_empty {
+        (ErrorCode::NoSuchUser, format!("there is no group {name}"))
+    } else if group_words().any(|word| word == fold_name(name)) || shared.user_named(name).is_some()
+    {
+        (
+            ErrorCode::NameTaken,
+            format!("@{name} has a meaning already: choose another name for the group"),
+        )
+    } else if groups >= GROUPS_MAX {
+        (
+            ErrorCode::Forbidden,
+            format!("a chat has {GROUPS_MAX} groups at most"),
+        )
+    } else {
+        return Ok(());
+    };
+    Err(Refusal::new(code, message))
+}

@@ -1,0 +1,186 @@
+//! The requests about urgent messages. A fact makes a message urgent, so every node can repeat it; a reaction
+//! acknowledges it, so every client can.
+
+use std::sync::Arc;
+
+use chat_protocol::fact::Author;
+use chat_protocol::fact::extensions::ExtensionChange;
+use chat_protocol::requests::{ACKNOWLEDGED, ExtensionBody, URGENT_SIGN, Urgency};
+use chat_protocol::server::Message;
+use chat_protocol::{Body, ErrorCode, MessageId, Refusal, RoomKey, Ts, Uid, UserName};
+
+use crate::accounts::facts::{Accounts, Urgent};
+use crate::dispatch::accounts::wait_for_confirmations;
+use crate::dispatch::message_links::readable_message;
+use crate::dispatch::writes::new_nonce;
+use crate::dispatch::{RequestContext, RequestError};
+use crate::shared::urgent::UrgentState;
+use crate::store::NewEvent;
+
+const HOUR_US: i64 = 3_600_000_000;
+const PER_HOUR_MAX: usize = 10;
+const PEOPLE_MAX: usize = 50;
+
+/// Maximum messages in an answer, the newest. A frame holds that many with all their people.
+const LISTED_MAX: usize = 100;
+
+/// Answers `urgent`.
+pub(in crate::dispatch) async fn change(
+    context: &RequestContext,
+    id: MessageId,
+    on: bool,
+) -> Result<ExtensionBody, RequestError> {
+    let shared = &context.shared;
+    if id.uid() != context.user.uid {
+        return Err(forbidden("only its author can make a message urgent, or resolve it").into());
+    }
+    let (room, message) = readable_message(context, &id).await?;
+    let alone = shared.redeeming.lock().await;
+    let change = match shared.accounts.look(|it| it.urgent.get(&id).cloned()) {
+        None if on => {
+            let people = people_to_page(context, &room, &message)?;
+            let (id, room) = (id.clone(), room.clone());
+            Some(ExtensionChange::Urgent { id, room, people })
+        }
+        Some(urgent) if !on && !urgent.is_resolved => {
+            Some(ExtensionChange::UrgentResolved { id: id.clone() })
+        }
+        None | Some(_) => None,
+    };
+    if let Some(change) = change {
+        shared.check_facts_possible()?;
+        shared
+            .decide(Author::Machine, "", vec![change.into_change()])
+            .await?;
+        drop(alone);
+        wait_for_confirmations(shared).await;
+        react(context, &room, &id, URGENT_SIGN, on).await?;
+    }
+    let urgent = shared.accounts.look(|it| it.urgent.get(&id).cloned());
+    answer(context, Vec::from_iter(urgent)).await
+}
+
+fn people_to_page(
+    context: &RequestContext,
+    room: &RoomKey,
+    message: &Message,
+) -> Result<Vec<Uid>, Refusal> {
+    let (shared, uid) = (&context.shared, &context.user.uid);
+    shared
+        .accounts
+        .look(|it| check_sender(it, uid, shared.now()))?;
+    shared.check_not_muted(uid, None)?;
+    let mut people = match shared.conversation_people(room, uid) {
+        Some(others) => others.into_iter().map(|other| other.uid).collect(),
+        None => Vec::from_iter(
+            shared.people_named_in(message.text.as_deref().unwrap_or_default(), message.ts),
+        ),
+    };
+    people.retain(|other| other != uid && shared.can_be_called(other, room));
+    match people.len() {
+        0 => Err(forbidden(
+            "an urgent message has to name somebody else who can read it, such as @ann or @oncall",
+        )),
+        1..=PEOPLE_MAX => Ok(people),
+        _ => Err(forbidden(&format!(
+            "an urgent message can name {PEOPLE_MAX} people at most"
+        ))),
+    }
+}
+
+fn check_sender(accounts: &Accounts, uid: &Uid, now: Ts) -> Result<(), Refusal> {
+    let maker = accounts
+        .get(uid)
+        .and_then(|it| it.app.as_ref()?.maker.as_ref());
+    let recent = accounts.urgent.after(Ts(now.0 - HOUR_US));
+    if accounts.is_guest(uid) {
+        Err(forbidden(
+            "a guest cannot send urgent messages: set a password, or use an app's token",
+        ))
+    } else if maker.is_some_and(|maker| accounts.is_banned(maker)) {
+        Err(forbidden(
+            "this app's maker is banned, so it cannot send urgent messages: make the app again",
+        ))
+    } else if recent.iter().filter(|it| it.id.uid() == *uid).count() >= PER_HOUR_MAX {
+        Err(forbidden(&format!(
+            "the limit is {PER_HOUR_MAX} urgent messages in an hour"
+        )))
+    } else {
+        Ok(())
+    }
+}
+
+/// Answers `urgent_messages`.
+pub(in crate::dispatch) async fn list(
+    context: &RequestContext,
+) -> Result<ExtensionBody, RequestError> {
+    context.shared.watchers.add(&context.user.uid);
+    answer(context, context.shared.recent_urgent()).await
+}
+
+/// Answers `acknowledge`.
+pub(in crate::dispatch) async fn acknowledge(
+    context: &RequestContext,
+    id: Option<MessageId>,
+) -> Result<ExtensionBody, RequestError> {
+    let mut own = context.shared.recent_urgent();
+    own.retain(|it| {
+        it.people.contains(&context.user.uid) && id.as_ref().is_none_or(|id| *id == it.id)
+    });
+    let mut states = states(context, own).await?;
+    states.retain(|it| id.is_some() || it.state == Urgency::Open);
+    if states.is_empty() {
+        return Err(
+            Refusal::new(ErrorCode::NoSuchMessage, "no urgent message waits for you").into(),
+        );
+    }
+    for UrgentState { urgent, .. } in &states {
+        react(context, &urgent.room, &urgent.id, ACKNOWLEDGED, true).await?;
+    }
+    answer(context, states.into_iter().map(|it| it.urgent).collect()).await
+}
+
+async fn states(
+    context: &RequestContext,
+    mut all: Vec<Urgent>,
+) -> Result<Vec<UrgentState>, RequestError> {
+    all.retain(|it| context.shared.may_see(&it.room, &context.user.uid));
+    all.drain(..all.len().saturating_sub(LISTED_MAX));
+    Ok(Arc::clone(&context.shared).urgent_states(all).await?)
+}
+
+async fn answer(context: &RequestContext, all: Vec<Urgent>) -> Result<ExtensionBody, RequestError> {
+    let states = states(context, all).await?;
+    let shown = states
+        .iter()
+        .filter_map(|it| context.shared.show_urgent(it, &context.user.uid));
+    Ok(ExtensionBody::UrgentMessages {
+        messages: shown.collect(),
+    })
+}
+
+async fn react(
+    context: &RequestContext,
+    room: &RoomKey,
+    id: &MessageId,
+    emoji: &str,
+    on: bool,
+) -> Result<(), RequestError> {
+    let (shared, uid) = (&context.shared, context.user.uid.clone());
+    let (id, emoji) = (id.clone(), emoji.to_owned());
+    let event = NewEvent {
+        room: room.clone(),
+        name: UserName::parse(&shared.named_user(&uid).name)?,
+        uid,
+        nonce: new_nonce(),
+        body: Body::React { id, emoji, on },
+        after: None,
+    };
+    let receipt = shared.store.reserve().await?.submit(event).await?;
+    shared.copies(&receipt).await;
+    Ok(())
+}
+
+fn forbidden(message: &str) -> Refusal {
+    Refusal::new(ErrorCode::Forbidden, message)
+}

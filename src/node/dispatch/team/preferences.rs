@@ -1,0 +1,116 @@
+//! The requests `preferences`, `set_picture` and `picture`.
+
+use base64::Engine;
+use base64::engine::general_purpose::STANDARD;
+use chat_protocol::accounts::UserRef;
+use chat_protocol::fact::extensions::ExtensionChange;
+use chat_protocol::register::{Preference, RoomFlag};
+use chat_protocol::requests::ExtensionBody;
+use chat_protocol::{Refusal, RoomRef};
+
+use super::settings::{decide, store_preferences};
+use crate::dispatch::accounts::find_user;
+use crate::dispatch::unread::existing_room;
+use crate::dispatch::{RequestContext, RequestError};
+
+/// Every node keeps all pictures in memory, with the other facts.
+const PICTURE_BYTES_MAX: usize = 8 * 1024;
+const JPEG_START: [u8; 3] = [0xff, 0xd8, 0xff];
+
+/// The fields of `preferences`.
+pub(in crate::dispatch) struct PreferenceChange {
+    pub room: Option<RoomRef>,
+    pub flags: [(RoomFlag, Option<bool>); 2],
+    pub bare_names: Option<bool>,
+    pub urgent_when_quiet: Option<bool>,
+}
+
+pub(in crate::dispatch) async fn change(
+    context: &RequestContext,
+    change: PreferenceChange,
+) -> Result<ExtensionBody, RequestError> {
+    let (shared, uid) = (&context.shared, &context.user.uid);
+    let (room, mut flags) = (existing_room(context, change.room).await?, Vec::new());
+    for (flag, on) in change
+        .flags
+        .into_iter()
+        .filter_map(|(flag, on)| Some((flag, on?)))
+    {
+        let room = room
+            .clone()
+            .ok_or_else(|| Refusal::field("room", "is missing"))?;
+        let stored = shared.notifier.preferences.flag(uid, &room, flag);
+        flags.extend(
+            (stored.is_on() != on)
+                .then(|| Preference::Flag(room, flag, stored.turned(shared.now(), on))),
+        );
+    }
+    let before = shared.user_preferences(uid);
+    let bare_names = change.bare_names.filter(|new| *new != before.bare_names);
+    let urgent_when_quiet = change
+        .urgent_when_quiet
+        .filter(|new| *new != before.urgent_when_quiet);
+    if bare_names.is_some() || urgent_when_quiet.is_some() {
+        let change = ExtensionChange::CallSettings {
+            uid: uid.clone(),
+            bare_names,
+            urgent_when_quiet,
+        };
+        decide(context, change, "this setting").await?;
+    }
+    store_preferences(context, &flags).await?;
+    shared.watchers.add(uid);
+    Ok(ExtensionBody::Preferences(shared.user_preferences(uid)))
+}
+
+/// The node decodes no picture: clients do, as they do with any file.
+pub(in crate::dispatch) async fn set_picture(
+    context: &RequestContext,
+    data: Option<String>,
+) -> Result<ExtensionBody, Refusal> {
+    let (shared, uid) = (&context.shared, &context.user.uid);
+    let is_jpeg =
+        |bytes: Vec<u8>| bytes.starts_with(&JPEG_START) && bytes.len() <= PICTURE_BYTES_MAX;
+    if data
+        .as_ref()
+        .is_some_and(|data| !STANDARD.decode(data).is_ok_and(is_jpeg))
+    {
+        return Err(Refusal::field(
+            "data",
+            "must be a JPEG of 8 KiB at most, in base64",
+        ));
+    }
+    let stored = shared.accounts.look(|it| it.settings(uid).picture);
+    if data.as_deref() != stored.as_ref().map(|(_, data)| &**data) {
+        shared.check_not_muted(uid, None)?;
+        decide(
+            context,
+            ExtensionChange::Picture {
+                uid: uid.clone(),
+                data,
+            },
+            "a profile picture",
+        )
+        .await?;
+    }
+    Ok(ExtensionBody::Directory {
+        people: shared.persons([uid]),
+        apps: Vec::new(),
+        next: None,
+    })
+}
+
+pub(in crate::dispatch) fn picture(
+    context: &RequestContext,
+    user: &UserRef,
+) -> Result<ExtensionBody, Refusal> {
+    let (uid, _) = find_user(&context.shared, user)?;
+    let picture = context
+        .shared
+        .accounts
+        .look(|it| it.settings(&uid).picture.filter(|_| !it.is_removed(&uid)));
+    Ok(ExtensionBody::Picture {
+        uid,
+        data: picture.map(|(_, data)| data.to_string()),
+    })
+}

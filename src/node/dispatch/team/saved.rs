@@ -1,0 +1,128 @@
+//! The requests `save` and `saved`: the messages that a user keeps for later.
+
+use std::cmp::Reverse;
+use std::sync::Arc;
+
+use chat_protocol::register::{ListedRow, MessageKey, Register, RegisterList};
+use chat_protocol::requests::{ExtensionBody, SavedMessage};
+use chat_protocol::{ErrorCode, MessageId, Refusal, RoomKey, Ts, Uid};
+
+use crate::dispatch::message_links::readable_message;
+use crate::dispatch::{RequestContext, RequestError};
+use crate::shared::Shared;
+use crate::store::{Reader, StoreError};
+
+const SAVED_MAX: usize = 1_000;
+const REMINDER_AHEAD_MAX_US: i64 = 5 * 366 * 86_400_000_000;
+
+/// So many messages of the greatest size fit into a frame.
+const PAGE_MESSAGES: usize = 20;
+
+pub(in crate::dispatch) async fn save(
+    context: &RequestContext,
+    id: MessageId,
+    on: bool,
+    remind_at: Option<Ts>,
+) -> Result<ExtensionBody, RequestError> {
+    let (shared, uid) = (Arc::clone(&context.shared), context.user.uid.clone());
+    if remind_at.is_some_and(|at| !(0..=REMINDER_AHEAD_MAX_US).contains(&(at.0 - shared.now().0))) {
+        return Err(Refusal::field("remind_at", "must be in the next five years").into());
+    }
+    if remind_at.is_some() {
+        super::settings::check_member(context, "reminders")?;
+    }
+    shared.check_facts_possible()?;
+    let (room, message) = readable_message(context, &id).await?;
+    let read = move |reader: &Reader| {
+        let register = Register::saved(&uid, room, &MessageKey::of(&id));
+        let before = reader.register(&register)?.choice;
+        let is_full = on && !before.is_on() && is_full(&shared, reader, &uid)?;
+        let choice = before.turned(shared.now(), on);
+        Ok((!is_full).then(|| register.choice_rows(message.ts, choice, remind_at.filter(|_| on))))
+    };
+    let shared = &context.shared;
+    let full = || {
+        Refusal::new(
+            ErrorCode::Forbidden,
+            format!("you have {SAVED_MAX} saved messages, which is the limit"),
+        )
+    };
+    let rows = shared.store.read(read).await?.ok_or_else(full)?;
+    shared.show_marks(&shared.store_rows(rows).await?);
+    Ok(ExtensionBody::Done {})
+}
+
+/// Messages that are gone do not count, because the user cannot remove them.
+fn is_full(shared: &Shared, reader: &Reader, uid: &Uid) -> Result<bool, StoreError> {
+    let rows = chosen(reader, uid)?;
+    Ok(rows.len() >= SAVED_MAX
+        && entries(shared, reader, uid, &rows, SAVED_MAX)?.len() == SAVED_MAX)
+}
+
+pub(in crate::dispatch) async fn page(
+    context: &RequestContext,
+    before: Option<Ts>,
+) -> Result<ExtensionBody, RequestError> {
+    let (shared, uid) = (Arc::clone(&context.shared), context.user.uid.clone());
+    shared.watchers.add(&uid);
+    let read = move |reader: &Reader| {
+        let mut rows = chosen(reader, &uid)?;
+        rows.retain(|row| before.is_none_or(|before| row.choice().changed_at() < before));
+        entries(&shared, reader, &uid, &rows, PAGE_MESSAGES + 1)
+    };
+    let mut found = context.shared.store.read(read).await?;
+    let has_more = found.len() > PAGE_MESSAGES;
+    found.truncate(PAGE_MESSAGES);
+    let next = found
+        .last()
+        .filter(|_| has_more)
+        .map(|(_, entry)| entry.saved_at);
+    found.retain(|(room, _)| context.check_still_visible(room).is_ok());
+    let entries = found.into_iter().map(|(room, mut entry)| {
+        context.view(&room).apply_to(&mut entry.message);
+        entry
+    });
+    Ok(ExtensionBody::Saved {
+        entries: entries.collect(),
+        next,
+    })
+}
+
+/// Returns the rows of the messages that the user has saved, the last saved first.
+fn chosen(reader: &Reader, uid: &Uid) -> Result<Vec<ListedRow>, StoreError> {
+    let mut rows = reader.list(&RegisterList::saved(uid))?;
+    rows.retain(|row| row.choice().is_on());
+    rows.sort_by_key(|row| Reverse(row.number));
+    Ok(rows)
+}
+
+/// Returns the first `limit` of these messages that still exist, and that the user may read.
+fn entries(
+    shared: &Shared,
+    reader: &Reader,
+    uid: &Uid,
+    rows: &[ListedRow],
+    limit: usize,
+) -> Result<Vec<(RoomKey, SavedMessage)>, StoreError> {
+    let entry = |row: &ListedRow| {
+        let Some(key) = row.key().filter(|_| shared.may_see(&row.room, uid)) else {
+            return Ok(None);
+        };
+        let marks = reader.register(&Register::saved(uid, row.room.clone(), &key))?;
+        let id = reader.message_with_key(&row.room, marks.at, &key)?;
+        let message = id.map(|id| reader.message(&id)).transpose()?.flatten();
+        let entry = message
+            .filter(|message| !message.deleted)
+            .map(|message| SavedMessage {
+                message,
+                saved_at: marks.choice.changed_at(),
+                remind_at: marks.remind_at,
+            });
+        Ok(entry.map(|entry| (row.room.clone(), entry)))
+    };
+    rows.iter()
+        .map(entry)
+        .filter_map(Result::transpose)
+        .take(limit)
+        .collect()
+}

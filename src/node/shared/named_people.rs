@@ -1,0 +1,175 @@
+//! Whom the words with `@` in a text name, and which of them call nobody.
+
+use std::collections::BTreeSet;
+
+use chat_markup::{fold_name, group_words, signed_mentions};
+use chat_protocol::requests::{ExtensionBody, Group, UncalledWord};
+use chat_protocol::{RoomKey, Ts, Uid, UserName};
+
+use super::Shared;
+
+/// Maximum words that the author of one message is told of.
+const UNCALLED_MAX: usize = 10;
+
+/// A name is the likely one from this similarity on, by Jaro and Winkler.
+const SIMILARITY_MIN: f64 = 0.86;
+
+impl Shared {
+    /// Returns the users whom a text of this time names with `@`, themselves or by a group.
+    pub(crate) fn people_named_in(&self, text: &str, ts: Ts) -> BTreeSet<Uid> {
+        let words: BTreeSet<String> = signed_mentions(text).into_iter().flatten().collect();
+        words
+            .iter()
+            .flat_map(|word| self.people_named(word, ts))
+            .collect()
+    }
+
+    fn people_named(&self, word: &str, ts: Ts) -> Vec<Uid> {
+        let mut named = self
+            .accounts
+            .look(|it| it.groups.members_at(word, ts).to_vec());
+        named.extend(self.user_named(word));
+        named
+    }
+
+    /// Names that only look alike lead to the same user, but do not mention them.
+    pub(crate) fn user_named(&self, word: &str) -> Option<Uid> {
+        let people = self.people();
+        let uid = people
+            .names
+            .resolve(&UserName::parse(word).ok()?, &people.presence)?;
+        drop(people);
+        let mut names = self.mention_names(&uid).into_iter();
+        names
+            .any(|name| fold_name(&name) == fold_name(word))
+            .then_some(uid)
+    }
+
+    /// Returns whether a mention in the room reaches the user.
+    pub(crate) fn can_be_called(&self, uid: &Uid, room: &RoomKey) -> bool {
+        self.accounts
+            .look(|it| !it.is_app(uid) && !it.is_removed(uid))
+            && self.may_see(room, uid)
+    }
+
+    pub(crate) fn uncalled_words(&self, text: &str, room: &RoomKey, ts: Ts) -> Vec<UncalledWord> {
+        let calls = |word: &String| {
+            group_words().any(|all| all == fold_name(word))
+                || self
+                    .people_named(word, ts)
+                    .iter()
+                    .any(|uid| self.can_be_called(uid, room))
+                || self.is_keyword(word)
+        };
+        let mut mentions = signed_mentions(text);
+        mentions.sort();
+        mentions.dedup();
+        let uncalled = mentions
+            .iter()
+            .filter(|readings| !readings.iter().any(calls));
+        let explained = uncalled.filter_map(|readings| {
+            let known = readings
+                .iter()
+                .rfind(|word| !self.people_named(word, ts).is_empty());
+            let word = known.or(readings.last())?;
+            Some(self.explain_uncalled(word.trim_end_matches(['.', '-', '_']), room, ts))
+        });
+        explained.take(UNCALLED_MAX).collect()
+    }
+
+    fn is_keyword(&self, word: &str) -> bool {
+        let folded = fold_name(word);
+        self.accounts.look(|accounts| {
+            let mut keywords = accounts
+                .all_settings()
+                .flat_map(|(_, it)| it.words.iter().flatten());
+            keywords.any(|keyword| fold_name(keyword.trim_start_matches('@')) == folded)
+        })
+    }
+
+    fn explain_uncalled(&self, word: &str, room: &RoomKey, ts: Ts) -> UncalledWord {
+        let (user, mut likely) = (self.user_named(word), None);
+        let why = match user {
+            Some(uid) if self.accounts.look(|it| it.is_app(&uid)) => "that is an app".to_owned(),
+            Some(uid) if self.accounts.look(|it| it.is_removed(&uid)) => {
+                format!("{word} is no longer in this chat")
+            }
+            Some(_) => format!("{word} cannot read here"),
+            None if !self.people_named(word, ts).is_empty() => {
+                "nobody in that group can read here".to_owned()
+            }
+            None => {
+                likely = self.likely_name(word, room);
+                likely
+                    .as_ref()
+                    .map_or("no person or group has that name".to_owned(), |name| {
+                        format!("did you mean @{name}?")
+                    })
+            }
+        };
+        UncalledWord {
+            word: word.to_owned(),
+            likely,
+            text: format!("@{word} has called nobody: {why}"),
+        }
+    }
+
+    /// Returns the member or group whose name is most like the word, or has it as a part.
+    fn likely_name(&self, word: &str, room: &RoomKey) -> Option<String> {
+        let word = fold_name(word);
+        let similarity = |name: &str, full_name: &str| {
+            let (name, full_name) = (fold_name(name), fold_name(full_name));
+            let mut parts = name.split(['.', '-', '_']).chain(full_name.split(' '));
+            let similarity = strsim::jaro_winkler(&name, &word);
+            similarity + f64::from(parts.any(|part| part == word))
+        };
+        let mut similar: Vec<(f64, String, Option<Uid>)> = self.accounts.look(|accounts| {
+            let members = accounts.users().filter_map(|(uid, account)| {
+                let name = account.name.as_ref()?.as_str();
+                Some((
+                    similarity(name, &accounts.settings(uid).full_name),
+                    name.to_owned(),
+                    Some(uid.clone()),
+                ))
+            });
+            let groups = accounts
+                .groups
+                .all()
+                .map(|(name, _)| (similarity(name, ""), name.to_owned(), None));
+            members
+                .chain(groups)
+                .filter(|(score, ..)| *score >= SIMILARITY_MIN)
+                .collect()
+        });
+        similar.retain(|(.., uid)| uid.as_ref().is_none_or(|uid| self.can_be_called(uid, room)));
+        let best = similar
+            .into_iter()
+            .max_by(|one, other| one.0.total_cmp(&other.0));
+        best.map(|(_, name, _)| name)
+    }
+
+    /// Returns the frame `groups`. It leaves out the people who are banned.
+    pub(crate) fn groups(&self) -> ExtensionBody {
+        let all: Vec<(String, Vec<Uid>)> = self.accounts.look(|accounts| {
+            let present = |members: &[Uid]| {
+                members
+                    .iter()
+                    .filter(|uid| !accounts.is_banned(uid))
+                    .cloned()
+                    .collect()
+            };
+            accounts
+                .groups
+                .all()
+                .map(|(name, members)| (name.to_owned(), present(members)))
+                .collect()
+        });
+        let groups = all.into_iter().map(|(name, members)| Group {
+            name,
+            members: members.iter().map(|uid| self.named_user(uid)).collect(),
+        });
+        ExtensionBody::Groups {
+            groups: groups.collect(),
+        }
+    }
+}

@@ -1,0 +1,111 @@
+//! The commands that need requests from after version 0.2.0, and the frames that answer them. A program that drives
+//! [`TextMode`] itself takes only released requests, and so has none of these.
+
+use chat_protocol::requests::{
+    AnyRequest, ExtensionBody, ExtensionFrame, ExtensionRequest, Urgency, UrgentMessage,
+};
+use chat_protocol::server::Results;
+use chat_protocol::{ClientFrame, MessageId, Nonce, Re, Refusal, ServerFrame};
+
+use super::line_parts::{self, write_notice};
+use super::{AWAITED_RE, COMMAND_RE, TextMode};
+
+/// The id of the request by which the session begins to hear of urgent messages.
+const WATCHING_RE: &str = "watching";
+
+impl TextMode {
+    /// Returns a request as a line. These follow the requests of [`TextMode::next_request`].
+    pub(crate) fn next_extension_line(&mut self) -> Option<String> {
+        self.extension_lines.pop_front()
+    }
+
+    fn ask(&mut self, re: &str, request: ExtensionRequest) {
+        let line = AnyRequest::from(request).encode(Some(Re::Text(re.to_owned())));
+        self.extension_lines
+            .push_back(String::from_utf8_lossy(&line).trim_end().to_owned());
+    }
+
+    pub(super) fn watch_urgent(&mut self) {
+        if self.has_extensions {
+            self.ask(WATCHING_RE, ExtensionRequest::UrgentMessages {});
+        }
+    }
+
+    pub(super) fn find(&mut self, query: String) {
+        self.awaited = Some(super::AwaitedRequest::Search);
+        self.ask(
+            AWAITED_RE,
+            ExtensionRequest::Find {
+                query,
+                room: None,
+                before: None,
+                limit: None,
+            },
+        );
+    }
+
+    /// Makes the message urgent that was just queued.
+    pub(super) fn make_urgent(&mut self) -> Result<(), Refusal> {
+        let own = Nonce::parse(&ulid::Ulid::generate().to_string())?;
+        let queued = self.requests.back_mut().map(|request| &mut request.frame);
+        if let (Some(ClientFrame::Send { nonce, .. }), Some(user)) = (queued, &self.user) {
+            let id = MessageId::new(&user.uid, nonce.insert(own));
+            self.ask(COMMAND_RE, ExtensionRequest::Urgent { id, on: None });
+        }
+        Ok(())
+    }
+
+    pub(super) fn acknowledge(&mut self) {
+        self.ask(COMMAND_RE, ExtensionRequest::Acknowledge { id: None });
+    }
+
+    pub(super) fn group(&mut self, arguments: &str) -> Result<(), Refusal> {
+        self.ask(COMMAND_RE, ExtensionRequest::of_group_command(arguments)?);
+        Ok(())
+    }
+
+    pub(super) fn extension_frame(&mut self, frame: ExtensionFrame, out: &mut Vec<u8>) {
+        let is_asked = frame.re == Some(Re::Text(COMMAND_RE.to_owned()));
+        let body = match frame.body {
+            ExtensionBody::Found {
+                messages,
+                more,
+                indexed,
+            } => {
+                let results = Results {
+                    re: frame.re,
+                    messages,
+                    more,
+                    indexed: (!indexed).then_some(false),
+                };
+                return self.frame(&ServerFrame::Results(results), out);
+            }
+            // The node repeats a limit whenever one of the user's devices connects.
+            ExtensionBody::SignOnDue { until, .. }
+                if std::mem::replace(&mut self.sign_on_until, until) == until =>
+            {
+                return;
+            }
+            ExtensionBody::UrgentMessages { mut messages } if !is_asked => {
+                messages.retain(|message| self.is_called_by(message));
+                if !messages.is_empty() {
+                    out.push(b'\x07');
+                    write_notice(out, "/ack acknowledges this:");
+                }
+                ExtensionBody::UrgentMessages { messages }
+            }
+            body @ (ExtensionBody::SignOnDue { .. } | ExtensionBody::Uncalled { .. }) => body,
+            body if is_asked => body,
+            _ => return,
+        };
+        for line in body.lines(|ts| line_parts::date_time(ts, &self.zone)) {
+            write_notice(out, &line);
+        }
+    }
+
+    fn is_called_by(&self, message: &UrgentMessage) -> bool {
+        let own = self.user.as_ref().map(|user| &user.uid);
+        message.state == Urgency::Open
+            && message.people.iter().any(|person| Some(&person.uid) == own)
+    }
+}

@@ -1,0 +1,405 @@
+//! The registers that belong to one user and one message: a thread's marks, a saved message, and a message that was
+//! read alone. A register's key has only a user and a room, so its dummy user has a hash of the message's id too.
+
+use std::sync::LazyLock;
+
+use super::{Register, Stamped, Value, constant};
+use crate::fact::targets::TargetId;
+use crate::soft::SoftRow;
+use crate::{MessageId, Origin, RoomKey, Seq, Ts, Uid, VersionVector};
+
+/// A dummy user is a prefix, a user's id, and a [`MessageKey`]: 32 characters at most.
+const THREAD: &str = "0t";
+const READ_ALONE: &str = "0r";
+const SAVED: &str = "0s";
+const PAGED: &str = "0u";
+/// This one has the key first, so that a thread's followers can be listed.
+const FOLLOWER: &str = "0f";
+const KEY_CHARS: usize = 12;
+const USER_CHARS_MAX: usize = 18;
+
+/// A reminder is stored as seconds since this time, in two halves.
+const REMINDERS_BEGIN_S: i64 = 1_700_000_000;
+
+/// Times are stored below this number, so that the earlier one wins.
+const TIME_MAX: Seq = 1 << 52;
+
+static AT: LazyLock<Origin> = LazyLock::new(|| slot("at"));
+static CHOICE: LazyLock<Origin> = LazyLock::new(|| slot("choice"));
+static ACTIVE: LazyLock<Origin> = LazyLock::new(|| slot("active"));
+static READ: LazyLock<Origin> = LazyLock::new(|| slot("read"));
+static HELD: LazyLock<[Origin; 2]> = LazyLock::new(|| ["held-from", "held-to"].map(slot));
+static REMIND: LazyLock<[Origin; 2]> = LazyLock::new(|| ["remind-high", "remind-low"].map(slot));
+static DONE: LazyLock<Origin> = LazyLock::new(|| slot("done"));
+
+/// A hash of a message's id. With the message's room and time, it finds the message.
+#[derive(Clone, Debug, PartialEq, Eq, Hash)]
+pub struct MessageKey(String);
+
+/// Asks for one row of each register whose dummy user begins with `prefix`.
+pub struct RegisterList {
+    pub prefix: String,
+    pub slot: &'static Origin,
+}
+
+/// A row of a [`RegisterList`].
+pub struct ListedRow {
+    /// The dummy user without the prefix.
+    pub rest: String,
+    pub room: RoomKey,
+    pub number: Seq,
+}
+
+#[derive(Clone, Debug, Default, PartialEq, Eq)]
+pub struct ThreadMarks {
+    /// The time of the first message.
+    pub at: Ts,
+    /// Whether the user has begun or stopped following by hand, and when.
+    pub choice: Stamped,
+    /// The replies up to this time are read.
+    pub read: Ts,
+    /// The replies between these times were hidden when the user read the room, so they stay unread in the thread.
+    held: [Ts; 2],
+}
+
+#[derive(Clone, Debug, Default, PartialEq, Eq)]
+pub struct SavedMarks {
+    /// The time of the message.
+    pub at: Ts,
+    pub choice: Stamped,
+    /// The reminder that is yet to be sent.
+    pub remind_at: Option<Ts>,
+    pub is_reminded: bool,
+}
+
+/// Whether the user has read a message without those before it.
+#[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
+pub struct ReadAlone(pub bool);
+
+/// How many rounds of an urgent message a target has got.
+#[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
+pub struct PagedRounds(pub u32);
+
+/// From when on replies call those who follow their thread.
+#[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
+pub struct FollowingSince(pub Option<Ts>);
+
+impl MessageKey {
+    pub fn of(id: &MessageId) -> MessageKey {
+        MessageKey(blake3::hash(id.as_str().as_bytes()).to_hex()[..KEY_CHARS].to_owned())
+    }
+}
+
+impl RegisterList {
+    /// A user's threads. Each row has the time of the last reply.
+    pub fn threads(uid: &Uid) -> RegisterList {
+        RegisterList::new(of_user(THREAD, uid), &ACTIVE)
+    }
+
+    /// The users who have ever chosen to follow a thread.
+    pub fn followers(thread: &MessageKey) -> RegisterList {
+        RegisterList::new(format!("{FOLLOWER}{}", thread.0), &CHOICE)
+    }
+
+    /// The messages that a user has read alone. Each row has the message's time.
+    pub fn read_alone(uid: &Uid) -> RegisterList {
+        RegisterList::new(of_user(READ_ALONE, uid), &AT)
+    }
+
+    /// The messages that a user has ever saved. Each row has the choice.
+    pub fn saved(uid: &Uid) -> RegisterList {
+        RegisterList::new(of_user(SAVED, uid), &CHOICE)
+    }
+
+    /// Everybody's saved messages that have ever had a reminder. A row's number changes with its reminder.
+    pub fn reminders() -> RegisterList {
+        RegisterList::new(SAVED.to_owned(), &REMIND[0])
+    }
+
+    /// Returns how all dummy users begin that hold a user's marks and preferences.
+    pub fn prefixes_of(uid: &Uid) -> [String; 4] {
+        [THREAD, READ_ALONE, SAVED, super::ROOM_FLAGS_PREFIX].map(|prefix| of_user(prefix, uid))
+    }
+
+    fn new(prefix: String, slot: &'static Origin) -> RegisterList {
+        RegisterList { prefix, slot }
+    }
+}
+
+impl ListedRow {
+    /// Returns `None` for the row of another user, whose id only begins like the one in the prefix.
+    pub fn key(&self) -> Option<MessageKey> {
+        (self.rest.len() == KEY_CHARS).then(|| MessageKey(self.rest.clone()))
+    }
+
+    pub fn user(&self) -> Option<Uid> {
+        Uid::parse(&self.rest).ok()
+    }
+
+    pub fn user_and_key(&self) -> Option<(Uid, MessageKey)> {
+        user_and_key(&self.rest)
+    }
+
+    pub fn time(&self) -> Ts {
+        time(self.number)
+    }
+
+    pub fn choice(&self) -> Stamped {
+        Stamped(self.number)
+    }
+}
+
+impl ThreadMarks {
+    pub fn holds(&self, reply: Ts) -> bool {
+        (self.held[0]..=self.held[1]).contains(&reply)
+    }
+
+    pub fn holds_any(&self) -> bool {
+        self.held[1] > self.read
+    }
+}
+
+impl Register<ThreadMarks> {
+    pub fn thread(uid: &Uid, room: RoomKey, thread: &MessageKey) -> Register<ThreadMarks> {
+        Register::new(dummy(THREAD, uid, thread), room, None)
+    }
+
+    /// Returns the user and the room, if the row says that somebody has read a thread, or has chosen about it.
+    pub fn thread_change_in(row: &SoftRow) -> Option<(Uid, &RoomKey)> {
+        user_in(row, THREAD, &[&CHOICE, &READ, &HELD[1]])
+            .or_else(|| user_in(row, READ_ALONE, &[&AT]))
+    }
+
+    /// Returns the rows that put the thread into the user's list.
+    pub fn listed_rows(&self, first: Ts, last: Ts) -> [SoftRow; 2] {
+        [
+            self.row_at(&AT, number(first)),
+            self.row_at(&ACTIVE, number(last)),
+        ]
+    }
+
+    pub fn choice_rows(&self, choice: Stamped) -> Vec<SoftRow> {
+        let follower = self.follower().filter(|_| choice.is_on());
+        let follower = follower
+            .map(|user| Register::<()>::new(user, self.room.clone(), None).row_at(&CHOICE, 1));
+        follower
+            .into_iter()
+            .chain([self.row_at(&CHOICE, choice.0)])
+            .collect()
+    }
+
+    /// Returns the dummy user under which the thread lists this follower.
+    pub fn follower(&self) -> Option<Uid> {
+        let (uid, key) = user_and_key(self.uid.as_str().strip_prefix(THREAD)?)?;
+        Uid::parse(&format!("{FOLLOWER}{}{uid}", key.0)).ok()
+    }
+
+    pub fn read_row(&self, up_to: Ts) -> SoftRow {
+        self.row_at(&READ, number(up_to))
+    }
+
+    /// Returns the rows that keep these replies unread, beside those that are held already.
+    pub fn held_rows(&self, stored: &ThreadMarks, first: Ts, last: Ts) -> Vec<SoftRow> {
+        let from = (!stored.holds_any()).then(|| self.row_at(&HELD[0], number(first)));
+        from.into_iter()
+            .chain([self.row_at(&HELD[1], number(last))])
+            .collect()
+    }
+}
+
+impl Register<SavedMarks> {
+    pub fn saved(uid: &Uid, room: RoomKey, message: &MessageKey) -> Register<SavedMarks> {
+        Register::new(dummy(SAVED, uid, message), room, None)
+    }
+
+    /// Returns the user, if the row changes somebody's saved messages.
+    pub fn saved_change_in(row: &SoftRow) -> Option<Uid> {
+        Some(user_in(row, SAVED, &[&CHOICE, &DONE])?.0)
+    }
+
+    /// Returns the rows that save the message or remove it. A reminder counts only with the choice that has set it.
+    pub fn choice_rows(&self, at: Ts, choice: Stamped, remind_at: Option<Ts>) -> Vec<SoftRow> {
+        let mut rows = vec![self.row_at(&AT, number(at)), self.row_at(&CHOICE, choice.0)];
+        if let Some(due) = remind_at {
+            let seconds = (due.0 / 1_000_000 - REMINDERS_BEGIN_S).max(0);
+            let halves = REMIND.iter().zip([seconds >> u16::BITS, seconds]);
+            rows.extend(
+                halves.map(|(slot, half)| self.row_at(slot, choice.with_value(half as u16).0)),
+            );
+        }
+        rows
+    }
+
+    pub fn reminded_row(&self, stored: &SavedMarks) -> SoftRow {
+        self.row_at(&DONE, stored.choice.0)
+    }
+}
+
+impl Register<PagedRounds> {
+    pub fn paged(target: &TargetId, room: RoomKey, message: &MessageKey) -> Register<PagedRounds> {
+        Register::new(dummy(PAGED, target, message), room, None)
+    }
+
+    pub fn rounds_row(&self, rounds: u32) -> SoftRow {
+        self.row_at(&DONE, rounds.into())
+    }
+}
+
+impl Register<FollowingSince> {
+    pub fn following_since() -> Register<FollowingSince> {
+        Register::new(
+            constant(Uid::parse("followedthreads")),
+            super::first_room(),
+            None,
+        )
+    }
+
+    pub fn since_row(&self, since: Ts) -> SoftRow {
+        self.row_at(&AT, TIME_MAX.saturating_sub(number(since)).max(1))
+    }
+}
+
+impl Register<ReadAlone> {
+    pub fn read_alone(uid: &Uid, room: RoomKey, message: &MessageKey) -> Register<ReadAlone> {
+        Register::new(dummy(READ_ALONE, uid, message), room, None)
+    }
+
+    pub fn alone_row(&self, at: Ts) -> SoftRow {
+        self.row_at(&AT, number(at))
+    }
+}
+
+impl Value for ReadAlone {
+    fn from_rows(_: &Register<ReadAlone>, rows: VersionVector) -> ReadAlone {
+        ReadAlone(!rows.is_empty())
+    }
+}
+
+impl Value for ThreadMarks {
+    fn from_rows(_: &Register<ThreadMarks>, rows: VersionVector) -> ThreadMarks {
+        ThreadMarks {
+            at: time(rows.get(&AT)),
+            choice: Stamped(rows.get(&CHOICE)),
+            read: time(rows.get(&READ)),
+            held: HELD.each_ref().map(|slot| time(rows.get(slot))),
+        }
+    }
+}
+
+impl Value for SavedMarks {
+    fn from_rows(_: &Register<SavedMarks>, rows: VersionVector) -> SavedMarks {
+        let choice = Stamped(rows.get(&CHOICE));
+        let halves = REMIND.each_ref().map(|slot| Stamped(rows.get(slot)));
+        let is_of_choice = halves
+            .iter()
+            .all(|half| half.changed_at() == choice.changed_at());
+        let [high, low] = halves.map(|half| i64::from(half.value()));
+        let is_reminded = rows.get(&DONE) >= choice.0;
+        let is_pending = choice.is_on() && is_of_choice && !is_reminded;
+        SavedMarks {
+            at: time(rows.get(&AT)),
+            choice,
+            is_reminded,
+            remind_at: is_pending
+                .then(|| Ts((REMINDERS_BEGIN_S + (high << u16::BITS | low)) * 1_000_000)),
+        }
+    }
+}
+
+impl Value for PagedRounds {
+    fn from_rows(_: &Register<PagedRounds>, rows: VersionVector) -> PagedRounds {
+        PagedRounds(rows.get(&DONE) as u32)
+    }
+}
+
+impl Value for FollowingSince {
+    fn from_rows(_: &Register<FollowingSince>, rows: VersionVector) -> FollowingSince {
+        let stored = Some(rows.get(&AT)).filter(|number| *number > 0);
+        FollowingSince(stored.map(|number| time(TIME_MAX.saturating_sub(number))))
+    }
+}
+
+fn user_in<'a>(row: &'a SoftRow, prefix: &str, slots: &[&Origin]) -> Option<(Uid, &'a RoomKey)> {
+    match row {
+        SoftRow::Read {
+            uid, room, origin, ..
+        } if slots.contains(&origin) => {
+            Some((user_and_key(uid.as_str().strip_prefix(prefix)?)?.0, room))
+        }
+        _ => None,
+    }
+}
+
+fn user_and_key(text: &str) -> Option<(Uid, MessageKey)> {
+    let (uid, key) = text.split_at_checked(text.len().checked_sub(KEY_CHARS)?)?;
+    Some((Uid::parse(uid).ok()?, MessageKey(key.to_owned())))
+}
+
+fn of_user(prefix: &str, uid: &Uid) -> String {
+    format!("{prefix}{:.USER_CHARS_MAX$}", uid.as_str())
+}
+
+fn dummy(prefix: &str, uid: &Uid, message: &MessageKey) -> Uid {
+    constant(Uid::parse(&(of_user(prefix, uid) + &message.0)))
+}
+
+/// Returns a dummy origin. No node's name contains a colon.
+fn slot(name: &str) -> Origin {
+    constant(Origin::parse(&format!("mark:{name}")))
+}
+
+fn number(ts: Ts) -> Seq {
+    ts.0.max(1).unsigned_abs()
+}
+
+fn time(number: Seq) -> Ts {
+    Ts(i64::try_from(number).unwrap_or(i64::MAX))
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    const NOON: Ts = Ts(1_800_000_000_000_000);
+
+    fn merged<V: Value>(register: &Register<V>, rows: &[SoftRow]) -> V {
+        let mut all = VersionVector::new();
+        for row in rows {
+            if let SoftRow::Read { origin, seq, .. } = row {
+                all.advance(origin, *seq);
+            }
+        }
+        V::from_rows(register, all)
+    }
+
+    #[test]
+    fn a_reminder_can_move_to_an_earlier_time_and_ends_when_it_is_sent_or_the_message_is_saved_again()
+     {
+        let (uid, id) = (
+            Uid::parse("uidann").unwrap(),
+            MessageId::parse("uidbob.1").unwrap(),
+        );
+        let register = Register::saved(&uid, super::super::first_room(), &MessageKey::of(&id));
+        let mut rows = Vec::new();
+        let mut save = |remind_at| {
+            let choice = merged(&register, &rows).choice.turned(NOON, true);
+            rows.extend(register.choice_rows(NOON, choice, remind_at));
+            (merged(&register, &rows), rows.clone())
+        };
+        for days in [400, 2] {
+            let due = Some(Ts(NOON.0 + days * 86_400_000_000));
+            let (marks, mut rows) = save(due);
+            assert_eq!(marks.remind_at, due);
+            rows.push(register.reminded_row(&marks));
+            assert_eq!(merged(&register, &rows).remind_at, None);
+        }
+        assert_eq!(save(None).0.remind_at, None);
+    }
+
+    #[test]
+    fn threads_are_followed_since_the_earliest_time_that_any_node_has_stored() {
+        let register = Register::following_since();
+        let rows = [NOON, Ts(NOON.0 - 5), Ts(NOON.0 + 5)].map(|since| register.since_row(since));
+        assert_eq!(merged(&register, &rows).0, Some(Ts(NOON.0 - 5)));
+    }
+}

@@ -1,0 +1,209 @@
+//! Urgent messages. Their five minutes are shortened.
+
+use serde_json::{Value, json};
+
+use super::cluster::wait_up;
+use super::service::Service;
+use super::{AT_ONCE, Scene, add_topic, guest, member, notify, same_device, start_node};
+use crate::cluster::wait_until;
+use crate::moderation::at_shell;
+use crate::people_support::accepted;
+use crate::programs::{Workspace, path_str};
+use crate::support::Client;
+use crate::text_mode::TextClient;
+use crate::web_support::request;
+
+async fn send_urgent(client: &mut Client, text: &str) -> Value {
+    let sent = client.say("ops", text).await;
+    client
+        .request(json!({"type": "urgent", "id": sent["id"]}))
+        .await
+}
+
+async fn states(client: &mut Client) -> Vec<Value> {
+    let list = accepted(client, json!({"type": "urgent_messages"})).await;
+    Vec::from_iter(
+        list["messages"]
+            .as_array()
+            .unwrap()
+            .iter()
+            .map(|it| it["state"].clone()),
+    )
+}
+
+/// Returns the text of the next push that has the highest priority.
+async fn next_page(service: &Service) -> String {
+    loop {
+        let push = service.take().await;
+        if push.query("priority").as_deref() == Some("5") {
+            return push.text;
+        }
+    }
+}
+
+#[tokio::test]
+async fn it_repeats_through_a_pause_and_the_death_of_its_node_until_somebody_named_acknowledges_it()
+{
+    let waits = "idle=0,active=0,settle=0,room=0,turn=500,retry=500,request=500,urgent=3000";
+    let (space, service) = (Workspace::new(), Service::start().await);
+    let first = start_node(&space, "n1", waits, &[]);
+    let second = start_node(&space, "n2", waits, &["--join", &first.peer_address()]);
+    wait_up(&[&first, &second]).await;
+    let (mut ann, mut bob) = (member(&first, "ann").await, member(&first, "bob").await);
+    add_topic(&mut ann, &service.url("ann")).await;
+    notify(
+        &mut ann,
+        json!({"pause": 60, "room": "ops", "level": "none"}),
+    )
+    .await;
+    let urgent = send_urgent(&mut bob, "@ann the shop is down").await;
+    first.kill();
+    for _ in 0..3 {
+        assert_eq!(next_page(&service).await, "@ann the shop is down");
+    }
+    let (mut ann, mut bob) = (
+        same_device(&second, &ann).await,
+        same_device(&second, &bob).await,
+    );
+    let tick = json!({"type": "react", "room": "ops", "id": urgent["messages"][0]["id"], "emoji": "✅", "on": true});
+    accepted(&mut bob, tick).await;
+    assert_eq!(states(&mut bob).await, ["open"]);
+    accepted(&mut ann, json!({"type": "acknowledge"})).await;
+    let is_taken = |it: &Value| it["messages"][0]["acknowledged_by"]["name"] == "ann";
+    bob.next_where("the room sees who took it", is_taken).await;
+}
+
+#[tokio::test]
+async fn the_room_is_told_if_nobody_answers_and_who_has_forbidden_it_sleeps_on() {
+    let mut scene = Scene::new(&format!("{AT_ONCE},urgent=200")).await;
+    accepted(
+        &mut scene.ann,
+        json!({"type": "preferences", "urgent_when_quiet": false}),
+    )
+    .await;
+    notify(&mut scene.ann, json!({"pause": 60})).await;
+    let urgent = send_urgent(&mut scene.bob, "@ann wake up").await;
+    let told = scene
+        .bob
+        .next_where("the chat's reply", |it| it["from"] == "alarms")
+        .await;
+    assert_eq!(told["reply_to"], urgent["messages"][0]["id"]);
+    assert_eq!(states(&mut scene.bob).await, ["unanswered"]);
+    assert!(!scene.service.has_connection());
+}
+
+#[tokio::test]
+async fn guests_messages_that_name_nobody_and_the_eleventh_in_an_hour_are_refused() {
+    let mut scene = Scene::new(AT_ONCE).await;
+    let mut gus = guest(&scene.node, "gus").await;
+    assert_eq!(
+        send_urgent(&mut gus, "@bob help").await["code"],
+        "forbidden"
+    );
+    assert_eq!(
+        send_urgent(&mut scene.ann, "@all @nobody help").await["code"],
+        "forbidden"
+    );
+    for number in 1..=11 {
+        let answer = send_urgent(&mut scene.ann, "@bob help").await;
+        assert_eq!(answer["type"] == "error", number == 11, "{answer}");
+    }
+}
+
+#[tokio::test]
+async fn a_script_pages_a_group_whose_member_acknowledges_by_telnet_but_not_after_its_makers_ban() {
+    let mut scene = Scene::new(AT_ONCE).await;
+    let mut carl = TextClient::connect(scene.node.address().parse().unwrap()).await;
+    carl.type_line("carl").await;
+    carl.type_line("/join ops").await;
+    carl.type_line("/group").await;
+    carl.read_until("-- there are no groups").await;
+    let data = scene.space.path("n1");
+    at_shell(
+        &data,
+        json!({"type": "set_group", "name": "oncall", "users": ["carl"]}),
+    )
+    .await;
+    let app = accepted(
+        &mut scene.bob,
+        json!({"type": "app", "name": "cron", "rooms": ["ops"]}),
+    )
+    .await;
+    let (token, node) = (scene.space.path("token"), scene.node.address());
+    std::fs::write(&token, app["token"].as_str().unwrap()).unwrap();
+    let send = [
+        "send",
+        "--urgent",
+        "--node",
+        &node,
+        "--token-file",
+        path_str(&token),
+        "--room",
+        "ops",
+        "@oncall disk",
+    ];
+    scene.space.run("chat", &send).assert_success();
+    carl.read_until("-- urgent, waiting for carl").await;
+    carl.type_line("/ack").await;
+    carl.read_until("-- urgent, acknowledged by carl").await;
+    at_shell(&data, json!({"type": "remove", "user": "bob"})).await;
+    scene
+        .space
+        .run("chat", &send)
+        .assert_error(1, &["sent, but not as urgent", "banned"]);
+}
+
+#[tokio::test]
+async fn a_critical_alert_is_urgent_until_it_resolves_and_so_is_a_body_with_mattermosts_priority() {
+    let mut scene = Scene::new(AT_ONCE).await;
+    let app = accepted(
+        &mut scene.bob,
+        json!({"type": "app", "name": "alerts", "rooms": ["ops"]}),
+    )
+    .await;
+    let bridge = scene.space.start(
+        "chat-web",
+        &["--listen", "127.0.0.1:0", "--node", &scene.node.address()],
+    );
+    let (web, token) = (
+        bridge.ready["web"].as_str().unwrap().parse().unwrap(),
+        app["token"].as_str().unwrap(),
+    );
+    let post = async |query: &str, body: Value| {
+        let path = format!("POST /hooks/{token}{query}");
+        wait_until("the bridge takes it", async || {
+            request(web, &path, &[], &body.to_string()).await.status == 200
+        })
+        .await;
+    };
+    let alert = |status: &str, severity: &str| {
+        let labels = json!({"alertname": "DiskFull", "severity": severity});
+        json!({"status": status, "groupKey": severity, "alerts": [{"status": status, "labels": labels, "startsAt": "2026-03-01T10:00:00Z"}]})
+    };
+    for severity in ["warning", "critical", "critical"] {
+        post("?urgent=ann", alert("firing", severity)).await;
+    }
+    assert!(
+        next_page(&scene.service)
+            .await
+            .contains("DiskFull (critical)")
+    );
+    assert_eq!(states(&mut scene.bob).await, ["open"]);
+    post("?urgent=ann", alert("resolved", "critical")).await;
+    assert_eq!(states(&mut scene.bob).await, ["resolved"]);
+
+    for text in ["@ann the shop is down", "for nobody"] {
+        post(
+            "",
+            json!({"text": text, "priority": {"priority": "urgent"}}),
+        )
+        .await;
+    }
+    assert_eq!(states(&mut scene.bob).await, ["resolved", "open"]);
+    scene
+        .bob
+        .next_where("the refusal", |it| {
+            it["text"].to_string().contains("is not urgent")
+        })
+        .await;
+}

@@ -1,0 +1,185 @@
+//! Followed threads, and reading a room in part.
+
+use serde_json::{Value, json};
+
+use super::{counts, entry, reply};
+use crate::cluster::{linked_pair, wait_until};
+use crate::people_support::{DAY_US, accepted, node_in_the_past};
+use crate::support::{Client, TestNode};
+
+async fn three_in_ops(node: &TestNode) -> [Client; 3] {
+    [
+        node.user_in("maya", "ops").await,
+        node.user_in("ben", "ops").await,
+        node.user_in("noor", "ops").await,
+    ]
+}
+
+async fn about(client: &mut Client, kind: &str, sent: &Value) -> Value {
+    accepted(
+        client,
+        json!({"type": kind, "room": "ops", "id": sent["id"]}),
+    )
+    .await
+}
+
+/// Returns the number of unread replies in each followed thread that has some.
+async fn unread_threads(client: &mut Client) -> Vec<Value> {
+    let list = accepted(client, json!({"type": "followed_threads", "unread": true})).await;
+    Vec::from_iter(
+        list["threads"]
+            .as_array()
+            .unwrap()
+            .iter()
+            .map(|it| it["unread"].clone()),
+    )
+}
+
+#[tokio::test]
+async fn whoever_asked_or_was_named_is_called_by_each_answer_at_any_node() {
+    let (one, two) = linked_pair().await;
+    let (mut maya, mut ben) = (
+        one.user_in("maya", "ops").await,
+        two.user_in("ben", "ops").await,
+    );
+    let (mut noor, mut ivo) = (
+        one.user_in("noor", "ops").await,
+        one.user_in("ivo", "ops").await,
+    );
+    entry(&mut maya, "ops").await;
+    let question = maya.say("ops", "Why does checkout fail?").await;
+    ben.next("new_message").await;
+    let mut last = question.clone();
+    for text in ["Looking", "@noor is it the pool?", "OK to go ahead?"] {
+        last = reply(&mut ben, "ops", text, &last).await;
+        let called = maya.next("thread_called").await;
+        assert_eq!(
+            (&called["thread"], &called["message"]["text"]),
+            (&question["id"], &json!(text))
+        );
+    }
+    assert_eq!(counts(&mut maya, "ops").await, (3, 3));
+    assert_eq!(counts(&mut noor, "ops").await, (4, 2));
+    assert_eq!(counts(&mut ivo, "ops").await, (4, 0));
+    assert_eq!(unread_threads(&mut maya).await, [3]);
+    let mentions = accepted(&mut maya, json!({"type": "mentions"})).await;
+    assert_eq!(mentions["unread"].as_array().unwrap().len(), 3);
+}
+
+#[tokio::test]
+async fn after_stopping_not_even_a_direct_answer_calls_until_one_is_named_again() {
+    let node = TestNode::start().await;
+    let [mut maya, mut ben, mut noor] = three_in_ops(&node).await;
+    let question = maya.say("ops", "Lunch?").await;
+    for (client, on) in [(&mut maya, false), (&mut noor, true)] {
+        let state = accepted(
+            client,
+            json!({"type": "follow_thread", "id": question["id"], "on": on}),
+        )
+        .await;
+        assert_eq!(state["following"], on);
+    }
+    reply(&mut ben, "ops", "pizza", &question).await;
+    noor.next("thread_called").await;
+    assert_eq!(counts(&mut maya, "ops").await, (1, 0));
+    let named = reply(&mut ben, "ops", "@maya?", &question).await;
+    reply(&mut ben, "ops", "or soup", &named).await;
+    assert_eq!(counts(&mut maya, "ops").await, (3, 2));
+}
+
+#[tokio::test]
+async fn a_folded_reply_stays_unread_in_its_thread_and_one_read_there_is_read_in_the_room() {
+    let node = TestNode::start().await;
+    let [mut maya, mut ben, _] = three_in_ops(&node).await;
+    let plan = maya.say("ops", "Release on Thursday?").await;
+    let objection = reply(&mut ben, "ops", "No, the demo is on that day", &plan).await;
+    let lunch = ben.say("ops", "lunch?").await;
+    accepted(
+        &mut maya,
+        json!({"type": "read_up_to", "room": "ops", "id": lunch["id"], "folded": true}),
+    )
+    .await;
+    assert_eq!(counts(&mut maya, "ops").await, (0, 0));
+    assert_eq!(unread_threads(&mut maya).await, [1]);
+
+    ben.say("ops", "anybody?").await;
+    let friday = reply(&mut ben, "ops", "Friday?", &objection).await;
+    assert_eq!(about(&mut maya, "read_thread", &friday).await["unread"], 0);
+    assert_eq!(counts(&mut maya, "ops").await, (1, 0));
+
+    let last = reply(&mut ben, "ops", "Friday it is", &friday).await;
+    about(&mut maya, "read_up_to", &last).await;
+    assert_eq!(about(&mut maya, "thread_state", &plan).await["unread"], 0);
+}
+
+#[tokio::test]
+async fn reading_goes_on_where_it_stopped_and_a_jump_reads_one_message() {
+    let node = TestNode::start().await;
+    let [mut maya, mut ben, _] = three_in_ops(&node).await;
+    let mut sent = Vec::new();
+    for text in ["1", "2", "3", "@maya 4", "5"] {
+        sent.push(ben.say("ops", text).await);
+    }
+    about(&mut maya, "read_message", &sent[3]).await;
+    assert_eq!(counts(&mut maya, "ops").await, (4, 0));
+    about(&mut maya, "read_up_to", &sent[1]).await;
+    assert_eq!(entry(&mut maya, "ops").await["first"]["id"], sent[2]["id"]);
+    about(&mut maya, "mark_unread", &sent[0]).await;
+    about(&mut maya, "read_up_to", &sent[0]).await;
+    assert_eq!(entry(&mut maya, "ops").await["first"]["id"], sent[1]["id"]);
+}
+
+#[tokio::test]
+async fn the_list_of_threads_has_pages_and_the_last_active_first() {
+    let node = TestNode::start().await;
+    let [mut maya, mut ben, _] = three_in_ops(&node).await;
+    entry(&mut maya, "ops").await;
+    for number in 0..60 {
+        let question = maya.say("ops", &format!("question {number}")).await;
+        reply(&mut ben, "ops", "yes", &question).await;
+        maya.next("thread_called").await;
+    }
+    let first = accepted(&mut maya, json!({"type": "followed_threads"})).await;
+    assert_eq!(first["threads"][0]["text"], "question 59");
+    let rest = accepted(
+        &mut maya,
+        json!({"type": "followed_threads", "before": first["next"]}),
+    )
+    .await;
+    assert_eq!(
+        (&rest["threads"][9]["text"], &rest["next"]),
+        (&json!("question 0"), &Value::Null)
+    );
+}
+
+#[tokio::test]
+async fn the_upgrade_makes_no_earlier_reply_a_call() {
+    let node = node_in_the_past(DAY_US).await;
+    let [mut maya, mut ben, _] = three_in_ops(&node).await;
+    let question = maya.say("ops", "Why?").await;
+    let first = reply(&mut ben, "ops", "Looking", &question).await;
+    let second = reply(&mut ben, "ops", "Found it", &first).await;
+    let TestNode { node, folder } = node;
+    let config = crate::support::config(&folder);
+    node.stop().await;
+    // Version 0.3.0 stores none of these rows.
+    let store = rusqlite::Connection::open(config.data.join("log.sqlite3")).unwrap();
+    store.execute("DELETE FROM soft_reads WHERE oid IN (SELECT oid FROM origins WHERE name GLOB 'mark:*')", []).unwrap();
+    drop(store);
+    let node = TestNode {
+        node: chat::node::Node::start(config).await.unwrap(),
+        folder,
+    };
+    for client in [&mut maya, &mut ben] {
+        let token = client.session["token"].clone();
+        *client = node.connect().await;
+        client.user_join(json!({"token": token})).await;
+        client.join("ops").await;
+    }
+    assert_eq!(counts(&mut maya, "ops").await, (2, 1));
+    reply(&mut ben, "ops", "Mended", &second).await;
+    wait_until("the new reply calls", async || {
+        counts(&mut maya, "ops").await == (3, 2)
+    })
+    .await;
+}
