@@ -55,7 +55,7 @@ const LAYERS: &[(&str, &str)] = &[
     ),
     (
         "tui::commands",
-        "support administration account_security messages people private_rooms retention rooms settings reading profile notifications calls later",
+        "support administration account_security people private_rooms retention rooms settings reading messages profile notifications calls later",
     ),
     (
         "tui::view",

@@ -3,6 +3,7 @@
 use chat_protocol::server::Message;
 use chat_protocol::{MessageId, text};
 
+use super::reading::picked;
 use super::support::reject;
 use crate::dialogs::message_list;
 use crate::files::attaching;
@@ -98,10 +99,15 @@ pub(super) fn react(state: &mut State, arguments: &str) -> Outcome {
     if arguments.is_empty() {
         return reject("with what? /react 👍, or by its name: /react tada");
     }
-    sending::check_none_pending(state)?;
-    let message = sending::newest_first(state)?
-        .find(|message| !message.deleted && !unsent::is_being_deleted(state, &message.id))
-        .ok_or("there is no message here")?;
+    let message = match picked(state)? {
+        Some(id) => state.room().and_then(|room| room.timeline.message(&id)),
+        None => {
+            sending::check_none_pending(state)?;
+            sending::newest_first(state)?
+                .find(|message| !message.deleted && !unsent::is_being_deleted(state, &message.id))
+        }
+    };
+    let message = message.ok_or("there is no message here")?;
     // Other clients may react with any text, not only with emoji. Accept such a text if the message already has it as a
     // reaction.
     let is_there = message.reactions.contains_key(arguments);

@@ -2,6 +2,7 @@
 
 use std::mem::take;
 
+use chat_protocol::requests::URGENT_SIGN;
 use chat_protocol::server::Message;
 use chat_protocol::{MessageId, Ts, Uid};
 use ratatui::layout::Rect;
@@ -289,7 +290,13 @@ impl<'a> TimelineView<'a> {
         if message.reactions.is_empty() {
             return;
         }
-        let each = message.reactions.iter().filter_map(|(emoji, names)| {
+        // The row below says more than the sign for older clients.
+        let is_urgent = self.state.urgent_message(&message.id).is_some();
+        let reactions = message
+            .reactions
+            .iter()
+            .filter(|(emoji, _)| !is_urgent || *emoji != URGENT_SIGN);
+        let each = reactions.filter_map(|(emoji, names)| {
             let names = names.iter().map(String::as_str);
             let names = names.filter(|name| !self.state.ignored.contains(name));
             let names: Vec<&str> = names.collect();

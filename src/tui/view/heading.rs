@@ -131,12 +131,13 @@ fn unread_rooms(state: &State, cells_max: usize) -> String {
     let mut unread = Vec::from_iter(unread);
     unread.sort_by_key(|(_, room)| room.personal_unread() == 0);
     let named = unread.into_iter().map(|(place, room)| {
-        format!(
-            "{} {} {}",
-            place + 1,
-            room.title(),
-            room_unread_label(room, true)
-        )
+        // Only the first nine rooms have a key.
+        let number = if place < 9 {
+            format!("{} ", place + 1)
+        } else {
+            String::new()
+        };
+        format!("{number}{} {}", room.title(), room_unread_label(room, true))
     });
     truncate(&named.collect::<Vec<_>>().join(", "), cells_max)
 }

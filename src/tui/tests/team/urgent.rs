@@ -26,6 +26,7 @@ fn send(alice: &mut Alice) {
 #[test]
 fn an_urgent_message_stays_in_sight_and_alerts_at_each_round_until_it_is_taken() {
     let mut alice = Alice::with_calls(vec![outage()]);
+    alice.hear(update(&outage(), 5, "reactions", json!({"🚨": ["bob"]})));
     for (round, bells) in [(0, 1), (0, 0), (1, 1)] {
         alice.hear(urgent("open", round));
         assert_eq!(alice.bells(), bells);
