@@ -123,7 +123,7 @@ test("users see each other's edits, reactions, replies, deletions and typing", a
   await article(ben, "better line").getByRole("button", { name: "❤️ 1" }).waitFor();
   await ann.getByRole("button", { name: "Reply" }).click();
   await say(ann, "well said");
-  await article(ben, "well said").getByRole("button", { name: /ben better line/ }).waitFor();
+  await article(ben, "well said").getByTitle("A reply to the message above").waitFor();
   await article(ben, "better line").first().hover();
   await ben.getByRole("button", { name: "Delete", exact: true }).click();
   await ben.getByRole("button", { name: "Delete for good" }).click();

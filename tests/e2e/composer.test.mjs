@@ -207,9 +207,9 @@ test("Enter on an on-screen keyboard begins a line, and buttons are large enough
   await bar.getByRole("button", { name: "Keep" }).waitFor();
   await within();
   assert.equal(await page.evaluate(() => document.documentElement.scrollWidth), 320);
-  // A physical keyboard sets `KeyboardEvent.code`. When `code` is set, Enter sends the message.
+  // On a phone, the page cannot tell a physical keyboard's Enter from an iPhone's Return.
   await box.fill("by a real keyboard");
-  await box.press("Enter");
+  await box.press("Control+Enter");
   await article(page, "by a real keyboard").waitFor();
   await page.context().close();
 });

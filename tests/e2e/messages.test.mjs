@@ -227,6 +227,6 @@ test("an open page updates its dates and times after midnight and time-zone chan
     datetime: element.dateTime,
     there: new Date(element.dateTime).toTimeString().slice(0, 5),
   }));
-  assert.equal(await time.innerText(), there, datetime);
+  assert.equal((await time.innerText()).split(", ").at(-1), there, datetime);
   await context.close();
 });

@@ -2,7 +2,7 @@
 // their rooms, and replaces a subscription that the browser has lost. It stores no messages.
 
 /** The build replaces this line: see `listFilesInWorker` in vite.config.ts. */
-const BUILD = {"hash":"b0000d9c21ca9091","script":"assets/index-DZw2s6Uv.js","assets":["assets/Dialogs-Cbrk8jZY.js","assets/EmojiPicker-KxjNiTuq.js","assets/ListPanels-BPfN1NjA.js","assets/SearchPanel-gEtOiP8k.js","assets/SetupSteps-CrGzc3r5.js","assets/ShortcutsHelp-DFvC1NRx.js","assets/Switcher-C1y4TwkZ.js","assets/codeHighlight-DIQW8qjk.js","assets/commandHelp-lFG8pr1u.js","assets/emoji-Dz9hbMI4.js","assets/index-DZw2s6Uv.js","assets/index-k_byPWZP.css","assets/qrCode-uTFMRd6U.js","assets/rolldown-runtime-XKyaHtl9.js"]};
+const BUILD = {"hash":"ebcadc965f7f83c2","script":"assets/index-d3gh8DIK.js","assets":["assets/Dialogs-7AIqahPy.js","assets/EmojiPicker-Cm9rtU2E.js","assets/ListPanels-CtVr2tgs.js","assets/SearchPanel-DHmzoZWt.js","assets/SetupSteps-B3FCzfC4.js","assets/ShortcutsHelp-B44wwbea.js","assets/Switcher-D7JuAW6z.js","assets/codeHighlight-DIQW8qjk.js","assets/commandHelp-lFG8pr1u.js","assets/emoji-02w4yroH.js","assets/index-C1_L5L5A.css","assets/index-d3gh8DIK.js","assets/qrCode-uTFMRd6U.js","assets/rolldown-runtime-XKyaHtl9.js"]};
 
 /** The page's address. A proxy may serve the chat below a path, beside other chats that share the browser's caches. */
 const PAGE = new URL("./", location.href);

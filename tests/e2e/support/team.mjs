@@ -68,6 +68,8 @@ export async function team_at_work(t) {
   await ivo.ask({ type: "join", room });
   await ivo.send("Shall we three write the report?", { room });
   await noor.send("Welcome back!", { room: "@maya" });
+  await maya.ask({ type: "save", id: runbook.id });
+  await lena.ask({ type: "urgent", id: (await lena.send("@ivo customers cannot pay")).id });
   for (const client of [maya, noor]) client.close();
   return { ...team, ivo, lena, question };
 }
@@ -112,7 +114,26 @@ export async function each_team_view(page, look) {
   await look("mentions");
   await close(mentions);
 
+  for (const [name, text] of [
+    ["Threads", "Which version"],
+    ["Saved", "The runbook"],
+  ]) {
+    await show_rooms(page);
+    await page.getByRole("button", { name }).click();
+    const panel = page.getByRole("complementary", { name });
+    await panel.getByText(text).waitFor();
+    await look(name.toLowerCase());
+    await close(panel);
+  }
+
   const dialog = page.getByRole("dialog");
+  for (const command of ["/whois lena", "/picture", "/group"]) {
+    await composer(page).fill(command);
+    await page.keyboard.press("Enter");
+    await dialog.waitFor();
+    await look(command.slice(1));
+    await close(dialog);
+  }
   for (const name of ["Settings", "New direct message", "Join or create a room"]) {
     await show_rooms(page);
     await page.getByRole("button", { name }).click();

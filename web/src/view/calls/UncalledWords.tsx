@@ -16,8 +16,12 @@ export function UncalledWords(props: { message: Message }): JSX.Element {
   return (
     <For each={words()}>
       {({ word, likely, text }) => (
-        <p role="alert" class="remote text-[13px] text-warn">
-          {sanitizeLine(text)}{" "}
+        <p
+          role="alert"
+          class="remote flex flex-wrap items-center gap-x-1 text-[13px] text-warn"
+          title="Only you see this"
+        >
+          {sanitizeLine(text)}
           {likely && (
             <button
               class="text-button font-semibold"

@@ -45,7 +45,7 @@ export function UrgentBar(): JSX.Element {
     state.calls.urgent.filter((message) => awaitsUser(state, message)).sort((a, b) => a.since - b.since),
   );
   const acknowledge = (id: string) => {
-    run(requestWithToast, { type: "acknowledge", id }, "Acknowledged.");
+    run(requestWithToast, { type: "acknowledge", id });
     if (waiting().length === 1) run((context) => context.addEffect({ type: "focus_composer" }));
   };
   return (

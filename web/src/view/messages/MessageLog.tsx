@@ -300,7 +300,8 @@ function Row(props: {
         <MessageRow
           room={props.room}
           message={message()}
-          previous={newDay() || firstUnread() ? undefined : previous()}
+          previous={previous()}
+          isBelowLine={newDay() || firstUnread()}
           active={props.isActive(item().id)}
           isTabStop={props.isStop(item().id)}
         />

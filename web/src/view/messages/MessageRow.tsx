@@ -29,6 +29,8 @@ interface MessageRowProps {
   room: Room;
   message: Message;
   previous: TimelineItem | undefined;
+  /** Whether a line, such as that of a new day, parts the message from `previous`. */
+  isBelowLine?: boolean;
   active: boolean;
   isTabStop: boolean;
 }
@@ -53,7 +55,9 @@ export function MessageRow(props: MessageRowProps): JSX.Element {
     (callsUser(state, message().text, replyTo()) ||
       (replyTo() !== null && state.calls.replies.includes(message().id)));
   const hasFiles = () => !message().deleted && message().text.includes("files/");
-  const grouped = createMemo(() => replyTo() === null && continuesGroup(props.previous, message()));
+  const grouped = createMemo(
+    () => replyTo() === null && !props.isBelowLine && continuesGroup(props.previous, message()),
+  );
   return (
     <article
       data-message-id={message().id}

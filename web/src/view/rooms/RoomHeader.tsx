@@ -49,7 +49,7 @@ export function RoomHeader(props: { room: Room }): JSX.Element {
           <span
             class={
               calls() > 0
-                ? "count absolute top-0 -right-1"
+                ? "count absolute top-0 right-0.5"
                 : "absolute top-1.5 right-1.5 size-2 rounded-full bg-accent"
             }
             aria-hidden="true"

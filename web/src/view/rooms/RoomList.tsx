@@ -79,7 +79,7 @@ export function RoomList(): JSX.Element {
     ),
   );
   return (
-    <div class="relative flex min-h-0 flex-1 flex-col">
+    <div class="relative mt-1 flex min-h-0 flex-1 flex-col border-t border-line">
       <EdgeButton rows={edges.above()} isAbove />
       <nav
         ref={nav}

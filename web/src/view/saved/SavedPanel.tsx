@@ -4,9 +4,9 @@ import { forgetMessage } from "../../machine/messages/saving";
 import { setOverlay } from "../../machine/panels/ui";
 import { openRoom } from "../../machine/rooms/rooms";
 import type { SavedMessage } from "../../protocol/generated";
-import { momentText } from "../../text/time";
 import { useChat } from "../context";
 import { useRequests } from "../parts/accountParts";
+import { formatMoment } from "../parts/displayTime";
 import { MessageCard } from "../parts/MessageCard";
 import { MessageCards, type CardPage } from "../parts/MessageCards";
 import { SidePanel } from "../parts/SidePanel";
@@ -46,9 +46,7 @@ export function SavedPanel(): JSX.Element {
                 class={`text-button ${entry.remind_at ? "font-semibold text-accent" : ""}`}
                 onClick={() => run(setOverlay, { kind: "remind", id: entry.id })}
               >
-                {entry.remind_at
-                  ? `Reminder: ${momentText(entry.remind_at / 1000, Date.now())}`
-                  : "Remind me…"}
+                {entry.remind_at ? `Reminder: ${formatMoment(entry.remind_at)}` : "Remind me…"}
               </button>
               <button
                 class="text-button"

@@ -15,6 +15,7 @@ import { formatMoment } from "../parts/displayTime";
 import { useChat } from "../context";
 import { Close, Magnifier } from "../parts/icons";
 import { toOneLine } from "../../text/oneLine";
+import { UrgentBar } from "../calls/urgent";
 
 export function SearchPanel(): JSX.Element {
   const { state, run } = useChat();
@@ -68,6 +69,9 @@ export function SearchPanel(): JSX.Element {
           <Close />
         </button>
       </div>
+      <Show when={state.isRoomCovered}>
+        <UrgentBar />
+      </Show>
       <form
         role="search"
         class="flex-none px-4 pb-3"

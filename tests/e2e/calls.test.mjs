@@ -1,0 +1,81 @@
+// Tests who is called in the page: followed threads, mentions that call nobody, groups and urgent messages.
+
+import assert from "node:assert/strict";
+import { test } from "node:test";
+
+import { say } from "./support/browser.mjs";
+import { account, in_settings } from "./support/page-checks.mjs";
+import { until } from "./support/programs.mjs";
+import { article, composer } from "./support/stack.mjs";
+import { empty_team, room_link } from "./support/team.mjs";
+
+const TIMEOUT = { timeout: 60_000 };
+
+test("a followed thread keeps its unread mark until it is opened, and can be left", TIMEOUT, async (t) => {
+  const team = await empty_team(t);
+  const [maya, ivo, lena] = [await team.member("maya"), await team.member("ivo"), await team.member("lena")];
+  const page = await team.sign_in("maya");
+  const question = await maya.send("Release on Thursday?");
+  const answer = await ivo.send("fine by me", { reply_to: question.id });
+  await article(page, "fine by me").getByTitle("A reply to the message above").waitFor();
+  assert.equal(await page.locator(".reply-quote").count(), 0);
+
+  await in_settings(page, () => page.getByLabel("Fold replies").check());
+  await lena.send("No, the demo is on that day", { reply_to: answer.id });
+  await lena.send("lunch?");
+  await until("the room is read", async () => (await maya.ask({ type: "unread", room: "lobby" })).rooms[0].count === 0);
+  await page.getByRole("button", { name: /2 replies \d new/ }).waitFor();
+  await page.getByRole("button", { name: "Threads 1 unread" }).click();
+  await page.getByRole("complementary", { name: "Threads" }).getByText("Release on Thursday?").click();
+  const thread = page.getByRole("complementary", { name: "Thread", exact: true });
+  await thread.getByText("the demo").waitFor();
+  await page.getByRole("button", { name: "Threads", exact: true }).waitFor();
+
+  await thread.getByRole("button", { name: "Unfollow" }).click();
+  await thread.getByRole("button", { name: "Follow", exact: true }).waitFor();
+  assert.equal((await maya.ask({ type: "thread_state", id: question.id })).following, false);
+});
+
+test("a mention of nobody is not marked, and a group from the dialog calls its people", TIMEOUT, async (t) => {
+  const team = await empty_team(t);
+  const [, noor] = [await team.member("maya"), await team.member("noor.haddad")];
+  team.people("owner", "maya");
+  const page = await team.sign_in("maya");
+  await say(page, "@noor please look");
+  const message = article(page, "please look");
+  await message.getByRole("alert").getByText("has called nobody").waitFor();
+  assert.equal(await message.locator(".bg-accent-soft").count(), 0);
+  await message.getByRole("button", { name: "Change to @noor.haddad" }).click();
+  await message.locator(".bg-accent-soft").waitFor();
+  assert.equal(await message.getByRole("alert").count(), 0);
+
+  await account(page, "Groups");
+  await page.getByRole("button", { name: "New group" }).click();
+  await page.getByLabel("Name", { exact: true }).fill("oncall");
+  await page.getByRole("option", { name: "noor.haddad" }).click();
+  await page.getByRole("button", { name: "Save", exact: true }).click();
+  await page.getByRole("button", { name: "Change @oncall" }).waitFor();
+  await page.keyboard.press("Escape");
+  await composer(page).pressSequentially("@onc");
+  await page.getByRole("option", { name: "oncall noor.haddad" }).click();
+  await page.keyboard.type("the shop is slow\n");
+  await article(page, "the shop is slow").locator(".bg-accent-soft").waitFor();
+  const mentions = async () => (await noor.ask({ type: "mentions" })).messages.map(({ text }) => text);
+  await until("noor is called", async () => (await mentions()).includes("@oncall the shop is slow"));
+});
+
+test("an urgent message waits in a bar in any room, and its room sees who took it", TIMEOUT, async (t) => {
+  const team = await empty_team(t);
+  for (const name of ["maya", "ivo"]) await team.member(name, "lobby", "dev");
+  const [maya, ivo] = [await team.sign_in("maya"), await team.sign_in("ivo")];
+  await room_link(ivo, "dev").click();
+  await say(maya, "/urgent it names nobody");
+  await maya.getByText("The message was sent, but is not urgent.").waitFor();
+
+  await say(maya, "/urgent @ivo the shop is down");
+  await article(maya, "the shop is down").getByText("waiting for ivo").waitFor();
+  const bar = ivo.getByRole("alert").filter({ hasText: "Urgent from maya in #lobby" });
+  await bar.getByRole("button", { name: "Acknowledge" }).click();
+  await bar.waitFor({ state: "detached" });
+  await article(maya, "the shop is down").getByText("ivo has acknowledged it").waitFor();
+});

@@ -1,0 +1,74 @@
+// Tests profile pictures, a person's card, and what Back and Return do on a phone.
+
+import assert from "node:assert/strict";
+import { readFileSync } from "node:fs";
+import { test } from "node:test";
+
+import { say } from "./support/browser.mjs";
+import { until } from "./support/programs.mjs";
+import { article, composer, has_focus } from "./support/stack.mjs";
+import { empty_team, room_link, show_rooms, TOUCH_PHONE } from "./support/team.mjs";
+
+const TIMEOUT = { timeout: 60_000 };
+
+test("a picture reaches the others, who fetch it once, and a click on the author shows the card", TIMEOUT, async (t) => {
+  const team = await empty_team(t);
+  const [lena] = [await team.member("lena"), await team.member("ivo")];
+  await lena.ask({ type: "profile", full_name: "Lena Berg", status: "on call" });
+  await lena.send("good morning");
+  const [own, other] = [await team.sign_in("lena"), await team.sign_in("ivo")];
+  await say(own, "/picture");
+  const choose = (buffer) => own.locator("dialog input[type=file]").setInputFiles({ name: "me.png", mimeType: "image/png", buffer });
+  await choose(Buffer.from("no picture"));
+  await own.getByText("cannot read this file").waitFor();
+  await choose(readFileSync(new URL("../../web/public/icons/icon-512.png", import.meta.url)));
+  await own.getByLabel("Zoom").press("ArrowRight");
+  await own.getByRole("button", { name: "Save", exact: true }).click();
+  const picture = article(other, "good morning").locator(".avatar img");
+  await until("the picture is shown", async () => (await picture.evaluate((image) => image.naturalWidth)) === 96);
+
+  const requests = [];
+  other.on("websocket", (socket) => socket.on("framesent", ({ payload }) => requests.push(payload)));
+  await other.reload();
+  await picture.click();
+  const card = other.getByRole("dialog", { name: "lena" });
+  await card.getByText("on call").waitFor();
+  await card.getByRole("button", { name: "Write a message" }).click();
+  await other.getByRole("heading", { name: "lena", level: 1 }).waitFor();
+  assert.deepEqual(requests.filter((frame) => frame.includes('"picture"')), []);
+
+  await article(own, "good morning").focus();
+  await own.keyboard.type("hi");
+  assert.ok(await has_focus(composer(own)));
+  assert.equal(await composer(own).inputValue(), "hi");
+});
+
+test("on a phone, Back closes what covers the room, and Return breaks the line", TIMEOUT, async (t) => {
+  const team = await empty_team(t);
+  const maya = await team.member("maya", "incident", "lobby");
+  await maya.send("looking", { reply_to: (await maya.send("Why does checkout fail?")).id });
+  const page = await team.sign_in("maya", TOUCH_PHONE, `${team.url}#lobby`);
+  await show_rooms(page);
+  await room_link(page, "incident").tap();
+  await page.waitForURL(/#incident$/);
+  const thread = page.getByRole("complementary", { name: "Thread" });
+  for (const [button, cover] of [
+    ["1 reply", thread],
+    ["Show rooms", room_link(page, "lobby")],
+  ]) {
+    await page.getByRole("button", { name: button }).tap();
+    await cover.waitFor();
+    await page.goBack();
+    await cover.waitFor({ state: "hidden" });
+    assert.match(page.url(), /#incident$/);
+  }
+
+  await composer(page).pressSequentially("one\ntwo");
+  assert.equal(await composer(page).inputValue(), "one\ntwo");
+
+  // A cover that the user has closed costs no further step back.
+  await page.getByRole("button", { name: "1 reply" }).tap();
+  await thread.getByRole("button", { name: "Close thread" }).tap();
+  await page.evaluate(() => history.back());
+  await page.getByRole("heading", { name: "lobby" }).waitFor();
+});

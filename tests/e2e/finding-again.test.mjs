@@ -1,0 +1,108 @@
+// Tests that people find things again in the page: where they stopped reading, old messages, saved ones, and their rooms.
+
+import assert from "node:assert/strict";
+import { test } from "node:test";
+
+import { room_is_open, say } from "./support/browser.mjs";
+import { room_menu } from "./support/page-checks.mjs";
+import { until } from "./support/programs.mjs";
+import { article, has_focus } from "./support/stack.mjs";
+import { empty_team, room_link } from "./support/team.mjs";
+
+const TIMEOUT = { timeout: 60_000 };
+
+async function from_menu(page, text, item) {
+  await page.getByRole("log").locator("article", { hasText: text }).hover();
+  await page.getByRole("button", { name: "More actions" }).click();
+  await page.getByRole("menuitem", { name: item }).click();
+}
+
+test("reading goes on where it stopped, a jump reads one message, and a mark outlasts a reload", TIMEOUT, async (t) => {
+  const team = await empty_team(t);
+  const [maya, ivo] = [await team.member("maya", "lobby", "dev"), await team.member("ivo", "dev")];
+  const page = await team.sign_in("maya");
+  for (let n = 0; n < 90; n++) await ivo.send(n === 88 ? "@maya item 88." : `item ${n}.`);
+  const counts = async () => (await maya.ask({ type: "unread", room: "dev" })).rooms[0];
+
+  await page.getByRole("button", { name: "Mentions and replies" }).click();
+  await page.getByRole("complementary", { name: "Mentions and replies" }).getByText("item 88.").click();
+  await until("the mention is read", async () => (await counts()).mentions === 0);
+  await page.getByRole("button", { name: "89 new messages" }).waitFor();
+
+  await page.getByRole("button", { name: "First new message" }).click();
+  await until("the first screen is read", async () => (await counts()).count < 89);
+  await room_link(page, "lobby").click();
+  const { count, first } = await counts();
+  assert.ok(count > 40, `${count} are unread`);
+  await room_link(page, `dev ${count} unread`).click();
+  await page.locator(`[data-new-line] + [data-message-id="${first.id}"]`).waitFor();
+
+  await page.getByRole("button", { name: /new messages$/ }).click();
+  await until("all is read", async () => (await counts()).count === 0);
+  await from_menu(page, "item 89.", "Mark as unread");
+  await page.getByRole("button", { name: "1 new message" }).waitFor();
+  await page.reload();
+  await page.getByRole("button", { name: "1 new message" }).waitFor();
+  assert.equal((await counts()).count, 1);
+});
+
+test("search finds a room that the user has left, and a saved message has its reminder", TIMEOUT, async (t) => {
+  const team = await empty_team(t);
+  const maya = await team.member("maya", "apollo", "lobby");
+  await maya.send("Migrations run at night: https://example.org/plan");
+  await maya.ask({ type: "leave", room: "apollo" });
+  const page = await team.sign_in("maya");
+  await say(page, "/search migration from:me has:link on:today");
+  await page.getByRole("button", { name: /maya in #apollo/ }).click();
+  await article(page, "Migrations run").waitFor();
+  await page.getByRole("button", { name: "Close search" }).click();
+
+  await from_menu(page, "Migrations run", "Remind me…");
+  await page.getByRole("button", { name: "In 2 hours" }).click();
+  await page.getByRole("button", { name: "Saved", exact: true }).click();
+  const saved = page.getByRole("complementary", { name: "Saved" });
+  await saved.getByRole("button", { name: /^Reminder: / }).waitFor();
+  await saved.getByRole("link", { name: "example.org/plan" }).waitFor();
+  await saved.getByRole("button", { name: "Remove" }).click();
+  await saved.getByText("Only you see this list.").waitFor();
+  await saved.getByRole("button", { name: "Notes to yourself" }).click();
+  await say(page, "buy milk");
+  await page.locator("article[data-status=sent]", { hasText: "buy milk" }).waitFor();
+  assert.equal((await maya.ask({ type: "history", room: "@maya" })).messages.length, 1);
+});
+
+test("among 40 rooms a call is never out of sight, and favourites and muting follow the user", TIMEOUT, async (t) => {
+  const team = await empty_team(t);
+  const rooms = Array.from({ length: 40 }, (_, n) => `room-${n + 10}`);
+  const [maya, lena] = [await team.member("maya", "lobby", ...rooms), await team.member("lena", "room-30")];
+  const page = await team.sign_in("maya");
+  const listed = () => page.getByRole("navigation", { name: "Rooms" }).getByRole("link").count();
+  await room_link(page, "room-49").waitFor();
+  await lena.send("can you call me?", { room: "@maya" });
+  await page.getByRole("button", { name: "Unread below: @lena" }).click();
+  assert.ok(await has_focus(room_link(page, "lena")));
+  await page.keyboard.press("ArrowUp");
+  await page.keyboard.press("Enter");
+  await page.getByRole("heading", { name: "room-49" }).waitFor();
+  await room_menu(page, "Add to favourites");
+  await page.getByRole("heading", { name: "Favourites" }).waitFor();
+
+  await page.getByRole("button", { name: "Rooms", exact: true }).click();
+  await lena.send("@maya look");
+  await room_link(page, "room-30").waitFor();
+  assert.equal(await listed(), 3);
+
+  // An earlier version of the page has muted a room in this browser.
+  await page.addInitScript(() => {
+    localStorage.setItem("chat.muted", '["room-11"]');
+    localStorage.removeItem("chat.moved");
+  });
+  await page.reload();
+  await room_is_open(page);
+  await until("the node has the muted room", async () => (await maya.ask({ type: "preferences" })).muted.join() === "room-11");
+  const other = await team.sign_in("maya");
+  await other.getByRole("heading", { name: "Favourites" }).waitFor();
+  await other.getByRole("button", { name: "Unread only" }).click();
+  await room_link(other, "room-49").waitFor({ state: "detached" });
+  await room_link(other, "room-30").waitFor();
+});
