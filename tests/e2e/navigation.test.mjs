@@ -141,13 +141,13 @@ test("text typed while the room switcher loads goes to the switcher, and not to 
   await page.context().close();
 });
 
-/** Answers the page's `search` requests with `answer`; all other frames go to the real web bridge. */
+/** Answers the page's `find` requests with `answer`; all other frames go to the real web bridge. */
 async function with_search(page, answer) {
   await page.routeWebSocket(/\/ws$/, (socket) => {
     const server = socket.connectToServer();
     socket.onMessage((message) => {
       const frame = JSON.parse(message);
-      if (frame.type === "search") socket.send(JSON.stringify({ re: frame.re, ...answer(frame) }));
+      if (frame.type === "find") socket.send(JSON.stringify({ re: frame.re, ...answer(frame) }));
       else server.send(message);
     });
     server.onMessage((message) => socket.send(message));
@@ -168,11 +168,12 @@ test("search lists results newest first and opens the selected message", async (
     if (frame.query.includes('"')) return { type: "error", code: "bad_frame", message: "the quote is not closed" };
     const older = hits.filter(({ frame: { ts } }) => ts < (frame.before ?? Infinity));
     return {
-      type: "results",
+      type: "found",
       messages: older.slice(0, frame.limit).map(({ frame: { id, ts, origin, seq, nonce }, i }) => ({
         ...{ room: "archive", id, ts, origin, seq, nonce, from: "fox", uid: "fox", text: `disk ${i} is full` },
       })),
       more: older.length > frame.limit,
+      indexed: true,
     };
   });
   await page.getByRole("status", { name: "Connection" }).and(page.locator('[data-state="online"]')).waitFor();
