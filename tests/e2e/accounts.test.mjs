@@ -532,7 +532,7 @@ test("an owner removes somebody, lets them in again, and appoints an administrat
     await row.getByRole("button", { name: /^More for / }).click();
     return page.getByRole("menuitem").allTextContents();
   };
-  for (const page of [member, guest]) assert.deepEqual(await open_menu(page), ["Ignore paula"]);
+  for (const page of [member, guest]) assert.deepEqual(await open_menu(page), ["Show profile", "Ignore paula"]);
   // In the people panel, a person's menu opens at once, and the items that only owners see are added a moment later.
   // The arrow keys must still work after that.
   await owner.keyboard.press("Escape");
@@ -542,7 +542,7 @@ test("an owner removes somebody, lets them in again, and appoints an administrat
   await row.getByRole("button", { name: /^More for / }).focus();
   await owner.keyboard.press("Enter");
   await owner.getByRole("menuitem", { name: "Make member again" }).waitFor();
-  for (const key of ["ArrowDown", "ArrowDown", "ArrowDown", "Enter"]) await owner.keyboard.press(key);
+  for (const key of ["ArrowDown", "ArrowDown", "ArrowDown", "ArrowDown", "Enter"]) await owner.keyboard.press(key);
   await dialog.getByText("quentin is no longer an administrator").waitFor();
   assert.deepEqual(seen, []);
 });

@@ -45,7 +45,7 @@ test("in a muted room only mentions count as unread, even after a reload", async
   const story = await on.writer("olin", "busy");
   const page = await join_as(on.browser, `${on.url}#busy`, "pim");
   await page.getByRole("button", { name: "More for this room" }).click();
-  await page.keyboard.press("Enter");
+  for (const key of ["ArrowDown", "Enter"]) await page.keyboard.press(key);
   await page.getByText("Only mentions count in busy now.").waitFor();
   await page.reload();
   await room_is_open(page);
