@@ -346,6 +346,6 @@ fn list_reads_all_pages_without_counts() {
 fn a_search_says_when_the_index_is_incomplete() {
     let mut client = TestClient::in_ops("");
     client.write("PRIVMSG *chat :search tea");
-    client.answer(json!({"type": "results", "messages": [], "more": false, "indexed": false}));
+    client.answer(json!({"type": "found", "messages": [], "more": false, "indexed": false}));
     assert!(client.output().contains("does not cover all messages yet"));
 }

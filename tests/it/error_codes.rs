@@ -86,6 +86,8 @@ async fn missing_rooms_and_rooms_not_joined_cause_different_errors() {
         "join",
         "remove_room",
         "search",
+        "find",
+        "preferences",
         "create",
         "member",
         "access",

@@ -51,12 +51,13 @@ impl TextClient {
     }
 
     /// Returns the next line, or `None` once the connection has closed. Asserts that the line ends with CR LF, as
-    /// telnet requires.
+    /// telnet requires, and has no control character but the bell at its start.
     async fn next_line(&mut self) -> Option<String> {
         let line = self.line_with_end().await?;
         let text = line
             .strip_suffix("\r\n")
             .unwrap_or_else(|| panic!("{line:?}"));
+        let text = text.strip_prefix('\x07').unwrap_or(text);
         assert!(!text.chars().any(char::is_control), "{line:?}");
         Some(text.to_owned())
     }

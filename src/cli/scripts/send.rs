@@ -25,7 +25,7 @@ const SEND_TIMEOUT: Duration = Duration::from_secs(30);
 pub(crate) async fn run(args: &Send, options: &SendFiles) -> Result<(), ExitError> {
     let files = upload::open_all(args, options)?;
     let mut texts = match files.is_empty() || args.text.is_some() {
-        true => messages(&read_markdown(args)?),
+        true => messages(&read_markdown(args, options.urgent)?),
         false => Vec::new(),
     };
     if texts.is_empty() && files.is_empty() {
@@ -99,7 +99,7 @@ async fn make_urgent(script: &mut ScriptClient, id: MessageId) -> Result<(), Exi
 
 /// Returns the Markdown to send. By default, text that the user typed is taken as Markdown, and piped input is
 /// converted so that it looks as in a terminal.
-fn read_markdown(args: &Send) -> Result<String, ExitError> {
+fn read_markdown(args: &Send, is_urgent: bool) -> Result<String, ExitError> {
     let from_input = args.text.as_deref().is_none_or(|text| text == "-");
     let by_hand = from_input && std::io::stdin().is_terminal();
     if by_hand {
@@ -114,7 +114,18 @@ fn read_markdown(args: &Send) -> Result<String, ExitError> {
     } else {
         !args.plain
     };
-    Ok(as_markdown(&text, is_markdown))
+    // Within a block of code, the names would call nobody.
+    Ok(
+        match text
+            .split_once('\n')
+            .filter(|_| is_urgent && !is_markdown && text.starts_with('@'))
+        {
+            Some((names, rest)) => {
+                format!("{}\n{}", as_markdown(names, true), as_markdown(rest, false))
+            }
+            None => as_markdown(&text, is_markdown),
+        },
+    )
 }
 
 /// Converts a text that is not Markdown so that it looks as in a terminal.

@@ -24,6 +24,7 @@ const GROUPS: &[(&str, &[(&str, &str)])] = &[
     ("People and access", &[
         ("people", "List members, guests and apps"),
         ("owner", "Make a person an owner, or print the owner's link"),
+        ("group", "List or set the groups such as @oncall"),
         ("team", "Set the team's name, rooms and invitation link"),
         ("invite", "Make an invitation to the chat"),
         ("codes", "List or revoke invitations and sign-in codes"),

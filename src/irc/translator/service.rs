@@ -284,3 +284,29 @@ pub(super) fn next_word(text: &str) -> (&str, &str) {
     let (word, rest) = text.trim().split_once(' ').unwrap_or((text.trim(), ""));
     (word, rest.trim_start())
 }
+
+#[cfg(test)]
+mod tests {
+    use std::collections::BTreeSet;
+
+    use serde_json::Value;
+
+    use super::*;
+
+    #[test]
+    fn the_commands_are_those_of_the_shared_cases() {
+        let cases: Value =
+            serde_json::from_str(include_str!("../../../tests/cases/commands.json")).unwrap();
+        let all = cases["commands"].as_array().unwrap().iter();
+        let of_irc = all.filter(|it| it["in"].as_array().unwrap().contains(&"irc".into()));
+        let listed = BTreeSet::from_iter(
+            of_irc
+                .map(|it| it["names"][0].as_str().unwrap())
+                .chain(["rename"]),
+        );
+        assert_eq!(
+            BTreeSet::from_iter(COMMANDS.iter().map(|row| next_word(row.0).0)),
+            listed
+        );
+    }
+}

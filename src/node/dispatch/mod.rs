@@ -50,7 +50,7 @@ pub(crate) use incoming::{
 pub(super) use login::sign_in;
 pub(crate) use node_status::pong_frame;
 pub(super) use rooms::{leave_room, resume};
-pub(super) use unread::{count_calls, is_read_apart, reply_effect};
+pub(super) use unread::{ReplyEffect, count_calls, is_read_apart, reply_effect};
 
 use super::online::people::RoomView;
 use super::session::{Answer, Handling, NodeSession, User};

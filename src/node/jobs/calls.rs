@@ -146,11 +146,23 @@ async fn call_followers(
                 .any(|open| open == name),
             RoomKey::Direct(..) => true,
         };
-        if is_in_room && shared.watchers.contains(uid) && shared.may_see(room, uid) {
-            let (thread, mut message) = (effect.thread.clone(), Box::new(reply.clone()));
-            shared.view(room, uid).apply_to(&mut message);
+        if !shared.watchers.contains(uid) || !shared.may_see(room, uid) {
+            continue;
+        }
+        let (thread, mut message) = (effect.thread.clone(), Box::new(reply.clone()));
+        shared.view(room, uid).apply_to(&mut message);
+        if is_in_room {
             shared.tell_watchers([uid], ExtensionBody::ThreadCalled { thread, message });
             shared.show_unread_changed(uid, Some(room));
+        } else if effect.called_outside.contains(uid) {
+            shared.tell_watchers([uid], ExtensionBody::ThreadsChanged {});
+            // One that names the user comes as any other mention does.
+            if !shared
+                .people_named_in(reply.text.as_deref().unwrap_or_default(), reply.ts)
+                .contains(uid)
+            {
+                shared.tell_watchers([uid], ExtensionBody::Mentioned { message });
+            }
         }
     }
     // Their clients have counted a reply to their own message as a call.

@@ -39,7 +39,7 @@ pub enum Reason {
     /// It counts only at the level `all`.
     Written,
     Mention,
-    /// A name with `@`, which counts outside the user's rooms too.
+    /// A name or a group with `@`, or a thread that the user follows: these count outside the user's rooms too.
     SignedName,
 }
 

@@ -24,11 +24,14 @@ impl Shared {
             .collect()
     }
 
+    /// A group wins against somebody who has taken its name, who could otherwise acknowledge its urgent messages.
     fn people_named(&self, word: &str, ts: Ts) -> Vec<Uid> {
         let mut named = self
             .accounts
             .look(|it| it.groups.members_at(word, ts).to_vec());
-        named.extend(self.user_named(word));
+        if named.is_empty() {
+            named.extend(self.user_named(word));
+        }
         named
     }
 
@@ -59,7 +62,6 @@ impl Shared {
                     .people_named(word, ts)
                     .iter()
                     .any(|uid| self.can_be_called(uid, room))
-                || self.is_keyword(word)
         };
         let mut mentions = signed_mentions(text);
         mentions.sort();
@@ -75,16 +77,6 @@ impl Shared {
             Some(self.explain_uncalled(word.trim_end_matches(['.', '-', '_']), room, ts))
         });
         explained.take(UNCALLED_MAX).collect()
-    }
-
-    fn is_keyword(&self, word: &str) -> bool {
-        let folded = fold_name(word);
-        self.accounts.look(|accounts| {
-            let mut keywords = accounts
-                .all_settings()
-                .flat_map(|(_, it)| it.words.iter().flatten());
-            keywords.any(|keyword| fold_name(keyword.trim_start_matches('@')) == folded)
-        })
     }
 
     fn explain_uncalled(&self, word: &str, room: &RoomKey, ts: Ts) -> UncalledWord {

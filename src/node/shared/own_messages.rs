@@ -49,6 +49,15 @@ impl Shared {
         .await
     }
 
+    pub(crate) async fn has_replied(&self, to: &MessageId, topic: &str) -> Result<bool, Refusal> {
+        let id = MessageId::new(&ALARMS_APP, &nonce_of(&format!("{to} {topic}"))?);
+        Ok(self
+            .store
+            .read(move |reader| reader.message(&id))
+            .await?
+            .is_some())
+    }
+
     /// Returns a link to a message, for the text of another.
     pub(crate) fn link_to(&self, id: &MessageId) -> String {
         message_link::link_to(self.public_url().as_ref(), id)

@@ -20,7 +20,7 @@ pub(crate) struct UrgentState {
     pub message: Message,
     pub state: Urgency,
     pub round: u32,
-    acknowledged_by: Option<Uid>,
+    pub acknowledged_by: Option<Uid>,
 }
 
 impl Shared {

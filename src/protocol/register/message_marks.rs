@@ -96,6 +96,11 @@ impl RegisterList {
         RegisterList::new(of_user(THREAD, uid), &ACTIVE)
     }
 
+    /// A user's threads that have held replies, and those that the user has read. Each row has the last such time.
+    pub fn held_and_read(uid: &Uid) -> [RegisterList; 2] {
+        [&HELD[1], &*READ].map(|slot| RegisterList::new(of_user(THREAD, uid), slot))
+    }
+
     /// The users who have ever chosen to follow a thread.
     pub fn followers(thread: &MessageKey) -> RegisterList {
         RegisterList::new(format!("{FOLLOWER}{}", thread.0), &CHOICE)
@@ -198,12 +203,12 @@ impl Register<ThreadMarks> {
         self.row_at(&READ, number(up_to))
     }
 
-    /// Returns the rows that keep these replies unread, beside those that are held already.
-    pub fn held_rows(&self, stored: &ThreadMarks, first: Ts, last: Ts) -> Vec<SoftRow> {
-        let from = (!stored.holds_any()).then(|| self.row_at(&HELD[0], number(first)));
-        from.into_iter()
-            .chain([self.row_at(&HELD[1], number(last))])
-            .collect()
+    /// Returns the rows that keep these replies unread, and all between them.
+    pub fn held_rows(&self, first: Ts, last: Ts) -> [SoftRow; 2] {
+        [
+            self.row_at(&HELD[0], number(first)),
+            self.row_at(&HELD[1], number(last)),
+        ]
     }
 }
 

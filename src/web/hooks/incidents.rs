@@ -53,6 +53,13 @@ impl Incident<'_> {
     fn leading_alert(&self) -> Option<&Alert> {
         let (memory, report) = (self.hook.memory, &self.report);
         let firing = || report.newest_first().filter(|alert| alert.is_firing());
+        // A group pages once, however many alerts join it, for as long as its first critical one fires.
+        if let Some(critical) = firing()
+            .filter(|alert| alert.is_critical() && !self.hook.paged.is_empty())
+            .last()
+        {
+            return Some(critical);
+        }
         // An older alert is news too if it has been silenced or inhibited so far.
         let unseen = firing().find(|alert| !memory.was_shown(&self.key(alert)));
         let listed = unseen.or_else(|| firing().next());

@@ -228,18 +228,20 @@ impl Scene {
         let mut caller = connect(self.address(), json!({"name": name})).await;
         let to_ann = json!({"type": "send", "room": "@ann", "text": "are you there?"});
         caller.request(to_ann).await;
-        let mut topics = Vec::new();
+        let mut is_notified = false;
         for _ in 0..2 {
             caller.say("@olga", "is ann there?").await;
             loop {
                 let push = service.take().await;
-                topics.push(push.topic().to_owned());
+                // While her target still worked, the chat itself has told her of the second factor.
+                let is_by_chat = push.query("title").as_deref() == Some("alarms");
+                is_notified |= push.topic() == "ann" && !is_by_chat;
                 if push.topic() == "olga" {
                     break;
                 }
             }
         }
-        topics.iter().any(|topic| topic == "ann")
+        is_notified
     }
 
     async fn works(&mut self, row: &str) -> bool {

@@ -90,6 +90,17 @@ async fn the_room_is_told_if_nobody_answers_and_who_has_forbidden_it_sleeps_on()
     assert_eq!(told["reply_to"], urgent["messages"][0]["id"]);
     assert_eq!(states(&mut scene.bob).await, ["unanswered"]);
     assert!(!scene.service.has_connection());
+    accepted(
+        &mut scene.ann,
+        json!({"type": "acknowledge", "id": told["reply_to"]}),
+    )
+    .await;
+    scene
+        .bob
+        .next_where("the correction", |it| {
+            it["text"].to_string().contains("after all")
+        })
+        .await;
 }
 
 #[tokio::test]
@@ -142,7 +153,11 @@ async fn a_script_pages_a_group_whose_member_acknowledges_by_telnet_but_not_afte
         "ops",
         "@oncall disk",
     ];
-    scene.space.run("chat", &send).assert_success();
+    let output = "@oncall disk full\n/dev/sda1  98%\n/dev/sdb1  12%\n";
+    scene
+        .space
+        .run_with("chat", &send[..send.len() - 1], output)
+        .assert_success();
     carl.read_until("-- urgent, waiting for carl").await;
     carl.type_line("/ack").await;
     carl.read_until("-- urgent, acknowledged by carl").await;
@@ -183,6 +198,12 @@ async fn a_critical_alert_is_urgent_until_it_resolves_and_so_is_a_body_with_matt
     for severity in ["warning", "critical", "critical"] {
         post("?urgent=ann", alert("firing", severity)).await;
     }
+    let mut spread = alert("firing", "critical");
+    for severity in ["critical", "warning"] {
+        let later = json!({"status": "firing", "labels": {"host": "b", "severity": severity}, "startsAt": "2026-03-01T10:05:00Z"});
+        spread["alerts"].as_array_mut().unwrap().push(later);
+    }
+    post("?urgent=ann", spread).await;
     assert!(
         next_page(&scene.service)
             .await

@@ -183,3 +183,22 @@ async fn the_upgrade_makes_no_earlier_reply_a_call() {
     })
     .await;
 }
+
+#[tokio::test]
+async fn somebody_who_is_named_from_outside_the_room_is_called_by_the_replies_until_they_dismiss_it()
+ {
+    let node = TestNode::start().await;
+    let [mut maya, mut ben, _] = three_in_ops(&node).await;
+    let mut cyd = node.user_in("cyd", "lobby").await;
+    entry(&mut cyd, "ops").await;
+    let question = maya.say("ops", "@cyd is it the pool?").await;
+    let answer = reply(&mut ben, "ops", "I think so", &question).await;
+    ben.say("ops", "lunch?").await;
+    cyd.next_where("the reply", |it| it["message"]["id"] == answer["id"])
+        .await;
+    assert_eq!(counts(&mut cyd, "ops").await, (2, 2));
+    assert_eq!(unread_threads(&mut cyd).await, [1]);
+    accepted(&mut cyd, json!({"type": "mark_read", "room": "ops"})).await;
+    reply(&mut ben, "ops", "Yes, it is", &answer).await;
+    assert_eq!(counts(&mut cyd, "ops").await, (0, 0));
+}

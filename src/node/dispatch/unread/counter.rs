@@ -1,7 +1,7 @@
 //! Counts a user's unread messages and mentions in a room.
 //!
 //! A message is unread if the read marker does not cover it and the user was a member when it was written, or if the user
-//! has marked it as unread. One that was read alone or in its thread is not. Outside of a membership, only a name with `@` counts. The user's own messages never count,
+//! has marked it as unread. One that was read alone or in its thread is not. Outside of a membership, only a name with `@` and a followed thread count. The user's own messages never count,
 //! nor do those that are deleted, imported or from ignored people.
 
 use std::cell::{OnceCell, RefCell};
@@ -10,7 +10,7 @@ use std::ops::{ControlFlow, Range};
 use std::rc::Rc;
 
 use chat_protocol::limits::UNREAD_MAX;
-use chat_protocol::register::{Register, RegisterList, Switch, UnreadMarks};
+use chat_protocol::register::{ListedRow, Register, RegisterList, Switch, UnreadMarks};
 use chat_protocol::requests::{FirstUnread, Membership};
 use chat_protocol::{
     FIRST_ROOM, MessageId, Origin, OriginExt, RoomKey, RoomName, RoomNameExt, Seq, Ts, Uid,
@@ -49,6 +49,7 @@ pub(super) struct Cache {
     threads: RefCell<HashMap<MessageId, Rc<UserThread>>>,
     read_alone: OnceCell<HashSet<(RoomKey, Ts)>>,
     following_since: OnceCell<Ts>,
+    listed_threads: OnceCell<Vec<ListedRow>>,
 }
 
 pub(in crate::dispatch) struct Counted {
@@ -67,7 +68,7 @@ pub(super) struct ReadState {
     /// From this time on all messages count; [`NEVER`] if the user is no member.
     pub member_since: Ts,
     /// Before this time, no mention from outside of the membership counts.
-    outside_since: Ts,
+    pub outside_since: Ts,
     pub marker: VersionVector,
     pub marks: UnreadMarks,
     last: Ts,
@@ -80,6 +81,15 @@ impl ReadState {
         ts >= self.member_since.min(self.outside_since)
             && !origin.is_of_import()
             && !logs.is_read(&self.marker, origin, seq)
+    }
+
+    /// Returns from when on the user must have taken part in a thread, for a reply of this time to call them.
+    pub fn follows_from(&self, reply: Ts) -> Ts {
+        if reply < self.member_since {
+            self.marks.dismissed
+        } else {
+            Ts(0)
+        }
     }
 
     pub fn is_marked(&self, ts: Ts) -> bool {
@@ -123,6 +133,11 @@ impl Counter<'_> {
             .look(|accounts| names.extend(accounts.rooms.rooms_of(uid).cloned()));
         let mut rooms: BTreeSet<RoomKey> = names.into_iter().map(RoomKey::Room).collect();
         rooms.extend(reader.visited_rooms(uid)?);
+        let active = self
+            .listed_threads()?
+            .iter()
+            .filter(|row| row.time() >= mentioned_since);
+        rooms.extend(active.map(|row| row.room.clone()));
         rooms.extend(reader.rooms_that_mention(&self.filter.signed_words(), mentioned_since)?);
         let mut found = Vec::new();
         for room in rooms {
@@ -291,6 +306,14 @@ impl Counter<'_> {
         self.cache.threads.borrow().len()
     }
 
+    pub(super) fn listed_threads(&self) -> Result<&[ListedRow], StoreError> {
+        if let Some(listed) = self.cache.listed_threads.get() {
+            return Ok(listed);
+        }
+        let listed = self.reader.list(&RegisterList::threads(self.uid))?;
+        Ok(self.cache.listed_threads.get_or_init(|| listed))
+    }
+
     pub(super) fn following_since(&self) -> Result<Ts, StoreError> {
         match self.cache.following_since.get() {
             Some(since) => Ok(*since),
@@ -354,18 +377,22 @@ impl Counter<'_> {
             return Ok(true);
         }
         let calls = self.filter.calls_in(message.text, message.ts);
-        if message.ts < state.member_since {
-            return Ok(calls.signed_name);
-        }
-        if calls.word || calls.room || (calls.here && state.marks.was_here_at(message.ts)) {
+        let is_member = message.ts >= state.member_since;
+        let is_of_room =
+            calls.word || calls.room || (calls.here && state.marks.was_here_at(message.ts));
+        if calls.signed_name || (is_member && is_of_room) {
             return Ok(true);
         }
         let own = match message.reply_to.is_some() && message.ts >= self.following_since()? {
             true => self.thread_of(state, message)?,
             false => None,
         };
-        let follows = own.and_then(|own| own.follows_at(message.ts));
-        Ok(follows.unwrap_or_else(|| self.filter.is_replied_to(message)))
+        Ok(
+            match own.filter(|own| own.follows_at(message.ts).is_some()) {
+                Some(own) => own.follows_anew(state.follows_from(message.ts), message.ts),
+                None => is_member && self.filter.is_replied_to(message),
+            },
+        )
     }
 
     /// Returns the time of the first message that the marker does not cover, and that from which on all may be unread.
@@ -408,7 +435,10 @@ impl Counter<'_> {
         // Before the membership and beyond the limit, the mention index finds the calls with `@`.
         let before = uncovered.max(state.outside_since)..from;
         if state.counts_mentions && !before.is_empty() {
-            self.add_mentions(state, before, &self.filter.signed_words(), counted)?;
+            self.add_mentions(state, before.clone(), &self.filter.signed_words(), counted)?;
+            self.scan_followed(state, before, |message| {
+                self.add_call(state, message, counted)
+            })?;
         }
         if state.counts_mentions && end != NEVER {
             self.add_mentions(state, end..NEVER, &self.filter.calling_words(), counted)?;
@@ -423,16 +453,23 @@ impl Counter<'_> {
         words: &[String],
         counted: &mut Counted,
     ) -> Result<(), StoreError> {
-        let add = |message: &ScannedMessage<'_>| {
-            let is_news = self.filter.accepts(message) && self.is_unread(state, message)?;
-            match is_news && self.calls(state, message)? {
-                true => counted.add(message, true),
-                false => Ok(()),
-            }
-        };
+        let add = |message: &ScannedMessage<'_>| self.add_call(state, message, counted);
         self.reader
             .scan_mentions(&state.room, time, words, add)
             .map(drop)
+    }
+
+    fn add_call(
+        &self,
+        state: &ReadState,
+        message: &ScannedMessage<'_>,
+        counted: &mut Counted,
+    ) -> Result<(), StoreError> {
+        let is_news = self.filter.accepts(message) && self.is_unread(state, message)?;
+        match is_news && self.calls(state, message)? {
+            true => counted.add(message, true),
+            false => Ok(()),
+        }
     }
 }
 

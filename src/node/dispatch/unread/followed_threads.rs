@@ -2,19 +2,20 @@
 
 use std::cmp::Reverse;
 use std::collections::HashMap;
+use std::ops::{ControlFlow, Range};
 use std::rc::Rc;
 
 use chat_markup::excerpt;
-use chat_protocol::register::{Register, RegisterList};
+use chat_protocol::register::{MessageKey, Register, RegisterList};
 use chat_protocol::requests::{ExtensionBody, ThreadState};
-use chat_protocol::{MessageId, RoomKey, Ts};
+use chat_protocol::{MessageId, RoomKey, Seq, Ts};
 
 use super::counter::{NEVER, ReadState};
 use super::following::UserThread;
 use super::{Counter, MessageFilter, with_counter};
 use crate::dispatch::message_links::readable_message;
 use crate::dispatch::{RequestContext, RequestError};
-use crate::store::{SoftRow, StoreError, ThreadMessage};
+use crate::store::{ScannedMessage, SoftRow, StoreError, ThreadMessage};
 
 /// Threads on a page.
 const PAGE_THREADS: usize = 50;
@@ -110,9 +111,27 @@ impl Counter<'_> {
         may_be_unread: bool,
         mut visit: impl FnMut(&UserThread, &ReadState, Ts) -> Result<bool, StoreError>,
     ) -> Result<(), StoreError> {
-        let mut listed = self.reader.list(&RegisterList::threads(self.uid))?;
-        listed.retain(|row| row.time() < before);
+        let mut listed = Vec::from_iter(
+            self.listed_threads()?
+                .iter()
+                .filter(|row| row.time() < before),
+        );
         listed.sort_by_key(|row| Reverse(row.number));
+        let [held, read] = RegisterList::held_and_read(self.uid);
+        let mut held: HashMap<String, Seq> = self
+            .reader
+            .list(&held)?
+            .into_iter()
+            .map(|it| (it.rest, it.number))
+            .collect();
+        for read in self.reader.list(&read)? {
+            if held
+                .get(&read.rest)
+                .is_some_and(|held| *held <= read.number)
+            {
+                held.remove(&read.rest);
+            }
+        }
         let mut rooms: HashMap<RoomKey, Option<(ReadState, Ts)>> = HashMap::new();
         for row in listed {
             if !rooms.contains_key(&row.room) {
@@ -121,20 +140,65 @@ impl Counter<'_> {
             let (Some((state, uncovered)), Some(key)) = (&rooms[&row.room], row.key()) else {
                 continue;
             };
-            let marks =
-                self.reader
-                    .register(&Register::thread(self.uid, row.room.clone(), &key))?;
-            if may_be_unread && row.time() < *uncovered && !marks.holds_any() {
+            if may_be_unread && row.time() < *uncovered && !held.contains_key(&row.rest) {
                 continue;
             }
-            let root = self.reader.message_with_key(&row.room, marks.at, &key)?;
-            if let Some(own) = root
-                .map(|root| self.thread(&row.room, &root))
-                .transpose()?
-                .flatten()
+            if let Some(own) = self.thread_with_key(&row.room, &key)?
                 && !visit(&own, state, row.time())?
             {
                 break;
+            }
+        }
+        Ok(())
+    }
+
+    fn thread_with_key(
+        &self,
+        room: &RoomKey,
+        key: &MessageKey,
+    ) -> Result<Option<Rc<UserThread>>, StoreError> {
+        let at = self
+            .reader
+            .register(&Register::thread(self.uid, room.clone(), key))?
+            .at;
+        let root = self.reader.message_with_key(room, at, key)?;
+        Ok(root
+            .map(|root| self.thread(room, &root))
+            .transpose()?
+            .flatten())
+    }
+
+    /// Passes the replies of this time in the user's threads of a room to `visit`, except those that name the user,
+    /// which the mention index finds.
+    pub(super) fn scan_followed(
+        &self,
+        state: &ReadState,
+        time: Range<Ts>,
+        mut visit: impl FnMut(&ScannedMessage<'_>) -> Result<(), StoreError>,
+    ) -> Result<(), StoreError> {
+        let listed = self.listed_threads()?.iter();
+        for key in listed
+            .filter(|row| row.room == state.room && row.time() >= time.start)
+            .filter_map(|row| row.key())
+        {
+            let Some(own) = self.thread_with_key(&state.room, &key)? else {
+                continue;
+            };
+            for reply in own
+                .thread
+                .replies
+                .iter()
+                .filter(|reply| time.contains(&reply.ts))
+            {
+                self.reader
+                    .scan_forward(&state.room, reply.ts..Ts(reply.ts.0 + 1), |message| {
+                        if message.seq == reply.seq
+                            && !self.filter.calls_in(message.text, message.ts).signed_name
+                        {
+                            visit(message)?;
+                        }
+                        Ok(ControlFlow::Continue(()))
+                    })?;
             }
         }
         Ok(())
@@ -146,8 +210,9 @@ impl Counter<'_> {
             return Ok(None);
         }
         let state = self.read_state(room, room.clone())?;
-        let from = self.unread_from(&state)?.1;
-        Ok((state.member_since != NEVER).then_some((state, from)))
+        let (uncovered, from) = self.unread_from(&state)?;
+        let from = from.min(uncovered.max(state.outside_since));
+        Ok(Some((state, from)))
     }
 
     /// Returns the replies that have called the user, and that the user has read neither in the thread nor in the room.
@@ -156,10 +221,10 @@ impl Counter<'_> {
         own: &'t UserThread,
         state: &ReadState,
     ) -> Result<Vec<&'t ThreadMessage>, StoreError> {
-        let (since, mut unread) = (self.following_since()?.max(state.member_since), Vec::new());
+        let (since, mut unread) = (self.following_since()?, Vec::new());
         for reply in &own.thread.replies {
             let is_call = reply.ts >= since
-                && own.follows_at(reply.ts) == Some(true)
+                && own.follows_anew(state.follows_from(reply.ts), reply.ts)
                 && self
                     .filter
                     .accepts_author(reply.id.uid().as_str(), &reply.from);
@@ -210,7 +275,7 @@ impl Counter<'_> {
             let mut unread = self.unread_replies(own, state)?;
             unread.retain(|reply| reply.ts <= up_to);
             if let (Some(first), Some(last)) = (unread.first(), unread.last()) {
-                rows.extend(own.register.held_rows(&own.marks, first.ts, last.ts));
+                rows.extend(own.register.held_rows(first.ts, last.ts));
                 rows.extend(own.listed_rows());
             }
         }

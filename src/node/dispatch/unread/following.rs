@@ -37,6 +37,8 @@ pub(crate) struct ReplyEffect {
     pub thread: MessageId,
     /// They may read the reply, but need not be members of its room.
     pub called: Vec<Uid>,
+    /// Those among them whom it calls even if they are no members.
+    pub called_outside: Vec<Uid>,
     /// They have stopped following, so the reply does not call them even if it answers them.
     pub stopped: Vec<Uid>,
     /// These put the thread on top of its followers' lists.
@@ -118,6 +120,12 @@ impl UserThread {
         self.changes[..known].last().map(|(_, follows)| *follows)
     }
 
+    /// Returns whether the user follows at `ts`, by something that has happened since they left or dismissed the room.
+    pub(super) fn follows_anew(&self, dismissed: Ts, ts: Ts) -> bool {
+        let last = self.changes.iter().rfind(|(at, _)| *at <= ts);
+        last.is_some_and(|(at, follows)| *follows && *at >= dismissed)
+    }
+
     pub(super) fn listed_rows(&self) -> [SoftRow; 2] {
         self.register
             .listed_rows(self.thread.first.ts, self.thread.last())
@@ -154,6 +162,7 @@ pub(crate) fn reply_effect(
     let mut effect = ReplyEffect {
         thread: thread.first.id.clone(),
         called: Vec::new(),
+        called_outside: Vec::new(),
         stopped: Vec::new(),
         rows: vec![Register::following_since().since_row(since)],
     };
@@ -166,6 +175,12 @@ pub(crate) fn reply_effect(
                 effect.rows.extend(own.listed_rows());
                 let is_heard =
                     reply.is_some_and(|it| filter.accepts_author(id.uid().as_str(), &it.from));
+                let dismissed = reader
+                    .register(&Register::unread_marks(&uid, room.clone()))?
+                    .dismissed;
+                effect
+                    .called_outside
+                    .extend((is_heard && own.follows_anew(dismissed, ts)).then(|| uid.clone()));
                 effect.called.extend(is_heard.then_some(uid));
             }
             Some(false) => effect.stopped.push(uid),

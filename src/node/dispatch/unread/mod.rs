@@ -23,7 +23,7 @@ use self::counter::Cache;
 pub(super) use self::counter::Counter;
 pub(super) use self::filter::{MessageFilter, check_ignored, check_keywords};
 pub(super) use self::followed_threads::{ThreadAction, change_thread, followed_threads};
-pub(crate) use self::following::reply_effect;
+pub(crate) use self::following::{ReplyEffect, reply_effect};
 pub(super) use self::marks::{clear_mark, mark_read, mark_unread, read_message, read_up_to};
 pub(super) use self::mentions::mentions;
 use super::pages::{self, Page};

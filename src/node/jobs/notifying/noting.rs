@@ -10,7 +10,7 @@ use chat_protocol::{
     Body, BodyErasure, Event, MessageId, RoomKey, RoomNameExt, Tombstone, Ts, Uid,
 };
 
-use crate::dispatch::reply_effect;
+use crate::dispatch::{ReplyEffect, reply_effect};
 use crate::notify::{Audience, MAIL_FRESH_US, Note, QueueKey, Reason, Recipient, Schedule};
 use crate::shared::Shared;
 
@@ -73,13 +73,20 @@ impl Noting {
             self.shared.people_named_in(text, event.ts),
             Reason::SignedName,
         );
-        if let Some(answered) = reply_to {
+        if let Some(answered) = reply_to.as_ref().map(|id| audience.author_of(id)) {
+            let effect = self.effect_of_reply(event).await;
+            let has_stopped = effect
+                .as_ref()
+                .is_some_and(|it| it.stopped.contains(&answered));
             call(
                 &mut called,
-                self.called_by_reply(event, audience.author_of(answered))
-                    .await,
+                (!has_stopped).then_some(answered),
                 Reason::Mention,
             );
+            if let Some(effect) = effect {
+                call(&mut called, effect.called, Reason::Mention);
+                call(&mut called, effect.called_outside, Reason::SignedName);
+            }
         }
         if text.contains('@') && Calls::of(text, &[], &[]).room && self.may_call_everybody(event) {
             call(&mut called, audience.users().cloned(), Reason::Mention);
@@ -108,23 +115,17 @@ impl Noting {
         }
     }
 
-    /// Returns the followers of the reply's thread, and the author whom it answers unless they have stopped following.
-    async fn called_by_reply(&self, event: &Event, answered: Uid) -> Vec<Uid> {
+    async fn effect_of_reply(&self, event: &Event) -> Option<ReplyEffect> {
         let (node, room, ts) = (Arc::clone(&self.shared), event.room.clone(), event.ts);
         let id = MessageId::new(&event.uid, &event.nonce);
         let effect = self
             .shared
             .store
             .read(move |reader| reply_effect(&node, reader, &room, &id, ts));
-        match effect.await {
-            Ok(Some(effect)) if effect.stopped.contains(&answered) => effect.called,
-            Ok(Some(effect)) => [effect.called, vec![answered]].concat(),
-            Ok(None) => vec![answered],
-            Err(error) => {
-                tracing::warn!(%error, "cannot notify the followers of a thread");
-                vec![answered]
-            }
-        }
+        effect
+            .await
+            .inspect_err(|error| tracing::warn!(%error, "cannot notify the followers of a thread"))
+            .ok()?
     }
 
     async fn present_text(&self, event: &Event) -> Option<String> {

@@ -21,12 +21,16 @@ use crate::store::{Reader, StoreError};
 
 const LOOK_INTERVAL: Duration = Duration::from_millis(500);
 
+/// The topic of the reply which says that nobody has acknowledged a message.
+const UNANSWERED: &str = "unanswered";
+
 #[derive(Default)]
 struct Paging {
     revision: Option<u64>,
-    /// The urgent messages whose rounds were not over at the last look.
+    /// The urgent messages of the last day that are not `over`.
     watched: Vec<Urgent>,
     over: HashSet<MessageId>,
+    reported: HashSet<MessageId>,
     /// What the watchers were last told of each.
     told: HashMap<MessageId, (Urgency, u32)>,
     /// No target is tried again before its time here.
@@ -37,13 +41,26 @@ struct Paging {
 pub(super) async fn run(shared: &Arc<Shared>) {
     shared.accounts.current().await;
     let waits = shared.notifier.options().waits;
-    // The acknowledgements from while this node was down have to arrive first.
-    let (mut paging, settled) = (Paging::default(), Instant::now() + waits.settle);
-    let start = shared.now();
+    let (mut paging, mut linked, mut last_look) = (Paging::default(), 0, shared.now());
+    // After a start, a pause or a link's return, the acknowledgements from meanwhile have to arrive first.
+    let mut back_at = last_look;
     loop {
         sleep(LOOK_INTERVAL.min(waits.urgent / 4)).await;
-        let since = if Instant::now() < settled {
-            start
+        let (now, settle_us) = (shared.now(), waits.settle.as_micros() as i64);
+        let up = shared
+            .replicator()
+            .nodes()
+            .iter()
+            .filter(|node| node.up)
+            .count();
+        let has_paused = now.0 - std::mem::replace(&mut last_look, now).0 > settle_us;
+        // A link that comes and goes must not stop the rounds for good.
+        let is_calm = now.0 - back_at.0 > 2 * settle_us;
+        if (std::mem::replace(&mut linked, up) < up || has_paused) && is_calm {
+            back_at = now;
+        }
+        let since = if now.0 - back_at.0 < settle_us {
+            back_at
         } else {
             Ts(0)
         };
@@ -59,8 +76,10 @@ impl Paging {
         let revision = Some(shared.accounts.facts_revision());
         if std::mem::replace(&mut self.revision, revision) != revision {
             self.watched = shared.recent_urgent();
-            self.over
-                .retain(|id| self.watched.iter().any(|it| it.id == *id));
+            let recent: HashSet<&MessageId> = self.watched.iter().map(|it| &it.id).collect();
+            self.over.retain(|id| recent.contains(id));
+            self.reported.retain(|id| recent.contains(id));
+            self.told.retain(|id, _| recent.contains(id));
         }
         self.watched.retain(|it| !self.over.contains(&it.id));
         self.tried.retain(|_, next| *next > Instant::now());
@@ -72,20 +91,41 @@ impl Paging {
             .await?;
         for it in states {
             self.tell_watchers(shared, &it);
-            let (turn, id) = (shared.own_turn(), &it.urgent.id);
+            let turn = shared.own_turn();
             if it.urgent.since < since {
                 continue;
             }
             if it.state == Urgency::Open {
                 self.page(shared, &it).await?;
             } else if turn.has_come(end_of_rounds(it.urgent.since, turn.waits), shared.now()) {
-                if it.state == Urgency::Unanswered {
-                    report_unanswered(shared, &it).await?;
-                }
-                self.told.remove(id);
-                self.over.insert(id.clone());
+                self.close(shared, &it).await?;
             }
         }
+        Ok(())
+    }
+
+    /// An unanswered message stays watched, because an acknowledgement may come late, or from a node that was cut off.
+    async fn close(&mut self, shared: &Shared, it: &UrgentState) -> Result<(), Refusal> {
+        let id = &it.urgent.id;
+        if it.state == Urgency::Unanswered {
+            if !self.reported.contains(id) {
+                report_unanswered(shared, it).await?;
+                self.reported.insert(id.clone());
+            }
+            return Ok(());
+        }
+        if let Some(uid) = &it.acknowledged_by
+            && shared.has_replied(id, UNANSWERED).await?
+        {
+            let text = format!(
+                "`{}` has acknowledged it after all.",
+                shared.named_user(uid).name
+            );
+            shared
+                .reply_once(&it.urgent.room, id, "acknowledged", &text)
+                .await?;
+        }
+        self.over.insert(id.clone());
         Ok(())
     }
 
@@ -201,7 +241,7 @@ async fn report_unanswered(shared: &Shared, it: &UrgentState) -> Result<(), Refu
     match room {
         RoomKey::Room(name) if !name.is_of_conversation() => {
             let text = "Nobody has acknowledged this urgent message within an hour.";
-            shared.reply_once(room, id, "unanswered", text).await
+            shared.reply_once(room, id, UNANSWERED, text).await
         }
         _ => {
             let text = format!(

@@ -4,6 +4,7 @@
 use std::collections::HashMap;
 use std::sync::Arc;
 
+use super::noting::is_open;
 use chat_protocol::register::{ListedRow, Register, RegisterList};
 use chat_protocol::{Refusal, Seq, Ts};
 use tokio::time::sleep;
@@ -66,7 +67,18 @@ async fn remind_if_due(shared: &Shared, row: &ListedRow) -> Result<Ts, Refusal> 
         return Ok(due);
     }
     if !shared.accounts.look(|it| it.is_banned(&uid)) {
+        // Push services may read these messages, so a private room is not named. No text is copied, as it may be deleted.
         let text = match id {
+            Some(id) if is_open(shared, &row.room) => {
+                let (author, room) = (
+                    shared.named_user(&id.uid()).name,
+                    shared.room_label(&row.room, &uid),
+                );
+                format!(
+                    "Reminder of the message of `{author}` in `{room}`: {}",
+                    shared.link_to(&id)
+                )
+            }
             Some(id) => format!(
                 "Reminder of a message that you have saved: {}",
                 shared.link_to(&id)

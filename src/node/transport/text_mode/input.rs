@@ -373,3 +373,27 @@ fn room_or_current(mode: &TextMode, name: &str) -> Result<RoomRef, InputError> {
         name => RoomRef::parse(name.strip_prefix('#').unwrap_or(name))?,
     })
 }
+
+#[cfg(test)]
+mod tests {
+    use std::collections::BTreeSet;
+
+    use serde_json::Value;
+
+    use super::*;
+
+    #[test]
+    fn the_help_has_the_commands_of_the_shared_cases() {
+        let cases: Value =
+            serde_json::from_str(include_str!("../../../../tests/cases/commands.json")).unwrap();
+        let all = cases["commands"].as_array().unwrap().iter();
+        let of_telnet = all.filter(|it| it["in"].as_array().unwrap().contains(&"telnet".into()));
+        let words = COMMANDS
+            .iter()
+            .flat_map(|(typed, does)| typed.split([' ', ',']).chain(does.split(' ')));
+        assert_eq!(
+            BTreeSet::from_iter(words.filter_map(|word| word.strip_prefix('/'))),
+            BTreeSet::from_iter(of_telnet.map(|it| it["names"][0].as_str().unwrap()))
+        );
+    }
+}
