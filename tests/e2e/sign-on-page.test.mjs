@@ -65,7 +65,7 @@ test("alice of the staff follows a link to a message, signs on below a path and 
   assert.doesNotMatch(chat.command("signon"), /bob/);
 });
 
-test("a new member takes the proposal for her full name, and lands in the owner's rooms, but only once", async (t) => {
+test("a new member takes the proposal for her full name, and lands in the owner's rooms, also on her next device", async (t) => {
   const { chat } = await chat_with_provider(t, { 1: staff("nh1042") });
   chat.command("team", "rooms", "general", "ops");
   const page = await open(t, chat.url);
@@ -81,9 +81,8 @@ test("a new member takes the proposal for her full name, and lands in the owner'
 
   const phone = await open(t, chat.url);
   await sign_on(phone, "1");
-  await room_is_open(phone);
-  await say_and_wait(phone, "from my phone");
-  await phone.getByRole("heading", { name: "lobby", level: 1 }).waitFor();
+  await phone.getByRole("heading", { name: "general", level: 1 }).waitFor();
+  await article(phone, "hello").waitFor();
 });
 
 test("a member opens #terminal, links her account by its password, and gets a code for the terminal", async (t) => {

@@ -4,10 +4,11 @@ use std::io::IsTerminal;
 use std::time::Duration;
 
 use chat_client::ClientEvent;
+use chat_markup::signed_mentions;
 use chat_protocol::accounts::AccountAnswer;
 use chat_protocol::outgoing_text::{messages, verbatim};
 use chat_protocol::printed::printed;
-use chat_protocol::requests::{AnyFrame, ExtensionRequest};
+use chat_protocol::requests::{AnyFrame, ExtensionBody, ExtensionRequest};
 use chat_protocol::{ClientFrame, MessageId, Nonce, RoomRef, ServerFrame, Text, account_text};
 use tokio::time::{Instant, timeout, timeout_at};
 
@@ -21,6 +22,8 @@ const PROGRAM: &str = "chat send";
 
 /// The program gives up if no node has stored the message within this time, which includes any failover to other nodes.
 const SEND_TIMEOUT: Duration = Duration::from_secs(30);
+
+const UNCALLED_TIMEOUT: Duration = Duration::from_secs(2);
 
 pub(crate) async fn run(args: &Send, options: &SendFiles) -> Result<(), ExitError> {
     let files = upload::open_all(args, options)?;
@@ -62,8 +65,9 @@ pub(crate) async fn deliver(
         script.client.join(room.clone(), Some(1)).map_err(failure)?;
     }
     let mut course = SendProgress::default();
-    let (count, mut first) = (texts.len(), None);
+    let (count, mut first, mut mentioning) = (texts.len(), None, Vec::new());
     for (number, text) in (1..).zip(texts) {
+        let has_mentions = !signed_mentions(text.as_str()).is_empty();
         let send = ClientFrame::Send {
             room: room.clone(),
             text,
@@ -75,15 +79,35 @@ pub(crate) async fn deliver(
         let stored = wait_until_stored(&mut script, &nonce, &mut course);
         let in_time = timeout_at(Instant::now() + SEND_TIMEOUT, stored).await;
         let id = in_time.map_err(|_| timeout_error(&course))??;
+        if has_mentions {
+            mentioning.push(id.clone());
+        }
         first = first.or(Some(id));
     }
     if is_new {
         script.report_new_room(room).await;
     }
-    if let Some(id) = first.filter(|_| is_urgent) {
-        make_urgent(&mut script, id).await?;
-    }
+    let urgency = match first.filter(|_| is_urgent) {
+        Some(id) => make_urgent(&mut script, id).await,
+        None => Ok(()),
+    };
+    // The messages are stored, so a node that is too old or too slow for this question is no failure.
+    let _ = timeout(UNCALLED_TIMEOUT, report_uncalled(&mut script, mentioning)).await;
     script.client.close().await;
+    urgency
+}
+
+async fn report_uncalled(script: &mut ScriptClient, ids: Vec<MessageId>) -> Result<(), ExitError> {
+    for id in ids {
+        let answer = script.ask_any(ExtensionRequest::Uncalled { id }.into());
+        if let AnyFrame::Extension(frame) = answer.await?
+            && let ExtensionBody::Uncalled { words, .. } = frame.body
+        {
+            for word in words {
+                print_notice(PROGRAM, &word.text);
+            }
+        }
+    }
     Ok(())
 }
 

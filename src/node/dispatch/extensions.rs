@@ -11,7 +11,7 @@ use chat_protocol::{ErrorCode, Re, Refusal, UserName};
 
 use super::accounts::second_factor::{self, FactorRequest};
 use super::accounts::ways_in;
-use super::calls::{groups, urgent};
+use super::calls::{groups, uncalled, urgent};
 use super::team::preferences::{self, PreferenceChange};
 use super::team::{conversations, directory, receipts, room_members, saved, settings, targets};
 use super::unread::{self, MessageFilter, ThreadAction};
@@ -103,6 +103,7 @@ async fn answer_about_attention(
             unread::read_up_to(context, &room, id, folded == Some(true)).await
         }
         R::ReadMessage { id } => unread::read_message(context, id).await,
+        R::Uncalled { id } => uncalled::words(context, id).await,
         R::Urgent { id, on } => urgent::change(context, id, on != Some(false)).await,
         R::UrgentMessages {} => urgent::list(context).await,
         R::Acknowledge { id } => urgent::acknowledge(context, id).await,

@@ -112,7 +112,11 @@ impl Shared {
         let similarity = |name: &str, full_name: &str| {
             let (name, full_name) = (fold_name(name), fold_name(full_name));
             let mut parts = name.split(['.', '-', '_']).chain(full_name.split(' '));
-            let similarity = strsim::jaro_winkler(&name, &word);
+            let mut similarity = strsim::jaro_winkler(&name, &word);
+            // In a short name, one typo costs too much by that measure.
+            if word.chars().count() > 2 && strsim::osa_distance(&name, &word) == 1 {
+                similarity = similarity.max(SIMILARITY_MIN);
+            }
             similarity + f64::from(parts.any(|part| part == word))
         };
         let mut similar: Vec<(f64, String, Option<Uid>)> = self.accounts.look(|accounts| {

@@ -172,7 +172,7 @@ pub enum ExtensionBody {
     ThreadsChanged {},
     /// Answers `groups` and `set_group`, and follows each change.
     Groups { groups: Vec<Group> },
-    /// The user's new message has words with `@` that call nobody.
+    /// The user's new message has words with `@` that call nobody. Also answers `uncalled`.
     Uncalled {
         room: String,
         id: MessageId,

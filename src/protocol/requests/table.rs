@@ -135,6 +135,8 @@ requests! {
         "groups" Groups {} => Person, Other, NoRoom, Forward;
         /// Replaces a group's members. Without any, the group is gone.
         "set_group" SetGroup { name: String, users: Vec<UserRef> } => Person, Other, NoRoom, Forward;
+        /// Lists the words with `@` that call nobody in a message of the user.
+        "uncalled" Uncalled { id: MessageId } => AppSends, Other, NoRoom, Forward;
         /// Makes the user's own message urgent; with `on` false, resolves it.
         "urgent" Urgent { id: MessageId, on: Option<bool> } => AppSends, Other, NoRoom, Forward;
         /// Lists the urgent messages of the last day.

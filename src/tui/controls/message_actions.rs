@@ -15,6 +15,7 @@ use crate::model::state::{Destination, State};
 use crate::model::timeline::{HistoryEdge, Post};
 use crate::reading::selection::{choose, chosen, leave, move_by, move_page};
 use crate::reading::{jump, reader};
+use crate::rooms::links;
 use crate::threads::following;
 use crate::writing::{outbox, pins, sending};
 
@@ -79,10 +80,16 @@ pub fn perform(state: &mut State, message_action: MessageAction) -> Outcome {
     Ok(Vec::new())
 }
 
-/// Selects the message that the selected one replies to, however old it is.
+/// Selects the message that the selected one replies to, however old it is, or else follows its link to a message.
 fn go_to_replied(state: &mut State) -> Outcome {
     let post = stored_message(state)?;
     let answered = post.message.reply_to.clone();
+    let linked = post.message.text.as_deref().and_then(links::first_in);
+    if let (None, Some(id)) = (&answered, linked) {
+        let mut effects = links::open(state, id)?;
+        effects.extend(leave(state));
+        return Ok(effects);
+    }
     let id = answered.ok_or("it is not a reply")?;
     let room = state.room_mut().ok_or("there is no room")?;
     if room.timeline.position(&id).is_some() {

@@ -11,6 +11,7 @@ use crate::model::state::State;
 use crate::model::state::calls::{CallRequest, Support};
 use crate::model::state::purposes::Asked;
 use crate::model::unsent;
+use crate::text::sanitize::{sanitize_text, truncate};
 use crate::writing::sending;
 
 /// After a failure, the next attempt waits for this many microseconds.
@@ -18,6 +19,8 @@ const RETRY_US: i64 = 2_000_000;
 
 /// The client gives up after this many passing refusals, so that the author soon learns that nobody is alerted.
 const REFUSALS_MAX: u8 = 10;
+
+const QUOTED_CELLS: usize = 24;
 
 pub fn send(state: &mut State, text: &str) -> Outcome {
     state.check_has_calls()?;
@@ -76,7 +79,7 @@ pub fn succeeded(state: &mut State, nonce: &Nonce) {
 
 /// Handles a request that has failed. `code` is absent if the answer was lost.
 pub fn failed(state: &mut State, nonce: &Nonce, code: Option<ErrorCode>, why: &str) {
-    state.calls.urgent_failed_at = Some(state.now);
+    let former_failure = state.calls.urgent_failed_at.replace(state.now);
     let wishes = &mut state.device.unsent_urgency;
     let (Some(at), Some(code)) = (wishes.iter().position(|wish| wish.nonce == *nonce), code) else {
         return;
@@ -88,11 +91,25 @@ pub fn failed(state: &mut State, nonce: &Nonce, code: Option<ErrorCode>, why: &s
         return;
     }
     let (room, now) = (wishes.remove(at).room, state.now);
-    let text = format!("your message was sent, but is not urgent: {why}");
+    // The next message may be the corrected one, and must not wait.
+    state.calls.urgent_failed_at = former_failure;
+    let text = format!(
+        "{} was sent, but is not urgent: {why}",
+        quoted(state, &room, nonce)
+    );
     for room in state.rooms_and_thread().filter(|open| open.name == room) {
         room.timeline.add_note(now, text.clone(), true);
     }
     if state.room().is_none_or(|shown| shown.name != room) {
         state.flash_news(text);
     }
+}
+
+/// Names a message of the user by its beginning, because later ones may stand between it and the note.
+fn quoted(state: &mut State, room: &str, nonce: &Nonce) -> String {
+    let id = state.me.as_ref().map(|me| MessageId::new(&me.uid, nonce));
+    let text = id.and_then(|id| state.find(room)?.timeline.message(&id)?.text.clone());
+    text.map_or("your message".to_owned(), |text| {
+        format!("“{}”", truncate(&sanitize_text(&text, false), QUOTED_CELLS))
+    })
 }

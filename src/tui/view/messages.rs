@@ -40,7 +40,11 @@ pub fn draw(state: &State, area: Rect, buffer: &mut Buffer) {
 
 fn empty_reason(state: &State, room: &TuiRoom) -> &'static str {
     let waiting = room.timeline.older != HistoryEdge::End;
+    let is_own = room.with.as_ref().is_some_and(|uid| state.is_me(uid));
     match (&state.link, room.membership) {
+        (ConnectionState::Online { .. }, _) if is_own && !waiting => {
+            "your notes: only you can read them"
+        }
         (ConnectionState::Online { .. }, Membership::Joined) if !waiting => {
             "nobody has said anything yet"
         }

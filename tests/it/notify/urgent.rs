@@ -198,17 +198,14 @@ async fn a_critical_alert_is_urgent_until_it_resolves_and_so_is_a_body_with_matt
     for severity in ["warning", "critical", "critical"] {
         post("?urgent=ann", alert("firing", severity)).await;
     }
+    let page = next_page(&scene.service).await;
+    assert!(page.contains("DiskFull (critical)"), "{page}");
     let mut spread = alert("firing", "critical");
     for severity in ["critical", "warning"] {
         let later = json!({"status": "firing", "labels": {"host": "b", "severity": severity}, "startsAt": "2026-03-01T10:05:00Z"});
         spread["alerts"].as_array_mut().unwrap().push(later);
     }
     post("?urgent=ann", spread).await;
-    assert!(
-        next_page(&scene.service)
-            .await
-            .contains("DiskFull (critical)")
-    );
     assert_eq!(states(&mut scene.bob).await, ["open"]);
     post("?urgent=ann", alert("resolved", "critical")).await;
     assert_eq!(states(&mut scene.bob).await, ["resolved"]);

@@ -3,7 +3,7 @@
 use serde_json::json;
 
 use super::{counts, entry};
-use crate::moderation::at_shell;
+use crate::moderation::{at_shell, promote};
 use crate::people_support::{LEADS, PASSWORD, accepted, data, ranked, room_with};
 use crate::programs::{Workspace, path_str};
 use crate::support::{Client, TestNode};
@@ -50,7 +50,7 @@ async fn a_group_calls_who_was_in_it_then_also_outside_the_room_but_nobody_who_m
 #[tokio::test]
 async fn the_sender_learns_which_words_call_nobody_and_whom_they_probably_meant() {
     let node = TestNode::start().await;
-    for name in ["noor.haddad", "benjamin", "tom"] {
+    for name in ["noor.haddad", "benjamin", "tom", "ann"] {
         ranked(&node, name, "member").await;
     }
     at_shell(data(&node), json!({"type": "remove", "user": "tom"})).await;
@@ -61,17 +61,47 @@ async fn the_sender_learns_which_words_call_nobody_and_whom_they_probably_meant(
         "@benjamin. @all, `@code` and a@example.org are fine",
     )
     .await;
-    maya.say("lobby", "@noor, @benjamn, @tom and @xyzzy.").await;
+    maya.say("lobby", "@noor, @anm, @benjamn, @tom and @xyzzy.")
+        .await;
     let told = maya.next("uncalled").await;
     let words = told["words"].as_array().unwrap().iter();
     assert_eq!(
         Vec::from_iter(words.map(|word| word["text"].as_str().unwrap())),
         [
+            "@anm has called nobody: did you mean @ann?",
             "@benjamn has called nobody: did you mean @benjamin?",
             "@noor has called nobody: did you mean @noor.haddad?",
             "@tom has called nobody: tom is no longer in this chat",
             "@xyzzy has called nobody: no person or group has that name",
         ]
+    );
+}
+
+#[tokio::test]
+async fn chat_send_names_a_mistyped_mention_but_tells_an_app_no_other_name() {
+    let space = Workspace::new();
+    let node = space.node("n1", &[]);
+    let address = node.address();
+    let mut maya = Client::connect(address.parse().unwrap()).await;
+    maya.user_join(json!({"name": "maya"})).await;
+    maya.join("lobby").await;
+    promote(&space.path("n1"), &mut maya, "maya", "member").await;
+    let app = json!({"type": "app", "name": "cron", "rooms": ["lobby"]});
+    let app = accepted(&mut maya, app).await;
+    let token = space.path("token");
+    std::fs::write(&token, app["token"].as_str().unwrap()).unwrap();
+    let notices = |who: [&str; 2]| {
+        let words = ["send", "--node", &address, who[0], who[1], "@maya or @maja"];
+        let output = space.run("chat", &words);
+        let notices = output.err.clone();
+        output.assert_success();
+        notices
+    };
+    let to_person = notices(["--name", "ivo"]);
+    assert!(to_person.contains("@maja has called nobody: did you mean @maya?"));
+    assert_eq!(
+        notices(["--token-file", path_str(&token)]),
+        "chat send: @maja has called nobody\n"
     );
 }
 

@@ -50,8 +50,17 @@ impl TextMode {
         let queued = self.requests.back_mut().map(|request| &mut request.frame);
         if let (Some(ClientFrame::Send { nonce, .. }), Some(user)) = (queued, &self.user) {
             let id = MessageId::new(&user.uid, nonce.insert(own));
+            self.last_urgent = Some(id.clone());
             self.ask(COMMAND_RE, ExtensionRequest::Urgent { id, on: None });
         }
+        Ok(())
+    }
+
+    pub(super) fn resolve(&mut self) -> Result<(), &'static str> {
+        let id = self.last_urgent.clone();
+        let id = id.ok_or("you have sent no urgent message on this connection")?;
+        let on = Some(false);
+        self.ask(COMMAND_RE, ExtensionRequest::Urgent { id, on });
         Ok(())
     }
 
@@ -90,7 +99,7 @@ impl TextMode {
                 messages.retain(|message| self.is_called_by(message));
                 if !messages.is_empty() {
                     out.push(b'\x07');
-                    write_notice(out, "/ack acknowledges this:");
+                    write_notice(out, "/ack acknowledges all that wait for you:");
                 }
                 ExtensionBody::UrgentMessages { messages }
             }

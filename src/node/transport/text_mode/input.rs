@@ -30,6 +30,7 @@ const COMMANDS: &[(&str, &str)] = &[
         "/urgent TEXT",
         "notify those whom it names, such as @oncall, until one of them types /ack",
     ),
+    ("/resolve", "end your last urgent message"),
     (
         "/group [NAME PERSON…]",
         "list the groups; administrators set one, or remove it with off",
@@ -41,7 +42,7 @@ const COMMANDS: &[(&str, &str)] = &[
     ),
     (
         "/search WORDS",
-        "the newest messages with these words, \"phrases\", dep*, from:NAME, room:ROOM, before:2026-11-01",
+        "the newest messages with these words, \"phrases\", dep*, from:NAME, room:ROOM, has:link, on:yesterday, before:2026-11-01",
     ),
     (
         "/code [CODE]",
@@ -175,6 +176,7 @@ fn run_command(
             mode.make_urgent()?;
         }
         "ack" if mode.has_extensions => mode.acknowledge(),
+        "resolve" if mode.has_extensions => mode.resolve()?,
         "group" if mode.has_extensions => mode.group(rest)?,
         "history" => history(mode, rest)?,
         "search" | "find" if rest.is_empty() => return Err(usage("search")),

@@ -31,6 +31,7 @@ mod unanswered_texts;
 use std::collections::{BTreeMap, VecDeque};
 
 pub use chat_protocol::FIRST_ROOM;
+use chat_protocol::MessageId;
 use chat_protocol::accounts::Access;
 use chat_protocol::names::RoomRef;
 use chat_protocol::requests::{AnyFrame, TeamInfo};
@@ -90,6 +91,8 @@ pub struct TextMode {
     last_renamed: Option<(Uid, String)>,
     /// The limit in the last `sign_on_due`.
     sign_on_until: Option<Ts>,
+    /// The message that `/resolve` ends.
+    last_urgent: Option<MessageId>,
 }
 
 #[derive(Debug)]
@@ -143,6 +146,7 @@ impl TextMode {
             older_than: None,
             last_renamed: None,
             sign_on_until: None,
+            last_urgent: None,
         }
     }
 

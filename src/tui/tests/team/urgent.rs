@@ -19,7 +19,7 @@ fn urgent(state: &str, round: u32) -> Value {
 fn send(alice: &mut Alice) {
     alice.submit("/urgent @ivo the shop is down");
     assert_eq!(alice.request("urgent"), None);
-    let nonce = alice.pending_messages(0)[0].nonce.clone();
+    let nonce = alice.pending_messages(0).last().unwrap().nonce.clone();
     alice.acknowledge(&nonce, 1);
 }
 
@@ -82,9 +82,19 @@ fn a_refusal_says_that_the_message_was_sent_all_the_same() {
     let mut alice = Alice::with_calls(Vec::new());
     send(&mut alice);
     alice.refuse("urgent", "forbidden", "guests cannot");
-    alice.sees("your message was sent, but is not urgent: guests cannot");
+    alice.sees("“@ivo the shop is down” was sent, but is not urgent:");
+    alice.sees("guests cannot");
     alice.wait(10);
     assert_eq!(alice.request("urgent"), None);
+}
+
+#[test]
+fn the_message_after_a_refused_one_is_made_urgent_at_once() {
+    let mut alice = Alice::with_calls(Vec::new());
+    send(&mut alice);
+    alice.refuse("urgent", "forbidden", "it names nobody");
+    send(&mut alice);
+    assert!(alice.request("urgent").is_some());
 }
 
 #[test]

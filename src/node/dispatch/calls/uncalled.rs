@@ -1,0 +1,25 @@
+//! The request `uncalled`, for a script that does not stay long enough to be told by the frame of that name.
+
+use chat_protocol::MessageId;
+use chat_protocol::requests::ExtensionBody;
+
+use crate::dispatch::message_links::readable_message;
+use crate::dispatch::{RequestContext, RequestError};
+
+pub(in crate::dispatch) async fn words(
+    context: &RequestContext,
+    id: MessageId,
+) -> Result<ExtensionBody, RequestError> {
+    let (shared, uid) = (&context.shared, &context.user.uid);
+    let (room, message) = readable_message(context, &id).await?;
+    let own_text = message.text.filter(|_| id.uid() == *uid);
+    let mut words = shared.uncalled_words(&own_text.unwrap_or_default(), &room, message.ts);
+    // The reasons tell who is in the chat, which an app that only sends may not learn.
+    if shared.accounts.look(|it| it.is_app(uid)) {
+        for it in &mut words {
+            (it.likely, it.text) = (None, format!("@{} has called nobody", it.word));
+        }
+    }
+    let room = shared.room_label(&room, uid);
+    Ok(ExtensionBody::Uncalled { room, id, words })
+}
