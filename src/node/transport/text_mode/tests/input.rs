@@ -142,7 +142,7 @@ fn a_user_who_types_a_command_before_a_name_gets_two_lines_of_help() {
     person.type_line("/quit");
     assert_eq!(person.requests(), [ClientFrame::Quit]);
     person.type_line("/help");
-    assert_eq!(person.screen().len(), 19);
+    assert_eq!(person.screen().len(), 22);
 }
 
 #[test]
