@@ -55,7 +55,7 @@ fn chat_send_shows_piped_text_verbatim_and_its_arguments_as_markdown() {
     assert_eq!(first.err, "chat send: ops is a new room\n");
     for (input, options) in [
         ("-  - b.example\n   - a.example\n", &[][..]),
-        ("@ann backup failed\n", &[]),
+        ("@all backup failed\n", &[]),
         ("upload:   0%\rupload: 100%\ndone\n", &[]),
         ("**done**\n", &["--markdown"]),
     ] {
@@ -73,7 +73,7 @@ fn chat_send_shows_piped_text_verbatim_and_its_arguments_as_markdown() {
         [
             "**first**",
             "```\n-  - b.example\n   - a.example\n```",
-            "@ann backup failed",
+            "@all backup failed",
             "```\nupload: 100%\ndone\n```",
             "**done**",
             "**bold**",

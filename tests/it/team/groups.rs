@@ -91,7 +91,8 @@ async fn chat_send_names_a_mistyped_mention_but_tells_an_app_no_other_name() {
     let token = space.path("token");
     std::fs::write(&token, app["token"].as_str().unwrap()).unwrap();
     let notices = |who: [&str; 2]| {
-        let words = ["send", "--node", &address, who[0], who[1], "@maya or @maja"];
+        let to = ["send", "--node", &address, "--room", "lobby"];
+        let words = [&to[..], &who, &["@maya or @maja"]].concat();
         let output = space.run("chat", &words);
         let notices = output.err.clone();
         output.assert_success();
