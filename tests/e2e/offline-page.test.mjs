@@ -48,6 +48,8 @@ test("without the bridge the page opens and takes a message, which arrives once 
   assert.equal(await composer(page).inputValue(), "half a thought");
   await room_link(page, "ops").click();
   await say(page, "from the tunnel");
+  // The page writes the room into its address after a moment.
+  await page.waitForURL(`${url}#ops`);
   await page.reload();
   await article(page, "from the tunnel").and(page.locator('[data-status="pending"]')).waitFor();
   assert.equal(await article(page, "an old message").count(), 0, "the browser keeps no history");
