@@ -18,7 +18,8 @@ const LOCK_FILE: &str = "lock";
 /// Holds disk space while the store is closed. SQLite deletes its write-ahead log on closing, and cannot even read
 /// without room for a new one.
 const RESERVE_FILE: &str = "reserve";
-const RESERVE_BYTES: usize = 1024 * 1024;
+/// Room for the indexes of two write-ahead logs, of the messages and of the search, and as much again as one takes.
+const RESERVE_BYTES: usize = 3 * super::wal::INDEX_BYTES as usize;
 /// Only the OS user that runs the node may read the folder, because the log holds private conversations.
 const FOLDER_MODE: u32 = 0o700;
 const FILE_MODE: u32 = 0o600;

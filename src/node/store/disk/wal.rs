@@ -15,6 +15,7 @@ use std::time::{Duration, Instant};
 
 use chat_common::lock::lock;
 use rusqlite::Connection;
+use rustix::fs::{FallocateFlags, fallocate};
 
 use crate::store::error::StoreError;
 use crate::store::tables::schema;
@@ -46,7 +47,7 @@ pub(crate) const WAL_BYTES_KEPT: u32 = 16 * 1024 * 1024;
 
 /// Number of bytes to allocate for the index of the write-ahead log (SQLite's `-shm` file) before it is used, so that a
 /// write to it never fails on a full disk. An index of this size suffices for a write-ahead log of half a GiB.
-const INDEX_BYTES: u64 = 1024 * 1024;
+pub(super) const INDEX_BYTES: u64 = 1024 * 1024;
 
 /// SQLite extends the `-shm` file in pages of this size, but writes only one byte to each page. On a file system with
 /// smaller blocks, the rest of the page stays unallocated.
@@ -99,9 +100,11 @@ pub(in crate::store) fn preallocate_wal_index(database: &Path) {
             return Ok(());
         }
         let file = OpenOptions::new().write(true).open(&index)?;
-        let filled = fill_with_zeros(&file, known.len(), INDEX_BYTES);
+        // The part that SQLite has made already has holes too, and must keep its content.
+        let allocated = fallocate(&file, FallocateFlags::empty(), 0, INDEX_BYTES)
+            .or_else(|_| fill_with_zeros(&file, file.metadata()?.len(), INDEX_BYTES));
         std::mem::forget(file);
-        filled
+        allocated
     });
     if let Err(error) = taken {
         tracing::debug!(%error, "cannot allocate the disk space of the write-ahead log's index");
@@ -175,8 +178,8 @@ struct RestartPause {
 
 impl Checkpointer {
     pub(crate) fn start(path: &Path) -> Result<Checkpointer, StoreError> {
-        preallocate_wal(path);
         preallocate_wal_index(path);
+        preallocate_wal(path);
         let conn = schema::open_checkpointer(path)?;
         let (wake, woken) = sync_channel::<()>(1);
         // Wakes the thread at once, to copy what an earlier process has left in the write-ahead log.
