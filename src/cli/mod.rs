@@ -192,6 +192,21 @@ fn run_any_command(chat: AnyChat) -> Result<(), ExitError> {
             "warn",
             machine::run(&args),
         ),
+        AnyChatCommand::Invite(args) if args.terms.external => run_async(
+            &args.shell.common,
+            "warn",
+            admin::rooms::invite_external(&args),
+        ),
+        AnyChatCommand::Invite(args) => run_command(
+            ChatCommand::People(admin::rooms::plain_invite(*args)?),
+            &chat.files,
+        ),
+        AnyChatCommand::Room(args) => {
+            run_async(&args.shell.common, "warn", admin::rooms::room(&args))
+        }
+        AnyChatCommand::External(args) => {
+            run_async(&args.shell.common, "warn", admin::rooms::external(&args))
+        }
         AnyChatCommand::Files(args) => files::run(&args),
         AnyChatCommand::Group(args) => {
             run_async(&args.shell.common, "warn", operator::group(&args))

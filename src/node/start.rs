@@ -24,8 +24,8 @@ use super::config::Config;
 use super::files::FileSettings;
 use super::health::HealthOptions;
 use super::jobs::{
-    calls, erasing, files, forwarding, health, housekeeping, notifying, publish, retention,
-    room_changes, unused_rooms,
+    calls, erasing, external_members, files, forwarding, health, housekeeping, notifying, publish,
+    retention, room_changes, unused_rooms,
 };
 use super::notify::NotifyOptions;
 use super::online::names::Names;
@@ -177,6 +177,7 @@ fn start_upkeep(shared: &Arc<Shared>, tasks: &TaskTracker) {
     tasks.spawn_boxed(housekeeping::run(Arc::clone(shared)));
     tasks.spawn_boxed(unused_rooms::run(Arc::clone(shared)));
     tasks.spawn_boxed(room_changes::run(Arc::clone(shared)));
+    tasks.spawn_boxed(external_members::run(Arc::clone(shared)));
     tasks.spawn_boxed(retention::run(Arc::clone(shared)));
     tasks.spawn_boxed(erasing::run(Arc::clone(shared)));
     tasks.spawn_boxed(files::run(Arc::clone(shared)));

@@ -101,7 +101,7 @@ pub fn own_figures(shared: &Shared) -> NodeFigures {
         let people = shared.people();
         let figures = |(room, messages): (RoomName, u64)| RoomFigures {
             users: people.presence.total(&room),
-            room: room.as_str().to_owned(),
+            room: shared.open_name(&room).to_string(),
             messages,
         };
         let open = busy

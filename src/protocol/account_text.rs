@@ -147,6 +147,9 @@ fn successor_text(room: &str, write_to: &str) -> String {
 fn expelled_text(room: &str, now: Option<&str>) -> String {
     match now {
         None => format!("you are not in {room} any more"),
+        Some(now) if now.starts_with('&') == room.starts_with('&') => {
+            format!("{room} is called {now} now")
+        }
         Some(now) => format!("{room} is private now, and is called {now}: /join {now}"),
     }
 }

@@ -59,6 +59,28 @@ pub enum Decision {
     RoomClosed {
         room: String,
     },
+    /// Without `from`, it is the private room whose log this is.
+    RoomRenamed {
+        from: Option<String>,
+        to: String,
+    },
+    RoomArchived {
+        room: String,
+        on: bool,
+    },
+    /// Without `on`, the user is a full member again. `until` is the end date in words.
+    ExternalSet {
+        on: bool,
+        until: Option<String>,
+    },
+    ExternalRoomSet {
+        room: String,
+        on: bool,
+    },
+    /// `rooms` leaves the private ones out.
+    InvitedExternal {
+        rooms: Vec<String>,
+    },
     MessageDeleted,
     Unpinned,
     /// Without a room, in the whole chat or in the private room whose log this is.
@@ -189,6 +211,11 @@ impl Decision {
                 (RoomRole::Manager, false) => format!("made {user} a moderator"),
             },
             Decision::RoomClosed { room } => format!("made {room} private"),
+            Decision::RoomRenamed { from, to } => {
+                format!("renamed {} to {to}", from.as_deref().unwrap_or("the room"))
+            }
+            Decision::RoomArchived { room, on: true } => format!("archived {room}"),
+            Decision::RoomArchived { room, .. } => format!("unarchived {room}"),
             Decision::MessageDeleted => format!("deleted a message of {user}"),
             Decision::Unpinned => format!("removed a pin of {user}"),
             Decision::Muted { room } => format!("muted {user}{}", place(room)),
@@ -276,7 +303,39 @@ impl Decision {
             Decision::EverybodySignedOut => "set everybody to be signed out".to_owned(),
             Decision::TeamStarted { name } => format!("set up the team {name}"),
             Decision::TeamSet { name, rooms } => team_phrase(name.as_deref(), rooms.as_deref()),
-            Decision::Other => "set something".to_owned(),
+            _ => self.room_access_phrase(user),
+        }
+    }
+
+    fn room_access_phrase(&self, user: &str) -> String {
+        match self {
+            Decision::RoomRenamed { from, to } => format!(
+                "set the name of {} to {to}",
+                from.as_deref().unwrap_or("the room")
+            ),
+            Decision::RoomArchived { room, on: true } => format!("set {room} to be archived"),
+            Decision::RoomArchived { room, .. } => format!("set {room} to be in use again"),
+            Decision::ExternalSet { on: false, .. } => format!("set {user} to be a full member"),
+            Decision::ExternalSet { until, .. } => {
+                let until = until
+                    .as_ref()
+                    .map_or(String::new(), |it| format!(" until {it}"));
+                format!("set {user} to be an external member{until}")
+            }
+            Decision::ExternalRoomSet { room, on } => {
+                let sees = if *on { "see" } else { "no longer see" };
+                format!("set the external member {user} to {sees} {room}")
+            }
+            Decision::InvitedExternal { rooms } if rooms.is_empty() => {
+                "set up an invitation for external members".to_owned()
+            }
+            Decision::InvitedExternal { rooms } => {
+                format!(
+                    "set up an invitation for external members of {}",
+                    rooms.join(", ")
+                )
+            }
+            _ => "set something".to_owned(),
         }
     }
 

@@ -201,6 +201,13 @@ pub fn parse_time(text: &str, zone: &TimeZone, now: Ts) -> Option<Ts> {
     Some(Ts(at.map_or(SEARCH_TS_MAX, Timestamp::as_microsecond)))
 }
 
+/// Reads an end date such as `2027-03-31`, and returns the last second of that day in `zone`.
+pub fn parse_end_date(text: &str, zone: &TimeZone) -> Option<Ts> {
+    let day = Date::strptime("%Y-%m-%d", text).ok()?;
+    let end = day.at(23, 59, 59, 0).to_zoned(zone.clone()).ok()?;
+    Some(Ts(end.timestamp().as_microsecond()))
+}
+
 /// Parses the time of a reminder: a duration such as `30m`, `2h` or `1d 12h`; the next `14:00`; or `tomorrow` or a date,
 /// with or without a time of day. Returns `None` for a time that has passed.
 pub fn parse_reminder(text: &str, zone: &TimeZone, now: Ts) -> Option<Ts> {

@@ -2,6 +2,7 @@
 //! the same to a reader. A private room has a random name in the event log; its members see a *label*, such as
 //! `&leads`.
 
+mod labels;
 mod letters;
 mod proposal;
 mod stored_encoding;
@@ -10,7 +11,6 @@ mod tests;
 
 use std::borrow::Cow;
 use std::cmp::Ordering;
-use std::collections::BTreeSet;
 use std::fmt;
 use std::sync::Arc;
 
@@ -22,6 +22,7 @@ use super::error::{ErrorCode, Refusal};
 use super::ids::Uid;
 use super::limits::{NAME_CHARS_MAX, ROOM_CHARS_MAX};
 use super::text::is_visible;
+pub use labels::RoomNameExt;
 use letters::{JOINER, NON_JOINER};
 pub use letters::{is_letter, is_name_char};
 pub use proposal::NameProposal;
@@ -32,8 +33,8 @@ pub const FIRST_ROOM: &str = "lobby";
 /// The first character of a private room's label, such as `&leads`.
 pub const PRIVATE_PREFIX: char = '&';
 
-/// The names of conversations in the log begin like this. A private room's random id is shorter.
-const CONVERSATION_PREFIX: &str = "&conversation0";
+/// Begins the label of an open room that its readers know by another name than the log does.
+const OPEN_LABEL_PREFIX: char = '#';
 
 /// The visible name of a user, in normalized form. It may contain letters, combining marks, digits, `_`, `-` and `.`.
 #[derive(Clone, PartialEq, Eq, PartialOrd, Ord, Hash)]
@@ -200,7 +201,11 @@ impl RoomName {
             None => {}
             Some(("", id)) => return Ok(RoomName::of_private_room(&Uid::parse(id)?)),
             Some((room, label)) => {
-                return Ok(RoomName::from_stored(room)?.with_label(&RoomName::from_stored(label)?));
+                let label = match label.strip_prefix(OPEN_LABEL_PREFIX) {
+                    Some(name) => RoomName::from_stored(name)?.as_open_label(),
+                    None => RoomName::from_stored(label)?,
+                };
+                return Ok(RoomName::from_stored(room)?.with_label(&label));
             }
         }
         match parse_legacy(text, ROOM_CHARS_MAX) {
@@ -216,73 +221,6 @@ impl RoomName {
 
     pub fn as_str(&self) -> &str {
         &self.0
-    }
-}
-
-/// Methods of [`RoomName`] that are not in the public API.
-pub trait RoomNameExt {
-    /// Returns a private room's name in the log: `&` and a random id. Nobody can type such a name, because
-    /// [`RoomName::parse`] refuses it. The members of the room see a label instead.
-    fn of_private_room(id: &Uid) -> RoomName;
-
-    /// Returns whether this is a private room's random name in the log. Returns false for a room that was created open
-    /// and made private later, because the log keeps that room's old name.
-    fn is_of_private_room(&self) -> bool;
-
-    /// Returns the name in the log of the conversation of exactly these people. It is the same on every node, so that
-    /// two people who begin the conversation at once get one room.
-    fn of_conversation(people: &BTreeSet<Uid>) -> RoomName;
-
-    /// Returns whether this is the name in the log of a conversation of three or more people.
-    fn is_of_conversation(&self) -> bool;
-
-    /// Returns the name by which a node and a web bridge identify a private room, such as `&k7q2m4zt5a3c&leads`. It
-    /// joins the room's random name in the log with the label that the browsers show.
-    fn with_label(&self, label: &RoomName) -> RoomName;
-
-    /// Splits a name from [`RoomName::with_label`] into two parts: the room's name in the log, and the label that
-    /// members see, such as `&leads`. For a room that is not private, both parts are the room's name.
-    fn split_label(&self) -> (RoomName, &str);
-
-    /// Returns another label for a private room whose label is taken: `leads-2` for `leads`, shortened if necessary.
-    fn numbered(&self, number: u32) -> RoomName;
-}
-
-impl RoomNameExt for RoomName {
-    fn of_private_room(id: &Uid) -> RoomName {
-        RoomName(format!("{PRIVATE_PREFIX}{id}").into())
-    }
-
-    fn is_of_private_room(&self) -> bool {
-        self.0.starts_with(PRIVATE_PREFIX)
-    }
-
-    fn of_conversation(people: &BTreeSet<Uid>) -> RoomName {
-        let ids: Vec<&str> = people.iter().map(Uid::as_str).collect();
-        let hash = blake3::hash(ids.join(" ").as_bytes()).to_hex();
-        RoomName(format!("{CONVERSATION_PREFIX}{}", &hash[..19]).into())
-    }
-
-    fn is_of_conversation(&self) -> bool {
-        self.0.starts_with(CONVERSATION_PREFIX)
-    }
-
-    fn with_label(&self, label: &RoomName) -> RoomName {
-        RoomName(format!("{self}{PRIVATE_PREFIX}{label}").into())
-    }
-
-    fn split_label(&self) -> (RoomName, &str) {
-        match self.0.rfind(PRIVATE_PREFIX).filter(|at| *at > 0) {
-            Some(at) => (RoomName(self.0[..at].into()), &self.0[at..]),
-            None => (self.clone(), &self.0),
-        }
-    }
-
-    fn numbered(&self, number: u32) -> RoomName {
-        let tail = format!("-{number}");
-        let kept: String = self.0.chars().take(ROOM_CHARS_MAX - tail.len()).collect();
-        let kept = kept.trim_end_matches([JOINER, NON_JOINER]);
-        RoomName(format!("{kept}{tail}").into())
     }
 }
 

@@ -98,6 +98,8 @@ async fn missing_rooms_and_rooms_not_joined_cause_different_errors() {
         "mark_read",
         "notify",
         "seen",
+        "rename_room",
+        "archive_room",
     ];
     let mut frames = golden_requests();
     frames.retain(|frame| {

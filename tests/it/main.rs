@@ -81,6 +81,7 @@ mod reserved_names;
 mod resume;
 mod retention;
 mod retired_logs;
+mod room_access;
 mod rooms;
 mod seam;
 mod search;

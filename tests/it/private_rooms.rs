@@ -311,7 +311,7 @@ async fn a_closed_room_goes_on_for_those_who_are_kept_and_is_gone_for_the_others
 
 /// Returns every request that has a `room` field, except the one that creates a room; the caller fills in that field.
 /// `id` is the id of a message in the room.
-fn requests_about_a_room(id: &Value) -> Vec<Value> {
+pub fn requests_about_a_room(id: &Value) -> Vec<Value> {
     let mut requests = golden_requests();
     requests.retain(|request| request.get("room").is_some() && request["type"] != "create");
     for request in &mut requests {

@@ -258,7 +258,7 @@ pub async fn request(
     for (name, value) in headers {
         text.push_str(&format!("{name}: {value}\r\n"));
     }
-    if line.starts_with("POST") {
+    if line.starts_with("POST") || line.starts_with("PUT /files/") {
         text.push_str(&format!("Content-Length: {}\r\n", body.len()));
     }
     send_raw(address, format!("{text}\r\n{body}").as_bytes()).await

@@ -9,5 +9,6 @@ pub(super) mod import_files;
 pub(super) mod machine;
 pub(super) mod manage_people;
 pub(super) mod operator;
+pub(crate) mod rooms;
 mod service;
 pub(crate) mod team;

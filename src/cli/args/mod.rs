@@ -20,6 +20,7 @@ mod node;
 mod notify;
 mod operator;
 mod people;
+mod rooms;
 mod scripts;
 mod signon;
 mod signon_links;
@@ -55,6 +56,7 @@ pub use self::node::NodeArgs;
 pub(crate) use self::notify::NotifyArgs;
 pub use self::operator::{ClaimArgs, ForwardArgs};
 pub use self::people::{PeopleCommand, Shell};
+pub(crate) use self::rooms::{AnyInvite, ExternalArgs, RoomAction, RoomArgs};
 pub use self::scripts::{Export, ExportFormat, Send, Status, Tail};
 pub(crate) use self::signon::SignOnArgs;
 pub(crate) use self::signon_links::SignOnLinksArgs;
@@ -92,6 +94,7 @@ const AFTER_HELP: &str =
 #[command(mut_subcommand("up", NotifyArgs::augment_args))]
 #[command(mut_subcommand("up", HealthArgs::augment_args))]
 #[command(mut_subcommand("owner", team::with_optional_name))]
+#[command(mut_subcommand("invite", rooms::with_external))]
 #[command(mut_subcommand("send", SendFiles::augment_args))]
 #[command(mut_subcommand("export", ExportFiles::augment_args))]
 #[command(mut_subcommand("import", ImportFiles::augment_args))]
@@ -112,11 +115,15 @@ pub(crate) enum AnyChatCommand {
     #[command(flatten)]
     Owner(AnyOwner),
     #[command(flatten)]
+    Invite(Box<AnyInvite>),
+    #[command(flatten)]
     Released(Box<ChatCommand>),
     // The help lists it beside `remove`.
     #[command(display_order = 9)]
     Erase(EraseArgs),
     Group(GroupArgs),
+    Room(RoomArgs),
+    External(ExternalArgs),
     Signon(SignOnLinksArgs),
     #[command(name = "2fa")]
     SecondFactor(SecondFactorArgs),

@@ -64,6 +64,9 @@ pub(crate) struct SignOnArgs {
     /// Who is an administrator; repeatable [default: sign-on changes no rank]
     #[arg(long, value_name = "CLAIM=VALUE", help_heading = HEADING)]
     signon_admin: Vec<Rule>,
+    /// Who gets in as an external member, and sees only the rooms to which they are added; repeatable
+    #[arg(long, value_name = "CLAIM=VALUE", help_heading = HEADING)]
+    signon_external: Vec<Rule>,
     /// How many days a sign-on keeps somebody in the chat; 0 for good [default: 14]
     #[arg(long, value_name = "N", value_parser = clap::value_parser!(u32).range(..=3650), help_heading = HEADING)]
     signon_days: Option<u32>,
@@ -107,16 +110,27 @@ impl SignOnArgs {
         if self.signon_admin.contains(&Rule::Any) {
             return Err("--signon-admin needs a claim, such as groups=admins".into());
         }
+        if self.signon_external.contains(&Rule::Any) {
+            return Err("--signon-external needs a claim, such as groups=contractors".into());
+        }
         Ok(Some(Settings {
             source,
             rules: Rules {
                 allow: self.signon_allow.clone(),
                 admin: self.signon_admin.clone(),
+                external: self.signon_external.clone(),
             },
             label: self.signon_label.as_deref().unwrap_or(label).to_owned(),
             days: self.signon_days.unwrap_or(DAYS_DEFAULT),
             public_url: reached.public_url.clone(),
         }))
+    }
+
+    fn rules(&self) -> impl Iterator<Item = &Rule> {
+        self.signon_allow
+            .iter()
+            .chain(&self.signon_admin)
+            .chain(&self.signon_external)
     }
 
     /// Refuses options that would have no effect.
@@ -138,6 +152,7 @@ impl SignOnArgs {
             ("signon-proxy-secret-file", has_secret, proxy),
             ("signon-allow", !self.signon_allow.is_empty(), either),
             ("signon-admin", !self.signon_admin.is_empty(), either),
+            ("signon-external", !self.signon_external.is_empty(), either),
             ("signon-days", self.signon_days.is_some(), either),
             ("signon-label", self.signon_label.is_some(), either),
         ] {
@@ -156,7 +171,7 @@ impl SignOnArgs {
         let file = self.oidc_secret_file.as_deref();
         let file = file.ok_or("--oidc-issuer needs --oidc-secret-file")?;
         let is_chosen = |rule: &&Rule| rule.claim().is_some_and(|it| CHOSEN_CLAIMS.contains(&it));
-        let mut rules = self.signon_allow.iter().chain(&self.signon_admin);
+        let mut rules = self.rules();
         if let Some(rule) = rules.find(is_chosen) {
             return Err(format!(
                 "{rule} is not safe, because people choose their names: use a group, email=ADDRESS or sub=ID"
@@ -164,12 +179,7 @@ impl SignOnArgs {
         }
         let has_wildcard =
             |rule: &&Rule| matches!(rule, Rule::Claim { value, .. } if value.contains('*'));
-        for rule in self
-            .signon_allow
-            .iter()
-            .chain(&self.signon_admin)
-            .filter(has_wildcard)
-        {
+        for rule in self.rules().filter(has_wildcard) {
             tracing::warn!(
                 "{rule} has no wildcard, and probably matches nobody: use a group, or with Google hd=DOMAIN"
             );
@@ -198,7 +208,7 @@ impl SignOnArgs {
                  `openssl rand -hex 32` makes a secret"
             ));
         }
-        for rule in self.signon_allow.iter().chain(&self.signon_admin) {
+        for rule in self.rules() {
             match rule.claim() {
                 Some("groups") if self.signon_groups_header.is_none() => {
                     return Err(format!("{rule} needs --signon-groups-header"));

@@ -113,14 +113,48 @@ async fn label_of(script: &mut ScriptClient, room: &RoomRef) -> Result<Option<St
         other => return Err(refusal(other)),
     };
     ask_patiently(script, ClientFrame::Leave { room: room.clone() }).await?;
-    Ok(Some(label))
+    // A session keeps the name by which it has joined, but the counts of a room that it has left have the present one.
+    let (room, after, words, ignore) = (Some(room.clone()), None, None, None);
+    Ok(Some(
+        match ask_patiently(
+            script,
+            ExtensionRequest::Unread {
+                room,
+                after,
+                words,
+                ignore,
+            },
+        )
+        .await?
+        {
+            AnyFrame::Extension(ExtensionFrame {
+                body: ExtensionBody::Unread { mut rooms, .. },
+                ..
+            }) => rooms.pop().map_or(label, |counted| counted.room),
+            _ => label,
+        },
+    ))
 }
 
-/// Returns all rooms and conversations that the user can read.
+/// Returns all rooms and conversations that the user can read, the archived ones too.
 async fn all_rooms(script: &mut ScriptClient) -> Result<Vec<RoomInfo>, ExitError> {
+    let Some(mut all) = all_pages(script, |after| ExtensionRequest::ListRooms { after }).await?
+    else {
+        return rooms_of_older_node(script).await;
+    };
+    let archived = all_pages(script, |after| ExtensionRequest::ArchivedRooms { after }).await?;
+    all.extend(archived.unwrap_or_default());
+    Ok(all)
+}
+
+/// Returns `None` if the node is too old for the request.
+async fn all_pages(
+    script: &mut ScriptClient,
+    request: fn(Option<String>) -> ExtensionRequest,
+) -> Result<Option<Vec<RoomInfo>>, ExitError> {
     let (mut all, mut after) = (Vec::new(), None);
     loop {
-        match ask_patiently(script, ExtensionRequest::ListRooms { after }).await? {
+        match ask_patiently(script, request(after)).await? {
             AnyFrame::Extension(ExtensionFrame {
                 body: ExtensionBody::RoomsPage { rooms, next },
                 ..
@@ -131,12 +165,12 @@ async fn all_rooms(script: &mut ScriptClient) -> Result<Vec<RoomInfo>, ExitError
             AnyFrame::Released(ServerFrame::Error(error))
                 if error.code == ErrorCode::UnknownType =>
             {
-                return rooms_of_older_node(script).await;
+                return Ok(None);
             }
             other => return Err(refusal(other)),
         }
         if after.is_none() {
-            return Ok(all);
+            return Ok(Some(all));
         }
     }
 }

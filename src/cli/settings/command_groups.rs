@@ -19,6 +19,7 @@ const GROUPS: &[(&str, &[(&str, &str)])] = &[
         ("get", "Fetch the file of a message"),
         ("export", "Export the messages of rooms"),
         ("import", "Import messages from Slack, Mattermost or IRC"),
+        ("room", "Rename or archive a room"),
         ("retain", "Delete messages after a number of days"),
     ]),
     ("People and access", &[
@@ -27,6 +28,7 @@ const GROUPS: &[(&str, &[(&str, &str)])] = &[
         ("group", "List or set the groups such as @oncall"),
         ("team", "Set the team's name, rooms and invitation link"),
         ("invite", "Make an invitation to the chat"),
+        ("external", "List or change the external members"),
         ("codes", "List or revoke invitations and sign-in codes"),
         ("close", "Make the chat invite-only"),
         ("open", "Open the chat to everybody"),

@@ -121,7 +121,7 @@ impl Core {
             session.enter(name);
             let room = self.rooms.entry(name.clone()).or_default();
             room.members.insert(id);
-            if let (true, Some(held)) = (is_private(name), session.entering_held.take()) {
+            if let (true, Some(held)) = (has_label(name), session.entering_held.take()) {
                 room.member_held.insert(id, held);
             }
             room.drop_equal_held(id);
@@ -201,11 +201,10 @@ impl Core {
             return;
         };
         let entering = RoomName::parse(&room).ok();
-        let own = match is_private_label(&room) {
-            true => session.entering_held.as_mut(),
-            false => entering
-                .and_then(|room| self.rooms.get_mut(&room))
-                .and_then(|room| room.member_held.get_mut(&id)),
+        let own = match entering.as_ref().and_then(|room| self.rooms.get_mut(room)) {
+            Some(room) => room.member_held.get_mut(&id),
+            None if entering.is_some() || is_private_label(&room) => session.entering_held.as_mut(),
+            None => None,
         };
         let is_in_order = own.is_some() || session.direct_replay == DirectReplay::Done;
         let held = own.unwrap_or(&mut session.direct_held);
@@ -260,15 +259,22 @@ impl Core {
             self.session_reopened(id, frame);
             return;
         }
-        if let Some((name, held)) = record_answer(session, &asked, frame)
+        if let Some((name, held)) = record_answer(session, &asked, frame) {
             // All members of a room share one copy of its name in memory.
-            && let Some(name) = self.rooms.get_key_value(&name).map(|(name, _)| name.clone())
-            && let Some(room) = self.rooms.get_mut(&name)
-        {
-            // All members usually share the room's version vector. A new member gets a separate one until it has
-            // received all events that the others already have.
-            session.enter(&name);
-            room.member_held.insert(id, held);
+            let known = self
+                .rooms
+                .get_key_value(&name)
+                .map(|(name, _)| name.clone());
+            match known.and_then(|name| Some((self.rooms.get_mut(&name)?, name))) {
+                // All members usually share the room's version vector. A new member gets a separate one until it has
+                // received all events that the others already have.
+                Some((room, name)) => {
+                    session.enter(&name);
+                    room.member_held.insert(id, held);
+                }
+                // The link knows a renamed room by its name in the log, as it does a private one.
+                None => session.entering_held = Some(held),
+            }
         }
         self.counts.frames += 1;
         let frame = frame_edit::restore_re(frame, asked.client_re.as_deref());
@@ -366,6 +372,8 @@ fn record_answer(
         kind: &'a str,
         #[serde(default)]
         since: VersionVector,
+        #[serde(default)]
+        room: String,
     }
     let head: Head<'_> = serde_json::from_str(frame).ok()?;
     match (&asked.kind, head.kind) {
@@ -382,10 +390,11 @@ fn record_answer(
                 });
             }
         }
-        (Relay::Join(room), "room") => {
-            return Some((room.clone(), head.since));
+        // A session that has the room's present name keeps it, whichever name it asks for.
+        (Relay::Join(_), "room") if let Ok(room) = RoomName::parse(&head.room) => {
+            return Some((room, head.since));
         }
-        (Relay::JoinPrivate, "room") => session.entering_held = Some(head.since),
+        (Relay::Join(_) | Relay::JoinPrivate, "room") => session.entering_held = Some(head.since),
         (Relay::Away(on), "ok") => session.away = *on,
         (Relay::Stats { repeats }, "stats") => {
             session.stats = repeats.then(|| {
@@ -404,6 +413,10 @@ fn record_answer(
 /// Returns whether a room is private. `name` is the room's name as the node writes it.
 pub(super) fn is_private(name: &RoomName) -> bool {
     is_private_label(name.split_label().1)
+}
+
+fn has_label(name: &RoomName) -> bool {
+    name.split_label().0 != *name
 }
 
 fn is_private_label(room: &str) -> bool {

@@ -5,7 +5,6 @@ use chat_protocol::bridge::{EventPosition, Handle, SessionId, ToBridge};
 use chat_protocol::{RoomNameExt, VersionVector};
 
 use super::core::{BridgeRoom, Core, LinkedRoom};
-use super::node_lines::is_private;
 use super::outbox::{BrowserOutbox, Frame, RoomEvent};
 
 /// Events of one room that follow each other on the link, and that the same sessions must not get.
@@ -76,7 +75,7 @@ impl Core {
         self.counts.room_lines += lines as u64;
         let LinkedRoom { name, entered } = self.handles.get(&handle)?;
         let room = self.rooms.get_mut(name)?;
-        if is_private(name) {
+        if room.members.len() > entered.len() {
             // Only the node knows who may still read the room. Members that it has not resumed keep their position.
             for id in room.members.difference(entered) {
                 room.member_held

@@ -10,7 +10,7 @@ use chat_protocol::text::parse_reason;
 use chat_protocol::{ErrorCode, Re, Refusal, UserName};
 
 use super::accounts::second_factor::{self, FactorRequest};
-use super::accounts::ways_in;
+use super::accounts::{external_members, room_states, ways_in};
 use super::calls::{groups, uncalled, urgent};
 use super::team::preferences::{self, PreferenceChange};
 use super::team::{conversations, directory, receipts, room_members, saved, settings, targets};
@@ -59,7 +59,7 @@ async fn answer(
         ExtensionRequest::Receipts { client, rooms } => {
             Ok(receipts::save_or_show(context, client, rooms)?)
         }
-        ExtensionRequest::Directory { after } => Ok(directory::page(context, after)),
+        ExtensionRequest::Directory { after } => Ok(directory::page(context, after).await?),
         ExtensionRequest::Profile { full_name, status } => {
             Ok(settings::profile(context, full_name, status).await?)
         }
@@ -150,6 +150,7 @@ async fn answer_about_accounts(
 ) -> Result<ExtensionBody, Refusal> {
     match request {
         ExtensionRequest::TeamInvitation { .. }
+        | ExtensionRequest::InviteExternal { .. }
         | ExtensionRequest::SecondFactor {
             action: Some(_), ..
         } if !is_secure => Err(accounts::not_secure()),
@@ -301,6 +302,60 @@ pub(crate) async fn administrate_extension(
         ExtensionRequest::SecondFactorPolicy { required, reset } => {
             second_factor::policy(shared, actor, required, reset).await
         }
+        request => administrate_rooms(shared, actor, request).await,
+    }
+}
+
+/// Runs the requests that rename and archive rooms, and those about external members.
+async fn administrate_rooms(
+    shared: &Arc<Shared>,
+    actor: &Actor,
+    request: ExtensionRequest,
+) -> Result<ExtensionBody, Refusal> {
+    use ExtensionRequest as R;
+    match request {
+        R::RenameRoom { room, name } => room_states::rename(shared, actor, &room, &name).await,
+        R::ArchiveRoom { room, on, confirm } => {
+            room_states::archive(
+                shared,
+                actor,
+                &room,
+                on != Some(false),
+                confirm == Some(true),
+            )
+            .await
+        }
+        R::ArchivedRooms { after } => Ok(room_list::archived(shared, actor.uid(), after).await?),
+        R::InviteExternal {
+            rooms,
+            days,
+            uses,
+            until,
+        } => external_members::invite(shared, actor, &rooms, days, uses, until).await,
+        R::ExternalMembers { after } => external_members::page(shared, actor, after),
+        R::SetExternal {
+            user,
+            on: Some(false),
+            until: None,
+            add: None,
+            remove: None,
+        } => external_members::make_full_member(shared, actor, &user).await,
+        R::SetExternal {
+            on: Some(false), ..
+        } => Err(Refusal::field(
+            "on",
+            "is false, so the request has no other change",
+        )),
+        R::SetExternal {
+            user,
+            until,
+            add,
+            remove,
+            ..
+        } => {
+            let (add, remove) = (add.unwrap_or_default(), remove.unwrap_or_default());
+            external_members::set(shared, actor, &user, until, &add, &remove).await
+        }
         _ => Err(Refusal::new(
             ErrorCode::UnknownType,
             "this request needs a session",
@@ -346,10 +401,13 @@ pub(super) fn handle(
     let connection = (session.is_secure(), session.address());
     PendingReply::Extension(Box::pin(async move {
         match answer(&context, request, connection).await {
-            Ok(body) => Reply::Extension(Box::new(ExtensionFrame {
-                body,
-                re: context.re,
-            })),
+            Ok(mut body) => {
+                context.shared.restrict(&mut body, &context.user.uid);
+                Reply::Extension(Box::new(ExtensionFrame {
+                    body,
+                    re: context.re,
+                }))
+            }
             Err(error) => Reply::Released(context.error_response(error).await),
         }
     }))

@@ -186,6 +186,10 @@ fn check_rights(session: &NodeSession, rule: &Rule<'_>) -> Result<(), Refusal> {
             _ => Err(Refusal::not_joined()),
         };
     };
+    if rule.right == Right::Internal && session.shared().is_external(&user.uid) {
+        let message = "an external member cannot do this: ask somebody of the team";
+        return Err(Refusal::new(ErrorCode::Forbidden, message));
+    }
     let find = |room: &RoomRef| match session.shared().find_room(room, &user.uid) {
         Ok(RoomKey::Room(name)) => Some(name),
         Ok(RoomKey::Direct(..)) | Err(_) => None,

@@ -98,7 +98,7 @@ fn time_for_expiry(shared: &Shared) -> Option<Ts> {
     is_informed.then(|| shared.now())
 }
 
-/// Returns whether a member of a room is a person who can sign in. A guest cannot if the chat was closed without them,
+/// Returns whether a member of a room is a person of the team who can sign in. A guest cannot if the chat was closed without them,
 /// or if their tokens have expired.
 fn can_get_in(
     now: Option<Ts>,
@@ -108,7 +108,7 @@ fn can_get_in(
     member: &PrivateRoomMember,
 ) -> bool {
     if !accounts.is_guest(uid) {
-        return !accounts.is_app(uid) && !accounts.is_removed(uid);
+        return !accounts.is_app(uid) && !accounts.is_removed(uid) && !accounts.is_external(uid);
     }
     let seen = people.names.last_seen(uid).unwrap_or_default();
     let has_expired = now.is_some_and(|now| now.0 - seen.max(member.since).0 > TOKEN_VALID_US)

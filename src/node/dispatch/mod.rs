@@ -38,10 +38,11 @@ pub(super) use accounts::{Actor, administrate, claim, import_people, imported_pe
 pub(super) use accounts::{
     end_everybodys, move_issuer, short_id, sign_on, sign_on_links, ssh_key, unlink,
 };
-use chat_protocol::accounts::AccountRequest;
+use chat_protocol::accounts::{AccountRequest, UserRef};
 use chat_protocol::server::{CloseReason, Done};
 use chat_protocol::{
     Body, ClientFrame, ErrorCode, Re, Refusal, Request, RoomKey, RoomName, RoomRef, ServerFrame,
+    Uid, UserName,
 };
 pub(super) use extensions::administrate_extension;
 pub(crate) use incoming::{
@@ -227,10 +228,28 @@ impl RequestContext {
         }
     }
 
-    /// Returns the room's name as the user sees it. The two users of a direct conversation see
+    /// Returns the room's name as the session sees it. The two users of a direct conversation see
     /// different names.
     fn room_label(&self, room: &RoomKey) -> String {
-        self.shared.room_label(room, &self.user.uid)
+        self.joined_name(room)
+            .unwrap_or_else(|| self.shared.room_label(room, &self.user.uid))
+    }
+
+    /// Returns the name by which the session has joined the room, which may be a former one.
+    fn joined_name(&self, room: &RoomKey) -> Option<String> {
+        match room {
+            RoomKey::Room(name) => self.user.channel(name)?.room_label(),
+            RoomKey::Direct(..) => None,
+        }
+    }
+
+    /// Finds a user who exists for this one.
+    fn find_known_user(&self, user: &UserRef) -> Result<(Uid, UserName), Refusal> {
+        let found = accounts::find_user(&self.shared, user)?;
+        match self.shared.may_know(&self.user.uid, &found.0) {
+            true => Ok(found),
+            false => Err(accounts::no_such_user(user)),
+        }
     }
 
     /// Checks once more that the user may see the room. Call it after reading a room for an answer, because meanwhile
@@ -248,7 +267,8 @@ impl RequestContext {
     /// Returns what is needed to show the room to this user: the room's name as the user sees it, and which message
     /// authors are the user's former guest accounts.
     fn view(&self, room: &RoomKey) -> RoomView {
-        self.shared.view(room, &self.user.uid)
+        let joined = self.joined_name(room).map(RoomView::named);
+        joined.unwrap_or_else(|| self.shared.view(room, &self.user.uid))
     }
 
     /// Returns the storage keys of the messages that the user sees in `room`. A direct conversation can have several

@@ -19,6 +19,10 @@ pub(super) async fn add(
     own: Switch,
 ) {
     let (shared, user) = (&context.shared, &context.user);
+    // People read an archived room without joining it, and it keeps the members that it had.
+    if shared.is_archived(room) {
+        return;
+    }
     let is_asked = user.take_left(room) || own.was_never_on();
     // A node of version 0.1.0 would send the row to clients as a read marker.
     if own.has_joined(marker) || !has_own_rooms(context) || shared.check_facts_possible().is_err() {
@@ -40,7 +44,7 @@ pub(super) async fn add(
 /// conversation it does not, because another device repeats the request, perhaps after the next message.
 pub(super) async fn remove(context: &RequestContext, room: &RoomName) {
     let (shared, uid) = (&context.shared, &context.user.uid);
-    if !has_own_rooms(context) {
+    if !has_own_rooms(context) || shared.is_archived(room) {
         return;
     }
     context.user.remember_left(room);

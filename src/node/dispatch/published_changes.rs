@@ -7,9 +7,10 @@
 use std::sync::Arc;
 
 use chat_protocol::server::{Message, MessageUpdate};
-use chat_protocol::{RoomKey, ServerFrame, Uid, VersionVector};
+use chat_protocol::{RoomKey, ServerFrame, VersionVector};
 
 use crate::rooms::{Channel, ChannelKey, Cursor, Reach, RingLine, SubscriptionStart};
+use crate::session::User;
 use crate::shared::Shared;
 
 /// The ring buffers through which a session gets edits, deletions and reactions. Each cursor marks where its ring
@@ -21,12 +22,14 @@ impl PublishedChanges {
     /// messages.
     pub(super) fn record<'a>(
         shared: &Shared,
-        uid: &Uid,
+        user: &User,
         rooms: impl IntoIterator<Item = &'a RoomKey>,
     ) -> PublishedChanges {
         let keys = rooms.into_iter().map(|room| match room {
-            RoomKey::Room(name) => shared.channel_of(name, uid),
-            RoomKey::Direct(..) => ChannelKey::Personal(uid.clone()),
+            RoomKey::Room(name) => user
+                .channel(name)
+                .unwrap_or_else(|| shared.channel_of(name, &user.uid)),
+            RoomKey::Direct(..) => ChannelKey::Personal(user.uid.clone()),
         });
         let channels = keys.filter_map(|key| shared.hub.find(&key));
         let ends = channels.map(|channel| {

@@ -67,7 +67,7 @@ impl RequestContext {
     ) -> Result<T, RequestError> {
         let shared = &self.shared;
         loop {
-            let changes = PublishedChanges::record(shared, &self.user.uid, [room]);
+            let changes = PublishedChanges::record(shared, &self.user, [room]);
             // The page covers all events that the store has on disk now. So it includes all acknowledged messages of this
             // session.
             let held = Arc::new(shared.store.held());

@@ -1,17 +1,17 @@
-//! The requests `rooms`, `list_rooms` and `browse_rooms`.
+//! The requests `rooms`, `list_rooms`, `browse_rooms` and `archived_rooms`.
 
 use std::cmp::Reverse;
 
 use chat_protocol::limits::{SERVER_LINE_BYTES_MAX, UNREAD_MAX};
 use chat_protocol::requests::{ExtensionBody, RoomCounts};
 use chat_protocol::server::{RoomInfo, RoomList};
-use chat_protocol::{FIRST_ROOM, RoomKey, RoomName, ServerFrame, Ts};
+use chat_protocol::{FIRST_ROOM, RoomKey, RoomName, ServerFrame, Ts, Uid};
 
 use super::pages::{self, Page};
 use super::unread::{Counter, MessageFilter, with_counter};
 use super::{RequestContext, RequestError};
-use crate::rooms::ChannelKey;
 use crate::session::Answer;
+use crate::shared::Shared;
 use crate::store::{RoomSummary, StoreError};
 
 /// The list of rooms counts the unread messages of this many rooms, those with the newest messages. Beyond them, it counts
@@ -51,6 +51,40 @@ pub(super) async fn page(
     Ok(ExtensionBody::RoomsPage { rooms: items, next })
 }
 
+/// Answers `archived_rooms`. Without a user, lists the open ones.
+pub(super) async fn archived(
+    shared: &Shared,
+    uid: Option<&Uid>,
+    after: Option<String>,
+) -> Result<ExtensionBody, StoreError> {
+    let all = shared
+        .store
+        .read(|reader| reader.rooms_and(|_| true))
+        .await?;
+    let info = |summary: RoomSummary| {
+        let name = room_name(&summary.room).filter(|it| shared.is_archived(it))?;
+        let room = match uid {
+            Some(uid) => shared.visible_channel(name, uid)?.room_label()?,
+            None => (!shared.is_private(name)).then(|| shared.open_name(name).to_string())?,
+        };
+        Some(RoomInfo {
+            room,
+            private: shared.is_private(name),
+            topic: summary.topic,
+            last: summary.last,
+            total: 0,
+            joined: false,
+            unread: 0,
+            visited: false,
+            own: false,
+            user: None,
+        })
+    };
+    let rooms = all.into_iter().filter_map(info).collect();
+    let Page { items, next } = pages::page(rooms, after, |info: &RoomInfo| &info.room);
+    Ok(ExtensionBody::RoomsPage { rooms: items, next })
+}
+
 /// Returns all rooms and the user's direct conversations.
 async fn all_rooms(
     context: &RequestContext,
@@ -76,14 +110,13 @@ async fn all_rooms(
                 }| RoomInfo {
         total: online_count(&people, &room.room),
         joined: room_name(&room.room).is_none_or(|name| user.is_in(name)),
-        room: context
-            .shared
-            .room_label_with(&people, &room.room, &user.uid),
-        topic: room.topic,
-        private: room_name(&room.room).is_none_or(|name| {
-            let channel = context.shared.channel_of(name, &user.uid);
-            matches!(channel, ChannelKey::Private(_))
+        room: context.joined_name(&room.room).unwrap_or_else(|| {
+            context
+                .shared
+                .room_label_with(&people, &room.room, &user.uid)
         }),
+        topic: room.topic,
+        private: room_name(&room.room).is_none_or(|name| context.shared.is_private(name)),
         last: room.last,
         unread,
         visited: is_visited,
@@ -100,7 +133,10 @@ fn listed_rooms(
 ) -> Result<Vec<ListedRoom>, StoreError> {
     let (reader, shared, uid) = (counter.reader, counter.shared, counter.uid);
     let mut rooms = reader.rooms_and(|room| online_count(&shared.people(), room) > 0)?;
-    rooms.retain(|room| shared.may_see(&room.room, uid));
+    rooms.retain(|room| {
+        shared.may_see(&room.room, uid)
+            && !room_name(&room.room).is_some_and(|it| shared.is_archived(it))
+    });
     rooms.sort_by_key(|room| Reverse(room.last));
     let listed = rooms.into_iter().enumerate().map(|(rank, room)| {
         if counts == Some(RoomCounts::None) {

@@ -15,7 +15,7 @@ pub(super) fn remove(context: &RequestContext, room: RoomRef) -> Result<Handling
     let (shared, uid) = (&context.shared, &context.user.uid);
     let message = match shared.find_room(&room, uid)? {
         RoomKey::Room(name) if !shared.is_private(&name) => {
-            shared.check_not_muted(uid, Some(&name))?;
+            shared.check_may_write(uid, &RoomKey::Room(name.clone()))?;
             return Ok(context.run_alone(|context| remove_room(context, name)));
         }
         RoomKey::Room(_) => "a private room cannot be removed: leave it for good",
@@ -25,13 +25,14 @@ pub(super) fn remove(context: &RequestContext, room: RoomRef) -> Result<Handling
 }
 
 async fn remove_room(context: RequestContext, name: RoomName) -> Result<Answer, RequestError> {
+    let label = context.shared.open_name(&name);
     if context.shared.landing_rooms().contains(&name) {
         let message =
-            format!("new members land in {name}: an administrator has to change that first");
+            format!("new members land in {label}: an administrator has to change that first");
         return Err(Refusal::new(ErrorCode::Forbidden, message).into());
     }
     if let Some(other) = other_user_in(&context, &name) {
-        let message = format!("{other} is in {name}: a room is removed when nobody else is in it");
+        let message = format!("{other} is in {label}: a room is removed when nobody else is in it");
         return Err(Refusal::new(ErrorCode::Forbidden, message).into());
     }
     let key = RoomKey::Room(name.clone());
@@ -47,11 +48,13 @@ async fn remove_room(context: RequestContext, name: RoomName) -> Result<Answer, 
     };
     let (exists, has_message, removed, has_topic) = context.shared.store.read(read).await?;
     if !exists && !context.user.is_in(&name) {
-        let message = format!("there is no room {name}");
+        let message = format!("there is no room {label}");
         return Err(Refusal::new(ErrorCode::NoSuchRoom, message).into());
     }
     if has_message {
-        let message = format!("there are messages in {name}: only an empty room can be removed");
+        let message = format!(
+            "there are messages in {label}: only an empty room can be removed, but an administrator can archive it"
+        );
         return Err(Refusal::new(ErrorCode::Forbidden, message).into());
     }
     // A room that is created again under this name must start without a topic.
@@ -60,8 +63,9 @@ async fn remove_room(context: RequestContext, name: RoomName) -> Result<Answer, 
     }
     let removed = Register::room_removed(key).row(removed.turned(true));
     context.shared.store_rows(vec![removed]).await?;
-    leave_room(&context.shared, &context.user, &name);
-    Ok(Answer::frame(context.ok_frame()).and(Effect::Leave(ChannelKey::Room(name))))
+    let left = leave_room(&context.shared, &context.user, &name);
+    let channel = left.unwrap_or(ChannelKey::Room(name));
+    Ok(Answer::frame(context.ok_frame()).and(Effect::Leave(channel)))
 }
 
 /// Returns the name of another user who is in the room on any node, if there is one.

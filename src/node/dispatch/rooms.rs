@@ -2,6 +2,7 @@
 
 use std::sync::Arc;
 
+use chat_protocol::accounts::AccountAnswer;
 use chat_protocol::limits::{
     HISTORY_DEFAULT, HISTORY_MAX, ROOM_USERS_LISTED, SERVER_LINE_BYTES_MAX, SESSION_ROOMS_MAX,
 };
@@ -37,9 +38,9 @@ pub(super) fn join(
 ) -> Result<Handling, RequestError> {
     let name = find_room_to_join(context, &room)?;
     if context.user.rights.only_sends() {
-        return enter_to_send(context, &name);
+        return enter_to_send(context, &name, &room);
     }
-    Ok(context.run_alone(|context| enter(context, name, since, limit)))
+    Ok(context.run_alone(|context| enter(context, name, room, since, limit)))
 }
 
 fn find_room_to_join(context: &RequestContext, room: &RoomRef) -> Result<RoomName, Refusal> {
@@ -56,11 +57,16 @@ fn find_room_to_join(context: &RequestContext, room: &RoomRef) -> Result<RoomNam
             Err(Refusal::new(ErrorCode::BadRoom, message))
         }
         // This error cannot mean that the room is unknown, because a join creates unknown rooms. It means that the room
-        // was made private, and its old name stays reserved.
-        Err(_) if matches!(room, RoomRef::Room(_)) => Err(Refusal::new(
-            ErrorCode::Forbidden,
-            format!("the name {room} is taken: the room was closed"),
-        )),
+        // was made private, and its old name stays reserved. An external member creates no rooms.
+        Err(_)
+            if matches!(room, RoomRef::Room(_))
+                && !context.shared.is_external(&context.user.uid) =>
+        {
+            Err(Refusal::new(
+                ErrorCode::Forbidden,
+                format!("the name {room} is taken: the room was closed"),
+            ))
+        }
         Err(refusal) => Err(refusal),
     }
 }
@@ -78,14 +84,19 @@ pub(super) fn check_knows_private_rooms(context: &RequestContext) -> Result<(), 
 }
 
 /// Lets a send-only app enter the room, so that it can send there. The response contains neither messages nor users.
-fn enter_to_send(context: &RequestContext, name: &RoomName) -> Result<Handling, RequestError> {
-    let channel = context.shared.channel_of(name, &context.user.uid);
+fn enter_to_send(
+    context: &RequestContext,
+    name: &RoomName,
+    asked: &RoomRef,
+) -> Result<Handling, RequestError> {
+    let named = || context.shared.channel_named(name, asked, &context.user.uid);
+    let channel = context.user.channel(name).unwrap_or_else(named);
     enter_within_limit(&context.user, &channel)?;
     let frame = ServerFrame::Room(Box::new(server::Room {
         re: context.re.clone(),
         room: channel.room_label().unwrap_or_default(),
         topic: String::new(),
-        private: matches!(channel, ChannelKey::Private(_)),
+        private: channel.is_of_private_room(),
         created: false,
         retention: None,
         total: 0,
@@ -123,6 +134,7 @@ fn too_many_rooms() -> Refusal {
 pub(super) async fn enter(
     context: RequestContext,
     name: RoomName,
+    asked: RoomRef,
     since: Option<VersionVector>,
     limit: Option<usize>,
 ) -> Result<Answer, RequestError> {
@@ -131,9 +143,21 @@ pub(super) async fn enter(
     if context.shared.is_private(&name) {
         appoint_manager(&context.shared, &name).await;
     }
-    let was_in = context.user.is_in(&name);
-    let channel = channel_to_enter(&context.shared, &context.user, &name);
-    enter_within_limit(&context.user, &channel)?;
+    let (channel, given_up) = choose_channel(&context, &name, &asked);
+    let before = context.user.channel(&name);
+    match before {
+        Some(_) => drop(context.user.enter_room(&channel, usize::MAX)),
+        None => enter_within_limit(&context.user, &channel)?,
+    }
+    let undo = || match &before {
+        // `check_accounts` ends the subscription of a session that was in the room, but only if it finds the room.
+        Some(before) if context.user.is_in(&name) => {
+            if *before != channel {
+                context.user.drop_channel(&channel);
+            }
+        }
+        _ => drop(leave_room(&context.shared, &context.user, &name)),
+    };
     let since = since.map(|since| context.shared.retirement().expand(since));
     if let Some(since) = &since {
         context.shared.reach(since).await;
@@ -143,22 +167,10 @@ pub(super) async fn enter(
         Some(since) => entry.holding(since),
         None => entry,
     };
-    let mut room = match load_room(&context, &name, &entry, since, limit).await {
-        Ok(room) => room,
-        Err(error) => {
-            if !was_in {
-                leave_room(&context.shared, &context.user, &name);
-            }
-            return Err(error.into());
-        }
-    };
-    if let Err(refusal) = context.check_still_visible(&RoomKey::Room(name.clone())) {
-        // A session that was in the room has a subscription. `check_accounts` ends it, but only if it finds the room.
-        if !was_in || !context.user.is_in(&name) {
-            leave_room(&context.shared, &context.user, &name);
-        }
-        return Err(refusal.into());
-    }
+    let loaded = load_room(&context, &name, &entry, since, limit).await;
+    let mut room = loaded.inspect_err(|_| undo())?;
+    let key = RoomKey::Room(name.clone());
+    context.check_still_visible(&key).inspect_err(|_| undo())?;
     own_rooms::add(&context, &name, &room.read, room.own).await;
     // Some messages may have changed since the store read the page. A session that was already in the room has received
     // these changes, so the page must include them too. `apply_to` returns false if the room's ring buffer has dropped
@@ -166,9 +178,9 @@ pub(super) async fn enter(
     let _ = PublishedChanges::after(&entry).apply_to(&mut room.messages, &entry.cursor.held);
     let view = RoomView::named(channel.room_label().unwrap_or_default());
     let frame = ServerFrame::Room(Box::new(server::Room {
-        re: context.re,
+        re: context.re.clone(),
         topic: room.topic,
-        private: matches!(channel, ChannelKey::Private(_)),
+        private: channel.is_of_private_room(),
         created: room.created,
         retention: context.shared.retention_days(&name),
         total: people.total,
@@ -180,7 +192,40 @@ pub(super) async fn enter(
         read: with_imports(room.read, &entry.cursor.held),
         room: view.label,
     }));
-    Ok(Answer::frame(frame).and(Effect::Enter(entry)))
+    context
+        .shared
+        .show_state_on_entry(&channel, &context.user.uid);
+    let mut answer = Answer::frame(frame);
+    if let Some(given_up) = given_up {
+        let (room, now) = (
+            given_up.room_label().unwrap_or_default(),
+            channel.room_label(),
+        );
+        answer.frames.insert(
+            0,
+            ServerFrame::Account(AccountAnswer::Expelled { room, now }),
+        );
+        if before.as_ref() == Some(&given_up) {
+            context.user.drop_channel(&given_up);
+            answer = answer.and(Effect::Leave(given_up));
+        }
+    }
+    Ok(answer.and(Effect::Enter(entry)))
+}
+
+/// Returns the channel from which the session will read the room. A session that joins by a second name gives one of them
+/// up, which is returned too. It keeps the present name, if it has that.
+fn choose_channel(
+    context: &RequestContext,
+    room: &RoomName,
+    asked: &RoomRef,
+) -> (ChannelKey, Option<ChannelKey>) {
+    let (shared, uid) = (&context.shared, &context.user.uid);
+    let named = with_shared_name(shared, shared.channel_named(room, asked, uid));
+    match context.user.channel(room).filter(|before| *before != named) {
+        Some(before) if before == shared.channel_of(room, uid) => (before, Some(named)),
+        before => (named, before),
+    }
 }
 
 /// Adds the imported events in `held` to a read marker, so that clients do not show them as unread. An empty marker stays
@@ -204,9 +249,8 @@ async fn check_may_create(context: &RequestContext, name: &RoomName) -> Result<(
     }
 }
 
-/// Returns the channel from which the user will read the room.
-fn channel_to_enter(shared: &Shared, user: &User, room: &RoomName) -> ChannelKey {
-    match shared.channel_of(room, &user.uid) {
+fn with_shared_name(shared: &Shared, channel: ChannelKey) -> ChannelKey {
+    match channel {
         // All sessions in the room share one copy of the name, which saves memory.
         ChannelKey::Room(name) => ChannelKey::Room(shared.hub.shared_name(&name)),
         channel => channel,
@@ -281,9 +325,14 @@ fn subscribe(
 /// Subscribes a session that was in the room on another node and has moved to this node. The client gets no response.
 /// Returns `None` if the session is already in the maximum number of rooms, or if it belongs to an app that may only
 /// send.
-pub(crate) fn resume(shared: &Shared, user: &User, room: &RoomName) -> Option<SubscriptionStart> {
-    shared.visible_channel(room, &user.uid)?;
-    let channel = channel_to_enter(shared, user, room);
+pub(crate) fn resume(
+    shared: &Shared,
+    user: &User,
+    room: &RoomName,
+    channel: ChannelKey,
+) -> Option<SubscriptionStart> {
+    let channel = with_shared_name(shared, channel);
+    shared.show_state_on_entry(&channel, &user.uid);
     let may = user.enter_room(&channel, SESSION_ROOMS_MAX) && !user.rights.only_sends();
     may.then(|| subscribe(shared, user, room, &channel).0)
 }
@@ -445,12 +494,7 @@ pub(super) fn typing(
     let Some(name) = context.shared.people().name(&uid).cloned() else {
         return Ok(Handling::Now(Answer::none()));
     };
-    let open = match &room {
-        RoomKey::Room(name) => Some(name),
-        RoomKey::Direct(..) => None,
-    };
-    let is_muted = context.shared.check_not_muted(&uid, open).is_err();
-    if context.user.stay == Stay::Brief || is_muted {
+    if context.user.stay == Stay::Brief || context.shared.check_may_write(&uid, &room).is_err() {
         return Ok(Handling::Now(Answer::none()));
     }
     let typist = Typist {

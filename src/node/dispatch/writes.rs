@@ -43,11 +43,7 @@ pub(super) fn write_event(
         Ok(room) => room,
         Err(denied) => return context.deny(denied),
     };
-    let name = match &room {
-        RoomKey::Room(name) => Some(name),
-        RoomKey::Direct(..) => None,
-    };
-    if let Err(refusal) = context.shared.check_not_muted(&context.user.uid, name) {
+    if let Err(refusal) = context.shared.check_may_write(&context.user.uid, &room) {
         return context.refuse(refusal);
     }
     if matches!(body, Body::Message { .. })
@@ -117,6 +113,7 @@ fn check_recipient(context: &RequestContext, room: &RoomKey) -> Result<(), Refus
     let Some(other) = room.other_side(&context.user.uid) else {
         return Ok(());
     };
+    let is_known = context.shared.may_know(other, &context.user.uid);
     let people = context.shared.people();
     let reader = people.names.successor(other, &people.presence);
     let reader = reader.unwrap_or(other);
@@ -129,7 +126,7 @@ fn check_recipient(context: &RequestContext, room: &RoomKey) -> Result<(), Refus
             Err(SignedOut::Closed) if accounts.imported.get(reader).is_none() => {
                 Some("has had no access since this chat was closed")
             }
-            _ => None,
+            _ => (!is_known).then_some("is an external member who shares no room with you"),
         }
     });
     match (why, people.name(reader)) {

@@ -114,7 +114,7 @@ fn tell_of_uncalled(shared: &Shared, room: &RoomKey, message: &Message) {
         .as_deref()
         .filter(|_| is_fresh && shared.watchers.contains(&message.uid));
     let words = text.map_or_else(Vec::new, |text| {
-        shared.uncalled_words(text, room, message.ts)
+        shared.uncalled_words(text, room, message.ts, &message.uid)
     });
     if !words.is_empty() {
         let (room, id) = (shared.room_label(room, &message.uid), message.id.clone());

@@ -3,6 +3,7 @@
 
 pub(super) mod calls;
 pub(super) mod erasing;
+pub(super) mod external_members;
 pub(super) mod files;
 pub(super) mod forwarding;
 pub mod health;

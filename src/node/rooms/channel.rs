@@ -9,7 +9,7 @@ use std::task::Poll;
 // Programs import `lock` from here, its former place.
 pub use chat_common::lock::lock;
 use chat_protocol::names::PRIVATE_PREFIX;
-use chat_protocol::{RoomName, Uid, VersionVector};
+use chat_protocol::{RoomName, RoomNameExt, Uid, VersionVector};
 use futures_util::task::AtomicWaker;
 use smallvec::SmallVec;
 
@@ -20,17 +20,17 @@ pub use crate::deprecated_aliases::node::rooms::{Member, Slots};
 /// Identifies a channel.
 #[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord, Hash)]
 pub enum ChannelKey {
-    /// The frames of a room that is not private. They are the same for all users in the room.
+    /// The frames of an open room, for the readers who know it by its name in the log.
     Room(RoomName),
-    /// The frames of a private room, for the members who see this room under the same label. The `Arc` keeps the key
-    /// small, because every session has several keys.
+    /// The frames of a private or a renamed room, for the readers who see it under the same label. The `Arc` keeps the
+    /// key small, because every session has several keys.
     Private(Arc<LabelledRoom>),
     /// Frames for all sessions of one user: direct conversations, moved read markers, changed names, and notices about
     /// the user's account.
     Personal(Uid),
 }
 
-/// A private room, and the name under which some of its members see it.
+/// A room, and the name under which some of its readers see it.
 #[derive(Debug, PartialEq, Eq, PartialOrd, Ord, Hash)]
 pub struct LabelledRoom {
     pub room: RoomName,
@@ -40,6 +40,18 @@ pub struct LabelledRoom {
 impl ChannelKey {
     pub fn private(room: RoomName, label: RoomName) -> ChannelKey {
         ChannelKey::Private(Arc::new(LabelledRoom { room, label }))
+    }
+
+    /// Returns the key for the readers who know an open room by `name`.
+    pub(crate) fn open(room: &RoomName, name: &RoomName) -> ChannelKey {
+        match room == name {
+            true => ChannelKey::Room(room.clone()),
+            false => ChannelKey::private(room.clone(), name.as_open_label()),
+        }
+    }
+
+    pub(crate) fn is_of_private_room(&self) -> bool {
+        matches!(self, ChannelKey::Private(it) if it.label.open_label().is_none())
     }
 
     /// Returns the room of the channel; `None` for a user's own channel.
@@ -55,7 +67,10 @@ impl ChannelKey {
     pub fn room_label(&self) -> Option<String> {
         match self {
             ChannelKey::Room(room) => Some(room.to_string()),
-            ChannelKey::Private(private) => Some(format!("{PRIVATE_PREFIX}{}", private.label)),
+            ChannelKey::Private(private) => Some(match private.label.open_label() {
+                Some(name) => name.to_owned(),
+                None => format!("{PRIVATE_PREFIX}{}", private.label),
+            }),
             ChannelKey::Personal(_) => None,
         }
     }

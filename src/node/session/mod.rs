@@ -286,8 +286,8 @@ impl NodeSession {
         let check = |accounts: &Accounts| accounts.check_device(&user.uid, user.sign_in());
         self.shared.accounts.look(check)?;
         let lost = user.rooms_where(|channel, room| {
-            let now = self.shared.visible_channel(room, &user.uid);
-            (now.as_ref() != Some(channel)).then(|| LostRoom::new(channel, now))
+            let is_lost = !self.shared.may_read_channel(channel, &user.uid);
+            is_lost.then(|| LostRoom::new(channel, self.shared.visible_channel(room, &user.uid)))
         });
         Ok(lost)
     }
@@ -320,7 +320,12 @@ impl NodeSession {
             _ => None,
         });
         let message = "you are not in this private room any more";
-        Answer::refused(re, Refusal::new(ErrorCode::NoSuchRoom, message))
+        let mut refused = Answer::refused(re, Refusal::new(ErrorCode::NoSuchRoom, message));
+        let effects = answer.effects.into_iter();
+        refused.effects = effects
+            .filter(|it| matches!(it, Effect::Leave(_)))
+            .collect();
+        refused
     }
 
     /// Returns a span that names the session in the lines of the log. It has the level `debug`, because a span that
@@ -509,6 +514,16 @@ impl User {
         Some(rooms.remove(at))
     }
 
+    /// Returns the channel from which the session reads the room.
+    pub(crate) fn channel(&self, room: &RoomName) -> Option<ChannelKey> {
+        let rooms = lock(&self.rooms);
+        rooms.iter().find(|key| key.room() == Some(room)).cloned()
+    }
+
+    pub(crate) fn drop_channel(&self, channel: &ChannelKey) {
+        lock(&self.rooms).retain(|key| key != channel);
+    }
+
     pub fn rooms(&self) -> Vec<RoomName> {
         self.rooms_where(|_, room| Some(room.clone()))
     }
@@ -534,7 +549,7 @@ pub struct LostRoom {
 }
 
 impl LostRoom {
-    /// Returns whether the user may still read the room, but under a new name, because the room has become private.
+    /// Returns whether the user may still read the room, but under a new name.
     pub fn has_new_name(&self) -> bool {
         matches!(
             &self.frame,

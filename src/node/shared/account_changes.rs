@@ -11,7 +11,9 @@ use std::time::{Duration, Instant};
 
 use chat_common::lock::lock;
 use chat_common::spawn::SpawnBoxed;
+use chat_protocol::ChangeExt;
 use chat_protocol::accounts::{Access, AccountAnswer};
+use chat_protocol::fact::extensions::ExtensionChange;
 use chat_protocol::fact::{Author, Change, Fact, Rank, RoomRole};
 use chat_protocol::limits::ROOM_USERS_LISTED;
 use chat_protocol::password::Password;
@@ -167,17 +169,23 @@ impl Shared {
         self.announce_retention(facts);
         self.announce_sign_ons(facts);
         self.announce_team(facts);
+        self.announce_room_states(facts);
+        self.announce_externals(facts);
         let concerns_others = |change: &Change| {
             matches!(
                 change,
                 Change::Access { .. } | Change::RoomClosed { .. } | Change::Removed { .. }
+            ) || matches!(
+                change.extension(),
+                Some(ExtensionChange::RoomRenamed { .. })
             )
         };
         let mut changes = facts.iter().flat_map(|fact| &fact.changes);
         if changes.any(concerns_others) {
             // Wakes all connections to recheck their sessions, because these decisions affect more users than they
             // name. Closing the chat to strangers signs out guests. Making a room private expels non-members. Removing
-            // a person signs out the apps through which that person could still read.
+            // a person signs out the apps through which that person could still read. A rename may take a
+            // name from another room.
             self.hub.wake_all();
         }
         for uid in users {

@@ -93,9 +93,14 @@ impl Shared {
         if users.is_empty() {
             return;
         }
-        let watchers = self.watchers.all();
+        let mut watchers = self.watchers.all();
+        watchers.retain(|uid| users.iter().any(|other| self.may_know(uid, other)));
+        self.show_persons(users, &watchers);
+    }
+
+    pub(crate) fn show_persons(&self, users: &BTreeSet<Uid>, watchers: &[Uid]) {
         for people in self.persons(users).chunks(NOTICE_PEOPLE_MAX) {
-            self.tell_watchers(&watchers, notice(people.to_vec(), Vec::new()));
+            self.tell_watchers(watchers, notice(people.to_vec(), Vec::new()));
         }
     }
 
@@ -224,6 +229,7 @@ fn person(people: &People, accounts: &Accounts, uid: &Uid) -> Option<Person> {
         uid: uid.clone(),
         presence,
         guest: accounts.is_guest(uid),
+        external: accounts.is_external(uid),
         full_name: shown(settings.full_name),
         status: shown(settings.status),
         dnd_until: None,

@@ -5,6 +5,7 @@ pub(super) mod account_changes;
 pub(super) mod catching_up;
 mod directory;
 mod erasing;
+mod external_members;
 mod health;
 mod marked;
 mod named_people;
@@ -15,6 +16,7 @@ pub(super) mod readiness;
 pub(super) mod replicator_trait;
 mod retention;
 mod room_access;
+mod room_states;
 mod short_vectors;
 mod sign_on_notices;
 mod team;
@@ -124,6 +126,7 @@ pub struct Shared {
     pub(crate) receipts: Mutex<Receipts>,
     pub(super) team: team::TeamSetup,
     pub(super) watchers: watchers::Watchers,
+    shared_rooms: external_members::SharedRooms,
     pub(super) notifier: Notifier,
     pub passwords: Passwords,
     pub(super) failed_sign_ins: Mutex<FailedSignIns>,
@@ -203,6 +206,7 @@ impl Shared {
             receipts: Mutex::default(),
             team: team::TeamSetup::default(),
             watchers: watchers::Watchers::default(),
+            shared_rooms: external_members::SharedRooms::default(),
             notifier: Notifier::default(),
             passwords: Passwords::default(),
             failed_sign_ins: Mutex::default(),

@@ -55,7 +55,13 @@ impl Shared {
             && self.may_see(room, uid)
     }
 
-    pub(crate) fn uncalled_words(&self, text: &str, room: &RoomKey, ts: Ts) -> Vec<UncalledWord> {
+    pub(crate) fn uncalled_words(
+        &self,
+        text: &str,
+        room: &RoomKey,
+        ts: Ts,
+        author: &Uid,
+    ) -> Vec<UncalledWord> {
         let calls = |word: &String| {
             group_words().any(|all| all == fold_name(word))
                 || self
@@ -74,24 +80,25 @@ impl Shared {
                 .iter()
                 .rfind(|word| !self.people_named(word, ts).is_empty());
             let word = known.or(readings.last())?;
-            Some(self.explain_uncalled(word.trim_end_matches(['.', '-', '_']), room, ts))
+            Some(self.explain_uncalled(word.trim_end_matches(['.', '-', '_']), room, ts, author))
         });
         explained.take(UNCALLED_MAX).collect()
     }
 
-    fn explain_uncalled(&self, word: &str, room: &RoomKey, ts: Ts) -> UncalledWord {
-        let (user, mut likely) = (self.user_named(word), None);
+    fn explain_uncalled(&self, word: &str, room: &RoomKey, ts: Ts, author: &Uid) -> UncalledWord {
+        let is_known = |uid: &Uid| self.may_know(author, uid);
+        let (user, mut likely) = (self.user_named(word).filter(is_known), None);
         let why = match user {
             Some(uid) if self.accounts.look(|it| it.is_app(&uid)) => "that is an app".to_owned(),
             Some(uid) if self.accounts.look(|it| it.is_removed(&uid)) => {
                 format!("{word} is no longer in this chat")
             }
             Some(_) => format!("{word} cannot read here"),
-            None if !self.people_named(word, ts).is_empty() => {
+            None if self.people_named(word, ts).iter().any(is_known) => {
                 "nobody in that group can read here".to_owned()
             }
             None => {
-                likely = self.likely_name(word, room);
+                likely = self.likely_name(word, room, author);
                 likely
                     .as_ref()
                     .map_or("no person or group has that name".to_owned(), |name| {
@@ -107,7 +114,7 @@ impl Shared {
     }
 
     /// Returns the member or group whose name is most like the word, or has it as a part.
-    fn likely_name(&self, word: &str, room: &RoomKey) -> Option<String> {
+    fn likely_name(&self, word: &str, room: &RoomKey, author: &Uid) -> Option<String> {
         let word = fold_name(word);
         let similarity = |name: &str, full_name: &str| {
             let (name, full_name) = (fold_name(name), fold_name(full_name));
@@ -137,7 +144,10 @@ impl Shared {
                 .filter(|(score, ..)| *score >= SIMILARITY_MIN)
                 .collect()
         });
-        similar.retain(|(.., uid)| uid.as_ref().is_none_or(|uid| self.can_be_called(uid, room)));
+        similar.retain(|(.., uid)| match uid {
+            Some(uid) => self.can_be_called(uid, room) && self.may_know(author, uid),
+            None => !self.is_external(author),
+        });
         let best = similar
             .into_iter()
             .max_by(|one, other| one.0.total_cmp(&other.0));

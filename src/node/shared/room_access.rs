@@ -3,13 +3,18 @@
 //!
 //! An open room has the same name for everybody. A private room has a label for each member, the name under which this
 //! member sees it; for anybody else, the room does not exist. A direct conversation appears to each of its two users
-//! under the other user's name.
+//! under the other user's name. The former names of a room still lead to it, and a session keeps the name by which it
+//! has joined.
+//!
+//! For an external member, only the rooms to which they were added exist, and only the people in those.
 
+use chat_protocol::requests::ExtensionBody;
 use chat_protocol::server::MemberInfo;
 use chat_protocol::{ErrorCode, Refusal, RoomKey, RoomName, RoomNameExt, RoomRef, Uid};
 
 use super::Shared;
-use crate::accounts::facts::PrivateRoomMember;
+use crate::accounts::ALARMS_APP;
+use crate::accounts::facts::{Accounts, PrivateRoomMember};
 use crate::online::people::{People, RoomView};
 use crate::rooms::ChannelKey;
 
@@ -17,8 +22,80 @@ impl Shared {
     pub fn may_see(&self, room: &RoomKey, uid: &Uid) -> bool {
         match room {
             RoomKey::Room(name) => self.accounts.look(|accounts| accounts.may_see(name, uid)),
-            RoomKey::Direct(..) => self.people().partner(room, uid).is_some(),
+            RoomKey::Direct(..) => {
+                let people = self.people();
+                let partner = people.partner(room, uid);
+                partner.is_some_and(|partner| self.may_know_with(&people, uid, partner))
+            }
         }
+    }
+
+    pub(crate) fn is_external(&self, uid: &Uid) -> bool {
+        self.accounts.look(|accounts| accounts.is_external(uid))
+    }
+
+    /// Returns whether `other` exists for the user.
+    pub(crate) fn may_know(&self, uid: &Uid, other: &Uid) -> bool {
+        !self.is_external(uid) || self.may_know_with(&self.people(), uid, other)
+    }
+
+    fn may_know_with(&self, people: &People, uid: &Uid, other: &Uid) -> bool {
+        self.accounts.look(|accounts| {
+            if !accounts.is_external(uid) {
+                return true;
+            }
+            let other = people
+                .names
+                .successor(other, &people.presence)
+                .unwrap_or(other);
+            if accounts.is_app(other) || *other == *ALARMS_APP {
+                return *other == *ALARMS_APP || accounts.apps_seen_by(uid).contains(other);
+            }
+            let is_in = |room: &RoomName| {
+                accounts.rooms.is_private(room)
+                    || accounts.is_external(other)
+                    || self.shared_rooms.has_member(room, other)
+                    || people.presence.rooms_of(other).any(|open| open == room)
+            };
+            let mut rooms = accounts.rooms_of_external(uid);
+            other == uid || rooms.any(|room| accounts.may_see(room, other) && is_in(room))
+        })
+    }
+
+    /// Takes the people and rooms that do not exist for an external member out of a frame that is the same for all others.
+    pub(crate) fn restrict(&self, body: &mut ExtensionBody, uid: &Uid) {
+        match body {
+            _ if !self.is_external(uid) => {}
+            ExtensionBody::Directory { people, .. } => {
+                people.retain(|it| self.may_know(uid, &it.uid))
+            }
+            ExtensionBody::Groups { groups } => groups.retain_mut(|group| {
+                group.members.retain(|it| self.may_know(uid, &it.uid));
+                !group.members.is_empty()
+            }),
+            ExtensionBody::UrgentMessages { messages } => {
+                for message in messages {
+                    message.people.retain(|it| self.may_know(uid, &it.uid));
+                }
+            }
+            ExtensionBody::Team(team) => team.rooms.clear(),
+            _ => {}
+        }
+    }
+
+    /// Returns the name in the log of the open room to which `name` leads.
+    pub(crate) fn log_name(&self, name: &RoomName) -> RoomName {
+        self.accounts
+            .look(|it| it.room_names.log_name(name).clone())
+    }
+
+    /// Returns the present name of an open room.
+    pub(crate) fn open_name(&self, room: &RoomName) -> RoomName {
+        self.accounts.look(|it| it.room_names.name_of(room).clone())
+    }
+
+    pub(crate) fn is_archived(&self, room: &RoomName) -> bool {
+        self.accounts.look(|it| it.room_names.is_archived(room))
     }
 
     pub fn is_private(&self, room: &RoomName) -> bool {
@@ -45,7 +122,7 @@ impl Shared {
     pub fn find_room(&self, room: &RoomRef, uid: &Uid) -> Result<RoomKey, Refusal> {
         let partner = match room {
             RoomRef::Room(name) => {
-                let key = RoomKey::Room(name.clone());
+                let key = RoomKey::Room(self.log_name(name));
                 return match self.may_see(&key, uid) {
                     true => Ok(key),
                     false => Err(no_such_room(&format!("there is no room {name}"))),
@@ -67,6 +144,7 @@ impl Shared {
             }
             RoomRef::DirectUid(other) => self.people().name(other).map(|_| other.clone()),
         };
+        let partner = partner.filter(|partner| self.may_know(uid, partner));
         let partner = partner.ok_or_else(|| {
             let name = room.to_string();
             let name = name.trim_start_matches(['@', '=']);
@@ -80,11 +158,11 @@ impl Shared {
     pub fn room_ref(&self, room: &RoomName, uid: &Uid) -> Option<RoomRef> {
         Some(match self.visible_channel(room, uid)? {
             // A room that was created private is requested by its label. A room that was made private later is still
-            // requested by its original name.
+            // requested by its open name.
             ChannelKey::Private(private) if room.is_of_private_room() => {
                 RoomRef::Private(private.label.clone())
             }
-            _ => RoomRef::Room(room.clone()),
+            _ => RoomRef::Room(self.open_name(room)),
         })
     }
 
@@ -107,6 +185,24 @@ impl Shared {
             };
             Some(members.map(info).collect())
         })
+    }
+
+    /// Checks that the user may change something in a room that they see.
+    ///
+    /// # Errors
+    /// `forbidden`, if the room is archived or the user is muted.
+    pub(crate) fn check_may_write(&self, uid: &Uid, room: &RoomKey) -> Result<(), Refusal> {
+        match room {
+            RoomKey::Room(name) if self.is_archived(name) => {
+                let label = self.room_label(room, uid);
+                let message = format!(
+                    "{label} is archived: it can be read, but nobody writes there until it is unarchived"
+                );
+                Err(Refusal::new(ErrorCode::Forbidden, message))
+            }
+            RoomKey::Room(name) => self.check_not_muted(uid, Some(name)),
+            RoomKey::Direct(..) => self.check_not_muted(uid, None),
+        }
     }
 
     /// Checks that the user is not muted, either in this room or in the whole chat.
@@ -148,18 +244,49 @@ impl Shared {
         }
     }
 
-    /// Returns the key of the channel from which this user's sessions read the room. A private room has a separate
-    /// channel for each name under which its members see it.
+    /// Returns the key of the channel from which this user's sessions read the room under its present name. A room has a
+    /// separate channel for each name under which its readers see it.
     pub fn channel_of(&self, room: &RoomName, uid: &Uid) -> ChannelKey {
-        let label = self.accounts.look(|accounts| {
-            accounts.rooms.is_private(room).then_some(())?;
-            let label = accounts.private_label(room, uid);
-            Some(label.unwrap_or(room).clone())
-        });
-        match label {
-            None => ChannelKey::Room(room.clone()),
-            Some(label) => ChannelKey::private(room.clone(), label),
+        self.accounts
+            .look(|accounts| match accounts.rooms.is_private(room) {
+                true => {
+                    let label = accounts.private_label(room, uid).unwrap_or(room);
+                    ChannelKey::private(room.clone(), label.clone())
+                }
+                false => ChannelKey::open(room, accounts.room_names.name_of(room)),
+            })
+    }
+
+    /// Returns the channel for a session that calls the room `asked`, which may be a former name.
+    pub(crate) fn channel_named(&self, room: &RoomName, asked: &RoomRef, uid: &Uid) -> ChannelKey {
+        match (asked, self.is_private(room)) {
+            (RoomRef::Room(name), false) => ChannelKey::open(room, name),
+            (RoomRef::Private(label), true) => ChannelKey::private(room.clone(), label.clone()),
+            _ => self.channel_of(room, uid),
         }
+    }
+
+    /// Returns a channel for each name that leads the user to the room.
+    pub(crate) fn channels_for(&self, room: &RoomName, uid: &Uid) -> Vec<ChannelKey> {
+        self.accounts
+            .look(|accounts| match accounts.rooms.is_private(room) {
+                true => {
+                    let labels = accounts.private_labels(room, uid).into_iter();
+                    labels
+                        .map(|label| ChannelKey::private(room.clone(), label))
+                        .collect()
+                }
+                false => open_channels(accounts, room),
+            })
+    }
+
+    /// Returns whether the user may see the channel's room, and its name still leads there.
+    pub(crate) fn may_read_channel(&self, channel: &ChannelKey, uid: &Uid) -> bool {
+        channel.room().is_some_and(|room| {
+            self.visible_channel(room, uid).is_some_and(|now| {
+                now == *channel || self.channels_for(room, uid).contains(channel)
+            })
+        })
     }
 
     /// Returns the channel from which the user may read the room; `None` if the user may not see the room.
@@ -200,6 +327,10 @@ impl Shared {
         let mut users = vec![one.clone()];
         users.extend((one != other).then(|| other.clone()));
         users.extend(people.successors_in(room));
+        users.retain(|uid| {
+            let partner = people.partner(room, uid);
+            partner.is_none_or(|partner| self.may_know_with(&people, uid, partner))
+        });
         let with_view = |uid: Uid| {
             let view = people.direct_view(room, &uid);
             (ChannelKey::Personal(uid), view)
@@ -207,14 +338,13 @@ impl Shared {
         users.into_iter().map(with_view).collect()
     }
 
-    /// Returns the room's channels. An open room has one. A private room has one for each name under which its members
-    /// see it.
+    /// Returns the room's channels, one for each name under which somebody may see it.
     fn room_channels(&self, name: &RoomName) -> Vec<(ChannelKey, RoomView)> {
         let keys = self
             .accounts
             .look(|accounts| match accounts.rooms.get(name) {
                 None if accounts.rooms.is_private(name) => Vec::new(),
-                None => vec![ChannelKey::Room(name.clone())],
+                None => open_channels(accounts, name),
                 Some(private) => {
                     let labels = private.labels().into_iter();
                     let channel =
@@ -228,6 +358,11 @@ impl Shared {
         };
         keys.into_iter().map(with_view).collect()
     }
+}
+
+fn open_channels(accounts: &Accounts, room: &RoomName) -> Vec<ChannelKey> {
+    let names = accounts.room_names.all_names(room).into_iter();
+    names.map(|name| ChannelKey::open(room, name)).collect()
 }
 
 fn no_such_room(message: &str) -> Refusal {

@@ -97,10 +97,10 @@ impl Shared {
         }
     }
 
-    /// Returns the rooms in which new members land, without those that have become private.
+    /// Returns the rooms in which new members land, without those that have become private or are archived.
     pub(crate) fn landing_rooms(&self) -> Vec<RoomName> {
         let mut rooms = self.accounts.look(|accounts| accounts.team.rooms.clone());
-        rooms.retain(|room| !self.is_private(room));
+        rooms.retain(|room| !self.is_private(room) && !self.is_archived(room));
         rooms
     }
 
@@ -110,7 +110,10 @@ impl Shared {
         let is_due = |accounts: &Accounts| accounts.team.is_started() && !accounts.team.is_welcomed;
         TeamInfo {
             name: self.team_name(),
-            rooms: rooms.iter().map(ToString::to_string).collect(),
+            rooms: rooms
+                .iter()
+                .map(|room| self.open_name(room).to_string())
+                .collect(),
             welcome: rank == Some(Rank::Owner) && self.accounts.look(is_due),
             exposed: rank >= Some(Rank::Administrator) && self.is_exposed(),
             url: self.public_url().map(|url| url.to_string()),
@@ -139,10 +142,16 @@ impl Shared {
                     concerns_all |= self.accounts.look(is_listed);
                 }
                 change => {
-                    concerns_all |= matches!(
-                        change.extension(),
-                        Some(ExtensionChange::TeamStarted { .. } | ExtensionChange::Team { .. })
-                    );
+                    concerns_all |= match change.extension() {
+                        Some(
+                            ExtensionChange::TeamStarted { .. } | ExtensionChange::Team { .. },
+                        ) => true,
+                        Some(
+                            ExtensionChange::RoomRenamed { room, .. }
+                            | ExtensionChange::RoomArchived { room, .. },
+                        ) => self.accounts.look(|it| it.team.rooms.contains(&room)),
+                        _ => false,
+                    };
                 }
             }
         }
@@ -200,7 +209,10 @@ impl Shared {
 
     /// Makes the user a member of these rooms. A failure is only logged, because the user can join them later.
     pub(crate) async fn land(&self, uid: &Uid, rooms: &[RoomName]) {
-        for room in rooms {
+        for room in rooms
+            .iter()
+            .filter(|room| self.visible_channel(room, uid).is_some())
+        {
             if let Err(error) = own_rooms::make_member(self, uid, room, None).await {
                 tracing::warn!(%uid, %room, %error, "cannot add a member to a room of the team");
             }

@@ -84,10 +84,19 @@ impl Shared {
         users: impl IntoIterator<Item = &'a Uid>,
         body: ExtensionBody,
     ) {
-        let line = RingLine::passing(ExtensionFrame { body, re: None }.encode(), None);
+        let encode = |frame: &ExtensionFrame| RingLine::passing(frame.encode(), None);
+        let frame = ExtensionFrame { body, re: None };
+        let line = encode(&frame);
         for uid in users.into_iter().filter(|uid| self.watchers.contains(uid)) {
             if let Some(channel) = self.hub.find(&ChannelKey::Personal(uid.clone())) {
-                channel.push_passing(line.clone());
+                channel.push_passing(match self.is_external(uid) {
+                    true => {
+                        let mut own = frame.clone();
+                        self.restrict(&mut own.body, uid);
+                        encode(&own)
+                    }
+                    false => line.clone(),
+                });
             }
         }
     }

@@ -20,12 +20,14 @@ use crate::server::ErrorFrame;
 use crate::{ErrorCode, Refusal, ServerFrame, Uid};
 
 const SIGN_ON: &str = "sign_on";
+/// A sign-on that makes an external member, of which an older node would make a full one.
+const SIGN_ON_EXTERNAL: &str = "sign_on_external";
 pub const SSH_KEY: &str = "ssh_key";
 const REPORT: &str = "report";
 const ERASED: &str = "erased";
 
 /// The questions that this version answers.
-pub(crate) const ASKS: [&str; 4] = [SIGN_ON, SSH_KEY, REPORT, ERASED];
+pub(crate) const ASKS: [&str; 5] = [SIGN_ON, SSH_KEY, REPORT, ERASED, SIGN_ON_EXTERNAL];
 
 /// Maximum questions of one link that wait for their answers.
 pub const OPEN_ASKS_MAX: usize = 256;
@@ -91,6 +93,9 @@ pub struct SignOn {
     /// Whether the person is an administrator. `None` leaves the rank as it is.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub admin: Option<bool>,
+    /// Whether the person is an external member. `None` leaves that as it is.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub external: Option<bool>,
     /// For how many days a sign-on keeps somebody in the chat; 0 for good.
     pub days: u32,
     /// Where people sign on again.
@@ -156,6 +161,7 @@ impl Ask {
     /// Returns the name under which `bridge_ready` lists the question.
     pub fn name(&self) -> &'static str {
         match self {
+            Ask::SignOn(it) if it.external == Some(true) => SIGN_ON_EXTERNAL,
             Ask::SignOn(_) => SIGN_ON,
             Ask::SshKey(_) => SSH_KEY,
             Ask::Report { .. } => REPORT,

@@ -6,7 +6,7 @@
 //! node    {"type":"bridge_challenge","nonce":"<32 hex digits>"}
 //! bridge  {"type":"bridge_auth","mac":"<64 hex digits>"}
 //! node    {"type":"bridge_ready","node":"n1","mac":"<64 hex digits>",
-//!          "figures":true,"certificate":true,"secure":true,"public_url":true,"asks":["sign_on","ssh_key","report","erased"]}
+//!          "figures":true,"certificate":true,"secure":true,"public_url":true,"asks":["sign_on","ssh_key","report",…]}
 //! ```
 //!
 //! A MAC is BLAKE3 keyed with [`Secret::bridge_key`], over the sender's role (bridge or node), both nonces and both

@@ -162,6 +162,43 @@ pub enum ExtensionChange {
         #[serde(default, skip_serializing_if = "Option::is_none")]
         data: Option<String>,
     },
+    /// The room has this name from now on. Its name in the log stays, and its former names still lead to it.
+    RoomRenamed {
+        room: RoomName,
+        name: RoomName,
+        /// Whether the name is a label, which only the members of a private room know.
+        #[serde(default, skip_serializing_if = "std::ops::Not::not")]
+        private: bool,
+    },
+    RoomArchived {
+        room: RoomName,
+        on: bool,
+    },
+    /// The user is an external member from now on, or a full member again.
+    External {
+        uid: Uid,
+        on: bool,
+        /// The end date.
+        #[serde(default, skip_serializing_if = "Option::is_none")]
+        until: Option<Ts>,
+    },
+    /// An external member may see this open room, or no longer.
+    ExternalRoom {
+        uid: Uid,
+        room: RoomName,
+        on: bool,
+    },
+    /// The invitation of the same fact makes external members.
+    ExternalInvitation(ExternalTerms),
+}
+
+/// The rooms and the end date of the people who use an invitation for external members.
+#[derive(Clone, Debug, PartialEq, Serialize, Deserialize)]
+pub struct ExternalTerms {
+    /// The names in the log, of open and private rooms.
+    pub rooms: Vec<RoomName>,
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub until: Option<Ts>,
 }
 
 /// A code of a second factor, which works once.

@@ -78,6 +78,10 @@ pub struct Person {
     #[serde(skip_serializing_if = "Not::not", default)]
     #[cfg_attr(test, ts(optional, as = "Option<bool>"))]
     pub guest: bool,
+    /// Whether the person sees only the rooms to which they were added.
+    #[serde(skip_serializing_if = "Not::not", default)]
+    #[cfg_attr(test, ts(optional, as = "Option<bool>"))]
+    pub external: bool,
     #[serde(skip_serializing_if = "Option::is_none", default)]
     pub full_name: Option<String>,
     #[serde(skip_serializing_if = "Option::is_none", default)]

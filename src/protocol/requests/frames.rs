@@ -5,9 +5,10 @@ use std::collections::BTreeMap;
 use serde::{Deserialize, Serialize};
 
 use super::{
-    Banned, EndedInvitations, FactorPolicy, FactorSetup, FactorStatus, Group, NamedUser,
-    PeopleList, Person, RoomUnread, SavedMessage, TeamInfo, TeamInvitation, ThreadState,
-    ThreadSummary, UncalledWord, UrgentMessage, UserPreferences, WayIn, devices_answer,
+    Banned, EndedInvitations, ExternalInvitation, ExternalMember, ExternalSet, FactorPolicy,
+    FactorSetup, FactorStatus, Group, NamedUser, PeopleList, Person, RoomArchived, RoomState,
+    RoomUnread, SavedMessage, TeamInfo, TeamInvitation, ThreadState, ThreadSummary, UncalledWord,
+    UrgentMessage, UserPreferences, WayIn, devices_answer,
 };
 use crate::accounts::{Access, DeviceInfo, PersonInfo, UnconfirmedNode};
 use crate::audit::AuditRecord;
@@ -23,7 +24,7 @@ use crate::{MessageId, Re, Ts, Uid, VersionVector, account_text};
 #[serde(tag = "type", rename_all = "snake_case")]
 #[cfg_attr(test, derive(ts_rs::TS), ts(optional_fields))]
 pub enum ExtensionBody {
-    /// Answers `list_rooms` and `browse_rooms`, in the order of the names.
+    /// Answers `list_rooms`, `browse_rooms` and `archived_rooms`, in the order of the names.
     RoomsPage {
         rooms: Vec<RoomInfo>,
         /// The `after` of the next page; absent on the last page.
@@ -32,6 +33,21 @@ pub enum ExtensionBody {
     },
     /// A room has come or gone since the user last asked `browse_rooms` without counts.
     RoomsChanged {},
+    /// Answers `rename_room`. It also follows each change of a room that the user is in, and a `join` of a room that is
+    /// archived or by a former name.
+    RoomState(RoomState),
+    /// Answers `archive_room`.
+    RoomArchived(RoomArchived),
+    /// Answers `invite_external`.
+    ExternalInvitation(Box<ExternalInvitation>),
+    /// Answers `external_members`, in the order of the ids.
+    ExternalMembers {
+        people: Vec<ExternalMember>,
+        #[serde(skip_serializing_if = "Option::is_none", default)]
+        next: Option<String>,
+    },
+    /// Answers `set_external`.
+    ExternalSet(Box<ExternalSet>),
     /// Answers `list_people`, in the order of the ids.
     PeoplePage {
         people: Vec<PersonInfo>,
@@ -339,6 +355,13 @@ impl ExtensionBody {
             ExtensionBody::RoomsPage { rooms, .. } => {
                 rooms.iter().map(|info| info.room.clone()).collect()
             }
+            ExtensionBody::RoomState(state) => state.lines(),
+            ExtensionBody::RoomArchived(archived) => archived.lines(),
+            ExtensionBody::ExternalInvitation(invitation) => invitation.lines(time),
+            ExtensionBody::ExternalSet(set) => set.lines(time),
+            ExtensionBody::ExternalMembers { people, .. } => {
+                people.iter().map(|it| it.line(&time)).collect()
+            }
             ExtensionBody::NodeState { note, .. } => Vec::from_iter(note.clone()),
             ExtensionBody::PeoplePage { people, access, .. } => {
                 account_text::lines(&PeopleList::Everybody.answer(people.clone(), *access), time)
@@ -369,17 +392,7 @@ impl ExtensionBody {
             }
             ExtensionBody::Banned(banned) => banned.lines(time),
             ExtensionBody::WaysIn { ways, .. } => ways.iter().map(|way| way.line(&time)).collect(),
-            ExtensionBody::AccessEnded { ended, more, nodes } => {
-                let lines = ended.iter().map(|text| format!("ended: {text}"));
-                lines
-                    .chain((*more > 0).then(|| format!("and {more} more")))
-                    .chain(
-                        nodes
-                            .iter()
-                            .map(|node| account_text::unconfirmed(node, Some("others"))),
-                    )
-                    .collect()
-            }
+            ExtensionBody::AccessEnded { ended, more, nodes } => ended_lines(ended, *more, nodes),
             ExtensionBody::SecondFactor(status) => status.lines(),
             ExtensionBody::SecondFactorPolicy(policy) => policy.lines(),
             ExtensionBody::Expired { room, before } => {
@@ -390,19 +403,26 @@ impl ExtensionBody {
                 )]
             }
             ExtensionBody::SignOnDue { until, url } => {
-                let place = url.as_deref().unwrap_or("open the chat's page");
-                let line = |until| {
-                    format!(
-                        "your sign-on runs out on {}; to stay in the chat, sign on again: {place}",
-                        time(until)
-                    )
-                };
-                Vec::from_iter(until.map(line))
+                Vec::from_iter(until.map(|until| sign_on_due(&time(until), url.as_deref())))
             }
             // Clients show these frames in views of their own.
             _ => Vec::new(),
         }
     }
+}
+
+fn ended_lines(ended: &[String], more: u32, nodes: &[UnconfirmedNode]) -> Vec<String> {
+    let lines = ended.iter().map(|text| format!("ended: {text}"));
+    let unconfirmed = |node| account_text::unconfirmed(node, Some("others"));
+    lines
+        .chain((more > 0).then(|| format!("and {more} more")))
+        .chain(nodes.iter().map(unconfirmed))
+        .collect()
+}
+
+fn sign_on_due(date: &str, url: Option<&str>) -> String {
+    let place = url.unwrap_or("open the chat's page");
+    format!("your sign-on runs out on {date}; to stay in the chat, sign on again: {place}")
 }
 
 /// A frame that came after version 0.2.0.

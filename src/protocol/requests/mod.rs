@@ -10,6 +10,7 @@
 //! - `lists` joins the pages of long lists.
 //! - `second_factor` and `ways_in` have the frames about two-factor authentication, and about all that acts as a person.
 //! - `calls` has followed threads, groups and urgent messages, and `personal` preferences and saved messages.
+//! - `rooms` has renamed and archived rooms, and external members.
 //! - `team` has the team's settings and its invitation.
 //! - `fields` parses the fields of an extension request.
 
@@ -19,6 +20,7 @@ mod fields;
 mod frames;
 mod lists;
 mod personal;
+mod rooms;
 mod second_factor;
 #[macro_use]
 mod table_macro;
@@ -33,6 +35,7 @@ pub use self::entries::*;
 pub use self::frames::*;
 pub use self::lists::*;
 pub use self::personal::*;
+pub use self::rooms::*;
 pub use self::second_factor::*;
 pub use self::table::*;
 pub use self::team::*;
@@ -61,6 +64,8 @@ pub enum Right {
     AppReads,
     /// People, but no apps.
     Person,
+    /// People, but no apps and no external members.
+    Internal,
 }
 
 /// For each room, the events of it that a client has received.

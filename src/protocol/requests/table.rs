@@ -24,7 +24,7 @@ requests! {
         "quit"        Quit                                => Anybody, Other, NoRoom, Relay::Quit;
         "join"        Join { room, .. }                   => AppSends, Other, Names(room), join(room);
         "leave"       Leave { room }                      => AppSends, Other, Names(room), Forward;
-        "remove_room" RemoveRoom { room }                 => Person, Other, Names(room), Forward;
+        "remove_room" RemoveRoom { room }                 => Internal, Other, Names(room), Forward;
         "send"        Send { room, .. }                   => AppSends, Write, Joined(room), Forward;
         "edit"        Edit { room, .. }                   => AppSends, Write, Joined(room), Forward;
         "delete"      Delete { room, .. }                 => AppSends, Write, Joined(room), Forward;
@@ -41,7 +41,7 @@ requests! {
         "password"    Account(A::UndoPassword { .. })     => Person, Other, NoRoom, Forward;
         "ticket"      Account(A::TicketLookup { .. })     => Anybody, Other, NoRoom, Forward;
         "ticket"      Account(A::Ticket(_))               => Person, Other, NoRoom, Forward;
-        "create"      Account(A::Create { room })         => Person, Other, Names(room), Relay::JoinPrivate;
+        "create"      Account(A::Create { room })         => Internal, Other, Names(room), Relay::JoinPrivate;
         "member"      Account(A::Member { room, .. })     => Person, Other, Names(room), Forward;
         "access"      Account(A::CloseRoom { room, .. })  => Person, Other, Names(room), Forward;
         "access"      Account(A::Access { .. })           => Person, Other, NoRoom, Forward;
@@ -50,14 +50,14 @@ requests! {
         "devices"     Account(A::Devices)                 => Person, Other, NoRoom, Forward;
         "sign_out"    Account(A::SignOut { .. })          => Person, Other, NoRoom, Forward;
         "former_user" Account(A::FormerUser { .. })       => Person, Other, NoRoom, Forward;
-        "app"         Account(A::App { .. })              => Person, Other, NoRoom, Forward;
+        "app"         Account(A::App { .. })              => Internal, Other, NoRoom, Forward;
         "people"      Account(A::People)                  => Person, Other, NoRoom, Forward;
         "rank"        Account(A::Rank { .. })             => Person, Other, NoRoom, Forward;
         "remove"      Account(A::Remove { .. })           => Person, Other, NoRoom, Forward;
-        "mute"        Account(A::Mute { .. })             => Person, Other, NoRoom, Forward;
+        "mute"        Account(A::Mute { .. })             => Internal, Other, NoRoom, Forward;
         "forget"      Account(A::Forget { .. })           => Person, Other, NoRoom, Forward;
-        "retention"   Account(A::Retention { .. })        => Person, Other, NoRoom, Forward;
-        "audit"       Account(A::Audit { .. })            => Person, Other, NoRoom, Forward;
+        "retention"   Account(A::Retention { .. })        => Internal, Other, NoRoom, Forward;
+        "audit"       Account(A::Audit { .. })            => Internal, Other, NoRoom, Forward;
     }
     extensions {
         /// Lists the rooms as `rooms` does, but in pages: those whose names follow `after`.
@@ -115,6 +115,23 @@ requests! {
         "add_member" AddMember { room: RoomRef, user: Option<UserRef> } => Person, Other, Joined(room), Forward;
         /// Finds or begins the conversation of the user with exactly these people.
         "conversation" Conversation { users: Vec<UserRef> } => Person, Other, NoRoom, Forward;
+        /// Gives a room another name. Its former names still lead to it.
+        "rename_room" RenameRoom { room: RoomRef, name: String } => Internal, Other, Names(room), Forward;
+        /// Archives a room; with `on` false, brings it back. Without `confirm`, it only names the webhooks that would stop, if any.
+        "archive_room" ArchiveRoom { room: RoomRef, on: Option<bool>, confirm: Option<bool> }
+            => Internal, Other, Names(room), Forward;
+        /// Lists the archived rooms that the user may read.
+        "archived_rooms" ArchivedRooms { after: Option<String> } => Person, Other, NoRoom, Forward;
+        /// Makes an invitation for external members, who see only these rooms. `until` is their end date.
+        "invite_external" InviteExternal { rooms: Vec<RoomRef>, days: Option<u32>, uses: Option<u32>, until: Option<Ts> }
+            => Internal, Other, NoRoom, Forward;
+        /// Lists the external members with their rooms.
+        "external_members" ExternalMembers { after: Option<String> } => Internal, Other, NoRoom, Forward;
+        /// Makes somebody an external member, or changes their rooms or their end date, which 0 removes. With `on` false,
+        /// makes them a full member.
+        "set_external" SetExternal {
+            user: UserRef, on: Option<bool>, until: Option<Ts>, add: Option<Vec<RoomRef>>, remove: Option<Vec<RoomRef>>
+        } => Internal, Other, NoRoom, Forward;
         /// Counts the replies in the threads to which these messages belong.
         "threads" Threads { room: RoomRef, ids: Vec<MessageId> } => Person, Other, Joined(room), Forward;
         /// Reads the thread to which the message belongs.
@@ -176,7 +193,7 @@ requests! {
         /// Asks for a node's load in the last five minutes. Only an administrator may.
         "load_history" LoadHistory { node: String } => Anybody, Other, NoRoom, Forward;
         /// Lists the audit log as `audit` does, with each decision as data and as a sentence.
-        "audit_log" AuditLog { room: Option<RoomRef>, before: Option<Ts>, limit: Option<u32> } => Person, Other, NoRoom, Forward;
+        "audit_log" AuditLog { room: Option<RoomRef>, before: Option<Ts>, limit: Option<u32> } => Internal, Other, NoRoom, Forward;
         /// Asks how many alarms there are of each kind.
         "alarm_counts" AlarmCounts {} => Anybody, Other, NoRoom, Forward;
         /// Bans a person as `remove` does, and tells all that has ended with it.

@@ -99,6 +99,7 @@ pub fn came_online(state: &mut State, user: &UserInfo) {
             uid: user.uid.clone(),
             presence: PersonPresence::Online,
             guest: true,
+            external: false,
             full_name: None,
             status: None,
             dnd_until: None,

@@ -22,7 +22,7 @@ pub type ClaimSet = Map<String, Value>;
 #[derive(Debug)]
 pub struct Claims(pub Vec<ClaimSet>);
 
-/// A value of `--signon-allow` or `--signon-admin`.
+/// A value of `--signon-allow`, `--signon-admin` or `--signon-external`.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub enum Rule {
     Any,
@@ -33,6 +33,7 @@ pub enum Rule {
 pub struct Rules {
     pub allow: Vec<Rule>,
     pub admin: Vec<Rule>,
+    pub external: Vec<Rule>,
 }
 
 /// A person whom the rules admit. It has no groups, because long lists of them would not fit into a cookie.
@@ -44,6 +45,8 @@ pub struct Person {
     pub full_name: Option<String>,
     /// `None` if sign-on changes no rank.
     pub admin: Option<bool>,
+    /// `None` if no rule is about external members.
+    pub external: Option<bool>,
 }
 
 impl Rules {
@@ -68,12 +71,16 @@ impl Rules {
                 .find(|name| claims.leaves_out(name))
                 .map(str::to_owned)
         };
-        if !matches(&self.allow) {
-            if let Some(claim) = left_out(&self.allow) {
-                return Err(Failure::untrusted(format!(
-                    "the provider leaves out this person's {claim}, as Entra does beyond 200; a rule for a role avoids that"
-                )));
-            }
+        let is_external = matches(&self.external);
+        let is_allowed = is_external || matches(&self.allow);
+        // An unknown list must not make a full member of an external one.
+        let unknown = left_out(&self.external).filter(|_| !is_external);
+        if let Some(claim) = unknown.or_else(|| left_out(&self.allow).filter(|_| !is_allowed)) {
+            return Err(Failure::untrusted(format!(
+                "the provider leaves out this person's {claim}, as Entra does beyond 200; a rule for a role avoids that"
+            )));
+        }
+        if !is_allowed {
             let has = self.compared_claims(claims);
             tracing::info!(subject, user = name, has, "no --signon-allow matches");
             return Err(Failure::not_allowed(&name));
@@ -82,6 +89,7 @@ impl Rules {
             subject: subject.to_owned(),
             name,
             full_name: claims.proposal("name"),
+            external: (!self.external.is_empty()).then_some(is_external),
             // An unknown list is not an empty one, and demotes nobody.
             admin: Some(matches(&self.admin))
                 .filter(|is| *is || (!self.admin.is_empty() && left_out(&self.admin).is_none())),
@@ -91,7 +99,8 @@ impl Rules {
     /// Returns whether the set has every claim that a rule reads.
     pub fn can_judge(&self, set: &ClaimSet) -> bool {
         let has = |name: &str| claim(set, name).is_some_and(|value| !value.is_null());
-        let mut names = self.allow.iter().chain(&self.admin).filter_map(Rule::claim);
+        let rules = self.allow.iter().chain(&self.admin).chain(&self.external);
+        let mut names = rules.filter_map(Rule::claim);
         names.all(|name| has(name) && (name != "email" || has("email_verified")))
     }
 
@@ -228,6 +237,7 @@ mod tests {
         let rules = Rules {
             allow: vec![allow.parse().unwrap()],
             admin: admin.iter().map(|rule| rule.parse().unwrap()).collect(),
+            external: Vec::new(),
         };
         let sets = sets.iter().map(|set| set.as_object().unwrap().clone());
         rules.admit(&Claims(sets.collect()))
@@ -297,6 +307,7 @@ mod tests {
         let rules = Rules {
             allow: vec![Rule::Any, "email=al@example.org".parse().unwrap()],
             admin: vec!["groups=admins".parse().unwrap()],
+            external: Vec::new(),
         };
         let all = json!({"email": "bo@example.org", "email_verified": false, "groups": []});
         let all = all.as_object().unwrap();

@@ -160,6 +160,7 @@ mod tests {
             name: text.repeat(256),
             full_name: Some(text.repeat(256)),
             admin: Some(false),
+            external: Some(false),
         })
     }
 

@@ -236,6 +236,7 @@ impl<'a> Visit<'a> {
             name: person.name,
             full_name: person.full_name,
             admin: person.admin,
+            external: person.external,
             days: settings.days,
             url: settings.start_url(),
             choice,

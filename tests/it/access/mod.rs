@@ -90,7 +90,7 @@ async fn member(node: SocketAddr, name: &str) -> Client {
 }
 
 /// Asks as a bridge of this version does. `secret` is the letter of the test's secret.
-async fn ask_as_bridge(node: SocketAddr, secret: u8, question: Value) -> Value {
+pub async fn ask_as_bridge(node: SocketAddr, secret: u8, question: Value) -> Value {
     let name = concat!("web-test+v", env!("CARGO_PKG_VERSION"));
     let (mut link, _) = Link::open_at(node, secret, name).await;
     link.send(&format!("k7 {question}")).await;
@@ -98,7 +98,7 @@ async fn ask_as_bridge(node: SocketAddr, secret: u8, question: Value) -> Value {
 }
 
 /// Returns the question of a bridge whose provider has vouched for the subject.
-fn sign_on(subject: &str, days: u32, choice: Value) -> Value {
+pub fn sign_on(subject: &str, days: u32, choice: Value) -> Value {
     json!({
         "ask": "sign_on", "issuer": "https://id.example", "subject": subject, "name": subject, "days": days,
         "url": "https://chat.example/signon/start", "address": "192.0.2.1", "secure": true, "choice": choice,

@@ -375,7 +375,7 @@ export type ExtensionBody = { "type": "rooms_page", rooms: Array<RoomInfo>,
 /**
  * The `after` of the next page; absent on the last page.
  */
-next?: string, } | { "type": "rooms_changed", } | { "type": "people_page", people: Array<PersonInfo>, access: Access, 
+next?: string, } | { "type": "rooms_changed", } | { "type": "room_state" } & RoomState | { "type": "room_archived" } & RoomArchived | { "type": "external_invitation" } & ExternalInvitation | { "type": "external_members", people: Array<ExternalMember>, next?: string, } | { "type": "external_set" } & ExternalSet | { "type": "people_page", people: Array<PersonInfo>, access: Access, 
 /**
  * The `after` of the next page; absent on the last page.
  */
@@ -488,7 +488,39 @@ url?: string, };
 /**
  * A request that came after version 0.2.0. An older node answers it with `unknown_type`.
  */
-export type ExtensionRequest = { "type": "list_rooms", after?: string, } | { "type": "browse_rooms", counts: RoomCounts, after?: string, } | { "type": "list_people", after?: string, guests?: boolean, } | { "type": "list_devices", after?: string, } | { "type": "keep_alive", } | { "type": "node_state", } | { "type": "erase", user: UserRef, confirm?: boolean, } | { "type": "unread", room?: RoomRef, after?: string, words?: Array<string>, ignore?: Array<UserRef>, } | { "type": "mark_unread", room: RoomRef, id: MessageId, } | { "type": "mark_read", room?: RoomRef, } | { "type": "mentions", before?: Ts, words?: Array<string>, ignore?: Array<UserRef>, } | { "type": "notify", words?: Array<string>, ignore?: Array<UserRef>, room?: RoomRef, level?: NotifyLevel, pause?: number, quiet?: string, zone?: string, } | { "type": "notify_target", kind?: TargetKind, url?: string, p256dh?: string, auth?: string, key?: string, page?: string, token?: string, to?: string, text?: TargetText, id?: string, code?: string, on?: boolean, test?: boolean, } | { "type": "seen", room: RoomRef, since: VersionVector, } | { "type": "team", } | { "type": "set_team", name?: string, rooms?: Array<RoomRef>, welcomed?: boolean, } | { "type": "team_invitation", action?: InvitationAction, } | { "type": "directory", after?: string, } | { "type": "profile", full_name?: string, status?: string, } | { "type": "room_members", room: RoomRef, after?: string, } | { "type": "add_member", room: RoomRef, user?: UserRef, } | { "type": "conversation", users: Array<UserRef>, } | { "type": "threads", room: RoomRef, ids: Array<MessageId>, } | { "type": "thread", room: RoomRef, id: MessageId, after?: Ts, } | { "type": "thread_state", id: MessageId, } | { "type": "follow_thread", id: MessageId, on: boolean, } | { "type": "read_thread", id: MessageId, } | { "type": "followed_threads", before?: Ts, unread?: boolean, } | { "type": "read_up_to", room: RoomRef, id: MessageId, folded?: boolean, } | { "type": "read_message", id: MessageId, } | { "type": "groups", } | { "type": "set_group", name: string, users: Array<UserRef>, } | { "type": "uncalled", id: MessageId, } | { "type": "urgent", id: MessageId, on?: boolean, } | { "type": "urgent_messages", } | { "type": "acknowledge", id?: MessageId, } | { "type": "find", query: string, room?: RoomRef, before?: Ts, limit?: number, } | { "type": "preferences", room?: RoomRef, favourite?: boolean, muted?: boolean, bare_names?: boolean, urgent_when_quiet?: boolean, } | { "type": "save", id: MessageId, on?: boolean, remind_at?: Ts, } | { "type": "saved", before?: Ts, } | { "type": "set_picture", data?: string, } | { "type": "picture", user: UserRef, } | { "type": "pins", room: RoomRef, before?: Ts, } | { "type": "unpin", room: RoomRef, id: MessageId, } | { "type": "locate", id: MessageId, } | { "type": "room_files", room: RoomRef, before?: Ts, } | { "type": "extra_figures", } | { "type": "receipts", client: string, rooms?: { [key in string]: VersionVector }, } | { "type": "health", } | { "type": "load_history", node: string, } | { "type": "audit_log", room?: RoomRef, before?: Ts, limit?: number, } | { "type": "alarm_counts", } | { "type": "ban", user: UserRef, why?: string, } | { "type": "rename", user: UserRef, name: string, keep_former: boolean, } | { "type": "ways_in", after?: string, } | { "type": "end_access", id?: string, } | { "type": "second_factor", action?: FactorAction, setup?: string, code?: Hidden, password?: Hidden, } | { "type": "one_time_code", code: Hidden, setup?: string, } | { "type": "second_factor_policy", required?: boolean, reset?: UserRef, };
+export type ExtensionRequest = { "type": "list_rooms", after?: string, } | { "type": "browse_rooms", counts: RoomCounts, after?: string, } | { "type": "list_people", after?: string, guests?: boolean, } | { "type": "list_devices", after?: string, } | { "type": "keep_alive", } | { "type": "node_state", } | { "type": "erase", user: UserRef, confirm?: boolean, } | { "type": "unread", room?: RoomRef, after?: string, words?: Array<string>, ignore?: Array<UserRef>, } | { "type": "mark_unread", room: RoomRef, id: MessageId, } | { "type": "mark_read", room?: RoomRef, } | { "type": "mentions", before?: Ts, words?: Array<string>, ignore?: Array<UserRef>, } | { "type": "notify", words?: Array<string>, ignore?: Array<UserRef>, room?: RoomRef, level?: NotifyLevel, pause?: number, quiet?: string, zone?: string, } | { "type": "notify_target", kind?: TargetKind, url?: string, p256dh?: string, auth?: string, key?: string, page?: string, token?: string, to?: string, text?: TargetText, id?: string, code?: string, on?: boolean, test?: boolean, } | { "type": "seen", room: RoomRef, since: VersionVector, } | { "type": "team", } | { "type": "set_team", name?: string, rooms?: Array<RoomRef>, welcomed?: boolean, } | { "type": "team_invitation", action?: InvitationAction, } | { "type": "directory", after?: string, } | { "type": "profile", full_name?: string, status?: string, } | { "type": "room_members", room: RoomRef, after?: string, } | { "type": "add_member", room: RoomRef, user?: UserRef, } | { "type": "conversation", users: Array<UserRef>, } | { "type": "rename_room", room: RoomRef, name: string, } | { "type": "archive_room", room: RoomRef, on?: boolean, confirm?: boolean, } | { "type": "archived_rooms", after?: string, } | { "type": "invite_external", rooms: Array<RoomRef>, days?: number, uses?: number, until?: Ts, } | { "type": "external_members", after?: string, } | { "type": "set_external", user: UserRef, on?: boolean, until?: Ts, add?: Array<RoomRef>, remove?: Array<RoomRef>, } | { "type": "threads", room: RoomRef, ids: Array<MessageId>, } | { "type": "thread", room: RoomRef, id: MessageId, after?: Ts, } | { "type": "thread_state", id: MessageId, } | { "type": "follow_thread", id: MessageId, on: boolean, } | { "type": "read_thread", id: MessageId, } | { "type": "followed_threads", before?: Ts, unread?: boolean, } | { "type": "read_up_to", room: RoomRef, id: MessageId, folded?: boolean, } | { "type": "read_message", id: MessageId, } | { "type": "groups", } | { "type": "set_group", name: string, users: Array<UserRef>, } | { "type": "uncalled", id: MessageId, } | { "type": "urgent", id: MessageId, on?: boolean, } | { "type": "urgent_messages", } | { "type": "acknowledge", id?: MessageId, } | { "type": "find", query: string, room?: RoomRef, before?: Ts, limit?: number, } | { "type": "preferences", room?: RoomRef, favourite?: boolean, muted?: boolean, bare_names?: boolean, urgent_when_quiet?: boolean, } | { "type": "save", id: MessageId, on?: boolean, remind_at?: Ts, } | { "type": "saved", before?: Ts, } | { "type": "set_picture", data?: string, } | { "type": "picture", user: UserRef, } | { "type": "pins", room: RoomRef, before?: Ts, } | { "type": "unpin", room: RoomRef, id: MessageId, } | { "type": "locate", id: MessageId, } | { "type": "room_files", room: RoomRef, before?: Ts, } | { "type": "extra_figures", } | { "type": "receipts", client: string, rooms?: { [key in string]: VersionVector }, } | { "type": "health", } | { "type": "load_history", node: string, } | { "type": "audit_log", room?: RoomRef, before?: Ts, limit?: number, } | { "type": "alarm_counts", } | { "type": "ban", user: UserRef, why?: string, } | { "type": "rename", user: UserRef, name: string, keep_former: boolean, } | { "type": "ways_in", after?: string, } | { "type": "end_access", id?: string, } | { "type": "second_factor", action?: FactorAction, setup?: string, code?: Hidden, password?: Hidden, } | { "type": "one_time_code", code: Hidden, setup?: string, } | { "type": "second_factor_policy", required?: boolean, reset?: UserRef, };
+
+export type ExternalInvitation = { ticket: TicketInfo, rooms: Array<string>, until?: Ts, };
+
+/**
+ * Somebody who sees only the rooms to which they were added.
+ */
+export type ExternalMember = { name: string, uid: Uid, 
+/**
+ * Their open rooms, and the private ones that the asking user is in.
+ */
+rooms: Array<string>, 
+/**
+ * The end date.
+ */
+until?: Ts, 
+/**
+ * Whether they are banned, or their end date has come.
+ */
+removed?: boolean, };
+
+/**
+ * The result of `set_external`.
+ */
+export type ExternalSet = { user: string, 
+/**
+ * Absent for a full member.
+ */
+external?: ExternalMember, 
+/**
+ * The invitations that have ended, because the person could have come back by them as a full member.
+ */
+invitations: EndedInvitations, };
 
 export type ExtraFigures = { node: string, files: number, bytes: number, 
 /**
@@ -951,7 +983,11 @@ queued: number, };
 /**
  * A person in the directory.
  */
-export type Person = { name: string, uid: Uid, presence: PersonPresence, guest?: boolean, full_name?: string, status?: string, 
+export type Person = { name: string, uid: Uid, presence: PersonPresence, guest?: boolean, 
+/**
+ * Whether the person sees only the rooms to which they were added.
+ */
+external?: boolean, full_name?: string, status?: string, 
 /**
  * The end of the pause or of the quiet hours that are running.
  */
@@ -1071,6 +1107,19 @@ since: VersionVector,
 read: VersionVector, };
 
 /**
+ * The result of archiving a room, or of bringing it back.
+ */
+export type RoomArchived = { room: string, 
+/**
+ * False also if the request needs `confirm`.
+ */
+archived: boolean, 
+/**
+ * The apps and webhooks that stop, or would stop.
+ */
+webhooks: Array<string>, };
+
+/**
  * The rooms in which `browse_rooms` counts unread messages.
  */
 export type RoomCounts = "none" | "own";
@@ -1127,6 +1176,15 @@ export type RoomList = { re?: Re, rooms: Array<RoomInfo>, };
  * A room, as a client names it in a request.
  */
 export type RoomRef = string;
+
+/**
+ * The names of a room as one user knows them, and whether it is archived.
+ */
+export type RoomState = { room: string, 
+/**
+ * The other names that lead to the room.
+ */
+former: Array<string>, archived: boolean, };
 
 /**
  * What a user has not read in one room.
@@ -1519,6 +1577,7 @@ const isDeviceInfo = check.objectOf({ device: check.text, name: check.text, addr
 const isPersonInfo = check.objectOf({ name: check.text, uid: check.text, rank: check.optional(check.text), removed: check.optional(check.boolean), app: check.optional(check.boolean), script: check.optional(check.boolean), muted: check.optional(check.number), seen: check.number });
 const isUnconfirmedNode = check.objectOf({ name: check.text, down_s: check.number });
 const isAuditEntry = check.objectOf({ ts: check.number, by: check.oneOf(check.text, check.isNull), did: check.text, user: check.optional(check.text), node: check.text, why: check.optional(check.text), void: check.optional(check.boolean) });
+const isExternalMember = check.objectOf({ name: check.text, uid: check.text, rooms: check.arrayOf(check.text), until: check.optional(check.number), removed: check.optional(check.boolean) });
 const isEndedInvitations = check.objectOf({ team_link: check.boolean, others: check.number });
 const isFirstUnread = check.objectOf({ id: check.text, ts: check.number });
 const isNamedUser = check.objectOf({ name: check.text, uid: check.text });
@@ -1526,7 +1585,7 @@ const isRoomUnread = check.objectOf({ room: check.text, membership: check.text, 
 const isIgnoredUser = check.objectOf({ name: check.text, uid: check.text, by_name: check.optional(check.boolean) });
 const isTargetInfo = check.objectOf({ id: check.text, kind: check.text, name: check.text, text: check.text, this_device: check.optional(check.boolean), unconfirmed: check.optional(check.boolean), problem: check.optional(check.text) });
 const isTestResult = check.objectOf({ id: check.text, ok: check.boolean, answer: check.text });
-const isPerson = check.objectOf({ name: check.text, uid: check.text, presence: check.text, guest: check.optional(check.boolean), full_name: check.optional(check.text), status: check.optional(check.text), dnd_until: check.optional(check.number), picture: check.optional(check.number) });
+const isPerson = check.objectOf({ name: check.text, uid: check.text, presence: check.text, guest: check.optional(check.boolean), external: check.optional(check.boolean), full_name: check.optional(check.text), status: check.optional(check.text), dnd_until: check.optional(check.number), picture: check.optional(check.number) });
 const isThreadSummary = check.objectOf({ id: check.text, replies: check.number, people: check.arrayOf(isNamedUser), last: check.number });
 const isThreadState = check.objectOf({ room: check.text, id: check.text, from: check.text, text: check.text, replies: check.number, last: check.number, following: check.boolean, unread: check.number, first_unread: check.optional(check.text) });
 const isGroup = check.objectOf({ name: check.text, members: check.arrayOf(isNamedUser) });
@@ -1590,6 +1649,11 @@ export const FRAME_CHECKS = {
   audit: check.objectOf({ re: check.optional(isRe), entries: check.arrayOf(isAuditEntry), more: check.boolean }),
   rooms_page: check.objectOf({ rooms: check.arrayOf(isRoomInfo), next: check.optional(check.text), re: check.optional(isRe) }),
   rooms_changed: check.objectOf({ re: check.optional(isRe) }),
+  room_state: check.objectOf({ room: check.text, former: check.arrayOf(check.text), archived: check.boolean, re: check.optional(isRe) }),
+  room_archived: check.objectOf({ room: check.text, archived: check.boolean, webhooks: check.arrayOf(check.text), re: check.optional(isRe) }),
+  external_invitation: check.objectOf({ ticket: isTicketInfo, rooms: check.arrayOf(check.text), until: check.optional(check.number), re: check.optional(isRe) }),
+  external_members: check.objectOf({ people: check.arrayOf(isExternalMember), next: check.optional(check.text), re: check.optional(isRe) }),
+  external_set: check.objectOf({ user: check.text, external: check.optional(isExternalMember), invitations: isEndedInvitations, re: check.optional(isRe) }),
   people_page: check.objectOf({ people: check.arrayOf(isPersonInfo), access: check.text, next: check.optional(check.text), re: check.optional(isRe) }),
   devices_page: check.objectOf({ devices: check.arrayOf(isDeviceInfo), undo_until: check.optional(check.number), next: check.optional(check.text), re: check.optional(isRe) }),
   node_state: check.objectOf({ node: check.text, serves: check.boolean, note: check.optional(check.text), behind: check.arrayOf(check.text), re: check.optional(isRe) }),

@@ -51,6 +51,7 @@ pub(super) fn affects_nobody(change: &Change) -> bool {
                 | ExtensionChange::PushKey(_)
                 | ExtensionChange::SshKey { .. }
                 | ExtensionChange::Unpinned { .. }
+                | ExtensionChange::ExternalInvitation(_)
                 | ExtensionChange::Lapsed { .. }
                 | ExtensionChange::SignOnLimitKept { .. }
                 | ExtensionChange::FormerNameKept { .. }

@@ -18,6 +18,8 @@ use super::lost_passwords::LostPasswords;
 use super::personal_settings::PersonalSettings;
 use super::private_rooms::PrivateRooms;
 use super::retention::Retention;
+use super::room_access::external_members::External;
+use super::room_access::room_names::RoomNames;
 use super::second_factors::SecondFactors;
 use super::secrets::{Made, Secrets};
 use super::sign_ons::SignOns;
@@ -122,6 +124,8 @@ pub struct Accounts {
     pub(super) tickets: HashMap<TicketId, Ticket>,
     pub(super) ticket_endings: HashMap<TicketEnding, Vec<Arc<Fact>>>,
     pub rooms: PrivateRooms,
+    pub(crate) room_names: RoomNames,
+    pub(super) externals: BTreeMap<Uid, External>,
     /// When each mute ends, by user and room. If the room is `None`, the user is muted in the whole chat.
     muted: HashMap<(Uid, Option<RoomName>), Ts>,
     pub(super) former_users: Arc<FormerUserRecords>,
@@ -142,6 +146,8 @@ pub struct Accounts {
     pub(super) rooms_of_apps: BTreeMap<Uid, BTreeSet<RoomName>>,
     /// The outgoing webhooks, with their names.
     pub forwards: Vec<(UserName, Forward)>,
+    /// When each of them was set up, by its id.
+    pub(crate) forwards_set_at: HashMap<Uid, Ts>,
     /// Decisions (facts) that do not count, for example because their author had lost the necessary rank on another
     /// node.
     pub(super) void: Vec<Arc<Fact>>,
@@ -189,13 +195,15 @@ impl Accounts {
                 self.muted.insert((uid.clone(), room.clone()), *until);
             }
             Change::Forward { name, to: Some(to) } => {
+                self.forwards_set_at.insert(to.id.clone(), decision.fact.ts);
                 self.forwards.push((name.clone(), Forward::clone(to)));
             }
             _ => {}
         }
     }
 
-    /// Returns whether the user may see the room. An app sees the same rooms as the user who made it, but may lose
+    /// Returns whether the user may see the room. An external member sees only the open rooms to which they were added.
+    /// An app sees the same rooms as the user who made it, but may lose
     /// the private ones when that user is removed. An app that an operator created from a shell may post to the private
     /// rooms in `app.rooms`, but only if it is write-only.
     pub fn may_see(&self, room: &RoomName, uid: &Uid) -> bool {
@@ -217,7 +225,11 @@ impl Accounts {
             )
         };
         let is_lost = by_maker.is_some_and(is_shut_out) && self.rooms.is_private(room);
-        (self.rooms.may_see(room, by_maker.unwrap_or(uid)) && !is_lost)
+        let person = by_maker.unwrap_or(uid);
+        let is_outside = |it: &External| !it.rooms.contains(room) && !self.rooms.is_private(room);
+        (self.rooms.may_see(room, person)
+            && !is_lost
+            && !self.external(person).is_some_and(is_outside))
             || self
                 .get(uid)
                 .and_then(|account| account.app.as_ref())
@@ -233,6 +245,12 @@ impl Accounts {
     /// Returns the label of a private room. An app sees the same labels as the user who made it.
     pub fn private_label(&self, room: &RoomName, uid: &Uid) -> Option<&RoomName> {
         self.rooms.label_of(room, self.maker_of(uid).unwrap_or(uid))
+    }
+
+    /// Returns each label that leads the user to a private room.
+    pub(crate) fn private_labels(&self, room: &RoomName, uid: &Uid) -> Vec<RoomName> {
+        self.rooms
+            .labels_of(room, self.maker_of(uid).unwrap_or(uid))
     }
 
     /// Returns the user who created the app `uid`; `None` if `uid` is not an app, or if an operator created it from a
@@ -284,6 +302,13 @@ impl Accounts {
     /// Returns the accounts of all users about whom a decision is stored, such as a password or a removal.
     pub fn users(&self) -> impl Iterator<Item = (&Uid, &Account)> {
         self.users.iter()
+    }
+
+    /// Returns the users who have a password and are not removed.
+    pub(crate) fn members(&self) -> impl Iterator<Item = &Uid> {
+        let users = self.users.iter();
+        let members = users.filter(|(_, account)| account.password.is_some() && !account.removed);
+        members.map(|(uid, _)| uid)
     }
 
     /// Returns the user's account; `None` for a guest about whom no decision is stored.

@@ -437,16 +437,18 @@ fn takes_away(change: &Change, rank: Rank) -> bool {
 /// Picks the winner among several changes of one value, such as a user's rank. A change replaces all changes that its
 /// node had already received. Of the remaining changes the strictest wins, and the smaller `(ts, origin)` breaks a tie.
 pub(super) fn winner(decisions: Vec<&Decision>) -> Option<&Decision> {
-    let is_latest = |decision: &&Decision| {
-        !decisions
-            .iter()
-            .any(|other| other.fact.knew(&decision.fact))
-    };
-    let latest = decisions.iter().copied().filter(is_latest);
+    let latest = latest(decisions.into_iter()).into_iter();
     if is_injected(InjectedFault::LaterDecisionWins) {
         return latest.max_by_key(|decision| decision.fact.position());
     }
     latest.min_by_key(|decision| (leniency(decision.change()), decision.fact.position()))
+}
+
+/// Returns the decisions that no other one knew.
+pub(super) fn latest<'a>(decisions: impl Iterator<Item = &'a Decision>) -> Vec<&'a Decision> {
+    let all = Vec::from_iter(decisions);
+    let is_latest = |it: &&Decision| !all.iter().any(|other| other.fact.knew(&it.fact));
+    all.iter().copied().filter(is_latest).collect()
 }
 
 fn register_of(change: &Change) -> Option<Register> {

@@ -35,6 +35,11 @@ pub(super) enum Subject {
     Erasures,
     Retention,
     Forwards,
+    /// The renames of all open rooms.
+    RoomNames,
+    Archived(RoomName),
+    /// The renames of a private room.
+    PrivateNames(RoomName),
     /// The names under which a user sees private rooms.
     Labels(Uid),
     Room(RoomName),
@@ -171,7 +176,16 @@ fn subject_of_extension(change: ExtensionChange) -> Option<Subject> {
         | E::SecondFactorRemoved { uid } => Subject::SecondFactor(uid),
         E::SecondFactorRequired { .. } => Subject::SecondFactorRequired,
         E::SecretReplaced { .. } | E::SecretsRetired {} => Subject::Secrets,
+        E::RoomRenamed {
+            room,
+            private: true,
+            ..
+        } => Subject::PrivateNames(room),
+        E::RoomRenamed { .. } => Subject::RoomNames,
+        E::RoomArchived { room, .. } => Subject::Archived(room),
+        E::External { uid, .. } | E::ExternalRoom { uid, .. } => Subject::User(uid),
         E::Unpinned { .. }
+        | E::ExternalInvitation(_)
         | E::Lapsed { .. }
         | E::SignOnLimitKept { .. }
         | E::FormerNameKept { .. }

@@ -3,26 +3,42 @@
 
 use std::collections::{BTreeMap, BTreeSet, HashMap};
 
-use chat_protocol::fact::{Change, RoomRole};
-use chat_protocol::{RoomName, RoomNameExt, Ts, Uid};
+use chat_protocol::fact::extensions::ExtensionChange;
+use chat_protocol::fact::{Change, Fact, RoomRole};
+use chat_protocol::{ChangeExt, RoomName, RoomNameExt, Ts, Uid};
 
 use super::decide::Decisions;
+use super::history::{History, Subject};
 use super::room_roles::{self, RoleHistory};
 
 /// All private rooms. A room that is not listed here is open to everybody in the chat.
 #[derive(Debug, Default, PartialEq)]
 pub struct PrivateRooms {
     rooms: HashMap<RoomName, PrivateRoom>,
-    /// For each user, a map from label to private room. Labels stay in the map after the user has left the room.
-    /// Otherwise a label could be reused for another room, and the user's old drafts and scripts would write to the
-    /// wrong room.
-    labels: HashMap<Uid, BTreeMap<RoomName, RoomName>>,
+    labels: HashMap<Uid, Labels>,
+}
+
+/// The labels of one user. They stay after the user has left the room, and after a rename. Otherwise a label could be
+/// reused for another room, and the user's old drafts and scripts would write to the wrong room.
+#[derive(Debug, Default, PartialEq)]
+struct Labels {
+    /// The room to which each label leads.
+    rooms: BTreeMap<RoomName, RoomName>,
+    /// The label that each room has now.
+    current: BTreeMap<RoomName, RoomName>,
+}
+
+/// A role or a rename, by which a room wants a label among the rooms of one user.
+struct Claim<'a> {
+    fact: &'a Fact,
+    room: &'a RoomName,
+    label: RoomName,
 }
 
 #[derive(Debug, Default, PartialEq)]
 pub struct PrivateRoom {
     members: BTreeMap<Uid, PrivateRoomMember>,
-    /// The label that the room's creator chose. New members get it too, unless they already have another room with this
+    /// The label that the room's creator or its last rename chose. New members get it too, unless they already have another room with this
     /// label.
     name: Option<RoomName>,
 }
@@ -32,18 +48,22 @@ pub struct PrivateRoom {
 pub struct PrivateRoomMember {
     pub is_manager: bool,
     pub since: Ts,
-    label: RoomName,
+    labels: Vec<RoomName>,
 }
 
 impl PrivateRooms {
     /// Assigns a user's labels from all decisions about the user's roles. Returns the rooms whose label has changed.
-    pub(super) fn update_labels(&mut self, uid: &Uid, decisions: &Decisions) -> Vec<RoomName> {
-        let labels = assign_labels(decisions);
+    pub(super) fn update_labels(
+        &mut self,
+        uid: &Uid,
+        decisions: &Decisions,
+        history: &History,
+    ) -> Vec<RoomName> {
+        let labels = assign_labels(decisions, history);
         let before = self.labels.remove(uid).unwrap_or_default();
         let changed = [(&labels, &before), (&before, &labels)].map(|(one, other)| {
-            let changed = one
-                .iter()
-                .filter(|(label, room)| other.get(*label) != Some(*room));
+            let all = one.rooms.iter();
+            let changed = all.filter(|(label, room)| other.rooms.get(*label) != Some(*room));
             changed.map(|(_, room)| room.clone()).collect::<Vec<_>>()
         });
         self.labels.insert(uid.clone(), labels);
@@ -56,6 +76,7 @@ impl PrivateRooms {
         &mut self,
         name: &RoomName,
         decisions: &Decisions,
+        history: &History,
         is_away: impl Fn(&Uid) -> bool,
     ) {
         let mut roles = RoleHistory::default();
@@ -67,13 +88,13 @@ impl PrivateRooms {
         for decision in decisions.current.values() {
             if let Change::RoomRole { uid, role, .. } = decision.change()
                 && *role > RoomRole::None
-                && let Some(label) = self.label_of(name, uid)
+                && self.label_of(name, uid).is_some()
             {
                 let member = PrivateRoomMember {
                     // The people of a conversation are equals, and nobody adds to them.
                     is_manager: managers.contains(uid) && !name.is_of_conversation(),
                     since: room_roles::member_since(&roles.of(uid).collect::<Vec<_>>()),
-                    label: label.clone(),
+                    labels: self.labels_of(name, uid),
                 };
                 room.members.insert(uid.clone(), member);
             }
@@ -83,6 +104,10 @@ impl PrivateRooms {
             Change::RoomRole { label, .. } => Some(label.clone()),
             _ => None,
         });
+        room.name = renames(history, name)
+            .pop()
+            .map(|last| last.label)
+            .or(room.name);
         self.rooms.insert(name.clone(), room);
     }
 
@@ -107,29 +132,43 @@ impl PrivateRooms {
 
     /// Returns the private room that has this label. Returns `None` if the user is not in the room.
     pub fn find(&self, label: &RoomName, uid: &Uid) -> Option<&RoomName> {
-        let room = self.labels.get(uid)?.get(label)?;
+        let room = self.labels.get(uid)?.rooms.get(label)?;
         self.may_see(room, uid).then_some(room)
     }
 
     /// Returns the label of a private room, which is the name under which the user sees it, or saw it before leaving.
     pub fn label_of(&self, room: &RoomName, uid: &Uid) -> Option<&RoomName> {
-        let labels = self.labels.get(uid)?.iter();
-        labels
-            .filter(|(_, named)| *named == room)
-            .map(|(label, _)| label)
-            .next()
+        self.labels.get(uid)?.current.get(room)
+    }
+
+    /// Returns each label that leads the user to the room.
+    pub(super) fn labels_of(&self, room: &RoomName, uid: &Uid) -> Vec<RoomName> {
+        let all = self.labels.get(uid).into_iter().flat_map(|it| &it.rooms);
+        let own = all.filter(|(_, named)| *named == room);
+        own.map(|(label, _)| label.clone()).collect()
+    }
+
+    /// Returns the private rooms that have this name now.
+    pub(crate) fn named<'a>(&'a self, name: &'a RoomName) -> impl Iterator<Item = &'a RoomName> {
+        let all = self.rooms.iter();
+        let named =
+            all.filter(move |(room, it)| it.name() == Some(name) && !room.is_of_conversation());
+        named.map(|(room, _)| room)
     }
 
     /// Returns the private rooms that the user is or was in.
     pub fn rooms_of(&self, uid: &Uid) -> impl Iterator<Item = &RoomName> {
-        self.labels.get(uid).into_iter().flat_map(BTreeMap::values)
+        self.labels
+            .get(uid)
+            .into_iter()
+            .flat_map(|it| it.current.keys())
     }
 
     /// Returns the label under which a new member will see a private room. This is `wanted`, with a suffix such as `-2`
     /// if the user already has another room with that label.
     pub fn free_label(&self, wanted: &RoomName, uid: &Uid) -> RoomName {
         let known = self.labels.get(uid);
-        let is_free = |label: &RoomName| known.is_none_or(|known| !known.contains_key(label));
+        let is_free = |label: &RoomName| known.is_none_or(|known| !known.rooms.contains_key(label));
         let numbered = (2..).map(|number| wanted.numbered(number));
         let mut labels = std::iter::once(wanted.clone()).chain(numbered);
         labels.find(is_free).unwrap_or_else(|| wanted.clone())
@@ -149,43 +188,104 @@ impl PrivateRoom {
         self.member(uid).is_some_and(|member| member.is_manager)
     }
 
-    /// Returns the label that the room's creator chose.
+    /// Returns the label that the room's creator or its last rename chose.
     pub fn name(&self) -> Option<&RoomName> {
         self.name.as_ref()
     }
 
     /// Returns the names under which the members see the room. Usually there is only one. But a member who already had
-    /// another room with this name sees this room under a numbered name, such as `plans-2`.
+    /// another room with this name sees this room under a numbered name, such as `plans-2`. Former names are among them.
     pub fn labels(&self) -> BTreeSet<&RoomName> {
-        self.members.values().map(|member| &member.label).collect()
+        self.members
+            .values()
+            .flat_map(|member| &member.labels)
+            .collect()
     }
 }
 
-/// Returns one user's private rooms by label. During a network partition, two nodes can give the same label to two
-/// rooms of one user. Both rooms then get new labels, so that no message goes to the wrong room.
-fn assign_labels(decisions: &Decisions) -> BTreeMap<RoomName, RoomName> {
-    let mut labels: BTreeMap<&RoomName, Vec<&RoomName>> = BTreeMap::new();
-    for decision in &decisions.additions {
-        if let Change::RoomRole { room, label, .. } = decision.change() {
-            let rooms = labels.entry(label).or_default();
-            if !rooms.contains(&room) {
-                rooms.push(room);
+/// Returns the labels of one user. During a network partition, two nodes can give the same label to two rooms of one
+/// user. Both rooms then get new labels, so that no message goes to the wrong room.
+fn assign_labels(decisions: &Decisions, history: &History) -> Labels {
+    let (claims, renamed) = claims(decisions, history);
+    let mut wanted: BTreeMap<&RoomName, Vec<&RoomName>> = BTreeMap::new();
+    for Claim { room, label, .. } in &claims {
+        let rooms = wanted.entry(label).or_default();
+        if !rooms.contains(room) {
+            rooms.push(room);
+        }
+    }
+    let mut labels = Labels::default();
+    for (label, rooms) in &wanted {
+        for room in rooms {
+            let is_free =
+                |free: &RoomName| !labels.rooms.contains_key(free) && !wanted.contains_key(free);
+            let given = match rooms.len() {
+                1 => Some((*label).clone()),
+                _ => (2..).map(|number| label.numbered(number)).find(is_free),
+            };
+            let Some(given) = given else { continue };
+            labels.rooms.insert(given.clone(), (*room).clone());
+            let is_current = match renamed.get(room) {
+                Some(last) => last == *label,
+                None => labels.current.get(*room).is_none_or(|known| given < *known),
+            };
+            if is_current {
+                labels.current.insert((*room).clone(), given);
             }
         }
     }
-    let mut assigned = BTreeMap::new();
-    for (label, rooms) in &labels {
-        if let [room] = &rooms[..] {
-            assigned.insert((*label).clone(), (*room).clone());
+    labels
+}
+
+/// Returns the claims of one user's roles, and of the renames that came after the user's first role in a room. Also
+/// returns the label of the last rename of each such room. A rename leaves the labels that it knew to their rooms.
+fn claims<'a>(
+    decisions: &'a Decisions,
+    history: &'a History,
+) -> (Vec<Claim<'a>>, BTreeMap<&'a RoomName, RoomName>) {
+    let (mut claims, mut later, mut rooms) = (Vec::new(), Vec::new(), BTreeSet::new());
+    for decision in &decisions.additions {
+        let Change::RoomRole { room, label, .. } = decision.change() else {
+            continue;
+        };
+        let (fact, label) = (&*decision.fact, label.clone());
+        claims.push(Claim { fact, room, label });
+        if rooms.insert(room) {
+            let mut all = renames(history, room);
+            if all.last().is_some_and(|last| !fact.knew(last.fact)) {
+                all.retain(|rename| !fact.knew(rename.fact));
+                later.append(&mut all);
+            }
         }
     }
-    for (label, rooms) in labels.iter().filter(|(_, rooms)| rooms.len() > 1) {
-        for room in rooms {
-            let mut numbered = (2..).map(|number| label.numbered(number));
-            let free =
-                numbered.find(|free| !assigned.contains_key(free) && !labels.contains_key(free));
-            assigned.extend(free.map(|free| (free, (*room).clone())));
-        }
+    later.sort_by(|one, other| one.fact.position().cmp(&other.fact.position()));
+    let mut renamed = BTreeMap::new();
+    for mut rename in later {
+        let is_free = |label: &RoomName| {
+            let mut others = claims.iter().filter(|it| it.room != rename.room);
+            !others.any(|it| it.label == *label && rename.fact.knew(it.fact))
+        };
+        let numbered = (2..).map(|number| rename.label.numbered(number));
+        let free = std::iter::once(rename.label.clone())
+            .chain(numbered)
+            .find(is_free);
+        rename.label = free.unwrap_or(rename.label);
+        renamed.insert(rename.room, rename.label.clone());
+        claims.push(rename);
     }
-    assigned
+    (claims, renamed)
+}
+
+/// Returns the renames of a private room, the oldest first.
+fn renames<'a>(history: &'a History, room: &'a RoomName) -> Vec<Claim<'a>> {
+    let all = history.counted(&Subject::PrivateNames(room.clone())).iter();
+    let claims = all.filter_map(|it| match it.change().extension()? {
+        ExtensionChange::RoomRenamed { name, .. } => Some(Claim {
+            fact: &it.fact,
+            room,
+            label: name,
+        }),
+        _ => None,
+    });
+    claims.collect()
 }

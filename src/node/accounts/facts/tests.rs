@@ -3,6 +3,7 @@
 mod former_users;
 mod lost_passwords;
 mod private_rooms;
+mod room_access;
 mod sign_ons;
 mod sign_outs;
 mod spent_passwords;

@@ -3,6 +3,7 @@
 use std::collections::{BTreeSet, HashMap};
 use std::sync::Arc;
 
+use chat_protocol::fact::extensions::ExternalTerms;
 use chat_protocol::fact::{Change, Fact, Rank, TicketId, TicketPurpose};
 use chat_protocol::{AccessExt, TicketIdExt, Ts, Uid};
 
@@ -41,6 +42,11 @@ impl Ticket {
             TicketPurpose::Device { uid } | TicketPurpose::Password { uid } => Some(uid),
             TicketPurpose::Invite { .. } => None,
         }
+    }
+
+    /// Returns `None` unless the ticket is an invitation for external members.
+    pub(crate) fn external_terms(&self) -> Option<ExternalTerms> {
+        super::room_access::external_members::terms_of(&self.made.fact)
     }
 
     pub(crate) fn uses(&self) -> &[(Uid, Arc<Fact>)] {
@@ -184,7 +190,12 @@ impl Accounts {
         !self.is_stopped(way, by)
             && match &ticket.purpose {
                 TicketPurpose::Device { uid } => uid == by,
-                TicketPurpose::Invite { .. } => rank >= Rank::Administrator,
+                TicketPurpose::Invite { .. } => {
+                    let mut rooms = ticket.external_terms().into_iter().flat_map(|it| it.rooms);
+                    rank >= Rank::Administrator
+                        && rooms
+                            .all(|room| self.rooms.get(&room).is_none_or(|it| it.is_manager(by)))
+                }
                 TicketPurpose::Password { uid } => {
                     rank >= Rank::Administrator && rank > self.rank(uid)
                 }

@@ -15,6 +15,7 @@ use super::imported_people::ImportedPeople;
 use super::lapses::{is_only_lapsed, was_banned_when_erased};
 use super::personal_settings::{PersonalSettings, push_keys};
 use super::retention::Retention;
+use super::room_access::external_members::External;
 use super::secrets::Made;
 use super::team::Team;
 
@@ -63,6 +64,7 @@ impl Accounts {
                 Subject::Team => self.team = Team::new(history.counted(&subject)),
                 Subject::Forwards => {
                     self.forwards.clear();
+                    self.forwards_set_at.clear();
                     self.apply_chat_decisions(&decisions);
                 }
                 Subject::Successors => {
@@ -72,14 +74,30 @@ impl Accounts {
                 Subject::Imports => self.imported = Arc::new(ImportedPeople::new(&decisions)),
                 Subject::Erasures => self.erased = Erasures::new(&decisions),
                 Subject::Retention => self.retention = Retention::new(&decisions),
+                Subject::RoomNames => self.room_names.update_names(&decisions),
+                Subject::Archived(room) => self.room_names.update_archived(room, &decisions),
+                Subject::PrivateNames(room) => {
+                    let room = Subject::Room(room.clone());
+                    let members = history
+                        .counted(&room)
+                        .iter()
+                        .filter_map(|it| it.change().uid());
+                    pending
+                        .subjects
+                        .extend(members.cloned().map(Subject::Labels));
+                    // A room without decisions of its own would count as one that was made private.
+                    pending
+                        .subjects
+                        .extend((!history.counted(&room).is_empty()).then_some(room));
+                }
                 Subject::Labels(uid) => {
-                    let relabeled = self.rooms.update_labels(uid, &decisions);
+                    let relabeled = self.rooms.update_labels(uid, &decisions, history);
                     let rooms = relabeled.into_iter().map(Subject::Room);
                     pending.subjects.extend(rooms);
                 }
                 Subject::Room(room) => {
                     let mut rooms = std::mem::take(&mut self.rooms);
-                    rooms.update_room(room, &decisions, |uid| self.is_away(uid));
+                    rooms.update_room(room, &decisions, history, |uid| self.is_away(uid));
                     self.rooms = rooms;
                 }
             }
@@ -107,6 +125,11 @@ impl Accounts {
         let (was_guest, was_away) = (self.is_guest(uid), self.is_away(uid));
         let before = self.users.remove(uid).unwrap_or_default();
         let (mut account, wanted) = current_values(decisions);
+        self.externals.remove(uid);
+        if let Some(external) = External::new(decisions) {
+            account.rank = account.rank.min(Rank::Member);
+            self.externals.insert(uid.clone(), external);
+        }
         // These follow from decisions about other subjects.
         account.sign_outs.used_ticket_twice = before.sign_outs.used_ticket_twice;
         (account.name, account.chosen_name) = (before.name, before.chosen_name);

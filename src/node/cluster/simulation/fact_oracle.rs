@@ -7,6 +7,7 @@ use std::sync::Arc;
 use chat_protocol::fact::{Author, Change, Fact, Rank, RoomRole};
 use chat_protocol::{RoomName, Ts, Uid, VersionVector};
 
+use super::people::ROOM_NAMES;
 use super::world::World;
 use crate::accounts::account_store::AccountStore;
 
@@ -75,6 +76,11 @@ impl FactOracle {
         for uid in wrongly_let_in(accounts) {
             self.report(format!(
                 "n{node} has the removal of {uid}, and lets {uid} in"
+            ));
+        }
+        for (room, name) in wrong_names(accounts) {
+            self.report(format!(
+                "n{node} calls the room {room} {name}, which leads to another room"
             ));
         }
         for (room, uid) in wrong_members(accounts) {
@@ -152,6 +158,22 @@ fn wrongly_let_in(accounts: &AccountStore) -> Vec<Uid> {
     let mut out = who_is_out(accounts, is_out);
     accounts.look(|accounts| out.retain(|uid| !accounts.is_removed(uid)));
     out
+}
+
+/// Returns the rooms that cannot be reached by one of their names, with that name. Two rooms with one name are among them.
+fn wrong_names(accounts: &AccountStore) -> Vec<(RoomName, RoomName)> {
+    accounts.look(|accounts| {
+        let (names, mut wrong) = (&accounts.room_names, Vec::new());
+        for room in ROOM_NAMES.map(|name| RoomName::parse(name).unwrap()) {
+            let all = names
+                .all_names(&room)
+                .into_iter()
+                .chain([names.name_of(&room)]);
+            let astray = all.filter(|name| *names.log_name(name) != room);
+            wrong.extend(astray.map(|name| (room.clone(), name.clone())));
+        }
+        wrong
+    })
 }
 
 /// Returns the users who can read a private room although they were taken out of it. The removal holds until a manager

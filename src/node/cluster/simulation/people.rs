@@ -2,6 +2,7 @@
 //! Each decision is submitted to one node, and is allowed by the ranks that this node has stored.
 
 use chat_protocol::accounts::Access;
+use chat_protocol::fact::extensions::ExtensionChange;
 use chat_protocol::fact::{Author, Change, PasswordHash, Rank, RoomRole, TicketId, TicketPurpose};
 use chat_protocol::{RoomName, RoomNameExt, Ts, Uid, UserName};
 
@@ -9,6 +10,9 @@ use super::Rng;
 use crate::accounts::facts::{Account, Accounts, DeviceSignIn};
 
 const PEOPLE: [&str; 7] = ["olga", "dora", "anna", "adam", "bob", "carol", "kim"];
+
+/// The names that open rooms have and get.
+pub const ROOM_NAMES: [&str; 5] = ["ops", "dev", "plans", "design", "art"];
 
 /// How long a ticket is valid, in microseconds. The time is so short that tickets expire during the simulation.
 const TICKET_US: i64 = 10_000_000;
@@ -127,7 +131,37 @@ pub fn random_decision(
         uid: author.clone(),
         rank: authority,
     };
-    Some((by, vec![change]))
+    let room = any_room_name(chance);
+    let tidied = tidy(accounts, accounts.room_names.log_name(&room), chance);
+    Some((by, [change].into_iter().chain(tidied).collect()))
+}
+
+fn any_room_name(chance: &mut Rng) -> RoomName {
+    RoomName::parse(ROOM_NAMES[chance.below(ROOM_NAMES.len() as u64) as usize]).unwrap()
+}
+
+/// Sometimes renames or archives the room. A new name is one that this node takes for free.
+fn tidy(accounts: &Accounts, room: &RoomName, chance: &mut Rng) -> Option<Change> {
+    let (room, name) = (room.clone(), any_room_name(chance));
+    let private = room.is_of_private_room();
+    let is_free = private
+        || accounts
+            .room_names
+            .holder(&name)
+            .is_none_or(|it| *it == room);
+    let change = match chance.below(4) {
+        0 | 1 if is_free => ExtensionChange::RoomRenamed {
+            room,
+            name,
+            private,
+        },
+        2 => ExtensionChange::RoomArchived {
+            on: !accounts.room_names.is_archived(&room),
+            room,
+        },
+        _ => return None,
+    };
+    Some(change.into_change())
 }
 
 /// Returns a decision of a user about the user's own account: a new password, or a name that others may want too.
@@ -167,8 +201,8 @@ pub fn role_in_leads(uid: Uid, role: RoomRole) -> Change {
     }
 }
 
-/// Returns a random decision by a user in the private room. Managers add users, remove them, or change their roles.
-/// Members can only leave.
+/// Returns a random decision by a user in the private room. Managers add users, remove them, change their roles,
+/// and rename or archive the room. Members can only leave.
 fn room_decision(accounts: &Accounts, chance: &mut Rng) -> Option<(Author, Vec<Change>)> {
     let room = accounts.rooms.get(&leads())?;
     let members = room.members().map(|(uid, _)| uid);
@@ -179,7 +213,12 @@ fn room_decision(accounts: &Accounts, chance: &mut Rng) -> Option<(Author, Vec<C
     let author = (*chance.pick(&members)).clone();
     let change = if room.is_manager(&author) {
         let role = *chance.pick(&[RoomRole::None, RoomRole::Member, RoomRole::Manager]);
-        role_in_leads(anybody(chance), role)
+        let change = role_in_leads(anybody(chance), role);
+        chance
+            .one_in(3)
+            .then(|| tidy(accounts, &leads(), chance))
+            .flatten()
+            .unwrap_or(change)
     } else {
         role_in_leads(author.clone(), RoomRole::None)
     };

@@ -199,7 +199,7 @@ async fn find_room(shared: &Shared, actor: &Actor, room: &RoomRef) -> Result<Roo
                 "only a member of {room} can do this, in chat-tui: /app NAME {room}"
             )));
         }
-        (None, RoomRef::Room(name)) => RoomKey::Room(name.clone()),
+        (None, RoomRef::Room(name)) => RoomKey::Room(shared.log_name(name)),
         (None, RoomRef::Direct(_) | RoomRef::DirectUid(_)) => return Err(no_room_of_people()),
     };
     let name = match found {

@@ -11,8 +11,9 @@ use chat_protocol::limits::AUDIT_PAGE_MAX;
 use chat_protocol::names::PRIVATE_PREFIX;
 use chat_protocol::{
     ChangeExt, FIRST_ROOM, FactExt, OriginExt, Refusal, RoomKey, RoomName, RoomNameExt, RoomRef,
-    TicketIdExt, Ts, Uid,
+    TicketIdExt, Ts, TsExt, Uid,
 };
+use jiff::tz::TimeZone;
 
 use super::{AccountOutcome, Actor, forbidden};
 use crate::accounts::ALARMS_APP;
@@ -23,6 +24,9 @@ const ENTRIES: usize = 50;
 
 /// The author of the decisions that a sign-on causes. No user can have this name.
 const SIGN_ON: &str = "single sign-on";
+
+/// The author of the rights that somebody gets by an invitation for external members.
+const INVITATION: &str = "an invitation";
 
 /// Answers `audit`.
 pub(super) fn entries(
@@ -111,7 +115,9 @@ fn room_of(change: &Change) -> Option<RoomName> {
         | Change::MessageDeleted { room, .. } => Some(room.clone()),
         Change::Muted { room, .. } | Change::Retention { room, .. } => room.clone(),
         _ => match change.extension()? {
-            ExtensionChange::Unpinned { room, .. } => Some(room),
+            ExtensionChange::Unpinned { room, .. }
+            | ExtensionChange::RoomRenamed { room, .. }
+            | ExtensionChange::RoomArchived { room, .. } => Some(room),
             _ => None,
         },
     }
@@ -177,6 +183,7 @@ fn entry(shared: &Shared, fact: &Fact, change: &Change, void: bool) -> Option<Au
             .map_or_else(|| format!("={uid}"), ToString::to_string)
     };
     let is_new_app = |change: &Change| matches!(change, Change::App { .. });
+    let extensions = || fact.changes.iter().filter_map(Change::extension);
     let (decision, user) = match change {
         // This is `chat claim --by`. A guest's own move to another account is not listed: see `is_about_chat`.
         Change::Successor {
@@ -195,10 +202,30 @@ fn entry(shared: &Shared, fact: &Fact, change: &Change, void: bool) -> Option<Au
             },
             Some(uid.clone()),
         ),
-        Change::Unknown(_) => describe_extension(change.extension()?, name_of)?,
-        _ => describe(change)?,
+        // The entry about its terms stands for an invitation for external members.
+        Change::Ticket { .. }
+            if extensions().any(|it| matches!(it, ExtensionChange::ExternalInvitation(_))) =>
+        {
+            return None;
+        }
+        Change::Unknown(_) => {
+            let change = change.extension()?;
+            describe_room_access(shared, fact, &change)
+                .or_else(|| describe_extension(change, name_of))?
+        }
+        _ => describe(change, |room| {
+            shared
+                .accounts
+                .look(|it| it.room_names.name_at(room, fact.ts).to_string())
+        })?,
     };
+    let is_by_invitation = fact
+        .changes
+        .iter()
+        .any(|it| matches!(it, Change::TicketUsed { .. }))
+        && extensions().any(|it| matches!(it, ExtensionChange::External { .. }));
     let by = match &fact.by {
+        Author::Machine if is_by_invitation => Some(INVITATION.to_owned()),
         Author::Machine => fact.is_of_sign_on().then(|| SIGN_ON.to_owned()),
         Author::Rank { uid, .. } | Author::Self_ { uid } => Some(name_of(uid)),
     };
@@ -216,8 +243,12 @@ fn entry(shared: &Shared, fact: &Fact, change: &Change, void: bool) -> Option<Au
     })
 }
 
-/// Returns what was decided, and about whom; `None` for decisions that the audit log does not show.
-fn describe(change: &Change) -> Option<(Decision, Option<Uid>)> {
+/// Returns what was decided, and about whom; `None` for decisions that the audit log does not show. `named` gives the name
+/// that a room had then.
+fn describe(
+    change: &Change,
+    named: impl Fn(&RoomName) -> String,
+) -> Option<(Decision, Option<Uid>)> {
     let about = |uid: &Uid, decision| (decision, Some(uid.clone()));
     Some(match change {
         Change::Rank { uid, rank } => about(uid, Decision::Ranked { rank: *rank }),
@@ -241,15 +272,10 @@ fn describe(change: &Change) -> Option<(Decision, Option<Uid>)> {
         } => about(uid, Decision::AppTokenRevoked),
         Change::App { uid, read, .. } => about(uid, Decision::AppTokenMade { reads: *read }),
         Change::RoomRole { uid, role, .. } => about(uid, Decision::RoleSet { role: *role }),
-        Change::RoomClosed { room } => (
-            Decision::RoomClosed {
-                room: room.to_string(),
-            },
-            None,
-        ),
+        Change::RoomClosed { room } => (Decision::RoomClosed { room: named(room) }, None),
         Change::MessageDeleted { id, .. } => about(&id.uid(), Decision::MessageDeleted),
         Change::Muted { uid, until, room } => {
-            let room = room.as_ref().map(ToString::to_string);
+            let room = room.as_ref().map(named);
             let room = room.filter(|room| !room.starts_with(PRIVATE_PREFIX));
             match until.0 {
                 0 => about(uid, Decision::Unmuted { room }),
@@ -263,11 +289,11 @@ fn describe(change: &Change) -> Option<(Decision, Option<Uid>)> {
             at_once,
         } => {
             let place = match room {
-                None => "the chat",
-                Some(room) if room.is_of_private_room() => "the room",
-                Some(room) => room.as_str(),
+                None => "the chat".to_owned(),
+                Some(room) if room.is_of_private_room() => "the room".to_owned(),
+                Some(room) => named(room),
             };
-            let (place, days, at_once) = (place.to_owned(), *days, *at_once);
+            let (days, at_once) = (*days, *at_once);
             (
                 Decision::RetentionSet {
                     place,
@@ -278,7 +304,7 @@ fn describe(change: &Change) -> Option<(Decision, Option<Uid>)> {
             )
         }
         Change::Forward { name, to } => {
-            let (name, room) = (name.to_string(), to.as_ref().map(|to| to.room.to_string()));
+            let (name, room) = (name.to_string(), to.as_ref().map(|to| named(&to.room)));
             (Decision::OutgoingWebhookSet { name, room }, None)
         }
         Change::Password { .. }
@@ -290,6 +316,78 @@ fn describe(change: &Change) -> Option<(Decision, Option<Uid>)> {
         | Change::Successor { .. }
         | Change::Unknown(_) => return None,
     })
+}
+
+fn describe_room_access(
+    shared: &Shared,
+    fact: &Fact,
+    change: &ExtensionChange,
+) -> Option<(Decision, Option<Uid>)> {
+    let named = |room: &RoomName| match shared.is_private(room) {
+        true => "the room".to_owned(),
+        false => shared
+            .accounts
+            .look(|it| it.room_names.name_at(room, Ts(fact.ts.0 - 1)).to_string()),
+    };
+    Some(match change.clone() {
+        ExtensionChange::RoomRenamed {
+            room,
+            name,
+            private,
+        } => {
+            let from = (!private).then(|| named(&room));
+            (
+                Decision::RoomRenamed {
+                    from,
+                    to: name.to_string(),
+                },
+                None,
+            )
+        }
+        ExtensionChange::RoomArchived { room, on } => (
+            Decision::RoomArchived {
+                room: named(&room),
+                on,
+            },
+            None,
+        ),
+        // The removal at the end date repeats the decision.
+        ExtensionChange::External {
+            until: Some(until), ..
+        } if until <= fact.ts => return None,
+        ExtensionChange::External { uid, on, until } => {
+            let until = until.map(|it| it.format(&TimeZone::UTC, "%Y-%m-%d %H:%M UTC"));
+            (Decision::ExternalSet { on, until }, Some(uid))
+        }
+        // A full member has no list of rooms, and its end is no news.
+        ExtensionChange::ExternalRoom { .. } if fact.changes.iter().any(makes_full_member) => {
+            return None;
+        }
+        ExtensionChange::ExternalRoom { uid, room, on } => (
+            Decision::ExternalRoomSet {
+                room: named(&room),
+                on,
+            },
+            Some(uid),
+        ),
+        ExtensionChange::ExternalInvitation(terms) => {
+            let open = terms.rooms.iter().filter(|room| !shared.is_private(room));
+            (
+                Decision::InvitedExternal {
+                    rooms: open.map(named).collect(),
+                },
+                None,
+            )
+        }
+        _ => return None,
+    })
+}
+
+fn makes_full_member(change: &Change) -> bool {
+    matches!(
+        change.extension(),
+        Some(ExtensionChange::External { on: false, .. })
+    )
 }
 
 fn describe_extension(
@@ -334,6 +432,11 @@ fn describe_extension(
             Some((Decision::GroupSet { name, members }, None))
         }
         ExtensionChange::SignOn(_)
+        | ExtensionChange::RoomRenamed { .. }
+        | ExtensionChange::RoomArchived { .. }
+        | ExtensionChange::External { .. }
+        | ExtensionChange::ExternalRoom { .. }
+        | ExtensionChange::ExternalInvitation(_)
         | ExtensionChange::Urgent { .. }
         | ExtensionChange::UrgentResolved { .. }
         | ExtensionChange::CallSettings { .. }

@@ -4,6 +4,7 @@ mod apps;
 pub(super) mod audit;
 mod devices;
 mod erasing;
+pub(super) mod external_members;
 mod former_user;
 mod imported_people;
 mod moderation;
@@ -12,6 +13,7 @@ mod names;
 mod new_secret;
 mod password;
 mod retention;
+pub(super) mod room_states;
 mod rooms;
 pub(super) mod second_factor;
 mod sign_on;
@@ -29,6 +31,7 @@ use chat_protocol::server::Done;
 use chat_protocol::{ErrorCode, Re, Refusal, ServerFrame, Uid, UserName};
 pub(super) use devices::{devices_page, make_room_for_device};
 pub(super) use erasing::erase;
+pub(super) use external_members::check_internal;
 pub(super) use former_user::{return_to_guest, returning_guest};
 pub(crate) use imported_people::{claim, import_people, imported_people};
 pub(super) use moderation::wait_for_confirmations;
@@ -67,6 +70,10 @@ impl Actor {
         Actor {
             user: Some((uid, rank)),
         }
+    }
+
+    pub(super) fn uid(&self) -> Option<&Uid> {
+        self.user.as_ref().map(|(uid, _)| uid)
     }
 
     /// A shell may do what an owner may.
@@ -302,7 +309,11 @@ pub(super) fn find_user(shared: &Shared, user: &UserRef) -> Result<(Uid, UserNam
         let name = people.name(&uid).cloned()?;
         Some((uid, name))
     });
-    found.ok_or_else(|| Refusal::new(ErrorCode::NoSuchUser, format!("there is no user {user}")))
+    found.ok_or_else(|| no_such_user(user))
+}
+
+pub(super) fn no_such_user(user: &UserRef) -> Refusal {
+    Refusal::new(ErrorCode::NoSuchUser, format!("there is no user {user}"))
 }
 
 /// Returns the id and the name of the user who is the target of a decision such as a removal. Fails for a guest account

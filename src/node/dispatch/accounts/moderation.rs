@@ -13,7 +13,7 @@ use chat_protocol::requests::{Banned, ExtensionBody, sort_people};
 use chat_protocol::{Refusal, Ts, Uid, UserName};
 
 use super::ways_in::removal_endings;
-use super::{AccountOutcome, Actor, find_person, find_user, forbidden, tickets};
+use super::{AccountOutcome, Actor, external_members, find_person, find_user, forbidden, tickets};
 use crate::AccountsExt;
 use crate::accounts::facts::{Accounts, DeviceSignIn, Occasion};
 use crate::dispatch::managers::appoint_in_rooms_of;
@@ -132,6 +132,11 @@ pub(super) async fn set_rank(
     }
     if rank > current {
         check_not_removed(shared, &uid, &name)?;
+        if shared.is_external(&uid) {
+            return Err(forbidden(format!(
+                "{name} is an external member, and has to become a full member first"
+            )));
+        }
     }
     if current == Rank::Guest && rank == Rank::Owner {
         // Only a user with a password can have a rank. So the answer contains a ticket with which the guest first
@@ -190,6 +195,9 @@ pub(in crate::dispatch) async fn remove(
             "{name} was erased, which is final; the person can come back with a new account"
         )));
     }
+    if !on {
+        external_members::check_not_over(shared, &uid, &name)?;
+    }
     shared.check_facts_possible()?;
     let (mut changes, invitations) = match on {
         true => removal_endings(shared, Occasion::Ban, &uid),
@@ -233,6 +241,9 @@ pub(super) async fn set_access(
     keep: &[UserRef],
 ) -> Result<AccountOutcome, Refusal> {
     actor.require(Rank::Owner, "make the chat invite-only or open")?;
+    if access != Access::Closed {
+        external_members::check_none(shared)?;
+    }
     let kept = keep.iter().map(|user| Ok(find_user(shared, user)?.0));
     let mut kept = kept.collect::<Result<Vec<Uid>, Refusal>>()?;
     if access == Access::Closed {

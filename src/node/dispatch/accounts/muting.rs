@@ -68,7 +68,7 @@ pub(super) async fn mute(
 pub(super) fn room_of(shared: &Shared, actor: &Actor, room: &RoomRef) -> Result<RoomName, Refusal> {
     let found = match (&actor.user, room) {
         (Some((uid, _)), _) => shared.find_room(room, uid)?,
-        (None, RoomRef::Room(name)) => RoomKey::Room(name.clone()),
+        (None, RoomRef::Room(name)) => RoomKey::Room(shared.log_name(name)),
         (None, _) => {
             return Err(forbidden(
                 "only a member can name a private room".to_owned(),

@@ -8,7 +8,9 @@ use chat_protocol::{ErrorCode, FIRST_ROOM, Refusal, RoomKey, RoomName, RoomNameE
 
 use super::moderation::{listed, wait_for_confirmations};
 use super::tickets::random_uid;
-use super::{AccountOutcome, Actor, find_person, find_user, forbidden};
+use super::{
+    AccountOutcome, Actor, check_internal, external_members, find_person, find_user, forbidden,
+};
 use crate::dispatch::managers::{appoint_manager, is_shut_out};
 use crate::dispatch::{RequestContext, RequestError, rooms};
 use crate::session::Handling;
@@ -23,7 +25,15 @@ pub(super) fn create(context: &RequestContext, room: RoomRef) -> Result<Handling
     };
     Ok(context.run_alone(|context| async move {
         let room = make(&context, &label).await?;
-        rooms::enter(context, room, None, None).await
+        let given = context.shared.room_ref(&room, &context.user.uid);
+        rooms::enter(
+            context,
+            room,
+            given.unwrap_or(RoomRef::Private(label)),
+            None,
+            None,
+        )
+        .await
     }))
 }
 
@@ -55,8 +65,38 @@ async fn make(context: &RequestContext, label: &RoomName) -> Result<RoomName, Re
 }
 
 /// Adds a user to a private room, removes a user from it, or makes a member a manager. Only the room's managers may do
-/// this, but every member may leave.
+/// this, but every member may leave. In an open room, an administrator adds and removes external members.
 pub(in crate::dispatch) async fn set_member(
+    context: &RequestContext,
+    room: &RoomRef,
+    user: &UserRef,
+    on: bool,
+    manager: bool,
+) -> Result<AccountOutcome, Refusal> {
+    let (shared, own) = (&context.shared, &context.user.uid);
+    let (other, _) = context
+        .find_known_user(user)
+        .or_else(|unknown| shared.find_room(room, own).and(Err(unknown)))?;
+    if other != *own || on {
+        check_internal(shared, own)?;
+    }
+    if shared.is_external(&other) && other != *own {
+        if manager {
+            return Err(forbidden(format!(
+                "{user} is an external member, and cannot be a moderator"
+            )));
+        }
+        if matches!(shared.find_room(room, own)?, RoomKey::Room(name) if !shared.is_private(&name))
+        {
+            let (add, remove) = std::slice::from_ref(room).split_at(usize::from(on));
+            external_members::set(shared, &Actor::of(context), user, None, add, remove).await?;
+            return Ok(AccountOutcome::Done);
+        }
+    }
+    set_role(context, room, user, on, manager).await
+}
+
+async fn set_role(
     context: &RequestContext,
     room: &RoomRef,
     user: &UserRef,
@@ -160,7 +200,7 @@ pub(super) async fn close(
                 "{room} stays open: everybody enters it first"
             )));
         }
-        RoomRef::Room(name) if !shared.is_private(name) => name,
+        RoomRef::Room(name) if !shared.is_private(&shared.log_name(name)) => &shared.log_name(name),
         _ => {
             let message = format!("{room} is no open room");
             return Err(Refusal::new(ErrorCode::BadRoom, message));
@@ -171,7 +211,7 @@ pub(super) async fn close(
         let is_here = |person: &PersonInfo| here.iter().any(|user| user.uid == person.uid);
         return Ok(AccountOutcome::Answer(AccountAnswer::Access {
             re: None,
-            room: Some(name.to_string()),
+            room: Some(shared.open_name(name).to_string()),
             access: Access::Open,
             keep: listed(shared, is_here),
             nodes: Vec::new(),
@@ -189,7 +229,9 @@ pub(super) async fn close(
             room: name.clone(),
             uid: uid.clone(),
             role,
-            label: accounts.rooms.free_label(name, uid),
+            label: accounts
+                .rooms
+                .free_label(accounts.room_names.name_of(name), uid),
         };
         let manager = closer.map(|uid| role(uid, RoomRole::Manager));
         let members = kept.iter().map(|uid| role(uid, RoomRole::Member));
@@ -203,7 +245,7 @@ pub(super) async fn close(
     let nodes = wait_for_confirmations(shared).await;
     Ok(AccountOutcome::Answer(AccountAnswer::Access {
         re: None,
-        room: Some(name.to_string()),
+        room: Some(shared.open_name(name).to_string()),
         access: Access::Closed,
         keep: listed(shared, is_member),
         nodes,

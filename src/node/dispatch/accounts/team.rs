@@ -71,6 +71,7 @@ fn open_rooms(shared: &Shared, rooms: Vec<RoomRef>) -> Result<Vec<RoomName>, Ref
             let message = format!("new members can land only in open rooms, not in {room}");
             return Err(Refusal::new(ErrorCode::BadRoom, message));
         };
+        let name = shared.log_name(&name);
         if name.as_str() != FIRST_ROOM && !names.contains(&name) {
             names.push(name);
         }

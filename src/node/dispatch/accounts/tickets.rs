@@ -4,9 +4,9 @@ use std::net::IpAddr;
 use std::sync::Arc;
 use std::time::Duration;
 
-use super::ways_in::tell_of_team_link;
 use chat_protocol::accounts::{AccountAnswer, NewTicket, TicketCode, TicketInfo};
 use chat_protocol::cluster_secret::Secret;
+use chat_protocol::fact::extensions::{ExtensionChange, ExternalTerms};
 use chat_protocol::fact::{Author, Change, Rank, TicketId, TicketPurpose};
 use chat_protocol::limits::{INVITATION_DAYS_MAX, INVITATION_ROOMS_MAX, INVITATION_USES_MAX};
 use chat_protocol::password::Password;
@@ -18,6 +18,7 @@ use super::devices::make_room_for_device;
 use super::former_user::returns_as_guest;
 use super::moderation::{check_not_removed, end_access, wait_for_confirmations};
 use super::password::when_queue_has_room;
+use super::ways_in::tell_of_team_link;
 use super::{AccountOutcome, Actor, find_user, forbidden, second_factor};
 use crate::SharedTeam;
 use crate::accounts::facts::{Accounts, Occasion, Ticket};
@@ -48,6 +49,17 @@ pub(super) async fn make(
     actor: &Actor,
     ticket: NewTicket,
 ) -> Result<AccountOutcome, Refusal> {
+    let info = make_with_terms(shared, actor, ticket, None).await?;
+    Ok(AccountOutcome::Answer(AccountAnswer::Ticket(info)))
+}
+
+/// With `external`, the ticket is an invitation for external members, which ends at their end date at the latest.
+pub(super) async fn make_with_terms(
+    shared: &Arc<Shared>,
+    actor: &Actor,
+    ticket: NewTicket,
+    external: Option<ExternalTerms>,
+) -> Result<TicketInfo, Refusal> {
     shared.check_facts_possible()?;
     let (purpose, valid_us, uses, chars) = match ticket {
         NewTicket::Device => {
@@ -61,6 +73,7 @@ pub(super) async fn make(
             actor.require(Rank::Administrator, "invite people")?;
             let days = from_one_to("days", days.unwrap_or(INVITATION_DAYS), INVITATION_DAYS_MAX)?;
             let uses = from_one_to("uses", uses.unwrap_or(1), INVITATION_USES_MAX)?;
+            let rooms = Vec::from_iter(rooms.iter().map(|room| shared.log_name(room)));
             check_invitation_rooms(shared, &rooms)?;
             let purpose = TicketPurpose::Invite { rooms };
             (purpose, i64::from(days) * DAY_US, uses, CLICKED_CHARS)
@@ -79,7 +92,8 @@ pub(super) async fn make(
         }
     };
     let code = random_code(chars)?;
-    let expires = Ts(shared.now().0 + valid_us);
+    let end_date = external.as_ref().and_then(|terms| terms.until);
+    let expires = Ts(shared.now().0 + valid_us).min(end_date.unwrap_or(Ts(i64::MAX)));
     let id = id_of(shared, &code);
     let change = Change::Ticket {
         id: id.clone(),
@@ -91,12 +105,17 @@ pub(super) async fn make(
         (TicketPurpose::Device { uid }, Some(_)) => Author::Self_ { uid: uid.clone() },
         _ => actor.author(),
     };
-    shared.decide(by, "", vec![change]).await?;
+    let mut changes = vec![change];
+    if let Some(terms) = external {
+        shared.prepare_external().await?;
+        changes.push(ExtensionChange::ExternalInvitation(terms).into_change());
+    }
+    shared.decide(by, "", changes).await?;
     let mut info = describe(shared, &id, &purpose, None, expires);
     info.id = Some(short_id(&id).to_owned());
     info.ticket = Some(code.as_str().to_owned());
     info.url = shared.public_url().map(|page| page.link_to(&code));
-    Ok(AccountOutcome::Answer(AccountAnswer::Ticket(info)))
+    Ok(info)
 }
 
 fn from_one_to(field: &str, value: u32, max: u32) -> Result<u32, Refusal> {
@@ -117,7 +136,8 @@ pub(super) fn check_invitation_rooms(shared: &Shared, rooms: &[RoomName]) -> Res
     }
     match rooms.iter().find(|room| shared.is_private(room)) {
         Some(room) => Err(forbidden(format!(
-            "the room {room} was closed: only its moderators add people"
+            "the room {} was closed: only its moderators add people",
+            shared.open_name(room)
         ))),
         None => Ok(()),
     }
@@ -247,12 +267,14 @@ pub(in crate::dispatch) async fn redeem(
     exchange: &CodeExchange,
 ) -> Result<VerifiedUser, Refusal> {
     let (id, ticket) = find(shared, code)?;
-    let rooms = match &ticket.purpose {
+    let external = ticket.external_terms();
+    let mut rooms = match &ticket.purpose {
+        TicketPurpose::Invite { .. } if external.is_some() => Vec::new(),
         TicketPurpose::Invite { rooms } => first_rooms(shared, rooms),
         TicketPurpose::Device { .. } | TicketPurpose::Password { .. } => Vec::new(),
     };
     let is_reset = matches!(ticket.purpose, TicketPurpose::Password { .. });
-    let (uid, name, changes) = match ticket.purpose {
+    let (uid, name, mut changes) = match ticket.purpose {
         TicketPurpose::Device { uid } => {
             let name = name_of(shared, &uid)?;
             let mut changes = make_room_for_device(shared, &uid).await?;
@@ -287,22 +309,20 @@ pub(in crate::dispatch) async fn redeem(
     // Checks the ticket again, because somebody may have used it while the password was hashed.
     let redeeming = shared.redeeming.lock().await;
     find(shared, code)?;
-    let (by, rank) = match id.is_of_owner_link() {
-        // Only a shell makes owners, and the link comes from one.
-        true => (Author::Machine, Some(Rank::Owner)),
-        false => (Author::Self_ { uid: uid.clone() }, None),
-    };
-    let rank = rank.map(|rank| Change::Rank {
-        uid: uid.clone(),
-        rank,
-    });
-    let used = Change::TicketUsed {
-        id,
-        uid: uid.clone(),
-    };
-    let changes = changes.into_iter().chain(rank).chain([used]).collect();
+    let by = grant(shared, &id, &uid, external.as_ref(), &mut changes);
     let fact = shared.decide(by, "", changes).await?;
     drop(redeeming);
+    if let Some(terms) = external {
+        shared.land(&uid, &terms.rooms).await;
+        // The job of external members repeats this within seconds if it fails.
+        let _ = shared.read_shared_rooms(Some(&uid)).await;
+        rooms.extend(
+            terms
+                .rooms
+                .iter()
+                .filter_map(|room| shared.room_ref(room, &uid)),
+        );
+    }
     if is_reset {
         wait_for_confirmations(shared).await;
         tell_of_team_link(shared, &uid, &fact.changes).await;
@@ -317,12 +337,57 @@ pub(in crate::dispatch) async fn redeem(
     })
 }
 
+/// Adds the use of the ticket and the rights that it gives to the changes, and returns their author. People cannot give
+/// themselves a rank or a room, so the node does it.
+fn grant(
+    shared: &Shared,
+    id: &TicketId,
+    uid: &Uid,
+    external: Option<&ExternalTerms>,
+    changes: &mut Vec<Change>,
+) -> Author {
+    let before = changes.len();
+    if id.is_of_owner_link() {
+        changes.push(Change::Rank {
+            uid: uid.clone(),
+            rank: Rank::Owner,
+        });
+    }
+    if let Some(ExternalTerms { rooms, until }) = external {
+        changes.push(
+            ExtensionChange::External {
+                uid: uid.clone(),
+                on: true,
+                until: *until,
+            }
+            .into_change(),
+        );
+        changes.extend(
+            rooms
+                .iter()
+                .map(|room| shared.external_room_change(uid, room, true)),
+        );
+    }
+    let by = match changes.len() > before {
+        true => Author::Machine,
+        false => Author::Self_ { uid: uid.clone() },
+    };
+    changes.push(Change::TicketUsed {
+        id: id.clone(),
+        uid: uid.clone(),
+    });
+    by
+}
+
 /// Returns the rooms of an invitation, and then those in which all new members land.
 fn first_rooms(shared: &Shared, invited: &[RoomName]) -> Vec<RoomRef> {
     let mut of_team = shared.landing_rooms();
     of_team.retain(|room| !invited.contains(room));
     let rooms = invited.iter().cloned().chain(of_team);
-    rooms.map(RoomRef::Room).collect()
+    let in_use = rooms.filter(|room| !shared.is_archived(room));
+    in_use
+        .map(|room| RoomRef::Room(shared.open_name(&room)))
+        .collect()
 }
 
 /// Telnet and IRC send an invitation without a name, and take no new password.

@@ -13,13 +13,13 @@ pub(in crate::dispatch) async fn words(
     let (shared, uid) = (&context.shared, &context.user.uid);
     let (room, message) = readable_message(context, &id).await?;
     let own_text = message.text.filter(|_| id.uid() == *uid);
-    let mut words = shared.uncalled_words(&own_text.unwrap_or_default(), &room, message.ts);
+    let mut words = shared.uncalled_words(&own_text.unwrap_or_default(), &room, message.ts, uid);
     // The reasons tell who is in the chat, which an app that only sends may not learn.
     if shared.accounts.look(|it| it.is_app(uid)) {
         for it in &mut words {
             (it.likely, it.text) = (None, format!("@{} has called nobody", it.word));
         }
     }
-    let room = shared.room_label(&room, uid);
+    let room = context.room_label(&room);
     Ok(ExtensionBody::Uncalled { room, id, words })
 }

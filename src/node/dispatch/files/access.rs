@@ -69,10 +69,7 @@ pub(super) fn check_may_send(shared: &Shared, uid: &Uid, room: &RoomRef) -> Resu
         let message = format!("this app may not send to {room}; make it again for that room");
         return Err(Refusal::new(ErrorCode::Forbidden, message));
     }
-    match &key {
-        RoomKey::Room(name) => shared.check_not_muted(uid, Some(name)),
-        RoomKey::Direct(..) => shared.check_not_muted(uid, None),
-    }
+    shared.check_may_write(uid, &key)
 }
 
 /// Returns whether the user may read the room. The open rooms of an open chat need no user, since anybody could join.

@@ -30,6 +30,7 @@ pub(in crate::dispatch) async fn open(
     };
     let mut people = BTreeSet::from([own.clone()]);
     for user in users {
+        context.find_known_user(user)?;
         people.insert(find_person(shared, user)?.0);
         if people.len() > CONVERSATION_PEOPLE_MAX {
             return Err(too_many());
@@ -75,6 +76,15 @@ async fn find_or_begin(
         .iter()
         .try_for_each(|other| check_may_add(context, other))?;
     shared.check_not_muted(own, None)?;
+    if let Some(uid) = people
+        .iter()
+        .find(|uid| !people.iter().all(|other| shared.may_know(uid, other)))
+    {
+        let name = shared.named_user(uid).name;
+        let message =
+            format!("{name} is an external member, and shares no room with some of these people");
+        return Err(Refusal::new(ErrorCode::Forbidden, message));
+    }
     // An older node would let the longest member add people.
     shared.check_all_nodes_upgraded("a conversation of three or more")?;
     // Nodes of all versions let a user create a private room only alone. That fact counts towards the user's daily limit,

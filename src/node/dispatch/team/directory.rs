@@ -11,17 +11,22 @@ use crate::accounts::tokens::TOKEN_VALID_US;
 use crate::dispatch::RequestContext;
 use crate::dispatch::pages::{self, Page};
 use crate::online::people::People;
+use crate::store::StoreError;
 
 /// Maximum guests who are listed while they are offline. An open chat can have had a great many.
 const OFFLINE_GUESTS_MAX: usize = 500;
 
-pub(in crate::dispatch) fn page(context: &RequestContext, after: Option<String>) -> ExtensionBody {
+pub(in crate::dispatch) async fn page(
+    context: &RequestContext,
+    after: Option<String>,
+) -> Result<ExtensionBody, StoreError> {
     let (shared, now) = (&context.shared, context.shared.now());
     shared.watchers.add(&context.user.uid);
-    let (users, apps) = {
+    shared.read_shared_rooms(Some(&context.user.uid)).await?;
+    let (mut users, apps) = {
         let people = shared.people();
         shared.accounts.look(|accounts| {
-            let mut users = members(accounts);
+            let mut users = Vec::from_iter(accounts.members().cloned());
             users.extend(guests(&people, accounts, now));
             let apps = after
                 .is_none()
@@ -29,20 +34,14 @@ pub(in crate::dispatch) fn page(context: &RequestContext, after: Option<String>)
             (users, apps.unwrap_or_default())
         })
     };
+    users.retain(|uid| shared.may_know(&context.user.uid, uid));
     let Page { items, next } =
         pages::page(shared.persons(&users), after, |person| person.uid.as_str());
-    ExtensionBody::Directory {
+    Ok(ExtensionBody::Directory {
         people: items,
         apps,
         next,
-    }
-}
-
-/// Returns the users who have a password and are not removed.
-pub(super) fn members(accounts: &Accounts) -> Vec<Uid> {
-    let users = accounts.users();
-    let members = users.filter(|(_, account)| account.password.is_some() && !account.removed);
-    members.map(|(uid, _)| uid.clone()).collect()
+    })
 }
 
 /// Returns the guests who are online, and those who were last, if they can come back and their name still leads to them.

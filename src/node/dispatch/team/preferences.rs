@@ -9,7 +9,6 @@ use chat_protocol::requests::ExtensionBody;
 use chat_protocol::{Refusal, RoomRef};
 
 use super::settings::{decide, store_preferences};
-use crate::dispatch::accounts::find_user;
 use crate::dispatch::unread::existing_room;
 use crate::dispatch::{RequestContext, RequestError};
 
@@ -104,7 +103,7 @@ pub(in crate::dispatch) fn picture(
     context: &RequestContext,
     user: &UserRef,
 ) -> Result<ExtensionBody, Refusal> {
-    let (uid, _) = find_user(&context.shared, user)?;
+    let (uid, _) = context.find_known_user(user)?;
     let picture = context
         .shared
         .accounts

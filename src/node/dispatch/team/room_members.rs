@@ -4,13 +4,12 @@ use chat_protocol::accounts::UserRef;
 use chat_protocol::limits::SESSION_ROOMS_MAX;
 use chat_protocol::requests::ExtensionBody;
 use chat_protocol::server::MemberInfo;
-use chat_protocol::{ErrorCode, FIRST_ROOM, Refusal, RoomKey, RoomName, RoomRef, Uid};
+use chat_protocol::{ErrorCode, Refusal, RoomKey, RoomName, RoomRef, Uid};
 
-use super::{check_may_add, directory, find_recipient};
-use crate::dispatch::accounts::set_member;
+use super::{check_may_add, find_recipient};
+use crate::dispatch::accounts::{check_internal, set_member};
 use crate::dispatch::pages::{self, Page};
 use crate::dispatch::{RequestContext, RequestError, own_rooms};
-use crate::store::StoreError;
 
 pub(in crate::dispatch) async fn page(
     context: &RequestContext,
@@ -28,7 +27,8 @@ pub(in crate::dispatch) async fn page(
     };
     let members = match (shared.members_of(&key), &key) {
         (Some(members), _) => members,
-        (None, RoomKey::Room(name)) => of_open_room(context, name)
+        (None, RoomKey::Room(name)) => shared
+            .open_room_members(name)
             .await?
             .iter()
             .map(as_member)
@@ -45,22 +45,6 @@ pub(in crate::dispatch) async fn page(
     })
 }
 
-/// Returns the people with a password who have joined the room. A guest is in a room only while online.
-async fn of_open_room(context: &RequestContext, room: &RoomName) -> Result<Vec<Uid>, StoreError> {
-    let key = RoomKey::Room(room.clone());
-    let visitors = context
-        .shared
-        .store
-        .read(move |reader| reader.visitors(&key))
-        .await?;
-    let mut members = context.shared.accounts.look(directory::members);
-    members.retain(|uid| match visitors.get(uid.as_str()) {
-        Some(own) => !own.is_off_again(),
-        None => room.as_str() == FIRST_ROOM,
-    });
-    Ok(members)
-}
-
 pub(in crate::dispatch) async fn add(
     context: &RequestContext,
     room: &RoomRef,
@@ -72,6 +56,9 @@ pub(in crate::dispatch) async fn add(
         return Err(Refusal::new(ErrorCode::BadRoom, message).into());
     };
     shared.check_facts_possible()?;
+    if let Some(user) = &user {
+        context.find_known_user(user)?;
+    }
     let other = user
         .map(|user| find_recipient(&context.shared, &user))
         .transpose()?;
@@ -98,7 +85,8 @@ async fn add_other(
     other: Uid,
 ) -> Result<(), RequestError> {
     let (shared, own) = (&context.shared, &context.user.uid);
-    shared.check_not_muted(own, Some(name))?;
+    shared.check_may_write(own, &RoomKey::Room(name.clone()))?;
+    check_internal(shared, own)?;
     if !shared.may_see(&RoomKey::Room(name.clone()), &other) {
         set_member(context, room, &UserRef::Uid(other), true, false).await?;
         return Ok(());

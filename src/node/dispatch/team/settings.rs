@@ -15,7 +15,6 @@ use chat_protocol::{ErrorCode, Refusal, RoomRef, VersionVector};
 use jiff::tz::TimeZone;
 
 use crate::accounts::facts::Accounts;
-use crate::dispatch::accounts::find_user;
 use crate::dispatch::unread::{check_ignored, check_keywords, existing_room};
 use crate::dispatch::{RequestContext, RequestError};
 use crate::notify::new_push_key;
@@ -231,7 +230,7 @@ fn ignored(
         let entry = match known {
             Some(known) => known.clone(),
             None => {
-                let (uid, name) = find_user(&context.shared, &user)?;
+                let (uid, name) = context.find_known_user(&user)?;
                 let is_guest = context
                     .shared
                     .accounts

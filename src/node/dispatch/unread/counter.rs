@@ -141,7 +141,7 @@ impl Counter<'_> {
         rooms.extend(reader.rooms_that_mention(&self.filter.signed_words(), mentioned_since)?);
         let mut found = Vec::new();
         for room in rooms {
-            if matches!(room, RoomKey::Room(_))
+            if matches!(&room, RoomKey::Room(name) if !self.shared.is_archived(name))
                 && self.shared.may_see(&room, uid)
                 && reader.room_exists(&room)?
             {
@@ -161,6 +161,7 @@ impl Counter<'_> {
                 found.extend(partner.map(|partner| RoomKey::direct(uid, partner)));
             }
         }
+        found.retain(|room| self.shared.may_see(room, uid));
         Ok(found)
     }
 

@@ -42,8 +42,9 @@ pub async fn create(
     {
         return Err(Refusal::field("word", "is one word, without spaces"));
     }
+    let (asked, room) = (room.clone(), shared.log_name(&room));
     if !shared.room_exists(&room).await? || shared.is_private(&room) {
-        let message = format!("there is no open room {room}");
+        let message = format!("there is no open room {asked}");
         return Err(Refusal::new(ErrorCode::NoSuchRoom, message));
     }
     let earlier = find(shared, &name);
@@ -93,7 +94,7 @@ pub fn list(shared: &Shared, problems: &Problems) -> Vec<ForwardInfo> {
             .map(|destination| destination.url.origin().ascii_serialization())
             .unwrap_or_default(),
         problem: problems.get(&webhook.id),
-        room: webhook.room,
+        room: shared.open_name(&webhook.room),
         word: webhook.word,
         node: webhook.node,
     };

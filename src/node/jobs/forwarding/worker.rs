@@ -5,6 +5,7 @@ use std::time::{Duration, Instant};
 
 use chat_common::lock::lock;
 use chat_common::outbound::Destination;
+use chat_protocol::RoomName;
 use chat_protocol::fact::{Change, Forward};
 use chat_protocol::register::Register;
 use chat_protocol::server::Message;
@@ -137,7 +138,7 @@ impl Worker {
         let entry = self
             .shared
             .hub
-            .enter(&ChannelKey::Room(self.webhook.room.clone()));
+            .enter(&ChannelKey::open(&self.webhook.room, &self.room_name()));
         let published = Arc::clone(&entry.cursor.held);
         let mut subscriptions = Subscriptions::default();
         subscriptions.enter(entry);
@@ -160,10 +161,11 @@ impl Worker {
             return Ok(());
         };
         // The room may have become private while the log was read.
-        if let Outcome::Message(message) = next.outcome
+        if let Outcome::Message(mut message) = next.outcome
             && self.is_wanted(&message)
             && !self.shared.is_private(&self.webhook.room)
         {
+            message.room = self.room_name().to_string();
             match post(destination, &self.keys(), message, self.shared.now()).await {
                 Ok(()) => {}
                 Err(PostError::Rejected(status)) => {
@@ -191,6 +193,17 @@ impl Worker {
         self.done = since;
         self.skipped_at.get_or_insert_with(Instant::now);
         Ok(())
+    }
+
+    /// Returns the name that the room had when the webhook was set up, because the receiver may depend on it.
+    fn room_name(&self) -> RoomName {
+        self.shared.accounts.look(|accounts| {
+            let set_at = accounts.forwards_set_at.get(&self.webhook.id);
+            let name = accounts
+                .room_names
+                .name_at(&self.webhook.room, set_at.copied().unwrap_or_default());
+            name.clone()
+        })
     }
 
     /// Reads the first event that neither this node nor another one has handled.

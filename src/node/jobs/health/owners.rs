@@ -109,7 +109,7 @@ async fn find_room(
         return Ok(None);
     };
     let exists = shared.is_private(&name) || shared.room_exists(&name).await?;
-    Ok(exists.then_some(RoomKey::Room(name)))
+    Ok((exists && !shared.is_archived(&name)).then_some(RoomKey::Room(name)))
 }
 
 /// The texts of alarms quote other services and members, so they stand as code, where they mention and link nothing.

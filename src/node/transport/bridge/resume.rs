@@ -7,7 +7,7 @@ use std::sync::Arc;
 use chat_protocol::accounts::AccountAnswer;
 use chat_protocol::bridge::{SessionId, ToBridge};
 use chat_protocol::server::Gap;
-use chat_protocol::{RoomName, RoomNameExt, ServerFrame, VersionVector};
+use chat_protocol::{RoomName, RoomNameExt, RoomRef, ServerFrame, VersionVector};
 
 use super::channels::{AheadSessions, link_position};
 use super::link::BridgeLink;
@@ -31,17 +31,22 @@ impl BridgeLink {
                 bridged.to_resume.push(waits);
                 continue;
             };
-            let visible = self.shared.visible_channel(&room, &user.uid);
-            let now = visible.and_then(|channel| channel.room_label());
-            if now.as_deref() != Some(label) {
+            let asked = RoomRef::parse(label).ok();
+            let channel = asked.map(|asked| self.shared.channel_named(&room, &asked, &user.uid));
+            let readable = channel.filter(|it| {
+                it.room_label().as_deref() == Some(label)
+                    && self.shared.may_read_channel(it, &user.uid)
+            });
+            let Some(channel) = readable else {
                 // Since the session entered the room on the other node, its user has been removed from the private
                 // room, or the room has become private and has a different name now.
-                let room = label.to_owned();
+                let visible = self.shared.visible_channel(&room, &user.uid);
+                let (room, now) = (label.to_owned(), visible.and_then(|it| it.room_label()));
                 let expelled = ServerFrame::Account(AccountAnswer::Expelled { room, now });
                 self.send_frame(*id, &expelled);
                 continue;
-            }
-            let Some(entry) = dispatch::resume(&self.shared, user, &room) else {
+            };
+            let Some(entry) = dispatch::resume(&self.shared, user, &room, channel) else {
                 continue;
             };
             let (slot, new) = match self.subscriptions.slot(&entry.channel.key) {

@@ -8,6 +8,7 @@ use chat_protocol::{ChangeErasure, MessageId, OriginExt, RoomName};
 use proptest::sample::select;
 
 use super::private_rooms::{role, room, with_room};
+use super::room_access::{open, renamed};
 use super::sign_ons::{signed_on, unlinked};
 use super::ssh_keys::tied;
 use super::*;
@@ -135,6 +136,23 @@ fn change_of_access() -> impl Strategy<Value = Change> {
     change.prop_map(ExtensionChange::into_change)
 }
 
+fn change_of_room_access() -> impl Strategy<Value = Change> {
+    let names = || select(&["leads", "leads-2", "plans"][..]);
+    let any_room = || prop_oneof![private_room(), names().prop_map(open)];
+    let other = prop_oneof![
+        (any_room(), any::<bool>())
+            .prop_map(|(room, on)| ExtensionChange::RoomArchived { room, on }),
+        (user(), any::<bool>(), proptest::option::of(device()))
+            .prop_map(|(uid, on, until)| ExtensionChange::External { uid, on, until }),
+        (user(), any_room(), any::<bool>())
+            .prop_map(|(uid, room, on)| ExtensionChange::ExternalRoom { uid, room, on }),
+    ];
+    prop_oneof![
+        (any_room(), names()).prop_map(|(room, name)| renamed(room, name).remove(0)),
+        other.prop_map(ExtensionChange::into_change),
+    ]
+}
+
 fn target((uid, id, device): (Uid, Uid, Option<Ts>)) -> Change {
     let target = |signed_in_at| Target {
         address: TargetAddress::Ntfy {
@@ -178,7 +196,7 @@ fn event() -> impl Strategy<Value = Event> {
         3 => (select(&USERS[..4]), select(&RANKS[1..]))
             .prop_map(|(name, rank)| Author::Rank { uid: uid(name), rank }),
     ];
-    let change = prop_oneof![3 => change_of_user(), 3 => change_of_chat(), 1 => change_of_access()];
+    let change = prop_oneof![3 => change_of_user(), 3 => change_of_chat(), 1 => change_of_access(), 1 => change_of_room_access()];
     let changes = proptest::collection::vec(change, 1..3);
     prop_oneof![
         12 => (0..3usize, author, changes).prop_map(|(node, by, changes)| Event::Decide(node, by, changes)),

@@ -59,7 +59,21 @@ pub(super) fn decide(
         let (uid, removed) = (uid.clone(), false);
         changes.push(Change::Removed { uid, removed });
     }
-    if let Some(rank) = new_rank(accounts.rank(uid), request.admin) {
+    let external = external_changes(accounts, uid, request.external, now);
+    if !external.is_empty() {
+        why.push_str(", by --signon-external");
+        changes.extend(external);
+    }
+    // An external member has no rank.
+    let stays_external = accounts
+        .external(uid)
+        .is_some_and(|it| !it.is_by_sign_on || request.external.is_none());
+    let admin = if stays_external || request.external == Some(true) {
+        Some(false)
+    } else {
+        request.admin
+    };
+    if let Some(rank) = new_rank(accounts.rank(uid), admin) {
         why.push_str(match rank {
             Rank::Administrator => ", with a claim that --signon-admin names",
             _ => ", without a claim that --signon-admin names",
@@ -145,6 +159,17 @@ fn profile(uid: &Uid, request: &SignOn) -> Option<Change> {
         status: None,
     };
     Some(profile.into_change())
+}
+
+/// A rule undoes only what a rule has decided, and leaves owners alone.
+fn external_changes(accounts: &Accounts, uid: &Uid, wanted: Option<bool>, now: Ts) -> Vec<Change> {
+    match (wanted, accounts.external(uid)) {
+        (Some(true), None) if accounts.rank(uid) < Rank::Owner => {
+            accounts.making_external(uid, None, now)
+        }
+        (Some(false), Some(external)) if external.is_by_sign_on => external.ending(uid),
+        _ => Vec::new(),
+    }
 }
 
 fn new_rank(current: Rank, admin: Option<bool>) -> Option<Rank> {

@@ -68,6 +68,9 @@ pub(crate) async fn sign_on(
         }
         (None, None) => return Ok(claims::proposal(shared, request)),
     };
+    if request.external == Some(true) {
+        shared.prepare_external().await?;
+    }
     let uid = store(shared, request, &person_hash, &claim).await?;
     links::remove_lapsed(shared, &request.issuer).await;
     issue_token(shared, request, &uid).map(SignOnAnswer::Token)

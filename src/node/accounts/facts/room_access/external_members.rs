@@ -1,0 +1,141 @@
+//! External members, who see only the rooms to which they were added. Roles decide that for private rooms, as for
+//! everybody, and the decisions here for open ones.
+
+use std::collections::{BTreeMap, BTreeSet};
+
+use chat_protocol::fact::extensions::{ExtensionChange, ExternalTerms};
+use chat_protocol::fact::{Change, Fact};
+use chat_protocol::{ChangeExt, FactExt, RoomName, Ts, Uid};
+
+use crate::accounts::facts::accounts::Accounts;
+use crate::accounts::facts::decide::{Decision, Decisions, latest};
+use crate::accounts::facts::ways_in::Occasion;
+
+#[derive(Clone, Debug, PartialEq)]
+pub(crate) struct External {
+    /// The open rooms, by their names in the log.
+    pub rooms: BTreeSet<RoomName>,
+    pub until: Option<Ts>,
+    /// Whether a node has removed the person because `until` has come.
+    pub has_ended: bool,
+    /// Whether a rule of single sign-on has decided it, and so may undo it.
+    pub is_by_sign_on: bool,
+}
+
+impl External {
+    /// Reads the decisions about one user. Of two concurrent ones, the stricter wins.
+    pub(in crate::accounts::facts) fn new(decisions: &Decisions) -> Option<External> {
+        let (mut status, mut by_room) = (Vec::new(), BTreeMap::<RoomName, Vec<&Decision>>::new());
+        for decision in &decisions.additions {
+            match decision.change().extension() {
+                Some(ExtensionChange::External { .. }) => status.push(decision),
+                Some(ExtensionChange::ExternalRoom { room, .. }) => {
+                    by_room.entry(room).or_default().push(decision)
+                }
+                _ => {}
+            }
+        }
+        let limits = latest(status.into_iter()).into_iter().filter_map(|it| {
+            match it.change().extension()? {
+                ExtensionChange::External {
+                    on: true, until, ..
+                } => Some((until, &it.fact)),
+                _ => None,
+            }
+        });
+        let (until, fact) =
+            limits.min_by_key(|(until, fact)| (until.unwrap_or(Ts(i64::MAX)), !removes(fact)))?;
+        let adds = |it: &&Decision| {
+            matches!(
+                it.change().extension(),
+                Some(ExtensionChange::ExternalRoom { on: true, .. })
+            )
+        };
+        by_room.retain(|_, all| latest(all.iter().copied()).iter().all(adds));
+        Some(External {
+            rooms: by_room.into_keys().collect(),
+            until,
+            has_ended: removes(fact),
+            is_by_sign_on: fact.is_of_sign_on(),
+        })
+    }
+
+    /// Returns the changes that make the person a full member. Their rooms end too, because they would otherwise come
+    /// back if the person were made external again.
+    pub(crate) fn ending(&self, uid: &Uid) -> Vec<Change> {
+        let status = ExtensionChange::External {
+            uid: uid.clone(),
+            on: false,
+            until: None,
+        };
+        let rooms = self.rooms.iter().map(|room| ExtensionChange::ExternalRoom {
+            uid: uid.clone(),
+            room: room.clone(),
+            on: false,
+        });
+        std::iter::once(status)
+            .chain(rooms)
+            .map(ExtensionChange::into_change)
+            .collect()
+    }
+}
+
+impl Accounts {
+    /// Returns `None` for everybody but external members.
+    pub(crate) fn external(&self, uid: &Uid) -> Option<&External> {
+        self.externals.get(uid)
+    }
+
+    pub(crate) fn is_external(&self, uid: &Uid) -> bool {
+        self.externals.contains_key(uid)
+    }
+
+    pub(crate) fn externals(&self) -> impl Iterator<Item = (&Uid, &External)> {
+        self.externals.iter()
+    }
+
+    /// Returns the changes that make somebody external. The invitations that they know end as by a ban, because they could
+    /// come back by one as a full member.
+    pub(crate) fn making_external(&self, uid: &Uid, until: Option<Ts>, now: Ts) -> Vec<Change> {
+        let mut changes = self.endings(Occasion::Ban, uid, None, now);
+        changes.retain(|change| matches!(change, Change::TicketRevoked { .. }));
+        changes.push(
+            ExtensionChange::External {
+                uid: uid.clone(),
+                on: true,
+                until,
+            }
+            .into_change(),
+        );
+        changes
+    }
+
+    /// Returns the open and private rooms that an external member may see.
+    pub(crate) fn rooms_of_external<'a>(
+        &'a self,
+        uid: &'a Uid,
+    ) -> impl Iterator<Item = &'a RoomName> {
+        let open = self.external(uid).into_iter().flat_map(|it| &it.rooms);
+        let open = open.filter(|room| !self.rooms.is_private(room));
+        open.chain(
+            self.rooms
+                .rooms_of(uid)
+                .filter(|room| self.rooms.may_see(room, uid)),
+        )
+    }
+}
+
+/// Returns the terms, if the fact makes an invitation for external members.
+pub(in crate::accounts::facts) fn terms_of(fact: &Fact) -> Option<ExternalTerms> {
+    fact.changes
+        .iter()
+        .find_map(|change| match change.extension()? {
+            ExtensionChange::ExternalInvitation(terms) => Some(terms),
+            _ => None,
+        })
+}
+
+fn removes(fact: &Fact) -> bool {
+    let mut changes = fact.changes.iter();
+    changes.any(|change| matches!(change, Change::Removed { removed: true, .. }))
+}

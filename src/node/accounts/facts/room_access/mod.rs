@@ -1,0 +1,4 @@
+//! The decisions about rooms beside their roles: names, archiving, and the open rooms of external members.
+
+pub(super) mod external_members;
+pub(super) mod room_names;

@@ -1,0 +1,300 @@
+//! The requests `invite_external`, `set_external` and `external_members`.
+
+use std::sync::Arc;
+
+use chat_protocol::accounts::{NewTicket, UserRef};
+use chat_protocol::fact::extensions::{ExtensionChange, ExternalTerms};
+use chat_protocol::fact::{Change, Rank};
+use chat_protocol::limits::INVITATION_ROOMS_MAX;
+use chat_protocol::requests::{
+    EndedInvitations, ExtensionBody, ExternalInvitation, ExternalMember, ExternalSet,
+};
+use chat_protocol::{ErrorCode, Refusal, RoomName, RoomNameExt, RoomRef, Ts, Uid, UserName};
+
+use super::moderation::wait_for_confirmations;
+use super::ways_in::removal_endings;
+use super::{Actor, find_person, forbidden, room_states, tickets};
+use crate::accounts::facts::{External, Occasion};
+use crate::dispatch::managers::appoint_in_rooms_of;
+use crate::dispatch::pages::{self, Page};
+use crate::shared::Shared;
+
+pub(in crate::dispatch) async fn invite(
+    shared: &Arc<Shared>,
+    actor: &Actor,
+    rooms: &[RoomRef],
+    days: Option<u32>,
+    uses: Option<u32>,
+    until: Option<Ts>,
+) -> Result<ExtensionBody, Refusal> {
+    actor.require(Rank::Administrator, "invite people")?;
+    shared.check_external_possible().await?;
+    check_end_date(shared, until)?;
+    if rooms.is_empty() {
+        return Err(Refusal::field(
+            "rooms",
+            "is empty: name the rooms that the external member may see",
+        ));
+    }
+    let rooms = find_rooms(shared, actor, rooms).await?;
+    let names = rooms
+        .iter()
+        .map(|room| room_states::state(shared, actor, room).room)
+        .collect();
+    let invitation = NewTicket::Invite {
+        rooms: Vec::new(),
+        days,
+        uses,
+    };
+    let ticket = tickets::make_with_terms(
+        shared,
+        actor,
+        invitation,
+        Some(ExternalTerms { rooms, until }),
+    )
+    .await?;
+    Ok(ExtensionBody::ExternalInvitation(Box::new(
+        ExternalInvitation {
+            ticket,
+            rooms: names,
+            until,
+        },
+    )))
+}
+
+pub(in crate::dispatch) fn page(
+    shared: &Shared,
+    actor: &Actor,
+    after: Option<String>,
+) -> Result<ExtensionBody, Refusal> {
+    actor.require(Rank::Administrator, "list the external members")?;
+    let users = shared
+        .accounts
+        .look(|it| Vec::from_iter(it.externals().map(|(uid, _)| uid.clone())));
+    let all = users
+        .iter()
+        .filter_map(|uid| describe(shared, actor, uid))
+        .collect();
+    let Page { items, next } = pages::page(all, after, |it: &ExternalMember| it.uid.as_str());
+    Ok(ExtensionBody::ExternalMembers {
+        people: items,
+        next,
+    })
+}
+
+/// Makes the user an external member unless they are one, and changes their rooms and their end date.
+pub(in crate::dispatch) async fn set(
+    shared: &Shared,
+    actor: &Actor,
+    user: &UserRef,
+    until: Option<Ts>,
+    add: &[RoomRef],
+    remove: &[RoomRef],
+) -> Result<ExtensionBody, Refusal> {
+    let (uid, name, before) = find_member(shared, actor, user)?;
+    shared.check_external_possible().await?;
+    let end_date = until.map_or(before.as_ref().and_then(|it| it.until), |it| {
+        (it.0 > 0).then_some(it)
+    });
+    check_end_date(shared, until.and(end_date))?;
+    let (add, remove) = (
+        find_rooms(shared, actor, add).await?,
+        find_rooms(shared, actor, remove).await?,
+    );
+    if add.iter().any(|room| remove.contains(room)) {
+        return Err(Refusal::field("remove", "has a room that is also added"));
+    }
+    let (mut changes, mut invitations) = (Vec::new(), EndedInvitations::default());
+    if before.is_none() {
+        (_, invitations) = removal_endings(shared, Occasion::Ban, &uid);
+        let now = shared.now();
+        changes = shared
+            .accounts
+            .look(|it| it.making_external(&uid, end_date, now));
+    } else if before.as_ref().is_some_and(|it| it.until != end_date) {
+        changes.push(
+            ExtensionChange::External {
+                uid: uid.clone(),
+                on: true,
+                until: end_date,
+            }
+            .into_change(),
+        );
+        changes.extend(before.as_ref().and_then(|it| lifted_end(shared, &uid, it)));
+    }
+    for (room, on) in add
+        .iter()
+        .map(|it| (it, true))
+        .chain(remove.iter().map(|it| (it, false)))
+    {
+        let is_open = !shared.is_private(room);
+        let sees = (before.is_some() || !is_open) && shared.visible_channel(room, &uid).is_some();
+        if sees != on {
+            changes.push(shared.external_room_change(&uid, room, on));
+        }
+    }
+    if !changes.is_empty() {
+        shared.prepare_external().await?;
+        shared.decide(actor.author(), "", changes).await?;
+        shared.land(&uid, &add).await;
+        appoint_in_rooms_of(shared, std::slice::from_ref(&uid)).await;
+        shared.read_shared_rooms(Some(&uid)).await?;
+        wait_for_confirmations(shared).await;
+    }
+    Ok(answer(shared, actor, &uid, &name, invitations))
+}
+
+pub(in crate::dispatch) async fn make_full_member(
+    shared: &Shared,
+    actor: &Actor,
+    user: &UserRef,
+) -> Result<ExtensionBody, Refusal> {
+    let (uid, name, before) = find_member(shared, actor, user)?;
+    if let Some(before) = before {
+        let mut changes = before.ending(&uid);
+        changes.extend(lifted_end(shared, &uid, &before));
+        shared.decide(actor.author(), "", changes).await?;
+        shared.land(&uid, &shared.landing_rooms()).await;
+    }
+    Ok(answer(
+        shared,
+        actor,
+        &uid,
+        &name,
+        EndedInvitations::default(),
+    ))
+}
+
+/// Checks that the user may change who is in a room.
+pub(in crate::dispatch) fn check_internal(shared: &Shared, uid: &Uid) -> Result<(), Refusal> {
+    match shared.is_external(uid) {
+        true => Err(forbidden(
+            "an external member cannot add or remove people: ask somebody of the team".to_owned(),
+        )),
+        false => Ok(()),
+    }
+}
+
+/// Checks that lifting a ban would last.
+pub(super) fn check_not_over(shared: &Shared, uid: &Uid, name: &UserName) -> Result<(), Refusal> {
+    match shared.accounts.look(|it| it.external(uid)?.until) {
+        Some(until) if until <= shared.now() => Err(forbidden(format!(
+            "the end date of {name} has passed: set another one, as with chat external {name} --until DATE"
+        ))),
+        _ => Ok(()),
+    }
+}
+
+/// Checks that no external member would gain by an open chat.
+pub(super) fn check_none(shared: &Shared) -> Result<(), Refusal> {
+    let now = shared.now();
+    let has_some = shared.accounts.look(|it| {
+        it.externals().any(|(uid, _)| !it.is_banned(uid))
+            || it.tickets(now).any(|(_, it)| it.external_terms().is_some())
+    });
+    match has_some {
+        true => Err(forbidden(
+            "this chat has external members or invitations for them, and they could read everything in an open chat: \
+             chat external and chat codes list them"
+                .to_owned(),
+        )),
+        false => Ok(()),
+    }
+}
+
+/// Finds a member whom the actor may make external, or who is.
+fn find_member(
+    shared: &Shared,
+    actor: &Actor,
+    user: &UserRef,
+) -> Result<(Uid, UserName, Option<External>), Refusal> {
+    actor.require(Rank::Administrator, "decide about external members")?;
+    let (uid, name) = find_person(shared, user)?;
+    let (rank, external) = shared
+        .accounts
+        .look(|it| (it.rank(&uid), it.external(&uid).cloned()));
+    match rank {
+        Rank::Guest if external.is_none() => Err(forbidden(format!(
+            "{name} is no member: only people with an account can be external"
+        ))),
+        Rank::Guest | Rank::Member => Ok((uid, name, external)),
+        Rank::Administrator | Rank::Owner => Err(forbidden(format!(
+            "{name} has a rank, and has to give that up first"
+        ))),
+    }
+}
+
+/// Returns the change that lets somebody in again whom their end date has removed.
+fn lifted_end(shared: &Shared, uid: &Uid, before: &External) -> Option<Change> {
+    let is_lifted = before.has_ended && !shared.accounts.look(|it| it.erased.contains(uid));
+    is_lifted.then(|| Change::Removed {
+        uid: uid.clone(),
+        removed: false,
+    })
+}
+
+fn check_end_date(shared: &Shared, until: Option<Ts>) -> Result<(), Refusal> {
+    match until.is_some_and(|until| until <= shared.now()) {
+        true => Err(Refusal::new(
+            ErrorCode::BadFrame,
+            "the end date has passed already",
+        )),
+        false => Ok(()),
+    }
+}
+
+/// Returns the names in the log of rooms to which the actor may add people.
+async fn find_rooms(
+    shared: &Shared,
+    actor: &Actor,
+    asked: &[RoomRef],
+) -> Result<Vec<RoomName>, Refusal> {
+    if asked.len() > INVITATION_ROOMS_MAX {
+        return Err(Refusal::field(
+            "rooms",
+            format!("has more than {INVITATION_ROOMS_MAX} rooms"),
+        ));
+    }
+    let mut rooms = Vec::new();
+    for room in asked {
+        let room = room_states::existing_room(shared, actor, room).await?;
+        room_states::author(shared, actor, &room, "choose the people of")?;
+        if !rooms.contains(&room) {
+            rooms.push(room);
+        }
+    }
+    Ok(rooms)
+}
+
+fn describe(shared: &Shared, actor: &Actor, uid: &Uid) -> Option<ExternalMember> {
+    let (rooms, until, removed) = shared.accounts.look(|it| {
+        let rooms = Vec::from_iter(it.rooms_of_external(uid).cloned());
+        Some((rooms, it.external(uid)?.until, it.is_removed(uid)))
+    })?;
+    let name = |room: &RoomName| match actor.uid() {
+        Some(own) => shared.visible_channel(room, own)?.room_label(),
+        None if room.is_of_conversation() => None,
+        None => Some(room_states::state(shared, actor, room).room),
+    };
+    Some(ExternalMember {
+        name: shared.named_user(uid).name,
+        uid: uid.clone(),
+        rooms: rooms.iter().filter_map(name).collect(),
+        until,
+        removed,
+    })
+}
+
+fn answer(
+    shared: &Shared,
+    actor: &Actor,
+    uid: &Uid,
+    name: &UserName,
+    invitations: EndedInvitations,
+) -> ExtensionBody {
+    ExtensionBody::ExternalSet(Box::new(ExternalSet {
+        user: name.to_string(),
+        external: describe(shared, actor, uid),
+        invitations,
+    }))
+}

@@ -1,0 +1,136 @@
+//! Prepares the chat for external members, and keeps the members of their open rooms in memory. `room_access` decides
+//! with these whom an external member knows, and cannot wait for the store.
+
+use std::collections::{BTreeSet, HashMap, HashSet};
+use std::sync::{Arc, Mutex};
+
+use chat_common::lock::lock;
+use chat_protocol::fact::extensions::ExtensionChange;
+use chat_protocol::fact::{Change, Fact, RoomRole};
+use chat_protocol::version::FOR_ROOM_ACCESS;
+use chat_protocol::{AccessExt, ChangeExt, ErrorCode, FIRST_ROOM, Refusal, RoomKey, RoomName, Uid};
+
+use super::Shared;
+use crate::accounts::facts::Accounts;
+use crate::store::StoreError;
+
+/// The members of the open rooms that have external members.
+#[derive(Default)]
+pub(super) struct SharedRooms(Mutex<HashMap<RoomName, HashSet<Uid>>>);
+
+impl SharedRooms {
+    pub(super) fn has_member(&self, room: &RoomName, uid: &Uid) -> bool {
+        lock(&self.0).get(room).is_some_and(|it| it.contains(uid))
+    }
+}
+
+impl Shared {
+    /// Checks that the chat can have external members.
+    ///
+    /// # Errors
+    /// `forbidden` in an open chat; `unavailable`, while a node or a bridge is too old.
+    pub(crate) async fn check_external_possible(&self) -> Result<(), Refusal> {
+        if self.accounts.look(Accounts::access).is_open() {
+            let message = "external members need an invite-only chat, because anybody can read an open one: \
+                           chat invite-only";
+            return Err(Refusal::new(ErrorCode::Forbidden, message));
+        }
+        self.check_versions(FOR_ROOM_ACCESS, "an external member")
+            .await
+    }
+
+    /// Like [`Shared::check_external_possible`], and then keeps older programs out. Call it just before the decision.
+    pub(crate) async fn prepare_external(&self) -> Result<(), Refusal> {
+        self.check_external_possible().await?;
+        self.require_versions(FOR_ROOM_ACCESS, "an external member")
+            .await
+    }
+
+    /// Returns the change that adds an external member to an open or a private room, or takes them out of it.
+    pub(crate) fn external_room_change(&self, uid: &Uid, room: &RoomName, on: bool) -> Change {
+        let (uid, room) = (uid.clone(), room.clone());
+        self.accounts.look(|accounts| {
+            let Some(private) = accounts.rooms.get(&room) else {
+                return ExtensionChange::ExternalRoom { uid, room, on }.into_change();
+            };
+            let free = || {
+                accounts
+                    .rooms
+                    .free_label(private.name().unwrap_or(&room), &uid)
+            };
+            let label = accounts
+                .rooms
+                .label_of(&room, &uid)
+                .cloned()
+                .unwrap_or_else(free);
+            let role = if on { RoomRole::Member } else { RoomRole::None };
+            Change::RoomRole {
+                room,
+                uid,
+                role,
+                label,
+            }
+        })
+    }
+
+    /// Returns the people with a password who have joined an open room. A guest is in a room only while online.
+    pub(crate) async fn open_room_members(&self, room: &RoomName) -> Result<Vec<Uid>, StoreError> {
+        let key = RoomKey::Room(room.clone());
+        let visitors = self.store.read(move |reader| reader.visitors(&key)).await?;
+        Ok(self.accounts.look(|accounts| {
+            let is_member = |uid: &Uid| match visitors.get(uid.as_str()) {
+                // An external member can read the room until somebody takes them out.
+                _ if accounts.is_external(uid) => accounts.may_see(room, uid),
+                Some(own) => !own.is_off_again(),
+                None => room.as_str() == FIRST_ROOM,
+            };
+            accounts
+                .members()
+                .filter(|uid| is_member(uid))
+                .cloned()
+                .collect()
+        }))
+    }
+
+    /// Reads the members of the open rooms of one external member again; without `uid`, of all of them.
+    pub(crate) async fn read_shared_rooms(&self, uid: Option<&Uid>) -> Result<(), StoreError> {
+        let rooms: BTreeSet<RoomName> = self.accounts.look(|accounts| {
+            let all = accounts
+                .externals()
+                .filter(|(it, _)| uid.is_none_or(|uid| uid == *it));
+            let present = all.filter(|(it, _)| !accounts.is_removed(it));
+            present
+                .flat_map(|(_, it)| it.rooms.iter().cloned())
+                .collect()
+        });
+        for room in &rooms {
+            let members = self.open_room_members(room).await?;
+            lock(&self.shared_rooms.0).insert(room.clone(), HashSet::from_iter(members));
+        }
+        if uid.is_none() {
+            lock(&self.shared_rooms.0).retain(|room, _| rooms.contains(room));
+        }
+        Ok(())
+    }
+
+    /// Tells the people whose rooms these facts change, and shows everybody who is external.
+    pub(super) fn announce_externals(&self, facts: &[Arc<Fact>]) {
+        let changes = facts.iter().flat_map(|fact| &fact.changes);
+        let users = BTreeSet::from_iter(changes.filter_map(|change| match change.extension()? {
+            ExtensionChange::External { uid, .. } | ExtensionChange::ExternalRoom { uid, .. } => {
+                Some(uid)
+            }
+            _ => None,
+        }));
+        if users.is_empty() {
+            return;
+        }
+        // Their sessions and those of their apps leave the rooms that they have lost.
+        self.hub.wake_all();
+        self.show_rooms_changed(&users);
+        for uid in &users {
+            self.show_unread_changed(uid, None);
+        }
+        self.announce_persons(&users);
+    }
+}

@@ -1,0 +1,69 @@
+//! Tells people that a room has another name, or is archived.
+
+use std::collections::BTreeSet;
+use std::sync::Arc;
+
+use chat_protocol::fact::Fact;
+use chat_protocol::fact::extensions::ExtensionChange;
+use chat_protocol::requests::{ExtensionBody, ExtensionFrame, RoomState};
+use chat_protocol::{ChangeExt, RoomKey, RoomName, Uid};
+
+use super::Shared;
+use crate::rooms::{ChannelKey, RingLine};
+
+impl Shared {
+    pub(crate) fn room_state(&self, room: &RoomName, uid: &Uid) -> RoomState {
+        let name = self.room_label(&RoomKey::Room(room.clone()), uid);
+        let channels = self.channels_for(room, uid);
+        let names = channels.iter().filter_map(ChannelKey::room_label);
+        RoomState {
+            former: names.filter(|former| *former != name).collect(),
+            room: name,
+            archived: self.is_archived(room),
+        }
+    }
+
+    /// Tells the user what the answer to `join` has no fields for, if there is anything.
+    pub(crate) fn show_state_on_entry(&self, channel: &ChannelKey, uid: &Uid) {
+        if let Some(room) = channel.room()
+            && (self.is_archived(room) || *channel != self.channel_of(room, uid))
+        {
+            self.show_room_state(room, uid);
+        }
+    }
+
+    pub(super) fn announce_room_states(&self, facts: &[Arc<Fact>]) {
+        let changes = facts.iter().flat_map(|fact| &fact.changes);
+        let rooms = changes.filter_map(|change| match change.extension()? {
+            ExtensionChange::RoomRenamed { room, .. }
+            | ExtensionChange::RoomArchived { room, .. } => Some(room),
+            _ => None,
+        });
+        let mut concerned = BTreeSet::new();
+        for room in BTreeSet::from_iter(rooms) {
+            let online = self.people().presence.users(&room, usize::MAX);
+            for user in online {
+                self.show_room_state(&room, &user.uid);
+            }
+            let (key, watchers) = (RoomKey::Room(room), self.watchers.all());
+            concerned.extend(watchers.into_iter().filter(|uid| self.may_see(&key, uid)));
+        }
+        self.show_rooms_changed(&concerned);
+        for uid in &concerned {
+            self.show_unread_changed(uid, None);
+            // Both name rooms.
+            self.announce_preferences(uid);
+            self.announce_notify_settings(uid);
+        }
+    }
+
+    fn show_room_state(&self, room: &RoomName, uid: &Uid) {
+        if let Some(channel) = self.hub.find(&ChannelKey::Personal(uid.clone()))
+            && self.visible_channel(room, uid).is_some()
+        {
+            let body = ExtensionBody::RoomState(self.room_state(room, uid));
+            let line = ExtensionFrame { body, re: None }.encode();
+            channel.push_passing(RingLine::passing(line, None));
+        }
+    }
+}
