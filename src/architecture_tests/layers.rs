@@ -45,7 +45,7 @@ const LAYERS: &[(&str, &str)] = &[
     ),
     (
         "tui::rooms",
-        "room_members membership private_rooms unknown_user links list",
+        "room_members membership room_states private_rooms unknown_user links list",
     ),
     ("tui::writing", "drafts outbox changes sending pins"),
     ("tui::people", "notify directory members groups team"),
@@ -55,7 +55,7 @@ const LAYERS: &[(&str, &str)] = &[
     ),
     (
         "tui::commands",
-        "support administration account_security people private_rooms retention rooms settings reading messages profile notifications calls later",
+        "support administration room_states account_security people private_rooms retention rooms settings reading messages profile notifications calls later",
     ),
     (
         "tui::view",
@@ -67,7 +67,7 @@ const LAYERS: &[(&str, &str)] = &[
     ),
     (
         "tui::update",
-        "files responses retention calls personal team extensions incoming user_activity client_events mouse",
+        "files responses retention room_states calls personal team extensions incoming user_activity client_events mouse",
     ),
 ];
 

@@ -1,6 +1,7 @@
 //! The client's inputs and outputs, widened by the requests and frames that came after version 0.2.0. The public enums
 //! of [`event`](super::event) cannot get variants for them. Other programs see such a frame as [`Input::Noise`].
 
+use chat_protocol::RoomRef;
 use chat_protocol::requests::{AnyFrame, ExtensionFrame, ExtensionRequest, Hidden};
 
 use super::event::{ClientEvent, Command, Effect, Input};
@@ -15,6 +16,12 @@ pub enum AnyCommand {
     },
     /// Ends the hiding of a client that has brief sessions: others see its user from now on.
     Appear,
+    /// Moves to a room's present name, and reports that by an `expelled` frame. Without it, the client stays with the
+    /// name that it was given.
+    FollowRename {
+        from: RoomRef,
+        to: RoomRef,
+    },
     /// The code of a second factor, for the sign-in or the new password that follows.
     OneTimeCode {
         code: Hidden,
@@ -34,6 +41,7 @@ pub enum AnyInput {
     Released(Input),
     Ask { re: i64, request: ExtensionRequest },
     Appear,
+    FollowRename { from: RoomRef, to: RoomRef },
     OneTimeCode { code: Hidden, setup: Option<String> },
     Frame(Box<ExtensionFrame>),
 }
@@ -57,6 +65,7 @@ impl From<AnyCommand> for AnyInput {
             AnyCommand::Released(command) => Input::Command(command).into(),
             AnyCommand::Ask { re, request } => AnyInput::Ask { re, request },
             AnyCommand::Appear => AnyInput::Appear,
+            AnyCommand::FollowRename { from, to } => AnyInput::FollowRename { from, to },
             AnyCommand::OneTimeCode { code, setup } => AnyInput::OneTimeCode { code, setup },
         }
     }

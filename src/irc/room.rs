@@ -21,6 +21,9 @@ pub struct Room {
     pub id: RoomRef,
     /// The room as frames name it.
     pub label: Box<str>,
+    /// All names of a renamed room, the present one first.
+    pub names: Box<[String]>,
+    pub is_archived: bool,
     /// Whether the client has got its `JOIN`. Until then, it gets no line of the channel.
     pub is_shown: bool,
     pub topic: Box<str>,
@@ -79,6 +82,8 @@ impl Room {
             is_shown: id.is_direct(),
             id,
             label: label.into(),
+            names: Box::default(),
+            is_archived: false,
             topic: Box::default(),
             topic_ts: Ts(0),
             roster: Roster::new(people),

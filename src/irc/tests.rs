@@ -349,3 +349,20 @@ fn a_search_says_when_the_index_is_incomplete() {
     client.answer(json!({"type": "found", "messages": [], "more": false, "indexed": false}));
     assert!(client.output().contains("does not cover all messages yet"));
 }
+
+#[test]
+fn a_bot_stays_in_a_renamed_channel_and_is_told_once() {
+    let mut client = TestClient::in_ops("");
+    let renamed =
+        json!({"type": "room_state", "room": "sre", "former": ["ops"], "archived": false});
+    client.frame(renamed.clone());
+    assert!(
+        client
+            .output()
+            .contains("NOTICE #ops :This room is called #sre now")
+    );
+    client.frame(renamed);
+    assert_eq!(client.output(), "");
+    client.write("PRIVMSG #sre :hello");
+    assert_eq!(client.requests()[0]["room"], "ops");
+}

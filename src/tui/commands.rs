@@ -18,6 +18,7 @@ mod private_rooms;
 mod profile;
 mod reading;
 mod retention;
+mod room_states;
 mod rooms;
 mod settings;
 mod support;
@@ -59,6 +60,7 @@ pub const COMMANDS: &[SlashCommand] = &[
     command(&["resolve"], "", "end your newest open urgent message", calls::resolve),
     command(&["file", "attach", "upload"], "PATH", "attach a file to your next message", messages::file),
     command(&["files"], "", "the files of this room", messages::files),
+    command(&["forward"], "ROOM", "forward the newest message with its files to a room, or to @NAME", messages::forward),
     command(&["pin"], "", "pin the newest message", reading::pin),
     command(&["unpin"], "", "unpin the newest pinned message", reading::unpin),
     command(&["pins"], "", "pinned messages of this room", reading::pins),
@@ -71,7 +73,7 @@ pub const COMMANDS: &[SlashCommand] = &[
     command(&["discard"], "", "drop failed messages", messages::discard),
     command(&["who", "names", "members"], "", "the members of this room, online or not", rooms::who),
     command(&["whois", "whowas"], "NAME", "a person's card: who they are, and when they last wrote", people::whois),
-    command(&["invite"], "[NAME…|ROOM…]", "bring people into this room; with rooms or nothing: an invitation to the chat", rooms::invite),
+    command(&["invite"], "[NAME…|ROOM…]", "bring people into this room; with rooms or nothing: an invitation to the chat; add external [until DATE] for an outsider", rooms::invite),
     command(&["group"], "[NAME [PERSON…|off]]", "groups such as @oncall; for administrators: set one's people, or remove it", calls::group),
     command(&["ignore"], "[NAME]", "hide a person's messages; again: show them", people::ignore),
     command(&["topic"], "[TEXT]", "show or set the room's topic; - clears it", rooms::topic),
@@ -79,6 +81,7 @@ pub const COMMANDS: &[SlashCommand] = &[
     command(&["add"], "NAME…", "add people to this private room; they see all that was said", private_rooms::add),
     command(&["expel", "kick"], "NAME", "take somebody out of this private room; your own name: leave for good", private_rooms::expel),
     command(&["manager", "moderator"], "NAME", "make a member a moderator of this private room", private_rooms::manager),
+    command(&["room"], "rename NEW|archive|unarchive|archived", "rename or archive this room, bring it back, or list the archived rooms", room_states::room),
     command(&["remove"], "[ROOM]", "remove an empty room", rooms::remove),
     command(&["retain"], "[DAYS|forever]", "show or set how long the room keeps messages; add everywhere for the whole chat", retention::retain),
     command(&["status"], "[TEXT]", "show or set your status; - clears it", profile::status),
@@ -109,7 +112,8 @@ pub const COMMANDS: &[SlashCommand] = &[
     command(&["private"], "[NAME…]", "for administrators: make this open room private for these people", private_rooms::private),
     command(&["team"], "[name|rooms|invite]", "for administrators: the team's name, first rooms and invitation link", administration::team),
     command(&["people"], "", "for administrators: everybody of the last 30 days", administration::people),
-    command(&["rename"], "NAME NEWNAME keep|free", "for administrators: give somebody another name", administration::rename),
+    command(&["rename"], "NAME NEWNAME keep|free", "for administrators: give somebody another name", room_states::rename),
+    command(&["external"], "[NAME add|remove ROOM…]", "for administrators: list the external members, or change one; also NAME until DATE, NAME off", room_states::external),
     command(&["reset"], "NAME", "for administrators: a code with which somebody chooses a new password", administration::reset),
     command(&["ban"], "NAME [REASON]", "for administrators: keep somebody out of the chat", administration::ban),
     command(&["unban"], "NAME", "for administrators: let somebody in again", administration::unban),

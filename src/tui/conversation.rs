@@ -260,7 +260,7 @@ fn add_former_name_note(state: &mut State, at: usize) {
     room.called.get_or_insert(name);
 }
 
-fn rename(state: &mut State, at: usize, label: &str) {
+pub(crate) fn rename(state: &mut State, at: usize, label: &str) {
     let old = std::mem::replace(&mut state.rooms[at].name, label.to_owned());
     for asked in state.asked.values_mut() {
         if let Some(room) = asked.room_mut().filter(|room| **room == old) {

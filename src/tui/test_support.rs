@@ -286,6 +286,7 @@ impl TestClient {
             }
             command @ (AnyCommand::Released(_)
             | AnyCommand::Appear
+            | AnyCommand::FollowRename { .. }
             | AnyCommand::OneTimeCode { .. }) => panic!("{command:?}"),
         }
     }

@@ -33,7 +33,8 @@ test("a room opens at its first unread message, and all devices agree on what is
   assert.ok(await has_focus(composer(laptop)));
   await ivo.send("news 81, for @maya");
   await room_link(phone, "dev @1 mention of you").waitFor();
-  await laptop.getByRole("button", { name: "81 new messages" }).click();
+  // The number falls as soon as the messages on the screen count as read.
+  await laptop.getByRole("button", { name: /\d+ new messages/ }).click();
   await room_link(phone, /^dev$/).waitFor();
 
   await message_menu(laptop, "news 79.", "Mark as unread");

@@ -2,7 +2,7 @@
 // their rooms, and replaces a subscription that the browser has lost. It stores no messages.
 
 /** The build replaces this line: see `listFilesInWorker` in vite.config.ts. */
-const BUILD = {"hash":"ebcadc965f7f83c2","script":"assets/index-d3gh8DIK.js","assets":["assets/Dialogs-7AIqahPy.js","assets/EmojiPicker-Cm9rtU2E.js","assets/ListPanels-CtVr2tgs.js","assets/SearchPanel-DHmzoZWt.js","assets/SetupSteps-B3FCzfC4.js","assets/ShortcutsHelp-B44wwbea.js","assets/Switcher-D7JuAW6z.js","assets/codeHighlight-DIQW8qjk.js","assets/commandHelp-lFG8pr1u.js","assets/emoji-02w4yroH.js","assets/index-C1_L5L5A.css","assets/index-d3gh8DIK.js","assets/qrCode-uTFMRd6U.js","assets/rolldown-runtime-XKyaHtl9.js"]};
+const BUILD = {"hash":"fce47c35bd1e076c","script":"assets/index-Bw-69Id7.js","assets":["assets/ClosedLinks-hLysoUE_.js","assets/CodeForm-z1JWXHXg.js","assets/Dialogs-Rg08F56a.js","assets/EmojiPicker-CQLeToX5.js","assets/ListPanels-D_mCaxZS.js","assets/NewPersonForm-BM8NGtwz.js","assets/SearchPanel-ChkoM3I_.js","assets/SetupSteps-CBQ8sPiN.js","assets/ShortcutsHelp-D4HdH6Ki.js","assets/Switcher-CxJ6pd7R.js","assets/codeHighlight-DIQW8qjk.js","assets/commandHelp-C-SA6YO2.js","assets/emoji-D3odcB5V.js","assets/index-Bw-69Id7.js","assets/index-CjA_za4x.css","assets/qrCode-uTFMRd6U.js","assets/rolldown-runtime-XKyaHtl9.js"]};
 
 /** The page's address. A proxy may serve the chat below a path, beside other chats that share the browser's caches. */
 const PAGE = new URL("./", location.href);

@@ -206,6 +206,7 @@ impl Machine {
             AnyInput::Released(input) => self.handle_input(input),
             AnyInput::Ask { re, request } => self.send_user_request(re, request.into()),
             AnyInput::Appear => self.appear(),
+            AnyInput::FollowRename { from, to } => self.follow_rename(&from, &to),
             AnyInput::OneTimeCode { code, setup } => {
                 self.one_time_code = Some(ExtensionRequest::OneTimeCode { code, setup });
                 if self.is_online() {

@@ -106,6 +106,16 @@ impl WriteOutbox {
         }
     }
 
+    /// Addresses the waiting writes to a room's new name, so that they wait for the `join` by that name.
+    pub(super) fn rename(&mut self, from: &RoomRef, to: &RoomRef) {
+        let frames = self.pending.iter_mut().map(|pending| &mut pending.frame);
+        for (room, _) in frames.filter_map(room_and_after) {
+            if room == from {
+                to.clone_into(room);
+            }
+        }
+    }
+
     /// Removes a write after a node has stored it or refused it for good.
     pub(super) fn finish(&mut self, nonce: &Nonce) {
         let Some(at) = self.pending.iter().position(|p| p.nonce == *nonce) else {

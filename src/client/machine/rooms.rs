@@ -118,16 +118,19 @@ impl Rooms {
         key.is_some_and(|key| self.rooms.remove(&key).is_some())
     }
 
-    /// Renames a room that has become private. The client then joins it under the new name.
-    pub(super) fn rename_closed(&mut self, room: &RoomRef, now: &RoomRef) {
-        if let Some(state) = self.rooms.remove(&room.to_string()) {
-            let state = RoomState {
-                room: now.clone(),
-                joined: false,
-                sync_state: SyncState::Due(0),
-                ..state
-            };
-            self.rooms.entry(now.to_string()).or_insert(state);
+    /// Gives a room its new name, under which the client then joins it. If the client has the room under both names, the
+    /// position of the new one counts.
+    pub(super) fn rename(&mut self, room: &RoomRef, now: &RoomRef) {
+        let Some(former) = self.rooms.remove(&room.to_string()) else {
+            return;
+        };
+        let state = self.rooms.entry(now.to_string()).or_insert(RoomState {
+            room: now.clone(),
+            sync_state: SyncState::Live,
+            ..former
+        });
+        if state.sync_state == SyncState::Live {
+            (state.joined, state.sync_state) = (false, SyncState::Due(0));
         }
     }
 

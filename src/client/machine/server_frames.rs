@@ -201,7 +201,7 @@ impl Machine {
             ServerFrame::Account(AccountAnswer::Expelled { room, now }) => {
                 let now = now.as_deref().map(RoomRef::parse);
                 match (RoomRef::parse(room), now) {
-                    (Ok(room), Some(Ok(now))) => self.rooms.rename_closed(&room, &now),
+                    (Ok(room), Some(Ok(now))) => self.rename_room(&room, &now),
                     (Ok(room), _) => {
                         self.rooms.remove(&room);
                     }
@@ -375,12 +375,24 @@ impl Machine {
         };
         let now = RoomRef::parse(&answer.room).ok();
         let now = now.filter(|now| matches!(now, RoomRef::Private(_)))?;
-        self.rooms.rename_closed(asked, &now);
-        self.emit_frame(ServerFrame::Account(AccountAnswer::Expelled {
-            room: asked.to_string(),
-            now: Some(now.to_string()),
-        }));
+        self.follow_rename(asked, &now);
         Some(now)
+    }
+
+    /// Moves to a room's present name, and emits the frame that says so. The position in the room covers exactly the
+    /// events that were emitted before that frame.
+    pub(super) fn follow_rename(&mut self, from: &RoomRef, to: &RoomRef) {
+        self.rename_room(from, to);
+        self.emit_frame(ServerFrame::Account(AccountAnswer::Expelled {
+            room: from.to_string(),
+            now: Some(to.to_string()),
+        }));
+    }
+
+    fn rename_room(&mut self, from: &RoomRef, to: &RoomRef) {
+        self.ignore_room_responses(from);
+        self.rooms.rename(from, to);
+        self.outbox.rename(from, to);
     }
 
     fn handle_room_error(&mut self, room: RoomRef, error: ErrorFrame) {

@@ -223,8 +223,11 @@ impl Core {
         };
         let Some(mark) = mark else {
             self.counts.frames += 1;
-            if let Some(room) = expelled_from(frame) {
-                session.outbox.discard_room(&room);
+            if let Some((room, is_renamed)) = expelled_from(frame) {
+                // After a rename, the client still waits for the answers that name the room.
+                if !is_renamed {
+                    session.outbox.discard_room(&room);
+                }
                 session.outbox.push_required(frame.into());
                 self.forget_unresumed_room(id, &room);
                 return;
@@ -423,13 +426,18 @@ fn is_private_label(room: &str) -> bool {
     room.starts_with(PRIVATE_PREFIX)
 }
 
-/// If the frame is `expelled`, returns the room that the session's user may no longer read.
-fn expelled_from(frame: &str) -> Option<String> {
+/// If the frame is `expelled`, returns the room that the session's user may no longer read, and whether it only has
+/// another name.
+fn expelled_from(frame: &str) -> Option<(String, bool)> {
     if !frame.starts_with(r#"{"type":"expelled""#) {
         return None;
     }
     match ServerFrame::decode(frame) {
-        Ok(ServerFrame::Account(AccountAnswer::Expelled { room, .. })) => Some(room),
+        Ok(ServerFrame::Account(AccountAnswer::Expelled { room, now })) => {
+            let is_renamed =
+                now.is_some_and(|now| is_private_label(&now) == is_private_label(&room));
+            Some((room, is_renamed))
+        }
         Ok(_) | Err(_) => None,
     }
 }

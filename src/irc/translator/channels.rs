@@ -57,7 +57,19 @@ impl Translator {
         let (since, limit) = (None, Some(limit));
         let request = ClientFrame::Join { room, since, limit };
         self.ask(request, move |this, answer| match answer {
-            Ok(ServerFrame::Room(state)) => this.entered(state, joining),
+            Ok(ServerFrame::Room(state)) => {
+                if state.room != label && matches!(joining, Joining::Asked) {
+                    let (asked, present) = (target_of(&label), target_of(&state.room));
+                    let text = format!("{asked} is called {present} now");
+                    this.numeric(LINKCHANNEL, &[&asked, &present], &text);
+                }
+                let known = this.find_room(&state.room);
+                if let Some(at) = known.filter(|at| !this.rooms[*at].names.contains(&label)) {
+                    let names = &mut this.rooms[at].names;
+                    *names = [&names[..], &[label]].concat().into();
+                }
+                this.entered(state, joining);
+            }
             Ok(_) => this.refuse_join(&label, &unexpected_answer()),
             Err(refusal) => this.refuse_join(&label, &refusal),
         });

@@ -93,6 +93,11 @@ impl Translator {
                     }
                 });
             }
+            // As a job, it comes after the answer to the `join` that has caused it.
+            ExtensionBody::RoomState(told) => {
+                let told = told.clone();
+                self.queue_job(|this| this.take_room_state(told));
+            }
             ExtensionBody::Mentioned { message } => self.mentioned(message),
             ExtensionBody::UnreadChanged { room: Some(room) } => self.marker_moved(room),
             ExtensionBody::UnreadChanged { room: None } => self.all_markers_moved(),

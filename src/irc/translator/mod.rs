@@ -23,6 +23,7 @@ mod read_marker;
 mod registration;
 mod replies;
 mod requests;
+mod room_states;
 mod sending;
 mod service;
 mod sign_in;
@@ -332,16 +333,20 @@ impl Translator {
         rooms.position(|room| *room.label == *label || room.label.eq_ignore_ascii_case(label))
     }
 
-    /// Returns the index of a channel that the client has joined.
+    /// Returns the index of a channel that the client has joined, by any of its names.
     fn find_channel(&self, target: &str) -> Option<usize> {
         let room = room_of(target).ok().filter(|room| !room.is_direct())?;
-        self.find_room(&room.to_string())
+        let label = room.to_string();
+        let has_name = |room: &Room| room.names.contains(&label);
+        self.find_room(&label)
+            .or_else(|| self.rooms.iter().position(has_name))
     }
 
     /// Returns the room for a nick, or for a channel that the client has joined.
     fn reachable_room(&self, target: &str) -> Option<RoomRef> {
-        let room = room_of(target).ok()?;
-        (room.is_direct() || self.find_room(&room.to_string()).is_some()).then_some(room)
+        let channel = self.find_channel(target);
+        let channel = channel.map(|at| self.rooms[at].id.clone());
+        channel.or_else(|| room_of(target).ok().filter(RoomRef::is_direct))
     }
 
     /// Like [`Translator::find_room`], but adds a direct conversation that is new to the connection.

@@ -168,21 +168,29 @@ impl Translator {
         }
     }
 
-    /// `now` is the room's new name, if it was made private and the user stays in it.
+    /// `now` is the room's new name, if it was renamed, or made private and the user stays in it.
     pub(super) fn expelled(&mut self, label: &str, now: Option<&str>) {
+        let is_renamed = now.is_some_and(|now| now.starts_with('&') == label.starts_with('&'));
+        // The client has joined by a second name, and the answer follows.
+        if is_renamed && self.find_room(label).is_none() {
+            return;
+        }
         if let Some(room) = self.find_room(label).map(|at| self.rooms.remove(at))
             && room.is_shown
         {
-            let reason = match now {
-                Some(now) => format!("The room is private now, and continues as {now}"),
-                None => "You are no longer a member of this room".to_owned(),
-            };
-            let line = self
-                .server_line("KICK")
-                .params(&[&room.target(), self.nick()]);
-            self.out.send(&line.text(&reason));
+            let target = room.target();
+            let kick = self.server_line("KICK").params(&[&target, self.nick()]);
+            self.out.send(&match now.map(target_of) {
+                Some(now) if is_renamed => Line::new(&self.own_mask(), "PART")
+                    .param(&target)
+                    .text(&format!("{target} is called {now} now")),
+                Some(now) => kick.text(&format!("The room is private now, and continues as {now}")),
+                None => kick.text("You are no longer a member of this room"),
+            });
         }
-        self.abandon_requests(label);
+        if !is_renamed {
+            self.abandon_requests(label);
+        }
         if let Some(room) = now.and_then(|now| RoomRef::parse(now).ok()) {
             self.queue_job(|this| this.enter(room, Joining::Unasked));
         }

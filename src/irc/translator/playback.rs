@@ -57,6 +57,7 @@ impl Translator {
         self.fetch_receipts(|this| {
             this.ask_rooms(RoomCounts::Own, |this, answer| {
                 match answer {
+                    Ok([]) => this.queue_step(Translator::explain_no_rooms),
                     Ok(rooms) => rooms.iter().for_each(|it| this.resume(it)),
                     // The client reconnects by itself, and would otherwise stay without its rooms.
                     Err(refusal) => return this.close(&refusal.message),

@@ -116,11 +116,17 @@ impl Translator {
             return self.numeric(NONICKNAMEGIVEN, &[], "No nick given");
         };
         self.find_online(vec![nick.clone()], move |this, found| {
-            match found.first() {
-                Some(person) => this.describe(person),
-                None => this.numeric(NOSUCHNICK, &[&nick], "Nobody with this nick is online"),
-            }
-            this.numeric(ENDOFWHOIS, &[&nick], "End of /WHOIS list");
+            let Some(person) = found.into_iter().next() else {
+                this.numeric(NOSUCHNICK, &[&nick], "Nobody with this nick is online");
+                return this.numeric(ENDOFWHOIS, &[&nick], "End of /WHOIS list");
+            };
+            this.ask_is_external(person.uid.clone(), move |this, is_external| {
+                this.describe(&person);
+                if is_external {
+                    this.numeric(WHOISSPECIAL, &[&person.name], "is an external member");
+                }
+                this.numeric(ENDOFWHOIS, &[&nick], "End of /WHOIS list");
+            });
         });
     }
 

@@ -24,6 +24,7 @@ pub(super) mod numeric {
     pub const ENDOFWHO: &str = "315";
     pub const ENDOFWHOIS: &str = "318";
     pub const WHOISCHANNELS: &str = "319";
+    pub const WHOISSPECIAL: &str = "320";
     pub const LISTSTART: &str = "321";
     pub const LIST: &str = "322";
     pub const LISTEND: &str = "323";
@@ -58,6 +59,7 @@ pub(super) mod numeric {
     pub const ALREADYREGISTERED: &str = "462";
     pub const PASSWDMISMATCH: &str = "464";
     pub const YOUREBANNEDCREEP: &str = "465";
+    pub const LINKCHANNEL: &str = "470";
     pub const BANNEDFROMCHAN: &str = "474";
     pub const CHANOPRIVSNEEDED: &str = "482";
     pub const USERSDONTMATCH: &str = "502";

@@ -56,7 +56,15 @@ fn change_members(state: &mut State, arguments: &str, on: bool, manager: bool) -
             false => reject("the people of a conversation are fixed: /add NAME begins a new one"),
         };
     }
-    let Some(room) = shown_private_room(state) else {
+    // An open room has a list of readers only among the external members.
+    let is_external = |name: &str| {
+        let person = state.directory.find(name.trim_start_matches('@'));
+        person.is_some_and(|person| person.external)
+    };
+    let of_externals = !manager && !arguments.is_empty() && arguments.split(' ').all(is_external);
+    let shown = state.room().and_then(|room| room.to_room_ref());
+    let open = shown.filter(|room| of_externals && !room.is_direct());
+    let Some(room) = shown_private_room(state).or(open) else {
         return reject("go to a private room first; /create &ROOM makes one");
     };
     if arguments.is_empty() {

@@ -6,8 +6,8 @@ use chat_protocol::requests::ExtensionRequest;
 use chat_protocol::text::parse_topic;
 use chat_protocol::{ClientFrame, RoomName, RoomRef, UserName};
 
-use super::administration;
 use super::support::{reject, split_word};
+use super::{administration, room_states};
 use crate::conversation;
 use crate::dialogs::switcher;
 use crate::model::event::OutboxChange;
@@ -130,19 +130,20 @@ fn split_recipients(arguments: &str) -> (&str, &str) {
 
 /// Brings people into the shown room. With rooms or nothing instead of people, creates an invitation to the chat.
 pub(super) fn invite(state: &mut State, arguments: &str) -> Outcome {
-    let is_room = |word: &str| {
-        state.index_of(word).is_some() || state.known_rooms.iter().any(|room| room == word)
-    };
+    let words: Vec<&str> = arguments
+        .split([' ', ','])
+        .filter(|word| !word.is_empty())
+        .collect();
+    if let Some(outcome) = room_states::invite_external(state, &words) {
+        return outcome;
+    }
+    let is_room = |word: &str| state.knows_room(word);
     let is_person = |word: &&str| {
         let is_known = |name: UserName| {
             state.directory.find(word).is_some() || state.user_called(&name).is_some()
         };
         word.starts_with('@') || (!is_room(word) && UserName::parse(word).is_ok_and(is_known))
     };
-    let words: Vec<&str> = arguments
-        .split([' ', ','])
-        .filter(|word| !word.is_empty())
-        .collect();
     if !words.iter().any(is_person) {
         // Only administrators invite to the chat, so anybody else has mistyped a name.
         return match words.first() {

@@ -106,9 +106,14 @@ fn find_candidates<'a>(
     let arguments = match command.map(|command| command.names[0]) {
         Some("join") => Some(room_candidates(state, begun.trim_start_matches('#'), "")),
         Some("leave" | "mute" | "read" | "favourite") => Some(open_room_candidates(state, begun)),
+        Some("forward") if !begun.starts_with('@') => Some(open_room_candidates(state, begun)),
         Some("msg") if begun.starts_with('#') => Some(room_candidates(state, &begun[1..], "#")),
         Some("msg") if let Some((_, last)) = begun.rsplit_once(',') => {
             return (name_candidates(state, last, "", " "), last);
+        }
+        Some("room") => {
+            let words = ["rename", "archive", "unarchive", "archived"];
+            Some(word_candidates(&words, begun))
         }
         Some("replies") => Some(word_candidates(&["fold", "show"], begun)),
         Some("notify") => {
@@ -130,7 +135,7 @@ fn find_candidates<'a>(
             Some(word_candidates(&["on", "off"], begun))
         }
         Some("dnd") => Some(word_candidates(&["30m", "1h", "8h", "off"], begun)),
-        Some("msg" | "whois" | "ignore" | "invite") => Some(name_candidates(
+        Some("msg" | "whois" | "ignore" | "invite" | "external") => Some(name_candidates(
             state,
             begun.trim_start_matches('@'),
             "",
@@ -279,9 +284,16 @@ fn name_candidates(state: &State, begun: &str, sign: &str, after: &str) -> Vec<C
         .chain(listed)
         .filter(|name| starts_with(name, begun) && Some(*name) != me);
     let words = distinct(fitting);
-    words
-        .map(|name| candidate(&format!("{sign}{name}"), after))
-        .collect()
+    let externals = state.directory.people.values().filter(|it| it.external);
+    let externals: HashSet<&str> = externals.map(|it| it.name.as_str()).collect();
+    let marked = |name: &str| {
+        let mut word = candidate(&format!("{sign}{name}"), after);
+        if externals.contains(name) {
+            word.label.push_str(" (external)");
+        }
+        word
+    };
+    words.map(marked).collect()
 }
 
 fn distinct<'a>(names: impl Iterator<Item = &'a str>) -> impl Iterator<Item = &'a str> {

@@ -58,7 +58,7 @@ pub fn find_places(state: &State, wanted: &str, others: &[RoomInfo]) -> Vec<Swit
     all.extend(other_rooms(state, others));
     let mut found = rank_matches(all, &query);
     found.extend(by_full_name(state, wanted, &found));
-    found.extend(unlisted_entry(wanted, &found));
+    found.extend(unlisted_entry(wanted, &found).filter(|_| !state.is_external()));
     found
 }
 

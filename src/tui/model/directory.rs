@@ -15,6 +15,10 @@ pub(crate) struct Directory {
     pub loaded_at: Option<Ts>,
     /// The other people of each conversation of three or more, by the name of its room.
     pub groups: HashMap<String, Vec<NamedUser>>,
+    /// The present name of each former name of a room that the node has told of.
+    pub renamed_rooms: HashMap<String, String>,
+    /// The people in an external member's rooms for whom the client has asked for the directory again.
+    pub looked_for: HashSet<Uid>,
     /// Its name is sanitized.
     pub team: TeamInfo,
     /// Notes about the team that wait until a room is loaded.
@@ -38,17 +42,23 @@ impl Directory {
         self.people.get(uid).is_some_and(|person| !person.guest)
     }
 
+    pub fn is_external(&self, uid: &Uid) -> bool {
+        self.people.get(uid).is_some_and(|person| person.external)
+    }
+
     pub fn set_presence(&mut self, uid: &Uid, presence: PersonPresence) {
         if let Some(person) = self.people.get_mut(uid) {
             person.presence = presence;
         }
     }
 
-    /// Returns a person's full name and status, as in `Bob Berg · on call`. The text is not sanitized.
+    /// Returns a person's full name and status, as in `Bob Berg · on call`, behind the mark of an external member. The
+    /// text is not sanitized.
     pub fn profile(&self, uid: &Uid) -> String {
         let person = self.people.get(uid).into_iter();
         let parts = person.flat_map(|person| person.full_name.iter().chain(&person.status));
-        parts.map(String::as_str).collect::<Vec<_>>().join(" · ")
+        let mark = self.is_external(uid).then_some("external").into_iter();
+        Vec::from_iter(mark.chain(parts.map(String::as_str))).join(" · ")
     }
 }
 

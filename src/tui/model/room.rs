@@ -103,6 +103,7 @@ pub struct TuiRoom {
     /// The other people, if this private room is a conversation of three or more.
     pub(crate) group: Option<Vec<NamedUser>>,
     pub(crate) join_plan: JoinPlan,
+    pub(crate) is_archived: bool,
     /// Whether the user has asked to join, and the node has yet to make the user a member.
     pub(crate) wants_membership: bool,
     /// The message to go to as soon as the client has joined.
@@ -220,6 +221,7 @@ impl TuiRoom {
             typing_sent: None,
             group: None,
             join_plan: JoinPlan::Done,
+            is_archived: false,
             wants_membership: false,
             jump_after_join: None,
             passing_note: None,

@@ -5,6 +5,7 @@
 use std::collections::{BTreeSet, HashMap};
 use std::sync::Arc;
 
+use chat_protocol::OriginExt;
 use chat_protocol::accounts::TicketCode;
 use chat_protocol::fact::Rank;
 use chat_protocol::names::PRIVATE_PREFIX;
@@ -509,9 +510,9 @@ impl State {
     }
 
     /// Returns whether the user can edit the message. Messages from the user's earlier guest account are shown as the
-    /// user's own, but nodes let only that guest account edit them.
+    /// user's own, but nodes let only that guest account edit them. Those of a claimed person are the user's to edit.
     pub fn can_edit(&self, message: &Message) -> bool {
-        self.is_me(&message.id.uid())
+        self.is_me(&message.id.uid()) || (self.is_me(&message.uid) && message.origin.is_of_import())
     }
 
     /// Formats a timestamp in local time.
@@ -544,8 +545,9 @@ impl State {
 
     /// Returns the effect that saves the joined rooms. Conversations are not saved, because the node lists them.
     pub fn save_rooms(&self) -> Effect {
-        let is_saved =
-            |room: &&TuiRoom| !room.is_conversation() && room.join_plan != JoinPlan::WhenShown;
+        let is_saved = |room: &&TuiRoom| {
+            !room.is_conversation() && !room.is_archived && room.join_plan != JoinPlan::WhenShown
+        };
         let rooms = self.rooms.iter().filter(is_saved);
         Effect::KeepRooms(rooms.filter_map(TuiRoom::to_room_ref).collect())
     }

@@ -36,6 +36,18 @@ pub fn refresh(state: &mut State) {
     }
 }
 
+/// Requests the directory again if an external member meets somebody new, because theirs has only the people of their
+/// rooms.
+pub fn look_for(state: &mut State, people: Vec<Uid>) {
+    let directory = &mut state.directory;
+    let known = directory.looked_for.len();
+    let unknown = Vec::from_iter(people.into_iter().filter(|uid| !directory.is_member(uid)));
+    directory.looked_for.extend(unknown);
+    if directory.looked_for.len() > known {
+        request(state);
+    }
+}
+
 /// Replaces the directory with the node's whole list.
 pub fn replace(state: &mut State, people: Vec<Person>) -> Vec<Effect> {
     let former = std::mem::take(&mut state.directory.people);
@@ -66,6 +78,7 @@ pub fn update(state: &mut State, people: Vec<Person>) -> Vec<Effect> {
         let known = state.directory.people.remove(&person.uid);
         let is_removed = person.presence == PersonPresence::Removed;
         if is_removed
+            || person.external
             || known
                 .as_ref()
                 .is_none_or(|known| known.guest != person.guest)

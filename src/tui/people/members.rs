@@ -59,6 +59,19 @@ pub fn listed<'a>(state: &'a State, room: &'a TuiRoom) -> Vec<Listed<'a>> {
     all
 }
 
+/// Returns the names of the external members who can read the shown room, apart from the user.
+pub fn external_readers(state: &State) -> Vec<&str> {
+    let Some(room) = state.rooms.get(state.active) else {
+        return Vec::new();
+    };
+    let private = room.members.iter().flatten().map(|member| &member.uid);
+    let open = room.details.members.iter().map(|member| &member.uid);
+    let people = private.chain(open).chain(&room.with);
+    let people = people.filter_map(|uid| state.directory.people.get(uid));
+    let external = people.filter(|person| person.external && !state.is_me(&person.uid));
+    external.map(|person| person.name.as_str()).collect()
+}
+
 /// Requests the members of the shown room, and the memberships that the user has asked for. The client calls this after
 /// each event.
 pub fn request(state: &mut State) {
@@ -70,6 +83,14 @@ pub fn request(state: &mut State) {
     }
     if !state.is_online() || !state.has_current_node() {
         return;
+    }
+    if let Some(room) = state
+        .rooms
+        .get(state.active)
+        .filter(|_| state.is_external())
+    {
+        let people = Vec::from_iter(listed(state, room).iter().map(|it| it.uid.clone()));
+        super::directory::look_for(state, people);
     }
     let wanted = state
         .rooms
@@ -126,7 +147,8 @@ pub fn changed(state: &mut State, name: &str, user: NamedUser, is_member: bool) 
     if state.is_me(&user.uid) && !is_member {
         return close_left(state, at);
     }
-    let is_listed = is_member && state.directory.is_member(&user.uid) && !name.starts_with('&');
+    let has_account = state.directory.is_member(&user.uid) || state.is_external();
+    let is_listed = is_member && has_account && !name.starts_with('&');
     let members = &mut state.rooms[at].details.members;
     members.retain(|member| member.uid != user.uid);
     if is_listed {

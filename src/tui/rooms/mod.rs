@@ -5,4 +5,5 @@ pub(super) mod list;
 pub(super) mod membership;
 pub(super) mod private_rooms;
 pub(super) mod room_members;
+pub(super) mod room_states;
 pub(super) mod unknown_user;

@@ -5,7 +5,7 @@ use chat_protocol::account_text::manager_text;
 use chat_protocol::accounts::{AccountRequest, UserRef};
 use chat_protocol::{ClientFrame, RoomRef};
 
-use super::membership;
+use super::{membership, room_states};
 use crate::conversation;
 use crate::model::event::Effect;
 use crate::model::panel::Panel;
@@ -101,6 +101,9 @@ pub fn forget_all(state: &mut State) -> Vec<Effect> {
 /// and the user is one of its members, the parameter `now` holds the room's new name. The client then opens the room
 /// under that name and keeps the user's draft.
 pub fn expelled(state: &mut State, room: &str, now: Option<&str>) -> Vec<Effect> {
+    if let Some(now) = now.filter(|now| now.starts_with('&') == room.starts_with('&')) {
+        return room_states::renamed(state, room, now);
+    }
     if let Some(Panel::Messages(shown)) = &mut state.panel {
         let kept = shown
             .list

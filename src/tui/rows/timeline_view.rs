@@ -35,6 +35,7 @@ pub const NAME_SPAN: usize = 1;
 
 /// Stands beside the name of an app. No name has a space, so nobody can imitate it.
 const APP_MARK: &str = " app";
+const EXTERNAL_MARK: &str = " external";
 
 /// The width of a time such as "12:04 " in cells.
 const TIME_CELLS: usize = 6;
@@ -404,10 +405,11 @@ impl<'a> TimelineView<'a> {
         } else {
             (" ", self.theme.quiet())
         };
-        let is_app = |uid: &Uid| self.state.directory.apps.contains(uid);
-        let mark = writer
-            .filter(|(_, uid)| is_app(uid))
-            .map_or("", |_| APP_MARK);
+        let mark = match writer {
+            Some((_, uid)) if self.state.directory.apps.contains(uid) => APP_MARK,
+            Some((_, uid)) if self.state.directory.is_external(uid) => EXTERNAL_MARK,
+            Some(_) | None => "",
+        };
         let (mut ts, mut writer) = (ts, writer);
         // The mark must not shorten an app's name, so a long name gets a row for itself.
         if let Some((name, uid)) = writer

@@ -10,6 +10,7 @@ mod notifications;
 mod people;
 mod reading_on;
 mod room_list;
+mod room_states;
 mod second_factor;
 mod sign_on;
 mod threads;

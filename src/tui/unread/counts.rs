@@ -175,7 +175,12 @@ pub fn apply(
     }
     let saved = state.save_rooms();
     let (mut effects, mut listed) = (Vec::new(), HashSet::new());
-    for (entry, since) in entries {
+    for (mut entry, since) in entries {
+        // The node may have counted before the client moved to the room's present name.
+        let present = state.directory.renamed_rooms.get(&entry.room);
+        if let Some(present) = present.filter(|_| state.index_of(&entry.room).is_none()) {
+            entry.room.clone_from(present);
+        }
         if let Some(at) = place(state, &entry, asked.is_some(), &mut effects) {
             listed.insert(state.rooms[at].name.clone());
             store(state, at, Some(entry), &since);

@@ -8,7 +8,9 @@ use chat_protocol::accounts::AccountAnswer;
 use chat_protocol::error::ErrorCode;
 use chat_protocol::requests::AnyFrame;
 use chat_protocol::server::{ErrorFrame, Role, Room, ServerFrame, Session};
-use chat_protocol::{ClientFrame, RoomRef, ServerFrameExt, Ts, UserName, VersionVector};
+use chat_protocol::{
+    ClientFrame, FIRST_ROOM, RoomRef, ServerFrameExt, Ts, UserName, VersionVector,
+};
 
 use super::{extensions, incoming, responses, retention, team, user_activity};
 use crate::commands::people;
@@ -131,6 +133,10 @@ fn connected(state: &mut State, session: Session) -> Vec<Effect> {
         state.overlay = Overlay::None;
     }
     state.pinged = None;
+    // The answer to each `join` says it again.
+    for room in &mut state.rooms {
+        room.is_archived = false;
+    }
     // Pending history requests were lost with the old connection. Clear them for direct conversations, so that the
     // client can repeat them. A room's requests are cleared later, when the client has rejoined that room.
     let direct = state.rooms.iter_mut().filter(|room| room.is_direct());
@@ -263,6 +269,23 @@ fn join_refused(state: &mut State, room: &RoomRef, error: ErrorFrame) -> Vec<Eff
     let Some(at) = state.index_of(&room.to_string()) else {
         return Vec::new();
     };
+    // Only an external member lacks an open room. The counts of unread messages open their rooms instead.
+    if matches!(room, RoomRef::Room(_))
+        && error.code == ErrorCode::NoSuchRoom
+        && !state.rooms[at].wants_membership
+        && membership::check_closable(state, at).is_ok()
+    {
+        if !state.rooms[at].fresh {
+            return private_rooms::expelled(state, &room.to_string(), None);
+        }
+        if room.to_string() != FIRST_ROOM {
+            state.flash_news(format!("you are not in #{room}"));
+        }
+        state.opens_own_rooms = true;
+        let (_, mut effects) = membership::close(state, at, None);
+        effects.push(state.save_rooms());
+        return effects;
+    }
     let refused = &mut state.rooms[at];
     refused.membership = Membership::Refused;
     let why = sanitize_text(&error.message, false);

@@ -9,7 +9,7 @@ use chat_protocol::requests::{
 use chat_protocol::server::RoomInfo;
 use chat_protocol::{ClientFrame, ErrorCode, ServerFrame};
 
-use super::{responses, retention, team};
+use super::{responses, retention, room_states, team};
 use crate::dialogs::{factor_prompt, password_prompt};
 use crate::model::event::Effect;
 use crate::model::room::Membership;
@@ -47,6 +47,9 @@ pub(super) fn handle_frame(state: &mut State, frame: ExtensionFrame) -> Vec<Effe
 /// Handles the answer to a request that had a purpose.
 pub(super) fn answer(state: &mut State, purpose: Purpose, frame: AnyFrame) -> Vec<Effect> {
     let body = match frame {
+        AnyFrame::Extension(frame) if room_states::is_answer(&purpose, &frame.body) => {
+            return room_states::answer(state, purpose, frame.body);
+        }
         AnyFrame::Extension(frame) => frame.body,
         AnyFrame::Released(frame) => return released_answer(state, purpose, frame),
     };

@@ -14,6 +14,7 @@ pub(super) fn handle(state: &mut State, event: FileEvent) -> Vec<Effect> {
         FileEvent::Found(count) => attaching::paths_found(state, count),
         FileEvent::Completed(typed, paths) => completion::offer_paths(state, &typed, &paths),
         FileEvent::Uploaded(id, result) => return uploading::uploaded(state, id, result),
+        FileEvent::LinksChecked(closed) => attaching::links_checked(state, closed),
         FileEvent::OwnPicture(jpeg) => picture::scaled(state, jpeg),
         FileEvent::Portrait(uid, preview) => card::picture_encoded(state, &uid, preview),
         FileEvent::Saved(id, result) => reading::saved(state, id, result),

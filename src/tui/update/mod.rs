@@ -11,6 +11,7 @@ pub(super) mod mouse;
 mod personal;
 pub(super) mod responses;
 pub(super) mod retention;
+mod room_states;
 mod team;
 pub(super) mod user_activity;
 
@@ -123,6 +124,7 @@ pub(crate) fn update_with_file_event(state: &mut State, event: FileEvent) -> Vec
 /// Does what any event can make due.
 fn follow_up(state: &mut State, is_frequent: bool, effects: &mut Vec<Effect>) {
     effects.extend(membership::join_due(state));
+    effects.extend(crate::rooms::room_states::close_archived(state));
     effects.extend(links::follow_waiting(state));
     effects.extend(pane::open_waiting(state));
     effects.extend(uploading::follow_up(state));

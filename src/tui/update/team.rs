@@ -13,7 +13,7 @@ use crate::model::state::purposes::Asked;
 use crate::model::state::{Overlay, PendingRequest, State};
 use crate::notifications::{settings, targets};
 use crate::people::{directory, groups, members, notify, team};
-use crate::rooms::links;
+use crate::rooms::{links, room_states};
 use crate::threads::{pane, summaries};
 use crate::unread::counts;
 use crate::writing::pins;
@@ -30,6 +30,7 @@ pub(super) fn notice(state: &mut State, body: Body) -> Vec<Effect> {
         Body::RoomsChanged {} if matches!(state.overlay, Overlay::Switcher(_)) => {
             return state.ask_rooms(PendingRequest::Switcher);
         }
+        Body::RoomState(told) => return room_states::apply(state, &told),
         Body::Team(info) => team::apply(state, info),
         Body::Notify(node) => return settings::apply(state, *node),
         Body::Directory { people, apps, .. } => {

@@ -105,6 +105,9 @@ fn facts(state: &State, card: &Card, person: &Person) -> Vec<(String, Style)> {
     }
     let details = [
         person
+            .external
+            .then(|| "external: sees only the rooms to which they were added".to_owned()),
+        person
             .guest
             .then(|| "a guest, without an account".to_owned()),
         (!groups.is_empty()).then(|| format!("called by {}", groups.join(", "))),

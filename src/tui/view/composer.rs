@@ -51,9 +51,14 @@ pub fn draw(state: &State, area: Rect, buffer: &mut Buffer) -> Option<Position> 
     draw_lines(lines.collect::<Vec<_>>(), area, buffer);
     if composer.is_empty() && composer.purpose == Purpose::New {
         let here = match state.room() {
+            Some(_) if state.shows_archived_room() => match state.may_moderate() {
+                true => "archived: /room unarchive brings it back",
+                false => "archived: you can read, but not write",
+            },
             Some(_) if state.attached().is_some() => "add a text, or just send",
             Some(_) if state.thread.is_some() => "reply in this thread",
             Some(_) => "write here",
+            None if state.is_external() => "commands only",
             None => "/join ROOM",
         };
         let hint = match state.keys.first(Action::Help) {

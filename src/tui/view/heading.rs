@@ -69,7 +69,8 @@ fn thread_line(state: &State, room: &TuiRoom, cells: usize) -> Line<'static> {
 /// Returns the room's title, topic and retention in a line of at most `cells`. If they do not fit, shortens first the
 /// topic, then the retention, then the title.
 fn topic_line(room: &TuiRoom, topic: &str, theme: Theme, cells: usize) -> Line<'static> {
-    let title = room.title();
+    let mark = if room.is_archived { " (archived)" } else { "" };
+    let title = room.title() + mark;
     let retention = room.retention.map(|days| match kept_for(days) {
         long if width(&title) + 2 + width(&long) <= cells => long,
         _ => format!("kept {days}d"),

@@ -144,6 +144,8 @@ fn heading(
 
     let app = if state.directory.apps.contains(&message.uid) {
         " (app)"
+    } else if state.directory.is_external(&message.uid) {
+        " (external)"
     } else {
         ""
     };

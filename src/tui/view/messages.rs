@@ -26,6 +26,9 @@ const TYPING_NAMES_MAX: usize = 3;
 pub fn draw(state: &State, area: Rect, buffer: &mut Buffer) {
     let (Some(room), Some(sheet)) = (state.room(), timeline_view(state)) else {
         let way = match state.keys.first(Action::Switcher) {
+            _ if state.is_external() && state.known_rooms.is_empty() => {
+                "you are in no room: somebody has to add you".to_owned()
+            }
             Some(key) => format!("no room: {key} goes to one"),
             None => "no room: /join ROOM joins one".to_owned(),
         };
@@ -72,6 +75,15 @@ fn draw_empty(text: &str, state: &State, area: Rect, buffer: &mut Buffer) {
     line.render(middle, buffer);
 }
 
+/// Returns what a writer has to know about the shown room.
+fn standing_notice(state: &State) -> Option<String> {
+    if state.shows_archived_room() {
+        return (!state.composer().is_empty()).then(|| "this room is archived".to_owned());
+    }
+    let names = crate::people::members::external_readers(state).join(", ");
+    (!names.is_empty()).then(|| format!("external members read this: {names}"))
+}
+
 /// Draws the line below the messages. Its left part shows the completions that Tab cycles through, the details of the
 /// selected message, or who is typing. Its right part shows the number of messages below the visible ones.
 pub fn draw_notice(state: &State, area: Rect, buffer: &mut Buffer) {
@@ -100,7 +112,9 @@ pub fn draw_notice(state: &State, area: Rect, buffer: &mut Buffer) {
                     key_of(state, FeatureAction::Detach)
                 )
             });
-            let writers = truncate(&saving.unwrap_or_else(|| typing_text(&names)), left);
+            let standing = standing_notice(state).filter(|_| names.is_empty());
+            let text = saving.or(standing).unwrap_or_else(|| typing_text(&names));
+            let writers = truncate(&text, left);
             Line::from(Span::styled(writers, theme.quiet()))
         }
     };

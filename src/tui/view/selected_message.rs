@@ -203,6 +203,10 @@ fn hints(state: &State) -> Vec<Hint> {
     if let (Some(up), Some(down)) = (key(MessageAction::Up), key(MessageAction::Down)) {
         hints.push((format!("{up}/{down}"), "move"));
     }
+    if state.shows_archived_room() {
+        let writes = ["reply", "react", "edit", "delete", "pin", "unpin"];
+        hints.retain(|(_, words)| !writes.contains(words));
+    }
     hints
 }
 

@@ -70,6 +70,9 @@ pub(crate) fn submit_as(
     what: OutboxContent,
 ) -> Result<Vec<Effect>, String> {
     let room = state.room().ok_or("there is no room")?;
+    if state.shows_archived_room() {
+        return Err(format!("{} is archived: nobody writes here", room.title()));
+    }
     let mut own = OutboxEntry {
         uid: state.me.as_ref().map(|me| me.uid.clone()),
         room: room.name.clone(),

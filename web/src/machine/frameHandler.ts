@@ -8,7 +8,14 @@ import { onMentioned, onMessageUpdate, onNewMessage, onSent, onTopic } from "./m
 import { onEntryRefused, TRANSIENT_ERRORS, RETRY_WAIT_MS, confirmEntry } from "./messages/outbox";
 import { onAway, onTyping, onUserJoin, onUserLeave, onUserListUpdate } from "./people/presence";
 import { onRead } from "./attention/unread";
-import { loseRoom, onExpelled, onMemberChanged, onRenamedRoom, openInBackground } from "./rooms/roomNotices";
+import {
+  onNoSuchRoom,
+  loseRoom,
+  onExpelled,
+  onMemberChanged,
+  onRenamedRoom,
+  openInBackground,
+} from "./rooms/roomNotices";
 import { onRoomList, onRoomsPage } from "./rooms/roomPages";
 import { onJoinRefused, onRoom } from "./rooms/rooms";
 import { closeChat, onCodeNeeded, onRenamed, onSession, onSessionRefused } from "./session/session";
@@ -187,7 +194,7 @@ function onError(context: UpdateContext, error: Frame<"error">, request: Pending
 function onJoinError(context: UpdateContext, error: Frame<"error">, name: string): void {
   const room = findRoom(context.state, name);
   if (!room) return;
-  if (error.code === "no_such_room") return loseRoom(context, name, `You are not in ${name}.`);
+  if (error.code === "no_such_room") return onNoSuchRoom(context, name);
   if (!TRANSIENT_ERRORS.has(error.code)) return onJoinRefused(context, name, error.message);
   if (room.phase === "loading") room.phase = "none";
   room.retryJoinAt = context.now + (error.retry_after_ms ?? RETRY_WAIT_MS);

@@ -13,6 +13,7 @@ import { findOrAddRoom, isWatched, nodeTime, signedName, isActiveTab } from "./m
 import type { UpdateContext } from "./model/updateContext";
 import { onPreferences } from "./attention/preferences";
 import { onUncalled } from "./messages/messages";
+import { onRoomState } from "./rooms/roomStates";
 
 export function onRareFrame(context: UpdateContext, frame: ServerFrame): void {
   switch (frame.type) {
@@ -21,6 +22,8 @@ export function onRareFrame(context: UpdateContext, frame: ServerFrame): void {
       return onAlertSettings(context, frame);
     case "preferences":
       return onPreferences(context, frame);
+    case "room_state":
+      return onRoomState(context, frame);
     case "groups":
       context.state.calls.groups = frame.groups;
       return;

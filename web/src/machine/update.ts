@@ -33,6 +33,7 @@ import { requestStaleCounts } from "./rooms/unreadCounts";
 import { sendDueChange } from "./attention/preferences";
 import { saveHeldRoom } from "./attention/reading";
 import { requestStaleThreads } from "./threads/following";
+import { closeArchivedRooms } from "./rooms/roomStates";
 
 export function update(state: State, action: Action, moment: Moment): Effect[] {
   const context = new UpdateContext(state, moment);
@@ -40,6 +41,7 @@ export function update(state: State, action: Action, moment: Moment): Effect[] {
   noticeSleep(context);
   handleAction(context, action);
   requestStaleCounts(context);
+  closeArchivedRooms(context);
   requestStaleThreads(context);
   requestDueRooms(context);
   sendDueChange(context);

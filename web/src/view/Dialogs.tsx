@@ -26,6 +26,7 @@ import { SecondFactorDialog } from "./account/SecondFactorDialog";
 import { SecureAccountDialog } from "./account/SecureAccountDialog";
 import { SettingsDialog } from "./account/SettingsDialog";
 import { CommandsDialog } from "./composer/CommandsDialog";
+import { ForwardDialog } from "./files/ForwardDialog";
 import { ImageViewer } from "./files/ImageViewer";
 import { AddPeopleDialog, ConversationDialog } from "./people/pickPeopleDialogs";
 import { NotificationsDialog } from "./notifications/NotificationsDialog";
@@ -35,6 +36,8 @@ import { PictureDialog } from "./account/PictureDialog";
 import { GroupsDialog } from "./calls/GroupsDialog";
 import { PersonCard } from "./people/PersonCard";
 import { RemindDialog } from "./saved/RemindDialog";
+import { ExternalDialog } from "./admin/externalDialogs";
+import { ArchivedRoomsDialog, ArchiveRoomDialog, RenameRoomDialog } from "./rooms/roomStateDialogs";
 
 export function Dialogs(): JSX.Element {
   const { state } = useChat();
@@ -82,7 +85,15 @@ function dialogFor(overlay: Overlay): JSX.Element {
     case "device":
       return <DeviceDialog />;
     case "invite":
-      return <InviteDialog />;
+      return <InviteDialog words={overlay.words} />;
+    case "external":
+      return <ExternalDialog words={overlay.words} back={overlay.back} />;
+    case "rename_room":
+      return <RenameRoomDialog room={overlay.room} name={overlay.name} />;
+    case "archive_room":
+      return <ArchiveRoomDialog room={overlay.room} />;
+    case "archived_rooms":
+      return <ArchivedRoomsDialog />;
     case "team":
       return <TeamDialog />;
     case "codes":
@@ -117,6 +128,8 @@ function dialogFor(overlay: Overlay): JSX.Element {
       return <MembersDialog overlay={overlay} />;
     case "close_room":
       return <CloseRoomDialog room={overlay.room} names={overlay.names} />;
+    case "forward":
+      return <ForwardDialog id={overlay.id} to={overlay.to} />;
     case "image":
       return <ImageViewer overlay={overlay} />;
     default:

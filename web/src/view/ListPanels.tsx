@@ -1,4 +1,4 @@
-/** Chooses the list beside the room for `state.panel`. The page loads these panels together, as one file. */
+/** Chooses the list beside the room for `state.panel`. The page loads these panels and the thread together, as one file. */
 import { Match, Switch, type JSX } from "solid-js";
 import { currentRoom } from "../machine/model/state";
 import { MentionsPanel } from "./catchUp/MentionsPanel";
@@ -7,6 +7,8 @@ import { FilesPanel } from "./files/FilesPanel";
 import { SavedPanel } from "./saved/SavedPanel";
 import { PinsPanel } from "./threads/PinsPanel";
 import { ThreadsPanel } from "./threads/ThreadsPanel";
+
+export { ThreadPanel } from "./threads/ThreadPanel";
 
 export function ListPanels(): JSX.Element {
   const { state } = useChat();

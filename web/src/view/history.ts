@@ -50,9 +50,15 @@ export function keepHistory({ state, run }: Chat): void {
       // - The URL has changed, but `hashchange` has not fired yet. The user is already going to another room.
       if (hash === address || (hash !== "" && hash !== knownHash)) return;
       // A change of room adds a history entry, so that the Back button leads to the previous room. No entry is added
-      // for the first room, after a link to a message, or if the new URL differs only in letter case.
+      // for the first room, after a link to a message, or if the new URL is another name of the same room.
+      const isRenamed = state.roomStates.names.some(
+        ([from, to]) => to === room && hash === `#${encodeURIComponent(from)}`,
+      );
       const isStep =
-        hash !== "" && linkedMessage(hash) === null && hash.toLowerCase() !== address.toLowerCase();
+        hash !== "" &&
+        !isRenamed &&
+        linkedMessage(hash) === null &&
+        hash.toLowerCase() !== address.toLowerCase();
       history[isStep && !isOnCover ? "pushState" : "replaceState"](null, "", address);
       knownHash = location.hash;
       isOnCover = false;

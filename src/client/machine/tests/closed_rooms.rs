@@ -1,4 +1,4 @@
-//! Tests that the client stays in a room that becomes private and gets a new name.
+//! Tests that the client stays in a room that gets a new name.
 
 use chat_protocol::accounts::AccountAnswer;
 
@@ -42,4 +42,21 @@ fn the_client_joins_a_room_by_its_new_name_as_soon_as_it_is_private() {
     harness.receive(json!({"type": "expelled", "room": "&lobby"}));
     harness.apply(Input::Tick);
     assert!(harness.written.iter().all(|frame| frame["type"] != "join"));
+}
+
+#[test]
+fn the_client_follows_a_rename_from_its_position_only_when_it_is_told_to() {
+    let mut harness = ClientHarness::in_lobby();
+    harness.join("desgin");
+    let join = harness.take_written("join");
+    harness.respond(&join, room("desgin", json!({"n1-a": 5}), false));
+    harness.clear();
+    let [from, to] = ["desgin", "design"].map(|name| RoomRef::parse(name).unwrap());
+    harness.machine.follow_rename(&from, &to);
+    harness.apply(Input::Tick);
+    let renamed = ("desgin".to_owned(), Some("design".to_owned()));
+    assert_eq!(told_names(&harness), [renamed]);
+    let join = harness.take_written("join");
+    assert_eq!(join["room"], "design");
+    assert_eq!(join["since"], json!({"n1-a": 5}));
 }

@@ -1,6 +1,8 @@
 //! Passes the client's lines to the session, and writes frames in the client's format: JSON or, in
 //! text mode, plain text.
 
+use std::sync::Arc;
+
 use chat_protocol::fact::Rank;
 use chat_protocol::line::{Line, TIMING_MARK_ANSWER, is_http_request};
 use chat_protocol::requests::encode_within_limit;
@@ -119,13 +121,15 @@ impl Connection {
 
 impl Mode {
     /// Detects the client's format from its first line.
-    fn detect(line: &str, shared: &Shared) -> Mode {
+    fn detect(line: &str, shared: &Arc<Shared>) -> Mode {
         if line.trim_start().starts_with('{') {
             return Mode::Json;
         }
         let team = shared.team_info(Some(Rank::Administrator));
         let mode = TextMode::new(TimeZone::system(), shared.now());
+        let accounts = Arc::clone(shared);
         let mode = mode
+            .with_external_check(move |uid| accounts.is_external(uid))
             .with_access(shared.announced_access(), team)
             .with_extensions();
         Mode::Text(Box::new(mode))

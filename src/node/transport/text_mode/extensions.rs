@@ -89,6 +89,7 @@ impl TextMode {
                 };
                 return self.frame(&ServerFrame::Results(results), out);
             }
+            ExtensionBody::RoomState(told) => return self.take_room_state(told, out),
             // The node repeats a limit whenever one of the user's devices connects.
             ExtensionBody::SignOnDue { until, .. }
                 if std::mem::replace(&mut self.sign_on_until, until) == until =>

@@ -73,10 +73,20 @@ pub(super) fn day(date: Date) -> String {
 }
 
 /// Formats a list of users as `alice, bob (away) and 12 more`.
-pub(super) fn user_list(users: &[UserInfo], named_max: usize, total: u32) -> String {
-    let named = users.iter().take(named_max).map(|user| match user.away {
-        true => format!("{} (away)", user.name),
-        false => user.name.clone(),
+pub(super) fn user_list(
+    users: &[UserInfo],
+    named_max: usize,
+    total: u32,
+    is_external: impl Fn(&UserInfo) -> bool,
+) -> String {
+    let named = users.iter().take(named_max).map(|user| {
+        let marks = match (is_external(user), user.away) {
+            (true, true) => " (external, away)",
+            (true, false) => " (external)",
+            (false, true) => " (away)",
+            (false, false) => "",
+        };
+        format!("{}{marks}", user.name)
     });
     let named: Vec<String> = named.collect();
     let more = (total as usize).saturating_sub(named.len());

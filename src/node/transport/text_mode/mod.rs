@@ -24,6 +24,7 @@ mod name_claim;
 mod presence;
 mod recent_messages;
 mod render;
+mod room_states;
 #[cfg(test)]
 mod tests;
 mod unanswered_texts;
@@ -93,6 +94,7 @@ pub struct TextMode {
     sign_on_until: Option<Ts>,
     /// The message that `/resolve` ends.
     last_urgent: Option<MessageId>,
+    room_states: room_states::RoomStates,
 }
 
 #[derive(Debug)]
@@ -116,6 +118,8 @@ enum AwaitedRequest {
     Topic,
     Who,
     Rooms,
+    /// The list from which an external member's first room is chosen.
+    FirstRoom,
     Search,
     /// A block of history: the newest messages or, if `older` is true, those before the block that was shown last.
     History {
@@ -147,6 +151,7 @@ impl TextMode {
             last_renamed: None,
             sign_on_until: None,
             last_urgent: None,
+            room_states: Default::default(),
         }
     }
 

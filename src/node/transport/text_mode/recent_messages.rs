@@ -32,6 +32,10 @@ impl RecentMessages {
         self.messages.get(id)
     }
 
+    pub(super) fn is_full(&self) -> bool {
+        self.order.len() >= RECENT_MESSAGES_MAX
+    }
+
     /// Adds a message. Returns false if it is already among the recent messages.
     pub(super) fn insert(&mut self, id: &MessageId, from: &str, text: &str) -> bool {
         let start = line_parts::excerpt(text, EXCERPT_CHARS);

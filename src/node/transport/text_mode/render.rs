@@ -7,10 +7,11 @@ use chat_protocol::server::{
     CloseReason, Disconnect, ErrorFrame, History, Message, MessageUpdate, Renamed, Results, Room,
     RoomInfo, Session, TopicChanged, UserLeft, UserListUpdate,
 };
-use chat_protocol::{ErrorCode, Re, ServerFrame, account_text};
+use chat_protocol::{ClientFrame, ErrorCode, Re, ServerFrame, account_text};
 use unicode_width::UnicodeWidthStr;
 
 use super::line_parts::{self, write_notice};
+use super::room_states::MOVING_RE;
 use super::{
     AWAITED_RE, AwaitedRequest, CurrentUser, FIRST_ROOM, TEXT_RE, TextMode, WHO_USERS_MAX, input,
     name_claim,
@@ -22,6 +23,9 @@ const ROOM_COLUMNS: usize = 16;
 pub(super) fn frame(mode: &mut TextMode, frame: &ServerFrame, out: &mut Vec<u8>) {
     match frame {
         ServerFrame::Session(session) => session_opened(mode, session, out),
+        ServerFrame::Room(room) if room.re == Some(Re::Text(MOVING_RE.to_owned())) => {
+            mode.moved(room, out);
+        }
         ServerFrame::Room(room) => room_entered(mode, room, out),
         ServerFrame::Ok(_) => request_done(mode, out),
         ServerFrame::UserJoin(joined) => {
@@ -95,7 +99,10 @@ fn session_opened(mode: &mut TextMode, session: &Session, out: &mut Vec<u8>) {
     if mode.team.exposed && session.rank >= Rank::Administrator {
         write_notice(out, OPEN_WARNING);
     }
-    input::auto_join(mode, FIRST_ROOM, out);
+    match mode.is_external(&session.uid) {
+        true => mode.send_and_wait(AwaitedRequest::FirstRoom, ClientFrame::Rooms),
+        false => input::auto_join(mode, FIRST_ROOM, out),
+    }
     mode.watch_urgent();
 }
 
@@ -103,7 +110,9 @@ fn room_entered(mode: &mut TextMode, room: &Room, out: &mut Vec<u8>) {
     mode.awaited = None;
     mode.current = Some(room.room.clone());
     mode.rooms.insert(room.room.clone(), room.topic.clone());
-    let people = line_parts::user_list(&room.users, room.users.len(), room.total);
+    let people = line_parts::user_list(&room.users, room.users.len(), room.total, |user| {
+        mode.is_external(&user.uid)
+    });
     let topic = match room.topic.as_str() {
         "" => String::new(),
         topic => format!(": {topic}"),
@@ -118,6 +127,7 @@ fn room_entered(mode: &mut TextMode, room: &Room, out: &mut Vec<u8>) {
     write_notice(out, &format!("you are in {}{new}{kept}{topic}", room.room));
     write_notice(out, &format!("{} here: {people}", room.total));
     message_block(mode, &room.room, &room.messages, room.more, out);
+    mode.take_early_states(Some(&room.room), out);
 }
 
 /// Forgets a room to which the person has lost access. If it was the current room, text mode does not switch to another
@@ -126,6 +136,13 @@ fn room_entered(mode: &mut TextMode, room: &Room, out: &mut Vec<u8>) {
 /// `now` is the room's new name, if the room has become private and the person is one of its members. The function then
 /// rejoins the room under that name and returns true, provided that it was the current room and no response is pending.
 fn lose_room(mode: &mut TextMode, room: &str, now: Option<&str>, out: &mut Vec<u8>) -> bool {
+    // The session has joined a renamed room by a second name, and the answer follows.
+    if let Some(now) = now.filter(|now| now.starts_with('&') == room.starts_with('&'))
+        && (mode.awaited == Some(AwaitedRequest::Join) || !mode.rooms.contains_key(room))
+    {
+        mode.rename_room(room, now, out);
+        return true;
+    }
     mode.rooms.remove(room);
     if !mode.is_current(room) {
         return false;
@@ -134,7 +151,11 @@ fn lose_room(mode: &mut TextMode, room: &str, now: Option<&str>, out: &mut Vec<u
     let Some(now) = now.filter(|_| mode.awaited.is_none()) else {
         return false;
     };
-    write_notice(out, &format!("{room} is private now, and is called {now}"));
+    let text = match room.starts_with('&') {
+        true => format!("{room} is called {now} now"),
+        false => format!("{room} is private now, and is called {now}"),
+    };
+    write_notice(out, &text);
     input::auto_join(mode, now, out);
     true
 }
@@ -195,7 +216,9 @@ fn user_list(mode: &mut TextMode, update: &UserListUpdate, out: &mut Vec<u8>) {
     if mode.awaited == Some(AwaitedRequest::Who) {
         mode.awaited = None;
     }
-    let people = line_parts::user_list(users, WHO_USERS_MAX, update.total);
+    let people = line_parts::user_list(users, WHO_USERS_MAX, update.total, |user| {
+        mode.is_external(&user.uid)
+    });
     write_notice(
         out,
         &format!("{} in {}: {people}", update.total, update.room),
@@ -232,7 +255,9 @@ fn renamed(mode: &mut TextMode, renamed: &Renamed, out: &mut Vec<u8>) {
 }
 
 fn rooms(mode: &mut TextMode, rooms: &[RoomInfo], out: &mut Vec<u8>) {
-    mode.awaited = None;
+    if mode.awaited.take() == Some(AwaitedRequest::FirstRoom) {
+        return mode.enter_first_room(rooms, out);
+    }
     write_notice(
         out,
         &format!(
@@ -281,7 +306,7 @@ fn topic_changed(mode: &mut TextMode, topic: &TopicChanged, out: &mut Vec<u8>) {
     room_notice(mode, &topic.room, &text, out);
 }
 
-fn new_message(mode: &mut TextMode, message: &Message, out: &mut Vec<u8>) {
+pub(super) fn new_message(mode: &mut TextMode, message: &Message, out: &mut Vec<u8>) {
     let text = message.text.as_deref().unwrap_or_default();
     // The server may send a message again: in a response, or because the message's position in the room's history has
     // changed. The screen shows it only once.
@@ -408,7 +433,11 @@ fn message(mode: &mut TextMode, message: &Message, out: &mut Vec<u8>) {
         Some(text) if !message.deleted => text.as_str(),
         Some(_) | None => "(deleted)",
     };
-    let mut line = format!("{time} {room}{}{to}: {text}", message.from);
+    let mark = match mode.is_external(&message.uid) {
+        true => " (external)",
+        false => "",
+    };
+    let mut line = format!("{time} {room}{}{mark}{to}: {text}", message.from);
     if message.edited.is_some() && !message.deleted {
         line.push_str(" (edited)");
     }
@@ -471,6 +500,7 @@ fn error(mode: &mut TextMode, error: &ErrorFrame, out: &mut Vec<u8>) {
         },
         _ => write_notice(out, &error.message),
     }
+    mode.take_early_states(None, out);
 }
 
 fn room_notice(mode: &TextMode, room: &str, text: &str, out: &mut Vec<u8>) {

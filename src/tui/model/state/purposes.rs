@@ -41,10 +41,21 @@ pub(crate) enum Purpose {
         list: PeopleList,
         so_far: Vec<PersonInfo>,
     },
+    /// These two read a list to its end, and show its lines.
+    ArchivedRooms {
+        so_far: Vec<String>,
+    },
+    ExternalMembers {
+        so_far: Vec<String>,
+    },
     /// Reads the user's devices to the end, and shows them.
-    Devices { so_far: Vec<DeviceInfo> },
+    Devices {
+        so_far: Vec<DeviceInfo>,
+    },
     /// Reads to the end what else acts as the user, and shows it below the devices.
-    WaysIn { so_far: Vec<WayIn> },
+    WaysIn {
+        so_far: Vec<WayIn>,
+    },
     /// Learns whether `/signout all` begins with a new password.
     SecureAccount,
     /// After a refusal, the same setup is shown again.

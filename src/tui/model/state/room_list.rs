@@ -60,6 +60,22 @@ impl State {
         }
     }
 
+    /// Returns whether an open room or one of the node's list has this name.
+    pub(crate) fn knows_room(&self, name: &str) -> bool {
+        self.index_of(name).is_some() || self.known_rooms.iter().any(|room| room == name)
+    }
+
+    pub(crate) fn shows_archived_room(&self) -> bool {
+        let shown = self.rooms.get(self.active);
+        shown.is_some_and(|room| room.is_archived)
+    }
+
+    /// Returns whether the user sees only the rooms to which they were added.
+    pub(crate) fn is_external(&self) -> bool {
+        let me = self.me.as_ref();
+        me.is_some_and(|me| self.directory.is_external(&me.uid))
+    }
+
     /// Returns the title of any room that the node names. The title is not sanitized.
     pub(crate) fn title_of(&self, room: &str) -> String {
         let people = self.directory.groups.get(room);

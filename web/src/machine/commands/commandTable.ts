@@ -43,6 +43,7 @@ import {
   deleteMessages,
   edit,
   follow,
+  forward,
   link,
   onFailed,
   openLink,
@@ -59,7 +60,17 @@ import {
 } from "./messageCommands";
 import { doNotDisturb, notify, quiet } from "./notifyCommands";
 import { retain } from "./retention";
-import { createRoom, expel, makeManager, makePrivate, renamePerson, silence, unmute } from "./roomCommands";
+import {
+  changeExternal,
+  changeRoom,
+  createRoom,
+  expel,
+  makeManager,
+  makePrivate,
+  renamePerson,
+  silence,
+  unmute,
+} from "./roomCommands";
 import { secondFactor, signOutDevices } from "./securityCommands";
 import { add, invite, message, picture, setFullName, setStatus, showSettings, whois } from "./teamCommands";
 
@@ -86,6 +97,7 @@ export const COMMANDS = [
   command(["favourite", "star"], favourite),
   command(["mute"], mute),
   command(["ignore"], ignore),
+  command(["room"], changeRoom),
   command(["remove"], remove),
   command(
     ["mentions"],
@@ -117,6 +129,7 @@ export const COMMANDS = [
   command(["save"], save),
   command(["remind"], remind),
   command(["replies"], replies),
+  command(["forward"], forward),
   command(["pin"], pin),
   command(["unpin"], unpin),
   command(
@@ -173,6 +186,7 @@ export const COMMANDS = [
   command(["rename"], renamePerson),
   command(["team"], setUpTeam),
   command(["people"], showPeople),
+  command(["external"], changeExternal),
   command(["ban"], ban),
   command(["unban"], unban),
   command(["erase"], erase),

@@ -1,12 +1,14 @@
 /** The slash commands for private rooms, and those with which administrators mute and rename people. */
 import { requestAnswer, requestWithToast } from "../people/accountRequests";
 import { hasName } from "../people/knownPeople";
-import { canClose, isManager } from "../people/personActions";
+import { isAdministrator, canClose, isManager } from "../people/personActions";
 import { resolveUser } from "../people/personLookup";
 import { renameMember } from "../people/renaming";
 import { momentText } from "../../text/time";
-import { warningNote, wordsOf } from "./commandParts";
+import { roomNamed, warningNote, wordsOf } from "./commandParts";
 import {
+  findRoom,
+  isConversation,
   isDirect,
   isGroup,
   isPrivate,
@@ -14,13 +16,44 @@ import {
   type ComposerNote,
   type MemberAction,
   type Room,
+  type State,
 } from "../model/state";
 import { setOverlay } from "../panels/ui";
 import type { UpdateContext } from "../model/updateContext";
+import { unarchiveRoom } from "../rooms/roomStates";
 
 export function createRoom(context: UpdateContext, _room: Room, argument: string): null {
   const [name = "", ...people] = wordsOf(argument);
   setOverlay(context, { kind: "create_room", name, people });
+  return null;
+}
+
+/** Runs `/room`. It means the current room, unless another one follows the action. */
+export function changeRoom(context: UpdateContext, current: Room, argument: string): ComposerNote | null {
+  const [action, ...words] = wordsOf(argument);
+  const namesRoom =
+    action === "rename" ? words.length > 1 && isRoom(context.state, words[0]) : words.length > 0;
+  const room = namesRoom ? roomNamed(words.shift() ?? "") : current.name;
+  if (action === "archived") setOverlay(context, { kind: "archived_rooms" });
+  else if (!namesRoom && isConversation(current)) return warningNote("This is a conversation, not a room.");
+  else if (action === "rename") setOverlay(context, { kind: "rename_room", room, name: words.join(" ") });
+  else if (action === "archive") setOverlay(context, { kind: "archive_room", room });
+  else if (action === "unarchive") unarchiveRoom(context, room);
+  else return warningNote("/room rename NEW, /room archive, /room unarchive or /room archived");
+  return null;
+}
+
+function isRoom(state: State, word = ""): boolean {
+  const isKnown = findRoom(state, word) ?? state.otherRooms.find(({ name }) => name === word);
+  return /^[#&]/.test(word) || (isKnown !== undefined && !isDirect(word) && !state.directory.byName(word));
+}
+
+export function changeExternal(context: UpdateContext, room: Room, argument: string): ComposerNote | null {
+  if (!isAdministrator(context.state.rank))
+    return warningNote("Only administrators decide about external members.");
+  const words = wordsOf(argument);
+  if (/ (add|remove)$/.test(argument)) words.push(room.name);
+  setOverlay(context, { kind: "external", words, back: { kind: "none" } });
   return null;
 }
 
@@ -34,6 +67,8 @@ export function addPeople(context: UpdateContext, room: Room, argument: string):
 }
 
 export function expel(context: UpdateContext, room: Room, argument: string): ComposerNote | null {
+  if (!isPrivate(room.name) && context.state.directory.byName(argument.replace(/^@/, ""))?.external)
+    return changeExternal(context, room, `${argument} remove`);
   const problem = memberProblem(context, room);
   if (problem !== null) return warningNote(problem);
   if (argument === "") return warningNote("Whom? /expel NAME");
@@ -122,10 +157,13 @@ function mutePerson(context: UpdateContext, room: Room, typed: string, minutes: 
   return null;
 }
 
-export function renamePerson(context: UpdateContext, _room: Room, argument: string): ComposerNote | null {
+export function renamePerson(context: UpdateContext, room: Room, argument: string): ComposerNote | null {
+  if (isRoom(context.state, wordsOf(argument)[0])) return changeRoom(context, room, `rename ${argument}`);
   const [oldName, name, former, ...rest] = wordsOf(argument).map((word) => word.replace(/^@/, ""));
   if (!oldName || !name || rest.length > 0)
-    return warningNote("Who gets which name? /rename NAME NEWNAME keep|free");
+    return warningNote(
+      "Who gets which name? /rename NAME NEWNAME keep|free. For this room: /room rename NEW",
+    );
   if (former !== "keep" && former !== "free")
     return warningNote(
       `Does the name ${oldName} stay theirs? Add keep: for 90 days it still reaches them and signs in. Or add free: anybody can take it.`,

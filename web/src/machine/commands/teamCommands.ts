@@ -84,8 +84,11 @@ function sendFirst(context: UpdateContext, name: string, text: string, nonce: st
 
 /** Brings people into the room. Without names, opens the dialog that invites somebody new to the chat. */
 export function invite(context: UpdateContext, room: Room, argument: string): ComposerNote | null {
-  if (argument !== "") return add(context, room, argument);
-  setOverlay(context, { kind: "invite" });
+  const words = wordsOf(argument);
+  const at = words.findIndex((word) => /^(--)?external$/.test(word));
+  if (at === 0 && !isConversation(room)) words.unshift(room.name);
+  if (at < 0 && argument !== "") return add(context, room, argument);
+  setOverlay(context, at < 0 ? { kind: "invite" } : { kind: "invite", words });
   return null;
 }
 

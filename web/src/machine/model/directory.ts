@@ -31,6 +31,10 @@ export class Directory implements Iterable<Person> {
     return person !== undefined && !person.guest;
   }
 
+  isExternal(uid: string | null | undefined): boolean {
+    return this.people.get(uid ?? "")?.external === true;
+  }
+
   isApp(uid: string): boolean {
     return this.apps.has(uid);
   }

@@ -13,6 +13,7 @@ import type { Connection, PendingRequest } from "./connection";
 import { Directory } from "./directory";
 import type { OutboxEntry } from "./outboxEntry";
 import { isGroup, mentionCount, newRoom, signedName, titleOf, type Room } from "./room";
+import { initialRoomStates, type RoomStates } from "./roomStates";
 
 export type { NotifySetting } from "./alertState";
 export type * from "./connection";
@@ -97,6 +98,8 @@ export type Overlay =
   | { kind: "groups" }
   /** Asks when to remind the user of a message. */
   | { kind: "remind"; id: string }
+  /** Asks where to forward a message. `to` is what the user has typed already. */
+  | { kind: "forward"; id: string; to: string }
   | { kind: "settings" }
   | { kind: "notifications" }
   /** Lists the slash commands. */
@@ -162,8 +165,13 @@ export type Overlay =
   | { kind: "device" }
   /** Sets up the team: its name, its rooms and its invitation. */
   | { kind: "team" }
-  /** Shows a link that invites somebody. */
-  | { kind: "invite" }
+  /** Shows a link that invites somebody. With the `words` of a command, it is for an external member. */
+  | { kind: "invite"; words?: string[] }
+  /** Lists the external members, or changes the one whom the `words` of a command name. */
+  | { kind: "external"; words: string[]; back: Overlay }
+  | { kind: "rename_room"; room: string; name: string }
+  | { kind: "archive_room"; room: string }
+  | { kind: "archived_rooms" }
   /** Lists the sign-in codes and invitations that are still valid. */
   | { kind: "codes" }
   /**
@@ -288,6 +296,7 @@ export interface State {
   connection: Connection;
   limits: Limits;
   rooms: Room[];
+  roomStates: RoomStates;
   current: string;
   /** Whether the current room is only the default, because neither the address nor an earlier visit has named one. */
   isRoomUnchosen: boolean;
@@ -429,6 +438,7 @@ export function initialState(): State {
     },
     limits: DEFAULT_LIMITS,
     rooms: [],
+    roomStates: initialRoomStates(),
     current: "",
     isRoomUnchosen: false,
     calls: initialCalls(),
@@ -510,6 +520,11 @@ export function isWatched({ visible, focused, attended }: State): boolean {
 /** Returns the present time by the node's clock, in microseconds. */
 export function nodeTime({ updatedAt, connection }: State): number {
   return (updatedAt - connection.clockAhead) * 1000;
+}
+
+/** Returns whether the user sees only the rooms to which they were added. */
+export function isExternal({ directory, me }: State): boolean {
+  return directory.isExternal(me?.uid);
 }
 
 export function presenceText(state: State, person?: Person): Person["presence"] | "do not disturb" {

@@ -4,6 +4,7 @@
  */
 import type { PersonInfo, Rank } from "../../protocol/generated";
 import {
+  isConversation,
   isDirect,
   isPrivate,
   DEFAULT_ROOM,
@@ -65,4 +66,9 @@ export function keepsOrder(state: State, room: Room): boolean {
 /** Returns whether the user may make a public room private. The lobby stays public, because everybody starts there. */
 export function canClose({ rank }: State, { name }: Room): boolean {
   return isAdministrator(rank) && !isPrivate(name) && !isDirect(name) && name !== DEFAULT_ROOM;
+}
+
+/** Returns whether the user may rename and archive a room. */
+export function decidesAbout(state: State, room: Room): boolean {
+  return keepsOrder(state, room) && !isConversation(room) && room.name !== DEFAULT_ROOM;
 }

@@ -4,9 +4,19 @@ import { saveDraft } from "../messages/drafts";
 import { isIgnored } from "../attention/ignoring";
 import { saveList } from "../attention/mentions";
 import { saveEntry } from "../messages/outbox";
-import { closeRoom, joinRoom, onRoom } from "./rooms";
+import { showFirstOwnRoom, closeRoom, joinRoom, onRoom } from "./rooms";
 import { findMessage } from "../model/mergeMessages";
-import { findOrAddRoom, findRoom, isDirect, isPrivate, recount, signedName, type Room } from "../model/state";
+import {
+  DEFAULT_ROOM,
+  isExternal,
+  findOrAddRoom,
+  findRoom,
+  isDirect,
+  isPrivate,
+  recount,
+  signedName,
+  type Room,
+} from "../model/state";
 import { dropRequests, type UpdateContext } from "../model/updateContext";
 import { saveRooms } from "../model/savedRooms";
 import { forgetCallsIn } from "../model/calls";
@@ -49,17 +59,40 @@ export function followLeave(context: UpdateContext, name: string): void {
 
 export function onExpelled(context: UpdateContext, { room: name, now }: Frame<"expelled">): void {
   if (now === undefined) {
-    const isOpen = !isPrivate(name);
+    // Only an external member can lose the lobby.
+    const isClosed = !isPrivate(name) && name !== DEFAULT_ROOM && !isExternal(context.state);
     return loseRoom(
       context,
       name,
-      isOpen ? `#${name} is private now, and you are not in it.` : `You are not in ${name} any more.`,
+      isClosed
+        ? `#${name} is private now, and you are not in it.`
+        : `You are not in ${signedName(name)} any more.`,
     );
   }
-  renameRoom(context, name, now);
-  context.showToast(`${signedName(name)} is ${isPrivate(name) ? "now" : "private now, and"} called ${now}.`);
-  const room = findRoom(context.state, now);
+  // The page may have moved to the new name already.
+  if (findRoom(context.state, name)) followRoom(context, name, now);
+}
+
+/** Moves to a room's new name, and says so. */
+export function followRoom(context: UpdateContext, from: string, to: string): void {
+  renameRoom(context, from, to);
+  context.showToast(
+    isPrivate(from) === isPrivate(to)
+      ? `${signedName(from)} is called ${signedName(to)} now.`
+      : `#${from} is private now, and called ${to}.`,
+  );
+  const room = findRoom(context.state, to);
   if (room) joinRoom(context, room);
+}
+
+/** Handles the refusal of a `join`. The page asks for the lobby by itself, so an external member hears nothing of that. */
+export function onNoSuchRoom(context: UpdateContext, name: string): void {
+  const { state } = context;
+  const wasShown = name === state.current;
+  const isUnasked = name === DEFAULT_ROOM && !(wasShown && isExternal(state));
+  loseRoom(context, name, isUnasked ? "" : `You are not in ${signedName(name)}.`);
+  state.roomStates.needsFirst ||= wasShown && !isPrivate(name);
+  showFirstOwnRoom(context);
 }
 
 /**
@@ -73,7 +106,8 @@ export function loseRoom(context: UpdateContext, name: string, why: string): voi
   const draftKeys = [name, ...[...state.drafts.keys()].filter((key) => key.startsWith(`${name} `))];
   texts.push(...draftKeys.map((key) => state.drafts.get(key) ?? ""), editedText(findRoom(state, name)));
   const kept = texts.filter((text) => text.trim() !== "").map((text) => `${name} ${text}`);
-  context.showToast(kept.length > 0 ? `${why} What you had not sent there is kept.` : why, "warn");
+  if (why !== "")
+    context.showToast(kept.length > 0 ? `${why} What you had not sent there is kept.` : why, "warn");
   // The set removes duplicates, because another tab may have saved the same texts already.
   if (kept.length > 0) saveList(context, "unsent", [...new Set([...state.lists.unsent, ...kept])]);
   state.outbox = state.outbox.filter((entry) => entry.room !== name);
@@ -133,13 +167,9 @@ export function renameRoom(context: UpdateContext, from: string, to: string): bo
     entry.sentAt = null;
     saveEntry(context, entry);
   }
-  for (const [key, draft] of Array.from(state.drafts)) {
-    if (draft === "" || key.split(" ")[0] !== from) continue;
-    saveDraft(context, to + key.slice(from.length), draft);
-    saveDraft(context, key, "");
-  }
+  moveDrafts(context, from, to);
   const kept = findRoom(state, to);
-  if (kept?.draft.text === "") kept.draft.text = state.drafts.get(to) ?? "";
+  if (kept?.draft.editing === null) kept.draft.text = state.drafts.get(to) || kept.draft.text;
   // The node names the room's level by the new name now.
   if (state.alerts.stored.levels?.[from]) context.request({ type: "notify" }, { kind: "other" });
   for (const list of ["muted", "favourites"] as const)
@@ -150,4 +180,17 @@ export function renameRoom(context: UpdateContext, from: string, to: string): bo
     );
   saveRooms(context);
   return stays;
+}
+
+/** Moves the drafts of a room and its threads to a new name, behind any that are there. */
+export function moveDrafts(context: UpdateContext, from: string, to: string): void {
+  const { drafts } = context.state;
+  for (const [key, draft] of Array.from(drafts)) {
+    if (draft === "" || key.split(" ")[0] !== from) continue;
+    const moved = to + key.slice(from.length);
+    const there = drafts.get(moved) ?? "";
+    // Another tab may have moved this draft already.
+    saveDraft(context, moved, draft.startsWith(there) ? draft : `${there}\n${draft}`);
+    saveDraft(context, key, "");
+  }
 }

@@ -15,6 +15,7 @@ import { requestPeople } from "../people/presence";
 import { Roster } from "../model/roster";
 import { canBeUnread, sendReadMarker } from "../attention/unread";
 import {
+  isExternal,
   closePanel,
   currentRoom,
   isConversation,
@@ -33,6 +34,7 @@ import { dropRequests, type UpdateContext } from "../model/updateContext";
 import { covers, isEmpty } from "../model/versionVector";
 import { refreshRooms, relistRooms } from "../model/roomListAge";
 import { saveRooms, saveJoined } from "../model/savedRooms";
+import { explainedName, isArchived, noteInUse, presentName } from "../model/roomStates";
 
 /** How many of a member's most recent direct conversations the page opens after a sign-in in a new browser. */
 const RESTORED_CONVERSATIONS = 20;
@@ -40,7 +42,7 @@ const RESTORED_CONVERSATIONS = 20;
 /** Joins the current room at the start of a session. The node answers in order, so this request comes first. */
 export function joinCurrentRoom(context: UpdateContext): void {
   const state = context.state;
-  if (!state.rooms.some((room) => room.joined && !isDirect(room.name)))
+  if (!state.rooms.some((room) => room.joined && !isDirect(room.name)) && !isExternal(state))
     findOrAddRoom(state, DEFAULT_ROOM).joined = true;
   if (!findRoom(state, state.current))
     state.current = state.rooms.find((room) => room.joined)?.name ?? DEFAULT_ROOM;
@@ -50,6 +52,14 @@ export function joinCurrentRoom(context: UpdateContext): void {
   if (current && (current.phase !== "open" || (current.following && !hasWritten)))
     current.opensAtUnread = true;
   if (current) joinRoom(context, current);
+}
+
+/** Shows an external member one of their rooms in place of the lobby, as soon as the page knows one. */
+export function showFirstOwnRoom(context: UpdateContext): void {
+  const { state } = context;
+  if (!state.roomStates.needsFirst) return;
+  const first = sortedRooms(state).find((room) => room.joined && !isConversation(room));
+  if (first) openRoom(context, first.name);
 }
 
 export function joinOtherRooms(context: UpdateContext): void {
@@ -168,13 +178,13 @@ function countLoaded(state: State, room: Room, messages: WireMessage[]): void {
 export function openRoom(context: UpdateContext, name: string): void {
   const state = context.state;
   const trimmed = name.trim().replace(/^#/, "");
-  const normalizedName = isDirect(trimmed) ? trimmed : trimmed.toLowerCase();
+  const normalizedName = isDirect(trimmed) ? trimmed : presentName(state, trimmed.toLowerCase());
   if (/^[@&]?$/.test(normalizedName) || (normalizedName === `@${state.me?.name}` && !state.calls.isSupported))
     return;
   state.drawer = "none";
   const isKnown =
     findRoom(state, normalizedName) ?? state.otherRooms.find(({ name }) => name === normalizedName);
-  if (isPrivate(normalizedName) && !isKnown) {
+  if (isPrivate(normalizedName) && !isKnown && !explainedName(state, normalizedName) && !isExternal(state)) {
     state.overlay = { kind: "create_room", name: normalizedName, people: [] };
     return;
   }
@@ -207,6 +217,7 @@ export function enterRoom(context: UpdateContext, room: Room): void {
   if (!room.joined && isPrivate(room.name)) recount(state, room.name);
   if (!room.joined) room.asksMembership = true;
   state.isRoomUnchosen = false;
+  state.roomStates.needsFirst = false;
   state.current = room.name;
   state.drawer = "none";
   if (state.connection.phase === "up") {
@@ -224,7 +235,9 @@ export function enterRoom(context: UpdateContext, room: Room): void {
 export function sortedRooms(state: State): Room[] {
   const keyOf = (room: Room) =>
     `${Number(!state.lists.favourites.includes(room.name))}${Number(isConversation(room))}${titleOf(room).replace(/^&/, "").toLowerCase()}`;
-  const keyed = state.rooms.map((room) => ({ room, key: keyOf(room) }));
+  const isListed = ({ name }: Room) =>
+    !isArchived(state, name) || name === state.current || state.outbox.some(({ room }) => room === name);
+  const keyed = state.rooms.filter(isListed).map((room) => ({ room, key: keyOf(room) }));
   return keyed.sort((a, b) => (a.key < b.key ? -1 : 1)).map(({ room }) => room);
 }
 
@@ -329,7 +342,8 @@ export function onRooms(context: UpdateContext, entries: RoomInfo[]): void {
   state.hasRoomList = true;
   state.formerConversations = entries.filter((entry) => entry.user);
   const listed = new Set([...state.rooms.map((room) => room.name), ...state.groups]);
+  noteInUse(state, (name) => !listed.has(name) && entries.some(({ room }) => room === name));
   state.otherRooms = entries
-    .filter((entry) => !isDirect(entry.room) && !listed.has(entry.room))
+    .filter((entry) => !isDirect(entry.room) && !listed.has(presentName(state, entry.room)))
     .map((entry) => ({ name: entry.room, topic: entry.topic, total: entry.total }));
 }

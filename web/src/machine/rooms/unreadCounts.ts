@@ -17,7 +17,8 @@ import { inCurrentRoom, type UpdateContext } from "../model/updateContext";
 import { covers, isEmpty } from "../model/versionVector";
 import { moveConversation } from "./renames";
 import { followLeave } from "./roomNotices";
-import { joinInTurn, removeRoom } from "./rooms";
+import { showFirstOwnRoom, joinInTurn, removeRoom } from "./rooms";
+import { noteInUse, presentName } from "../model/roomStates";
 
 /** A request for counts, over all its pages. */
 interface CountRequest {
@@ -83,7 +84,11 @@ function onPage(context: UpdateContext, request: CountRequest, page: Frame<"unre
   const { state } = context;
   const entries = [
     ...request.entries,
-    ...page.rooms.map((entry): [RoomUnread, Vector] => [entry, page.since]),
+    // The node may have counted before the page moved to a room's present name.
+    ...page.rooms.map((entry): [RoomUnread, Vector] => [
+      { ...entry, room: findRoom(state, entry.room) ? entry.room : presentName(state, entry.room) },
+      page.since,
+    ]),
   ];
   if (page.next !== undefined) return requestPage(context, { ...request, entries }, page.next);
   if (state.counts.source === "list") {
@@ -103,6 +108,7 @@ function onPage(context: UpdateContext, request: CountRequest, page: Frame<"unre
     checkUnlisted(context, new Set(rooms.map(({ room }) => room)), page.since);
   }
   for (const [entry, since] of entries) applyEntry(context, entry, since, request.id);
+  showFirstOwnRoom(context);
 }
 
 /** Moves a direct conversation whose partner has taken another name. */
@@ -119,6 +125,7 @@ function followPartner(context: UpdateContext, scope: string, entry: RoomUnread)
 /** Opens the rooms of which the user is a member, and closes those that the user has left on another device. */
 function followMemberships(context: UpdateContext, entries: RoomUnread[]): void {
   const { state } = context;
+  noteInUse(state, (name) => entries.some(({ room }) => room === name));
   const own = entries.filter(({ room, membership }) => membership === "member" && !isDirect(room));
   const missing = own.map(({ room }) => findOrAddRoom(state, room)).filter((room) => !room.joined);
   joinInTurn(context, missing);

@@ -277,6 +277,7 @@ export function resetUser(state: State): void {
     formerUid: null,
     rooms: [],
     current: "",
+    roomStates: initial.roomStates,
     counts: initial.counts,
     calls: initial.calls,
     isRoomUnchosen: true,

@@ -18,7 +18,8 @@ import type { Room } from "../model/room";
 import { ALL_ROOMS, recount, findRoom, findOrAddRoom, newSignInForm, type OutboxEntry } from "../model/state";
 import { TAB_CHECK_EVERY_MS, DRAFT_SYNC_PAUSE_MS, OUTBOX_ADOPT_AFTER_MS } from "../../protocol/limits";
 import type { UpdateContext } from "../model/updateContext";
-import { saveJoined } from "../model/savedRooms";
+import { namesToSave, saveJoined } from "../model/savedRooms";
+import { isArchived, presentName } from "../model/roomStates";
 
 /** How many of a room's newest messages `isRecentlyShown` searches for a message that another tab has sent. */
 const RECENT_MESSAGES = 200;
@@ -89,12 +90,14 @@ function onSignedOut(context: UpdateContext): void {
   resetUser(context.state);
 }
 
-function onRoomsChanged(context: UpdateContext, names: string[]): void {
+function onRoomsChanged(context: UpdateContext, saved: string[]): void {
   const { state } = context;
   if (state.me === null) return;
+  // A tab without a connection does not know that a room was renamed or archived.
+  const names = saved.map((name) => presentName(state, name));
   const added: Room[] = [];
   for (const name of names) {
-    if (findRoom(state, name)?.joined) continue;
+    if (findRoom(state, name)?.joined || isArchived(state, name)) continue;
     const room = findOrAddRoom(state, name);
     room.joined = true;
     state.otherRooms = state.otherRooms.filter((other) => other.name !== name);
@@ -103,7 +106,7 @@ function onRoomsChanged(context: UpdateContext, names: string[]): void {
   if (state.connection.phase === "up") joinInTurn(context, added);
   // If two tabs join different rooms at the same moment, each saves a list without the other's room. So this tab saves
   // a list with both.
-  if (state.rooms.some((room) => room.joined && !names.includes(room.name))) saveJoined(context);
+  if (namesToSave(state).some((name) => !names.includes(name))) saveJoined(context);
 }
 
 /** Copies another tab's draft into this tab, unless the user is typing in this tab. */

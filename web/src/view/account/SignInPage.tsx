@@ -8,11 +8,13 @@ import { useChat } from "../context";
 import { Logo } from "../parts/icons";
 import { loadTeamName } from "../../browser/teamName";
 import { CodeQuestionStep, typedCode } from "./CodeField";
-import { CodeForm } from "./CodeForm";
+import { lazyView } from "../lazyView";
 import { SignOnSection } from "../signOn/SignOnSection";
 import { PasswordField } from "./PasswordField";
 import { NameProposal } from "./NameProposal";
 import { ThemeButton } from "./ThemeButton";
+
+const CodeForm = lazyView(() => import("./CodeForm").then((part) => part.CodeForm));
 
 export function SignInPage(): JSX.Element {
   const { state, run } = useChat();

@@ -15,7 +15,7 @@ import { PersonMenu } from "../people/PersonMenu";
 const SHOWN_MAX = 100;
 
 export function PeopleDialog(props: { filter: string }): JSX.Element {
-  const { run } = useChat();
+  const { state, run } = useChat();
   const { request, problem } = useRequests();
   const [people, setPeople] = createSignal<PersonInfo[]>([]);
   const [filter, setFilter] = createSignal(props.filter);
@@ -23,7 +23,9 @@ export function PeopleDialog(props: { filter: string }): JSX.Element {
   onMount(load);
   const found = createMemo(() =>
     people().filter((person) =>
-      foldText(`${person.name} ${describeRank(person)}`).includes(foldText(filter().trim())),
+      foldText(
+        `${person.name} ${describeRank(person)} ${state.directory.isExternal(person.uid) ? "external" : ""}`,
+      ).includes(foldText(filter().trim())),
     ),
   );
   // `seen` is the time at which a person was last online. The user of this page is online now, so the greatest `seen`
@@ -64,9 +66,19 @@ export function PeopleDialog(props: { filter: string }): JSX.Element {
           )}
         </For>
       </ul>
-      <p role="status" class="pt-2 text-[13px] text-muted">
-        <Show when={people().length > 0}>{describeCount(found().length)}</Show>
-      </p>
+      <div class="flex items-center gap-2 pt-2 text-[13px]">
+        <p role="status" class="flex-1 text-muted">
+          <Show when={people().length > 0}>{describeCount(found().length)}</Show>
+        </p>
+        <button
+          class="text-button flex-none"
+          onClick={() =>
+            run(setOverlay, { kind: "external", words: [], back: { kind: "people", filter: filter() } })
+          }
+        >
+          External members
+        </button>
+      </div>
     </AccountDialog>
   );
 }

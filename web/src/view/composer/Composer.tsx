@@ -25,6 +25,8 @@ import { DraftFiles } from "../files/DraftFiles";
 import { ComposerBars } from "./ComposerBars";
 import { TypingIndicator } from "./TypingIndicator";
 import { Completion } from "./Completion";
+import { isArchived } from "../../machine/model/roomStates";
+import { ArchivedBar, ExternalReadersBar } from "./roomBars";
 
 /** The length counter shows a warning once the text reaches this fraction of the limit. */
 const WARN_FROM = 0.9;
@@ -54,6 +56,15 @@ function isSendKey(event: KeyboardEvent, text: string): boolean {
 }
 
 export function Composer(props: { room: Room }): JSX.Element {
+  const { state } = useChat();
+  return (
+    <Show when={!isArchived(state, props.room.name)} fallback={<ArchivedBar room={props.room} />}>
+      <ComposerField room={props.room} />
+    </Show>
+  );
+}
+
+function ComposerField(props: { room: Room }): JSX.Element {
   const chat = useChat();
   const { state, run } = chat;
   let area!: HTMLTextAreaElement;
@@ -173,6 +184,7 @@ export function Composer(props: { room: Room }): JSX.Element {
           />
         )}
       </Show>
+      <ExternalReadersBar />
       <ComposerBars room={props.room} />
       <DraftFiles room={props.room} />
       <form

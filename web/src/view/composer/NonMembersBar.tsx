@@ -6,7 +6,7 @@ import { createMemo, Show, type JSX } from "solid-js";
 import { messageTextOf } from "../../machine/messages/composer";
 import { mentionedNonMembers } from "../../machine/people/mentionedNonMembers";
 import { isManager } from "../../machine/people/personActions";
-import { currentRoom, isGroup, isPrivate, type Room } from "../../machine/model/state";
+import { isExternal, currentRoom, isGroup, isPrivate, type Room } from "../../machine/model/state";
 import { setOverlay } from "../../machine/panels/ui";
 import { useChat } from "../context";
 import { joinNames } from "../parts/noticeText";
@@ -34,9 +34,11 @@ export function NonMembersBar(props: { room: Room }): JSX.Element {
         <p role="status" class="remote min-w-0">
           {joinNames(names())} {names().length > 1 ? "are" : "is"} not in this{" "}
           {isGroup(room()) ? "conversation" : "room"}
-          {isOpen() ? ", but will see your mention." : " and cannot read this."}
+          {isOpen() && !people().some(({ uid }) => state.directory.isExternal(uid))
+            ? ", but will see your mention."
+            : " and cannot read this."}
         </p>
-        <Show when={isOpen() || isManager(state, room())}>
+        <Show when={(isOpen() || isManager(state, room())) && !isExternal(state)}>
           <button
             type="button"
             class="remote rounded px-1 text-left font-semibold text-accent underline pointer-coarse:min-h-11"

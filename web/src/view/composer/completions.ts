@@ -101,7 +101,8 @@ function completePeople(state: State, room: Room, query: string): CompletionOpti
   const found = new Map<string, CompletionOption>();
   const add = (name: string, uid: string, note: string) => {
     if (uid === state.me?.uid || state.directory.isApp(uid) || found.has(name.toLowerCase())) return;
-    const description = [state.directory.byUid(uid)?.full_name, note].filter(Boolean).join(" · ");
+    const person = state.directory.byUid(uid);
+    const description = [person?.external && "external", person?.full_name, note].filter(Boolean).join(" · ");
     found.set(name.toLowerCase(), { text: `@${name}`, name, description, uid, symbol: "" });
   };
   const here = new Set<string>();

@@ -1,7 +1,7 @@
 /**
  * Renders the Markdown tree as elements. No text is ever parsed as HTML, and the parser has already checked the URLs.
  */
-import { onMount, type JSX } from "solid-js";
+import { createEffect, on, type JSX } from "solid-js";
 import { openRoom } from "../../machine/rooms/rooms";
 import { currentRoom, findRoom, ownNames } from "../../machine/model/state";
 import { lookForRoom } from "../../machine/rooms/unknownRooms";
@@ -15,6 +15,7 @@ import { CodeBlock } from "./CodeBlock";
 import { useChat } from "../context";
 import { ownGroups } from "../../machine/attention/mentions";
 import { callsSomebody } from "../../machine/people/calledNames";
+import { explainedName } from "../../machine/model/roomStates";
 
 /** A block with more lines than this is folded. */
 const UNFOLDED_LINES_MAX = 15;
@@ -271,15 +272,20 @@ function Mention(props: { run: string }): JSX.Element {
   );
 }
 
-/** Renders the name of a room as a link if the room is in the page's list of rooms, otherwise as text. */
+/** Renders the name of a room as a link if the page knows such a room, otherwise as text. */
 function RoomName(props: { text: string; name: string }): JSX.Element {
   const { state, run } = useChat();
   const name = props.name.toLowerCase();
   const known = () =>
-    findRoom(state, name) !== undefined || state.otherRooms.some((other) => other.name === name);
-  onMount(() => {
-    if (!known()) run(lookForRoom, name);
-  });
+    findRoom(state, name) !== undefined ||
+    state.otherRooms.some((other) => other.name === name) ||
+    Boolean(explainedName(state, name));
+  createEffect(
+    on(
+      () => state.hasRoomList,
+      (hasList) => hasList && !known() && run(lookForRoom, name),
+    ),
+  );
   return (
     <>
       {known() ? (

@@ -16,6 +16,7 @@ import { openThread } from "../../machine/threads/threads";
 import { dialogItem, MoreMenu, type MenuItem } from "../parts/MoreMenu";
 import { saveMessage } from "../../machine/messages/saving";
 import { requestWithToast } from "../../machine/people/accountRequests";
+import { isArchived } from "../../machine/model/roomStates";
 
 /**
  * The reactions that have their own buttons. Narrow screens show only the first of these buttons. The emoji picker
@@ -36,6 +37,7 @@ export function MessageActions(props: { message: Message; own: boolean; inThread
   const isAuthor = () => props.message.status !== "sent" || isSentBy(props.message, state.me);
   const canDelete = () => isAuthor() || (room !== undefined && keepsOrder(state, room));
   const [isConfirming, setConfirming] = createSignal(false);
+  const canWrite = () => !isArchived(state, state.current);
   const id = () => props.message.id;
   const author = () => ({ name: props.message.from, uid: props.message.uid });
   // With folded replies, a reply from the room's composer would vanish at once.
@@ -69,30 +71,32 @@ export function MessageActions(props: { message: Message; own: boolean; inThread
           />
         }
       >
-        <For each={QUICK_REACTIONS}>
-          {([emoji, name], index) => (
-            <button
-              class={`tool emoji text-base ${index() === 0 ? "max-[23rem]:hidden" : props.inThread ? "hidden" : "max-sm:hidden"}`}
-              aria-label={`React with ${name}`}
-              title={`React with ${name}`}
-              onClick={() => run(toggleReaction, id(), emoji, newNonce())}
-            >
-              {emoji}
-            </button>
-          )}
-        </For>
-        <button
-          class="tool"
-          aria-label="More reactions"
-          aria-haspopup="dialog"
-          title="More reactions"
-          onClick={() => run(setOverlay, { kind: "emoji", message: id() })}
-        >
-          <Smile class="size-4.5" />
-        </button>
-        <button class="tool" aria-label="Reply" title="Reply" onClick={reply}>
-          <Reply class="size-4.5" />
-        </button>
+        <Show when={canWrite()}>
+          <For each={QUICK_REACTIONS}>
+            {([emoji, name], index) => (
+              <button
+                class={`tool emoji text-base ${index() === 0 ? "max-[23rem]:hidden" : props.inThread ? "hidden" : "max-sm:hidden"}`}
+                aria-label={`React with ${name}`}
+                title={`React with ${name}`}
+                onClick={() => run(toggleReaction, id(), emoji, newNonce())}
+              >
+                {emoji}
+              </button>
+            )}
+          </For>
+          <button
+            class="tool"
+            aria-label="More reactions"
+            aria-haspopup="dialog"
+            title="More reactions"
+            onClick={() => run(setOverlay, { kind: "emoji", message: id() })}
+          >
+            <Smile class="size-4.5" />
+          </button>
+          <button class="tool" aria-label="Reply" title="Reply" onClick={reply}>
+            <Reply class="size-4.5" />
+          </button>
+        </Show>
         <Show when={!props.inThread && state.counts.source === "node"}>
           <button
             class="tool"
@@ -108,7 +112,7 @@ export function MessageActions(props: { message: Message; own: boolean; inThread
             <Person class="size-4.5" />
           </PersonMenu>
         </Show>
-        <Show when={isAuthor()}>
+        <Show when={isAuthor() && canWrite()}>
           <button
             class="tool"
             aria-label="Edit"
@@ -118,7 +122,7 @@ export function MessageActions(props: { message: Message; own: boolean; inThread
             <Pencil class="size-4.5" />
           </button>
         </Show>
-        <Show when={canDelete()}>
+        <Show when={canDelete() && canWrite()}>
           <button class="tool" aria-label="Delete" title="Delete" onClick={() => setConfirming(true)}>
             <Bin class="size-4.5" />
           </button>
@@ -131,19 +135,22 @@ export function MessageActions(props: { message: Message; own: boolean; inThread
 
 function menuItems(state: State, message: Message): MenuItem[] {
   const isPinned = pinnedBy(message).length > 0;
+  const pinItem: MenuItem = {
+    label: isPinned ? "Unpin" : "Pin",
+    run: (context) => setPinned(context, message, !isPinned, newNonce()),
+  };
   return [
     { label: "Copy text", run: (context) => requestCopy(context, message.text) },
     { label: "Copy link", run: (context) => context.addEffect({ type: "copy_link", id: message.id }) },
-    {
-      label: isPinned ? "Unpin" : "Pin",
-      run: (context) => setPinned(context, message, !isPinned, newNonce()),
-    },
+    dialogItem("Forward…", { kind: "forward", id: message.id, to: "" }),
+    ...(isArchived(state, state.current) ? [] : [pinItem]),
     { label: "Mark as unread", run: (context) => markAsUnread(context, message.id) },
     ...(state.calls.isSupported ? laterItems(state, message) : []),
   ];
 }
 
-function laterItems({ calls, me }: State, message: Message): MenuItem[] {
+function laterItems(state: State, message: Message): MenuItem[] {
+  const { calls, me, current } = state;
   const { id } = message;
   const urgentItem: MenuItem = {
     label: "Make urgent",
@@ -152,7 +159,9 @@ function laterItems({ calls, me }: State, message: Message): MenuItem[] {
   return [
     { label: "Save for later", run: (context) => saveMessage(context, id) },
     dialogItem("Remind me…", { kind: "remind", id }),
-    ...(isSentBy(message, me) && !calls.urgent.some((one) => one.id === id) ? [urgentItem] : []),
+    ...(isSentBy(message, me) && !isArchived(state, current) && !calls.urgent.some((one) => one.id === id)
+      ? [urgentItem]
+      : []),
   ];
 }
 

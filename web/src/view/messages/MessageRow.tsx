@@ -119,6 +119,7 @@ function MessageHeader(props: { message: Message; active: boolean; answersAbove:
           {sanitizeLine(message().from)}
         </span>
         {state.directory.isApp(message().uid) && <span class="app-mark">app</span>}
+        {profile()?.external && <span class="app-mark">external</span>}
         {profile()?.full_name && (
           <span
             class="remote min-w-0 shrink-[4] truncate text-[13px] text-muted"

@@ -9,6 +9,7 @@ import { useChat } from "../context";
 import { Pin, Smile } from "../parts/icons";
 import { joinNames } from "../parts/noticeText";
 import { PIN, pinnedBy } from "../../machine/threads/pins";
+import { isArchived } from "../../machine/model/roomStates";
 
 /** Maximum number of names to list in a reaction's tooltip. */
 const REACTORS_NAMED_MAX = 12;
@@ -32,6 +33,7 @@ export function Reactions(props: { message: Message }): JSX.Element {
             {([emoji, names]) => (
               <button
                 class={`flex min-h-6.5 items-center gap-1 rounded-full border px-2 py-px text-[13px] pointer-coarse:min-h-9 ${mine(names) ? "border-accent bg-accent-soft text-accent" : "border-line bg-shade hover:bg-hover"}`}
+                disabled={isArchived(state, state.current)}
                 aria-pressed={mine(names)}
                 aria-label={`${sanitizeLine(emoji)} ${names.length}: ${reactorNames(names, state.me?.name)}`}
                 title={reactorNames(names, state.me?.name)}
@@ -44,6 +46,7 @@ export function Reactions(props: { message: Message }): JSX.Element {
           </For>
           <button
             class="flex min-h-6.5 items-center rounded-full border border-line bg-shade px-2 text-muted hover:bg-hover hover:text-ink pointer-coarse:min-h-9"
+            hidden={isArchived(state, state.current)}
             aria-label="Add a reaction"
             title="Add a reaction"
             onClick={() => run(setOverlay, { kind: "emoji", message: props.message.id })}

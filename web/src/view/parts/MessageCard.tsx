@@ -13,6 +13,7 @@ import { formatMoment } from "./displayTime";
 import { toOneLine } from "../../text/oneLine";
 import type { Inline } from "../../text/inlineMarkdown";
 import { parseMarkdown, type Block } from "../../text/markdown";
+import { ExternalMark } from "../people/ExternalMark";
 
 /** A link cannot stand inside the button, so the first few follow it. */
 const LINKS_MAX = 3;
@@ -42,6 +43,7 @@ export function MessageCard(props: {
               {sanitizeLine(props.message.from)}
             </span>
             {state.directory.isApp(props.message.uid) && <span class="app-mark">app</span>}
+            <ExternalMark uid={props.message.uid} />
             {props.showsRoom && (
               <span class="remote min-w-0 truncate text-muted">
                 {props.message.reply_to?.startsWith(`${state.me?.uid}.`) ? "replied in" : "in"}{" "}

@@ -3,12 +3,13 @@ import { createMemo, createSignal, For, Show, type JSX } from "solid-js";
 import { loadFormerUser } from "../../browser/formerUser";
 import { losesBySigningOut, signOutHere } from "../../browser/signOut";
 import { continueInPrivate } from "../../machine/panels/continuation";
-import { canClose, isAdministrator, isManager } from "../../machine/people/personActions";
+import { decidesAbout, canClose, isAdministrator, isManager } from "../../machine/people/personActions";
 import { toggleFavourite, toggleIgnore, toggleMute } from "../../machine/rooms/muting";
 import { isSilenced } from "../../machine/attention/alertRules";
 import { isIgnored } from "../../machine/attention/ignoring";
 import { requestRoomRemoval } from "../../machine/rooms/roomRemoval";
 import {
+  isExternal,
   isConversation,
   isDirect,
   isGroup,
@@ -30,6 +31,7 @@ import { PresenceDot } from "./PresenceDot";
 import { conversationPartners } from "../../machine/people/knownPeople";
 import { markAsRead } from "../../machine/rooms/catchingUp";
 import { leaveRoom } from "../../machine/rooms/rooms";
+import { isArchived } from "../../machine/model/roomStates";
 
 export interface MenuItem {
   label: string;
@@ -86,7 +88,9 @@ export function UserMenu(): JSX.Element {
       ? [
           dialogItem("Devices", { kind: "devices" }),
           dialogItem("Two-factor authentication", { kind: "second_factor" }),
-          dialogItem("Apps and webhooks", { kind: "app" }),
+          isExternal(state)
+            ? dialogItem("Archived rooms", { kind: "archived_rooms" })
+            : dialogItem("Apps and webhooks", { kind: "app" }),
         ]
       : []),
     ...(isAdministrator(state.rank) ? administration() : []),
@@ -127,7 +131,7 @@ function useRoomMenuItems(room: () => Room): () => MenuItem[] {
     const { name, unread } = room();
     const leaving = isConversation(room())
       ? "Close conversation"
-      : isPrivate(name)
+      : isPrivate(name) || isArchived(state, name)
         ? "Close room"
         : "Leave room";
     return [
@@ -155,7 +159,11 @@ function conversationItems(state: State, room: Room): MenuItem[] {
   const adding = dialogItem("Add people, in a new conversation…", { kind: "conversation", names });
   if (!isDirect(room.name)) return [adding];
   const uid = room.people[0]?.uid;
-  return [continuingItem(room), adding, ignoreItem(isIgnored(state, name, uid), name, uid)];
+  return [
+    ...(isExternal(state) ? [] : [continuingItem(room)]),
+    adding,
+    ignoreItem(isIgnored(state, name, uid), name, uid),
+  ];
 }
 
 function roomItems(state: State, room: Room): MenuItem[] {
@@ -163,7 +171,15 @@ function roomItems(state: State, room: Room): MenuItem[] {
     ? "Count everything here again"
     : "Mute: count only mentions here";
   const muting: MenuItem = { label, run: (context) => context.showToast(toggleMute(context, room)) };
-  if (isPrivate(room.name)) return privateRoomItems(state, room, muting);
+  if (isArchived(state, room.name)) return [];
+  const changes = decidesAbout(state, room)
+    ? [
+        dialogItem("Rename…", { kind: "rename_room", room: room.name, name: "" }),
+        dialogItem("Archive…", { kind: "archive_room", room: room.name }),
+      ]
+    : [];
+  if (isPrivate(room.name)) return privateRoomItems(state, room, [muting, ...changes]);
+  if (isExternal(state)) return [muting];
   return [
     muting,
     dialogItem("Add people…", { kind: "add_people", room: room.name }),
@@ -171,6 +187,7 @@ function roomItems(state: State, room: Room): MenuItem[] {
     ...(canClose(state, room)
       ? [dialogItem("Make this room private…", { kind: "close_room", room: room.name })]
       : []),
+    ...changes,
     ...(isRemovable(state, room) ? [removeRoomItem(room.name)] : []),
   ];
 }
@@ -182,10 +199,10 @@ function continuingItem(room: Room): MenuItem {
   };
 }
 
-function privateRoomItems(state: State, room: Room, muting: MenuItem): MenuItem[] {
+function privateRoomItems(state: State, room: Room, common: MenuItem[]): MenuItem[] {
   return [
     dialogItem("People in this room", { kind: "members", room: room.name }),
-    muting,
+    ...common,
     ...(isManager(state, room) ? [dialogItem("Audit log", { kind: "audit", room: room.name })] : []),
     dialogItem("Leave for good…", { kind: "members", room: room.name, action: { kind: "leave" } }),
   ];

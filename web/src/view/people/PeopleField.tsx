@@ -6,6 +6,7 @@ import { sanitizeLine } from "../../text/sanitize";
 import { Avatar } from "../parts/Avatar";
 import { Close } from "../parts/icons";
 import { useChat } from "../context";
+import { ExternalMark } from "./ExternalMark";
 
 const SHOWN_MAX = 5;
 
@@ -166,6 +167,7 @@ function PersonOption(props: { person: KnownPerson }): JSX.Element {
     <>
       <Avatar uid={uid} name={name} class="size-6 text-[11px] leading-6" />
       <span class="remote min-w-0 truncate">{sanitizeLine(name)}</span>
+      <ExternalMark uid={uid} />
       <span class="remote min-w-0 truncate text-xs text-muted">
         {sanitizeLine(state.directory.byUid(uid ?? "")?.full_name ?? "")}
       </span>

@@ -6,6 +6,7 @@ import { roomPeople, type RoomPerson } from "../../machine/people/roomMembers";
 import { isIgnored } from "../../machine/attention/ignoring";
 import { isManager } from "../../machine/people/personActions";
 import {
+  isExternal,
   isDirect,
   isGroup,
   isPrivate,
@@ -21,6 +22,8 @@ import { Close, People, Plus } from "../parts/icons";
 import { PresenceDot } from "../parts/PresenceDot";
 import { PersonMenu } from "./PersonMenu";
 import { useOneTabStop } from "../parts/tabStop";
+import { ExternalMark } from "./ExternalMark";
+import { isArchived } from "../../machine/model/roomStates";
 
 /**
  * How many people to list at first, and how many to add when the reader scrolls near the end of the list. Few readers
@@ -62,6 +65,9 @@ export function PeoplePanel(props: { room: Room }): JSX.Element {
           </h2>
           <button
             class="icon-button"
+            hidden={
+              adding().label === "Add people" && (isExternal(state) || isArchived(state, props.room.name))
+            }
             aria-label={adding().label}
             aria-haspopup="dialog"
             title={adding().label}
@@ -151,6 +157,7 @@ function Person(props: { person: RoomPerson | undefined; uid: string }): JSX.Ele
             </span>
           </Show>
         </span>
+        <ExternalMark uid={props.uid} />
         <Show when={ignored() || !isOnline()}>
           <span class={ignored() || person().presence === "away" ? "text-xs text-muted" : "sr-only"}>
             {ignored() ? "ignored" : person().presence}

@@ -42,6 +42,9 @@ export function PersonCard(props: { name: string; uid: string }): JSX.Element {
               {person()?.guest && " · guest"}
             </p>
           </Show>
+          <Show when={person()?.external}>
+            <p class="text-muted">External: sees only the rooms to which they were added</p>
+          </Show>
           <Show when={person()?.status}>{(status) => <p dir="auto">{sanitizeLine(status())}</p>}</Show>
           <Show when={groups().length > 0}>
             <p class="text-muted">In {sanitizeLine(groups().join(", "))}</p>

@@ -5,6 +5,7 @@ import { sanitizeLine } from "../../text/sanitize";
 import { Avatar } from "../parts/Avatar";
 import { useChat } from "../context";
 import { formatClock, formatDay } from "../parts/displayTime";
+import { ExternalMark } from "./ExternalMark";
 
 export function PersonLine(props: { person: UserRef; description: string; isFaded: boolean }): JSX.Element {
   const { state } = useChat();
@@ -24,6 +25,7 @@ export function PersonLine(props: { person: UserRef; description: string; isFade
         </span>
         <span class="block text-[13px] text-muted">{props.description}</span>
       </span>
+      <ExternalMark uid={props.person.uid} />
     </>
   );
 }

@@ -67,6 +67,14 @@ export function PersonMenu(props: PersonMenuProps): JSX.Element {
     ignoreItem(isIgnored(state, props.person.name, props.person.uid), props.person.name, props.person.uid),
   );
   const card = createMemo(() => dialogItem("Show profile", { kind: "person", ...props.person }));
+  const externalItems = () => {
+    const person = props.info ?? found();
+    if (person?.rank !== "member" || person.app) return [];
+    const label = state.directory.isExternal(person.uid) ? "Rooms and last day…" : "Make external…";
+    return [
+      dialogItem(label, { kind: "external", words: [person.name], back: props.back ?? { kind: "none" } }),
+    ];
+  };
   const actions = () => {
     const person = props.info ?? found();
     const allowed = person ? actionsOn(person, state.rank) : [];
@@ -88,7 +96,7 @@ export function PersonMenu(props: PersonMenuProps): JSX.Element {
   return (
     <MoreMenu
       label={`More for ${sanitizeLine(props.person.name)}`}
-      entries={[...(props.info ? [] : [card()]), ignoring(), ...actions()]}
+      entries={[...(props.info ? [] : [card()]), ignoring(), ...externalItems(), ...actions()]}
       class={props.class}
       onOpen={lookUp}
     >

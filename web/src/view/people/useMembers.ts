@@ -1,8 +1,9 @@
 /** Asks for the members of the open room that the page shows. Notices keep the list current afterwards. */
 import { createEffect, createMemo } from "solid-js";
-import { isDirect, isPrivate, type Room } from "../../machine/model/state";
+import { isDirect, isExternal, isPrivate, type Room } from "../../machine/model/state";
 import { requestMembers } from "../../machine/people/roomMembers";
 import { useChat } from "../context";
+import { requestDirectory } from "../../machine/session/directory";
 
 export function useMembers(room: () => Room): void {
   const { state, run } = useChat();
@@ -14,5 +15,15 @@ export function useMembers(room: () => Room): void {
     const members = [...state.directory].filter(({ guest }) => !guest).length;
     return `${state.sessionCount} ${members}`;
   });
-  createEffect(() => version() !== null && run(requestMembers, room().name));
+  // The node sends an external member's entry again when their rooms change.
+  const externals = createMemo(() => [...state.directory].filter(({ external }) => external), [], {
+    equals: (before, now) => before.length === now.length && before.every((one, at) => one === now[at]),
+  });
+  createEffect(() => version() !== null && externals() && run(requestMembers, room().name));
+  // An external member's directory has only the people of their rooms, so it lacks a newcomer.
+  const strangers = createMemo(() => {
+    const people = isExternal(state) ? [...room().members, ...(room().openMembers ?? [])] : [];
+    return people.flatMap(({ uid }) => (state.directory.byUid(uid) ? [] : uid)).join();
+  });
+  createEffect(() => strangers() !== "" && run(requestDirectory));
 }

@@ -81,6 +81,12 @@ export function JoinRoomDialog(): JSX.Element {
       >
         <RoomSign room="&" /> New private room
       </button>
+      <button
+        class={`mt-2 ml-2 text-sm ${QUIET_BUTTON}`}
+        onClick={() => run(setOverlay, { kind: "archived_rooms" })}
+      >
+        Archived rooms
+      </button>
     </AccountDialog>
   );
 }

@@ -19,6 +19,7 @@ import { RetentionLabel } from "./RetentionLabel";
 import { RoomMenu } from "../parts/MoreMenu";
 import { TopicField } from "./TopicField";
 import { countText } from "./UnreadBadge";
+import { isArchived } from "../../machine/model/roomStates";
 
 export function RoomHeader(props: { room: Room }): JSX.Element {
   const { state, run } = useChat();
@@ -27,9 +28,16 @@ export function RoomHeader(props: { room: Room }): JSX.Element {
   const about = () =>
     props.room.name === `@${state.me?.name}`
       ? "Notes to yourself: only you see them"
-      : [partner()?.full_name, partner()?.status, partner() && presenceText(state, partner())]
-          .filter(Boolean)
-          .join(" · ");
+      : isArchived(state, props.room.name)
+        ? ["archived", props.room.topic].filter(Boolean).join(" · ")
+        : [
+            partner()?.external && "external",
+            partner()?.full_name,
+            partner()?.status,
+            partner() && presenceText(state, partner()),
+          ]
+            .filter(Boolean)
+            .join(" · ");
   const unread = () =>
     state.rooms.some((room) => unreadCount(state, room) > 0 && room.name !== state.current);
   /** The calls in other rooms, and the threads whose unread replies no room counts any more. */
@@ -65,7 +73,7 @@ export function RoomHeader(props: { room: Room }): JSX.Element {
           <RoomName title={titleOf(props.room)} />
         </h1>
         <Show
-          when={!isConversation(props.room)}
+          when={!isConversation(props.room) && !isArchived(state, props.room.name)}
           fallback={
             <span class="remote truncate text-sm text-muted max-sm:text-xs">{sanitizeLine(about())}</span>
           }

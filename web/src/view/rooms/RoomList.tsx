@@ -12,6 +12,7 @@ import {
 } from "solid-js";
 import { refreshRooms } from "../../machine/model/roomListAge";
 import {
+  isExternal,
   isConversation,
   mentionCount,
   placeName,
@@ -95,7 +96,7 @@ export function RoomList(): JSX.Element {
           section="rooms"
           title="Rooms"
           action="Join or create a room"
-          overlay={{ kind: "join_room" }}
+          overlay={isExternal(state) ? undefined : { kind: "join_room" }}
         />
         {links("rooms")}
         <SectionHeading
@@ -178,7 +179,7 @@ function SectionHeading(props: {
   section: string;
   title: string;
   action?: string;
-  overlay?: Overlay;
+  overlay?: Overlay | undefined;
 }): JSX.Element {
   const { state, run } = useChat();
   const isFolded = () => state.lists.sidebar.includes(props.section);

@@ -3,6 +3,7 @@
  * and conversations, other rooms, people, and the option to create a room.
  */
 import {
+  isExternal,
   isConversation,
   isDirect,
   isGroup,
@@ -46,7 +47,8 @@ export function findSwitcherItems(state: State, query: string): SwitcherItem[] {
     .sort((a, b) => b.score + unreadBonus(b.item) - a.score - unreadBonus(a.item) || a.order - b.order)
     .map(({ item }) => item);
   const name = wanted.toLowerCase();
-  if (kind === "person" || !ROOM_NAME.test(name) || [...name].length > state.limits.room) return found;
+  if (kind === "person" || isExternal(state) || !ROOM_NAME.test(name) || [...name].length > state.limits.room)
+    return found;
   const isNew = (room: string) => room !== state.current && !all.some((item) => item.room === room);
   const addNew = (room: string, description: string) =>
     found.push({ kind: "room", room, name: room, description, unread: 0, uid: null });
@@ -71,7 +73,12 @@ function scoreOf({ directory }: State, item: SwitcherItem, wanted: string): numb
 function describePerson({ directory, me }: State, uid: string | null): string {
   if (uid === me?.uid) return "notes to yourself";
   const person = directory.byUid(uid ?? "");
-  return [person?.full_name, person?.status, person?.presence === "online" ? "" : person?.presence]
+  return [
+    person?.external && "external",
+    person?.full_name,
+    person?.status,
+    person?.presence === "online" ? "" : person?.presence,
+  ]
     .filter(Boolean)
     .join(" · ");
 }

@@ -4,8 +4,10 @@ import { loadProvider, provider, step } from "../../browser/signOn";
 import { setOverlay } from "../../machine/panels/ui";
 import { useChat } from "../context";
 import { MAIN_BUTTON, Problem } from "../parts/accountParts";
-import { NewPersonForm } from "./NewPersonForm";
+import { lazyView } from "../lazyView";
 import { SignOnLink } from "./SignOnLink";
+
+const NewPersonForm = lazyView(() => import("./NewPersonForm").then((part) => part.NewPersonForm));
 
 export function SignOnSection(): JSX.Element {
   const { state, run } = useChat();

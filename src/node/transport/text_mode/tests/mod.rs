@@ -3,6 +3,7 @@
 mod input;
 mod messages;
 mod notices;
+mod room_states;
 
 use chat_protocol::fact::Rank;
 use chat_protocol::server::*;

@@ -1,0 +1,115 @@
+//! Renamed and archived rooms, and who is an external member.
+
+use chat_protocol::requests::{
+    AnyFrame, ExtensionBody, ExtensionFrame, ExtensionRequest, RoomState,
+};
+use chat_protocol::{ClientFrame, RoomRef, ServerFrame, Uid};
+
+use super::Translator;
+use super::replies::numeric::*;
+use crate::line::Line;
+use crate::names::target_of;
+
+impl Translator {
+    /// Tells the client what is new about one of its channels. A member's client moves to the present name. Apps and
+    /// guests stay, because a bot knows only the name in its settings.
+    pub(super) fn take_room_state(&mut self, told: RoomState) {
+        let names = [vec![told.room.clone()], told.former].concat();
+        let Some(at) = names.iter().find_map(|name| self.find_room(name)) else {
+            return;
+        };
+        let room = &mut self.rooms[at];
+        let is_former = *room.label != told.room;
+        let is_new_name = is_former && room.names.first() != Some(&told.room);
+        room.names = names.into();
+        if std::mem::replace(&mut room.is_archived, told.archived) != told.archived {
+            let text = match told.archived {
+                true => "This room is archived: you can read it, but not write",
+                false => "This room is in use again",
+            };
+            self.out.send(&self.room_notice(at, text));
+        }
+        match RoomRef::parse(&told.room) {
+            Ok(present) if is_former && self.is_member() => self.move_channel(at, present),
+            _ if is_new_name => {
+                let present = target_of(&told.room);
+                let text = format!("This room is called {present} now; both names lead to it");
+                self.out.send(&self.room_notice(at, &text));
+            }
+            _ => {}
+        }
+    }
+
+    /// The room keeps its position, so the events between the two subscriptions come from its backlog.
+    fn move_channel(&mut self, at: usize, present: RoomRef) {
+        let (label, own) = (present.to_string(), self.own_mask());
+        let (former, target) = (self.rooms[at].target(), target_of(&label));
+        let room = &mut self.rooms[at];
+        (room.id, room.label) = (present.clone(), label.as_str().into());
+        room.backlog.get_or_insert_default();
+        let topic = room.topic.clone();
+        let reason = format!("{former} is called {target} now");
+        self.out
+            .send(&Line::new(&own, "PART").param(&former).text(&reason));
+        self.out.send(&Line::new(&own, "JOIN").param(&target).end());
+        if !topic.is_empty() {
+            self.numeric(TOPIC, &[&target], &topic);
+        }
+        self.list_names(at);
+        self.numeric(ENDOFNAMES, &[&target], "End of /NAMES list");
+        self.out.send(&self.room_notice(at, &reason));
+        let (room, since, limit) = (present, None, Some(1));
+        self.ask(
+            ClientFrame::Join { room, since, limit },
+            move |this, answer| {
+                let Some(at) = this.find_room(&label) else {
+                    return;
+                };
+                let Ok(ServerFrame::Room(state)) = answer else {
+                    // The client reconnects by itself, and then joins the room under its present name.
+                    return this.close(&format!("cannot follow {former} to {target}"));
+                };
+                let backlog = this.rooms[at].backlog.get_or_insert_default();
+                backlog.merge(&state.since);
+                this.has_backlog = true;
+            },
+        );
+    }
+
+    /// Asks the directory, from just before the person's entry. Only members do, because that request also makes the
+    /// node send notices.
+    pub(super) fn ask_is_external(
+        &mut self,
+        uid: Uid,
+        then: impl FnOnce(&mut Translator, bool) + Send + 'static,
+    ) {
+        if !self.is_member() {
+            return then(self, false);
+        }
+        let mut before = uid.to_string();
+        before.pop();
+        let after = Some(before);
+        let request = ExtensionRequest::Directory { after };
+        self.ask_any(request.into(), move |this, answer| {
+            let people = match answer {
+                Ok(AnyFrame::Extension(ExtensionFrame {
+                    body: ExtensionBody::Directory { people, .. },
+                    ..
+                })) => people.as_slice(),
+                Ok(_) | Err(_) => &[],
+            };
+            then(this, people.iter().any(|it| it.uid == uid && it.external));
+        });
+    }
+
+    /// Explains why an external member's client joins no channel.
+    pub(super) fn explain_no_rooms(&mut self) {
+        if let Some(uid) = self.me.as_ref().map(|me| me.uid.clone()) {
+            self.ask_is_external(uid, |this, is_external| {
+                if is_external {
+                    this.notice("You are in no room yet: somebody of the team has to add you.");
+                }
+            });
+        }
+    }
+}

@@ -1,0 +1,149 @@
+//! `/room`, which renames and archives rooms, and the commands about external members.
+
+use chat_protocol::dates::parse_end_date;
+use chat_protocol::requests::ExtensionRequest;
+use chat_protocol::{RoomRef, Ts};
+
+use super::administration::{self, parse_user};
+use super::support::{reject, split_word};
+use crate::model::outcome::Outcome;
+use crate::model::state::State;
+use crate::model::state::purposes::Purpose;
+
+const ROOM_USAGE: &str = "/room rename NEW, /room archive, /room unarchive or /room archived";
+const EXTERNAL_USAGE: &str = "/external NAME add ROOM…, remove ROOM…, until DATE, or off";
+
+pub(super) fn room(state: &mut State, arguments: &str) -> Outcome {
+    let mut words = Vec::from_iter(arguments.split_whitespace());
+    let confirm = words
+        .pop_if(|last| *last == "confirm" && arguments.starts_with("archive "))
+        .map(|_| true);
+    let request = match words[..] {
+        ["archived"] => {
+            let purpose = Purpose::ArchivedRooms { so_far: Vec::new() };
+            return state.request(purpose, ExtensionRequest::ArchivedRooms { after: None });
+        }
+        ["rename"] => return reject("which new name? /room rename NEW"),
+        // Without its sign, the first of two words could be a part of the new name.
+        ["rename", room, name] if is_room(state, room) => ExtensionRequest::RenameRoom {
+            room: parse_room(room)?,
+            name: name.to_owned(),
+        },
+        ["rename", ref name @ ..] => ExtensionRequest::RenameRoom {
+            room: named_or_shown(state, None)?,
+            name: name.join(" "),
+        },
+        [action @ ("archive" | "unarchive"), ref room @ ..] if room.len() <= 1 => {
+            ExtensionRequest::ArchiveRoom {
+                room: named_or_shown(state, room.first().copied())?,
+                on: Some(action == "archive"),
+                confirm,
+            }
+        }
+        _ => return reject(ROOM_USAGE),
+    };
+    state.request(Purpose::Show, request)
+}
+
+/// Handles `/rename`, which is for people, but which people also try on rooms.
+pub(super) fn rename(state: &mut State, arguments: &str) -> Outcome {
+    let (first, rest) = split_word(arguments);
+    match is_room(state, first) && state.directory.find(first).is_none() {
+        true if rest.is_empty() => reject(format!("which new name? /room rename {first} NEW")),
+        true => room(state, &format!("rename {arguments}")),
+        false if rest.is_empty() => {
+            reject("/room rename NEW renames this room, /rename NAME NEWNAME a person")
+        }
+        false => administration::rename(state, arguments),
+    }
+}
+
+/// Handles `/invite [ROOM…] external [until DATE]`. Returns `None` for another kind of invitation.
+pub(super) fn invite_external(state: &mut State, words: &[&str]) -> Option<Outcome> {
+    let at = words
+        .iter()
+        .position(|word| word.trim_start_matches("--") == "external")?;
+    let request = || {
+        let until = match words[at + 1..] {
+            [] => None,
+            ["until" | "--until", day] => Some(parse_day(state, day)?),
+            _ => return Err("/invite ROOM… external, or with until 2027-03-31".to_owned()),
+        };
+        let rooms = match &words[..at] {
+            [] => vec![named_or_shown(state, None)?],
+            rooms => parse_rooms(rooms)?,
+        };
+        Ok(ExtensionRequest::InviteExternal {
+            rooms,
+            days: None,
+            uses: None,
+            until,
+        })
+    };
+    Some(request().and_then(|request| state.request(Purpose::Show, request)))
+}
+
+pub(super) fn external(state: &mut State, arguments: &str) -> Outcome {
+    let (name, rest) = split_word(arguments);
+    let words = Vec::from_iter(rest.split([' ', ',']).filter(|word| !word.is_empty()));
+    let (mut on, mut until, mut add, mut remove) = (None, None, None, None);
+    let rooms = |rooms: &[&str]| match rooms {
+        [] => named_or_shown(state, None).map(|room| vec![room]),
+        rooms => parse_rooms(rooms),
+    };
+    match words[..] {
+        [] if name.is_empty() => {
+            let purpose = Purpose::ExternalMembers { so_far: Vec::new() };
+            return state.request(purpose, ExtensionRequest::ExternalMembers { after: None });
+        }
+        ["add", ref named @ ..] => add = Some(rooms(named)?),
+        ["remove", ref named @ ..] => remove = Some(rooms(named)?),
+        ["until", "never"] => until = Some(Ts(0)),
+        ["until", day] => until = Some(parse_day(state, day)?),
+        ["off"] => on = Some(false),
+        _ => return reject(EXTERNAL_USAGE),
+    }
+    let (user, _) = parse_user(state, name)?;
+    let person = state.directory.find(name.trim_start_matches('@'));
+    let question = match (person.map(|person| person.external), on) {
+        (Some(false), None) => Some("would lose all other rooms, also the lobby"),
+        (Some(true) | None, Some(false)) => Some("could read all open rooms"),
+        _ => None,
+    };
+    if let Some(effect) = question.filter(|_| state.to_confirm.as_deref() != Some(arguments)) {
+        state.to_confirm = Some(arguments.to_owned());
+        return reject(format!("{name} {effect}: Enter again does it"));
+    }
+    let request = ExtensionRequest::SetExternal {
+        user,
+        on,
+        until,
+        add,
+        remove,
+    };
+    state.request(Purpose::Show, request)
+}
+
+fn is_room(state: &State, word: &str) -> bool {
+    word.starts_with(['#', '&']) || (!word.starts_with('@') && state.knows_room(word))
+}
+
+fn named_or_shown(state: &State, name: Option<&str>) -> Result<RoomRef, String> {
+    let shown = state.room().filter(|room| !room.is_conversation());
+    match (name, shown.and_then(|room| room.to_room_ref())) {
+        (Some(name), _) => parse_room(name),
+        (None, shown) => shown.ok_or_else(|| "go to the room first, or name it".to_owned()),
+    }
+}
+
+fn parse_room(name: &str) -> Result<RoomRef, String> {
+    RoomRef::parse(name.trim_start_matches('#')).map_err(|refusal| refusal.message)
+}
+
+fn parse_rooms(names: &[&str]) -> Result<Vec<RoomRef>, String> {
+    names.iter().map(|name| parse_room(name)).collect()
+}
+
+fn parse_day(state: &State, day: &str) -> Result<Ts, String> {
+    parse_end_date(day, &state.zone).ok_or_else(|| "write the day as 2027-03-31".to_owned())
+}

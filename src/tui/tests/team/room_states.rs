@@ -1,0 +1,147 @@
+//! Tests renamed and archived rooms, and external members.
+
+use chat_client::extensions::AnyCommand;
+use chat_protocol::server::ErrorFrame;
+use chat_protocol::{ErrorCode, Refusal};
+
+use super::*;
+
+/// Returns a client that shows `desgin`, with one message.
+fn in_desgin() -> Alice {
+    let mut alice = Alice::with_calls(Vec::new());
+    alice.submit("/join desgin");
+    let sketch = in_room("desgin", message(1, "bob", "a sketch"));
+    alice.joined("desgin", vec![sketch], false);
+    alice.answer("add_member", json!({"type": "done"}));
+    while alice.request("unread").is_some() {}
+    alice.take_effects();
+    alice
+}
+
+fn room_state(room: &str, former: &[&str], archived: bool) -> Value {
+    json!({"type": "room_state", "room": room, "former": former, "archived": archived})
+}
+
+fn saved_rooms(alice: &Alice) -> Vec<String> {
+    match alice.state.save_rooms() {
+        Effect::KeepRooms(rooms) => rooms.iter().map(ToString::to_string).collect(),
+        other => panic!("{other:?}"),
+    }
+}
+
+#[test]
+fn a_renamed_room_keeps_its_messages_its_draft_and_what_is_unsent() {
+    let mut alice = in_desgin();
+    alice.submit("on its way");
+    alice.type_text("half a thought");
+    alice.hear(room_state("design", &["desgin"], false));
+    let outgoing = std::mem::take(&mut alice.state.requests.outgoing);
+    let follows = |command: &AnyCommand| matches!(command, AnyCommand::FollowRename { .. });
+    assert!(outgoing.iter().any(follows));
+    alice.hear(json!({"type": "expelled", "room": "desgin", "now": "design"}));
+    for text in [
+        "#desgin is called #design now",
+        "a sketch",
+        "half a thought",
+    ] {
+        alice.sees(text);
+    }
+    assert_eq!(alice.state.unsent[0].room, "design");
+    assert_eq!(saved_rooms(&alice), ["lobby", "design"]);
+}
+
+#[test]
+fn a_former_name_leads_to_the_open_room_with_both_drafts() {
+    let mut alice = in_desgin();
+    alice.state.find("desgin").unwrap().composer.insert("first");
+    let at = alice.state.open("old");
+    alice.state.active = at;
+    alice.type_text("second");
+    alice.hear(json!({"type": "expelled", "room": "old", "now": "desgin"}));
+    assert_eq!(alice.listed(), ["#desgin", "#lobby"]);
+    assert_eq!(alice.state.composer().text(), "first\nsecond");
+}
+
+#[test]
+fn rename_with_a_room_renames_that_room() {
+    for line in [
+        "/rename #desgin design",
+        "/rename desgin design",
+        "/room rename design",
+    ] {
+        let mut alice = in_desgin();
+        alice.submit(line);
+        let request = alice.request("rename_room").unwrap();
+        assert_eq!([&request["room"], &request["name"]], ["desgin", "design"]);
+    }
+}
+
+#[test]
+fn archiving_names_the_webhooks_first() {
+    let mut alice = in_desgin();
+    alice.submit("/room archive");
+    let refusal =
+        json!({"type": "room_archived", "room": "desgin", "archived": false, "webhooks": ["ci"]});
+    assert_eq!(alice.answer("archive_room", refusal).get("confirm"), None);
+    alice.sees("/room archive desgin confirm");
+    alice.submit("/room archive desgin confirm");
+    assert_eq!(alice.request("archive_room").unwrap()["confirm"], true);
+}
+
+#[test]
+fn an_archived_room_refuses_a_text_and_leaves_the_list_once_it_is_not_shown() {
+    let mut alice = in_desgin();
+    alice.hear(room_state("desgin", &[], true));
+    alice.sees("#desgin (archived)");
+    assert_eq!(saved_rooms(&alice), ["lobby"]);
+    alice.submit("too late");
+    assert_eq!(alice.state.composer().text(), "too late");
+    assert!(alice.sent_writes().is_empty());
+    alice.state.composer_mut().reset();
+    alice.submit("/join lobby");
+    assert_eq!(alice.listed(), ["#lobby"]);
+}
+
+#[test]
+fn an_external_member_begins_in_their_room_without_an_error() {
+    let mut alice = Alice::connected(&["lobby"]);
+    let refusal = Refusal::new(ErrorCode::NoSuchRoom, "there is no room lobby");
+    alice.client_event(ClientEvent::JoinRefused {
+        room: RoomRef::parse("lobby").unwrap(),
+        error: ErrorFrame::new(None, refusal),
+    });
+    alice.counted(json!([entry("design", 0, 0, None)]), 0);
+    alice.joined("design", Vec::new(), false);
+    assert_eq!(alice.state.room().unwrap().name, "design");
+    alice.does_not_see("lobby");
+}
+
+#[test]
+fn an_external_member_is_marked_at_their_messages_and_where_one_writes() {
+    let mut alice = Alice::with_calls(vec![message(1, "bob", "hello")]);
+    let bob = json!({"name": "bob", "uid": uid("bob"), "presence": "online", "external": true});
+    alice.hear(json!({"type": "directory", "people": [bob], "apps": []}));
+    alice.sees("bob external");
+    alice.sees("external members read this: bob");
+}
+
+#[test]
+fn making_a_full_member_external_asks_first() {
+    let mut alice = in_desgin();
+    alice.submit("/external bob add desgin");
+    assert!(alice.request("set_external").is_none());
+    alice.press(KeyCode::Enter);
+    assert_eq!(
+        alice.request("set_external").unwrap()["add"],
+        json!(["desgin"])
+    );
+}
+
+#[test]
+fn an_external_invitation_is_for_the_shown_room_until_the_end_of_a_day() {
+    let mut alice = in_desgin();
+    alice.submit("/invite external until 2027-03-31");
+    let request = alice.request("invite_external").unwrap();
+    assert_eq!(request["rooms"], json!(["desgin"]));
+    assert_eq!(request["until"], 1_806_537_599_000_000_i64);
+}

@@ -1,0 +1,49 @@
+// An owner renames a room, invites an outsider to it and archives it, all in the page.
+
+import assert from "node:assert/strict";
+import { test } from "node:test";
+
+import { account, room_menu } from "./support/page-checks.mjs";
+import { article, composer } from "./support/stack.mjs";
+import { empty_team, PASSWORD, room_link, TOUCH_PHONE } from "./support/team.mjs";
+
+test("a room is renamed, shared with an external member, and archived", { timeout: 90_000 }, async (t) => {
+  const team = await empty_team(t);
+  const script = await team.member("olga", "desgin");
+  team.people("owner", "olga");
+  team.people("invite-only");
+  await script.ask({ type: "set_team", welcomed: true });
+  const olga = await team.sign_in("olga");
+  await room_link(olga, "desgin").click();
+  await composer(olga).fill("half a thought");
+
+  await room_menu(olga, "Rename…");
+  await olga.getByLabel("New name").fill("design");
+  await olga.keyboard.press("Enter");
+  await olga.waitForURL(/#design$/);
+  await script.send("by the former name");
+  await article(olga, "by the former name").waitFor();
+  assert.equal(await composer(olga).inputValue(), "half a thought");
+
+  await account(olga, "Invite somebody");
+  await olga.getByRole("radio", { name: "An external member" }).check();
+  await olga.getByRole("checkbox", { name: "#design" }).check();
+  await olga.getByRole("button", { name: "Create the link" }).click();
+  const link = await olga.getByLabel("They see only #design").inputValue();
+  await olga.keyboard.press("Escape");
+  const cleo = await (await team.browser.newContext(TOUCH_PHONE)).newPage();
+  await cleo.goto(link);
+  await cleo.getByLabel("Your name").fill("cleo");
+  await cleo.getByLabel("New password").fill(PASSWORD);
+  await cleo.keyboard.press("Enter");
+  await article(cleo, "by the former name").waitFor();
+  assert.doesNotMatch(await cleo.locator("body").textContent(), /lobby/);
+  await olga.getByText("cleo is external and can read this").waitFor();
+
+  await room_menu(olga, "Archive…");
+  await olga.getByRole("button", { name: "Archive", exact: true }).click();
+  await cleo.getByText("You can read it, but not write").waitFor();
+  await olga.getByRole("button", { name: "Unarchive" }).click();
+  await composer(cleo).waitFor();
+  assert.equal(await composer(olga).inputValue(), "half a thought");
+});

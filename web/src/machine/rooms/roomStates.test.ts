@@ -1,0 +1,106 @@
+import { expect, test } from "vitest";
+import { endOfDay, parseTerms } from "../../text/externalTerms";
+import { changeDraft } from "../messages/composer";
+import { isArchived, presentName } from "../model/roomStates";
+import { onTabChange } from "../session/tabSync";
+import { ORIGIN, wireMessage } from "../testClient";
+import { entry, only, TestNode } from "../testNode";
+import { openRoom } from "./rooms";
+import { lookForRoom } from "./unknownRooms";
+
+const RENAMED = { type: "room_state" as const, room: "design", former: ["desgin"], archived: false };
+
+function inDesgin(): TestNode {
+  const node = new TestNode();
+  node.messages = [wireMessage(1, { room: "desgin" })];
+  node.start({ rooms: ["lobby", "desgin"], current: "desgin" });
+  return node;
+}
+
+test("a renamed room keeps its messages, its draft and what is unsent, and is joined from its position", () => {
+  const node = inDesgin();
+  const { client } = node;
+  const room = node.room("desgin");
+  client.submitText("on its way", "n1");
+  client.run(changeDraft, "half a thought");
+  client.takeSent();
+  client.receive(RENAMED);
+  client.receive({ type: "expelled", room: "desgin", now: "design" });
+  expect(only("join", client.takeSent())).toMatchObject([{ room: "design", since: { [ORIGIN]: 1 } }]);
+  expect(node.room("design")).toBe(room);
+  expect([client.state.current, client.state.drafts.get("design")]).toEqual(["design", "half a thought"]);
+  expect(client.outbox()).toMatchObject([{ room: "design" }]);
+  expect(client.state.toasts.map(({ text }) => text)).toEqual(["#desgin is called #design now."]);
+});
+
+test("neither a late count nor another tab opens a room under its former name again", () => {
+  const node = inDesgin();
+  node.counts = [entry("desgin")];
+  node.client.receive(RENAMED);
+  node.client.receive({ type: "unread_changed" });
+  node.client.run(onTabChange, { kind: "rooms", rooms: ["lobby", "desgin"] });
+  node.answer();
+  expect(node.roomNames()).toEqual(["lobby", "design"]);
+});
+
+test("a room that a message names is looked up once, and its link leads to the present name", () => {
+  const node = new TestNode();
+  node.start();
+  node.respond = ({ type }) =>
+    type === "unread" ? { type, rooms: [entry("design")], since: {} } : undefined;
+  node.client.run(lookForRoom, "desgin");
+  node.client.run(lookForRoom, "desgin");
+  expect(only("unread", node.answer())).toHaveLength(1);
+  expect(presentName(node.client.state, "desgin")).toBe("design");
+});
+
+test("an archived room closes when the user goes elsewhere, and comes back with its draft", () => {
+  const node = inDesgin();
+  const { client } = node;
+  client.run(changeDraft, "half a thought");
+  client.receive({ type: "room_state", room: "desgin", former: [], archived: true });
+  expect(client.effects).toContainEqual({ type: "save_value", key: "rooms", value: '["lobby"]' });
+  client.run(openRoom, "lobby");
+  node.answer();
+  expect(node.roomNames()).toEqual(["lobby"]);
+  node.counts = [entry("desgin")];
+  client.receive({ type: "unread_changed" });
+  node.answer();
+  expect(isArchived(client.state, "desgin")).toBe(false);
+  expect(node.room("desgin").draft.text).toBe("half a thought");
+});
+
+test("an external member begins in their room, without a word about the lobby", () => {
+  const node = new TestNode();
+  node.counts = [entry("design")];
+  node.respond = (frame) =>
+    frame.type === "join" && frame.room === "lobby"
+      ? { type: "error", code: "no_such_room", message: "there is no room lobby" }
+      : undefined;
+  node.start();
+  expect([node.client.state.current, node.roomNames()]).toEqual(["design", ["design"]]);
+  expect(node.client.state.toasts).toEqual([]);
+});
+
+test.each([
+  ["/rename #desgin design", { kind: "rename_room", room: "desgin", name: "design" }],
+  ["/rename desgin design", { kind: "rename_room", room: "desgin", name: "design" }],
+  ["/room rename new name", { kind: "rename_room", room: "desgin", name: "new name" }],
+  ["/room archive", { kind: "archive_room", room: "desgin" }],
+  ["/room archived", { kind: "archived_rooms" }],
+  ["/invite external", { kind: "invite", words: ["desgin", "external"] }],
+  ["/external cleo off", { kind: "external", words: ["cleo", "off"] }],
+])("%s opens its dialog", (line, overlay) => {
+  const { client } = inDesgin();
+  client.state.rank = "owner";
+  client.submitText(line, "n1");
+  expect(client.state.overlay).toMatchObject(overlay);
+});
+
+test("the terms of an external member take only days that exist", () => {
+  expect(parseTerms(["#a", "&b", "external", "until", "2027-03-31"])).toMatchObject({
+    add: ["a", "&b"],
+    until: "2027-03-31",
+  });
+  expect([endOfDay("2027-02-30"), endOfDay(""), endOfDay("soon")]).toEqual([null, null, null]);
+});

@@ -1,0 +1,52 @@
+/** What a writer has to know about a room: that it is archived, or that external members read it. */
+import { createMemo, Show, type JSX } from "solid-js";
+import { currentRoom, signedName, type Room } from "../../machine/model/state";
+import { decidesAbout } from "../../machine/people/personActions";
+import { unarchiveRoom } from "../../machine/rooms/roomStates";
+import { sanitizeLine } from "../../text/sanitize";
+import { useChat } from "../context";
+import { joinNames } from "../parts/noticeText";
+
+/** Stands in place of the composer. */
+export function ArchivedBar(props: { room: Room }): JSX.Element {
+  const { state, run } = useChat();
+  return (
+    <div class="order-2 m-2 flex flex-none flex-wrap items-center gap-x-3 gap-y-2 rounded-xl border border-line bg-shade px-3 py-2 text-sm sm:m-4">
+      <p role="status" class="remote min-w-0 flex-1">
+        <strong>{sanitizeLine(signedName(props.room.name))}</strong> is archived. You can read it, but not
+        write.
+      </p>
+      <Show when={props.room.threadId === null && decidesAbout(state, props.room)}>
+        <button
+          class="rounded-lg bg-accent px-3 py-1.5 font-semibold text-accent-ink pointer-coarse:min-h-11"
+          onClick={() => run(unarchiveRoom, props.room.name)}
+        >
+          Unarchive
+        </button>
+      </Show>
+      <Show when={props.room.draft.text.trim() !== ""}>
+        <label class="w-full text-muted">
+          Your draft is kept:
+          <textarea readOnly class="field mt-1 block w-full px-3 py-2" value={props.room.draft.text} />
+        </label>
+      </Show>
+    </div>
+  );
+}
+
+export function ExternalReadersBar(): JSX.Element {
+  const { state } = useChat();
+  const names = createMemo(() => {
+    const room = currentRoom(state);
+    const readers = room ? [...room.members, ...room.people, ...(room.openMembers ?? [])] : [];
+    const external = readers.filter(({ uid }) => uid !== state.me?.uid && state.directory.isExternal(uid));
+    return [...new Set(external.map(({ name }) => name))];
+  });
+  return (
+    <Show when={names().length > 0}>
+      <p class="remote px-2 py-1 text-[13px] text-warn">
+        {joinNames(names())} {names().length > 1 ? "are" : "is"} external and can read this.
+      </p>
+    </Show>
+  );
+}
