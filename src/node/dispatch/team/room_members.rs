@@ -64,6 +64,8 @@ pub(in crate::dispatch) async fn add(
         .transpose()?;
     match other.filter(|other| other != own) {
         Some(other) => add_other(context, room, &name, other).await?,
+        // Clients ask for this whenever somebody opens a room, and an archived one keeps the members that it had.
+        None if shared.is_archived(&name) => {}
         None if own_rooms::has_own_rooms(context) => {
             own_rooms::make_member(shared, own, &name, Some(context.user.session)).await?;
         }
