@@ -9,7 +9,7 @@ use std::time::{Duration, Instant};
 
 use bytes::Bytes;
 use chat_common::dial::is_loopback;
-use chat_protocol::files::{FileLink, FileName, FilesAnswer};
+use chat_protocol::files::{FileLink, FileName, FilesAnswer, MESSAGE_FILES_MAX};
 use chat_protocol::limits::LINE_BYTES_MAX;
 use chat_protocol::{ErrorCode, Nonce, RoomRef, ServerFrame};
 use futures_util::{StreamExt, stream};
@@ -65,6 +65,15 @@ pub struct LocalFile {
     pub size: u64,
 }
 
+/// A file that nodes have for a message.
+#[derive(Debug)]
+pub struct Uploaded {
+    /// The line for the message.
+    pub line: String,
+    /// For the sender; the words follow the file's name.
+    pub warning: Option<String>,
+}
+
 /// The message that a file is uploaded for.
 pub struct UploadTarget {
     pub room: RoomRef,
@@ -103,15 +112,67 @@ impl FileServers {
         }
     }
 
-    /// Returns the line for the message.
     pub async fn upload(
         &self,
         file: &LocalFile,
         target: &UploadTarget,
         done: &BytesDone,
-    ) -> Result<String, TransferError> {
-        self.try_each(&mut Upload { file, target, done }, done)
-            .await
+    ) -> Result<Uploaded, TransferError> {
+        let source = Source::Local(file);
+        let mut upload = Upload {
+            source,
+            target,
+            done,
+        };
+        let uploaded = self.try_each(&mut upload, done).await?;
+        // The request has only a name that every version takes.
+        let (link, base) = FileLink::of_line(&uploaded.line).ok_or_else(unreadable)?;
+        let name = file.name.clone();
+        let line = FileLink { name, ..link }.markdown(base);
+        Ok(Uploaded { line, ..uploaded })
+    }
+
+    /// Has a node copy the file of another message, as if the user had uploaded it.
+    pub async fn copy(
+        &self,
+        link: &FileLink,
+        target: &UploadTarget,
+    ) -> Result<Uploaded, TransferError> {
+        let (source, done) = (Source::Stored(link), &BytesDone::default());
+        self.try_each(
+            &mut Upload {
+                source,
+                target,
+                done,
+            },
+            done,
+        )
+        .await
+    }
+
+    /// Returns the name of a file as its message has it. An address alone may have only its start and its end.
+    pub async fn whole_name(&self, link: &FileLink) -> Result<FileName, TransferError> {
+        let mut head = Head(format!("/{}", link.path()));
+        let answer = self.try_each(&mut head, &BytesDone::default()).await?;
+        let disposition = answer.headers().get(header::CONTENT_DISPOSITION);
+        let name = disposition.and_then(|it| Some(it.to_str().ok()?.split_once("''")?.1));
+        let name = name.and_then(|name| FileName::decode(name).ok());
+        Ok(name.unwrap_or_else(|| link.name.clone()))
+    }
+
+    /// Returns the first of the links whose file not all readers of the room can open. An older node tells of none.
+    pub async fn find_closed(&self, links: Vec<FileLink>, room: &RoomRef) -> Option<FileLink> {
+        let query = form_urlencoded::Serializer::new(String::new())
+            .append_pair("readers", &room.to_string())
+            .finish();
+        for link in links.into_iter().take(MESSAGE_FILES_MAX) {
+            let mut head = Head(format!("/{}?{query}", link.path()));
+            let answer = self.try_each(&mut head, &BytesDone::default()).await;
+            if let StatusCode::FORBIDDEN | StatusCode::NOT_FOUND = answer.ok()?.status() {
+                return Some(link);
+            }
+        }
+        None
     }
 
     /// Writes the file to `target`, and checks it against the hash in its link.
@@ -135,15 +196,17 @@ impl FileServers {
         download.target.flush().map_err(TransferError::for_good)
     }
 
-    pub async fn preview(&self, link: &FileLink) -> Result<Bytes, TransferError> {
-        let mut excerpt = Excerpt { link, first: None };
+    /// With `is_top`, the preview has only the top of a long image.
+    pub async fn preview(&self, link: &FileLink, is_top: bool) -> Result<Bytes, TransferError> {
+        let part = Part::Preview(if is_top { "preview=top" } else { "preview" });
+        let mut excerpt = Excerpt { link, part };
         self.try_each(&mut excerpt, &BytesDone::default()).await
     }
 
     /// Returns at most `count` bytes from the start of a file that is not empty.
     pub async fn first_bytes(&self, link: &FileLink, count: usize) -> Result<Bytes, TransferError> {
-        let first = Some(count);
-        self.try_each(&mut Excerpt { link, first }, &BytesDone::default())
+        let part = Part::First(count);
+        self.try_each(&mut Excerpt { link, part }, &BytesDone::default())
             .await
     }
 
@@ -205,34 +268,79 @@ trait Transfer {
     ) -> impl Future<Output = Result<Self::Output, TransferError>> + Send;
 }
 
+#[derive(Clone, Copy)]
+enum Source<'a> {
+    Local(&'a LocalFile),
+    Stored(&'a FileLink),
+}
+
 struct Upload<'a> {
-    file: &'a LocalFile,
+    source: Source<'a>,
     target: &'a UploadTarget,
     done: &'a BytesDone,
 }
 
 impl Transfer for Upload<'_> {
-    type Output = String;
+    type Output = Uploaded;
 
     async fn attempt(
         &mut self,
         servers: &FileServers,
         connection: FileConnection,
-    ) -> Result<String, TransferError> {
+    ) -> Result<Uploaded, TransferError> {
         let query = form_urlencoded::Serializer::new(String::new())
             .append_pair("room", &self.target.room.to_string())
             .append_pair("nonce", self.target.nonce.as_str())
             .append_pair("original", &self.target.is_original.to_string())
             .finish();
-        let path = format!("/files/{}?{query}", self.file.name.encoded());
+        let (name, copy, size, body) = match self.source {
+            Source::Local(file) => (
+                &file.name,
+                String::new(),
+                file.size,
+                Some(file.read(self.done)),
+            ),
+            Source::Stored(link) => (&link.name, format!("&copy={}", link.key), 0, None),
+        };
+        let path = format!("/files/{}?{query}{copy}", name.in_address().encoded());
         let request = servers.request(Method::PUT, path);
-        let request = request.header(header::CONTENT_LENGTH, self.file.size);
-        let body = Some(self.file.read(self.done));
-        let response = exchange(connection, request, body, StatusCode::CREATED).await?;
+        let request = request.header(header::CONTENT_LENGTH, size);
+        let response = match exchange(connection, request, body, StatusCode::CREATED).await {
+            Err(TransferError::Final(why)) if why.contains("copy") && why.contains("not known") => {
+                let why = "this node cannot forward files yet: it needs an upgrade";
+                return Err(TransferError::Unavailable(why.to_owned()));
+            }
+            response => response?,
+        };
         match serde_json::from_str(&read_text(response).await) {
-            Ok(FilesAnswer::File { link, .. }) => Ok(link),
-            _ => Err(TransferError::broken("the answer cannot be read")),
+            Ok(FilesAnswer::File {
+                link: line,
+                warning,
+                ..
+            }) => Ok(Uploaded { line, warning }),
+            _ => Err(unreadable()),
         }
+    }
+}
+
+fn unreadable() -> TransferError {
+    TransferError::broken("the answer cannot be read")
+}
+
+/// Asks for the headers at a path, whatever the status.
+struct Head(String);
+
+impl Transfer for Head {
+    type Output = Response<Incoming>;
+
+    async fn attempt(
+        &mut self,
+        servers: &FileServers,
+        connection: FileConnection,
+    ) -> Result<Response<Incoming>, TransferError> {
+        let request = servers.request(Method::HEAD, self.0.clone()).body(());
+        let response = connection.send(request.map_err(TransferError::for_good)?, None);
+        response.await.map_err(TransferError::broken)
     }
 }
 
@@ -273,10 +381,16 @@ impl Transfer for Download<'_> {
     }
 }
 
-/// The `first` bytes of a file, or else its preview.
+enum Part {
+    /// So many bytes from the start.
+    First(usize),
+    /// The preview that this query asks for.
+    Preview(&'static str),
+}
+
 struct Excerpt<'a> {
     link: &'a FileLink,
-    first: Option<usize>,
+    part: Part,
 }
 
 impl Transfer for Excerpt<'_> {
@@ -288,20 +402,20 @@ impl Transfer for Excerpt<'_> {
         connection: FileConnection,
     ) -> Result<Bytes, TransferError> {
         let path = self.link.path();
-        let (request, expected) = match self.first {
-            Some(count) => {
+        let (request, expected, bytes_max) = match self.part {
+            Part::First(count) => {
                 let request = servers.request(Method::GET, format!("/{path}"));
                 let range = format!("bytes=0-{}", count.saturating_sub(1));
                 let request = request.header(header::RANGE, range);
-                (request, StatusCode::PARTIAL_CONTENT)
+                (request, StatusCode::PARTIAL_CONTENT, count)
             }
-            None => {
-                let request = servers.request(Method::GET, format!("/{path}?preview"));
-                (request, StatusCode::OK)
+            Part::Preview(query) => {
+                let request = servers.request(Method::GET, format!("/{path}?{query}"));
+                (request, StatusCode::OK, PREVIEW_BYTES_MAX)
             }
         };
         let response = exchange(connection, request, None, expected).await?;
-        let bytes = read_body(response, self.first.unwrap_or(PREVIEW_BYTES_MAX)).await;
+        let bytes = read_body(response, bytes_max).await;
         bytes.ok_or_else(|| TransferError::broken("the download broke off"))
     }
 }

@@ -4,6 +4,8 @@
 use std::io;
 use std::path::Path;
 
+use encoding_rs::{Encoding, UTF_8, UTF_16BE, UTF_16LE, WINDOWS_1252};
+
 /// Some editors put this mark at the start of a file. If somebody joins such files with `cat`, it also appears at the
 /// start of later lines. `decode` removes it in both places.
 const BYTE_ORDER_MARK: char = '\u{feff}';
@@ -50,6 +52,38 @@ pub fn read(path: &Path) -> io::Result<String> {
     // Old editors end lines with `\r` alone. Only this function converts such line ends. `decode` keeps them, because
     // it also decodes the output of programs, where `\r` moves the cursor to the start of the line.
     Ok(text.replace('\r', "\n"))
+}
+
+/// Guesses the encoding of a file that begins with these bytes; `None` if it is not text. The last character may be cut off.
+pub fn guess_encoding(start: &[u8]) -> Option<&'static Encoding> {
+    let (pairs, _) = start.as_chunks::<2>();
+    let most = |nth: usize| pairs.iter().filter(|pair| pair[nth] == 0).count() * 2 > pairs.len();
+    let encoding = match Encoding::for_bom(start) {
+        Some((marked, _)) => marked,
+        None if most(1) => UTF_16LE,
+        None if most(0) => UTF_16BE,
+        None => guess_byte_encoding(start)?,
+    };
+    let (text, _) = encoding.decode_with_bom_removal(start);
+    // Nearly any bytes are valid in the other encodings, so control characters have to tell.
+    let is_binary = |c: char| match encoding == UTF_8 {
+        true => c == '\0',
+        false => c.is_control() && !"\t\n\r\x07\x08\x0c\x1a\x1b".contains(c),
+    };
+    (!text.contains(is_binary)).then_some(encoding)
+}
+
+/// UTF-8 with a stray byte stays UTF-8. A code page of another script, such as Russian, would be unreadable as Windows-1252.
+fn guess_byte_encoding(start: &[u8]) -> Option<&'static Encoding> {
+    let error = std::str::from_utf8(start).err();
+    let wide = |valid: &str| valid.chars().filter(|c| !c.is_ascii()).count();
+    let valid: usize = start.utf8_chunks().map(|chunk| wide(chunk.valid())).sum();
+    let invalid: usize = start.utf8_chunks().map(|chunk| chunk.invalid().len()).sum();
+    if valid > invalid || error.is_none_or(|error| error.error_len().is_none()) {
+        return Some(UTF_8);
+    }
+    let letters = start.iter().filter(|byte| byte.is_ascii_alphabetic());
+    (invalid <= 2 * letters.count()).then_some(WINDOWS_1252)
 }
 
 fn decode_utf8(bytes: &[u8]) -> Result<&str, DecodeError> {
@@ -127,6 +161,25 @@ mod tests {
     fn byte_order_marks_within_concatenated_files_are_removed() {
         let joined = "\u{feff}one\r\n\u{feff}two\r\n";
         assert_eq!(decode(joined.as_bytes()).as_deref(), Ok("one\ntwo\n"));
+    }
+
+    #[test]
+    fn the_encoding_of_a_shared_file_is_guessed() {
+        let cases: [(&[u8], _); 10] = [
+            (b"", Some(UTF_8)),
+            (b"Gr\xc3", Some(UTF_8)),
+            (b"Gr\xc3\xb6\xc3\x9fe \xff.", Some(UTF_8)),
+            (b"M\xfcller;5 \x80\r\n", Some(WINDOWS_1252)),
+            (&utf16_le("\u{feff}Привет"), Some(UTF_16LE)),
+            (&utf16_be("Müller")[..11], Some(UTF_16BE)),
+            (b"\xcf\xf0\xe8\xe2\xe5\xf2!", None),
+            (b"\x1f\x8b\x08name", None),
+            (b"\x01\0\x02\0", None),
+            (b"\xff\xfe\0\0a\0\0\0", None),
+        ];
+        for (start, encoding) in cases {
+            assert_eq!(guess_encoding(start), encoding, "{start:?}");
+        }
     }
 
     #[test]

@@ -2,7 +2,7 @@
 
 use std::borrow::Cow;
 
-use chat_protocol::files::FileMessage;
+use chat_protocol::files::{FileLink, FileMessage};
 use chat_protocol::server::Message;
 use chat_protocol::text::clean_to_edit;
 use chat_protocol::{MessageId, Ts};
@@ -201,7 +201,10 @@ pub fn readable(id: &MessageId, text: &str, page: Option<&str>) -> String {
 
 fn file_line(message: &FileMessage, line: &str) -> Option<String> {
     let link = line.strip_prefix('[')?.strip_suffix(')')?;
-    let (label, address) = link.split_once("](")?;
+    let (label, address) = link.rsplit_once("](")?;
+    // Only the label of a long name has escapes.
+    let file = FileLink::of_line(line).filter(|_| label.contains('\\'));
+    let label = file.as_ref().map_or(label, |(file, _)| file.name.as_str());
     let is_file = !address.contains(' ') && !message.attachments(address).is_empty();
     is_file.then(|| format!("{label} {address}"))
 }

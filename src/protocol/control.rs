@@ -7,6 +7,7 @@ use super::accounts::TicketInfo;
 use super::checkup::Checkup;
 use super::fact::ImportedPerson;
 use super::files::FileKey;
+use super::server::{Message, RoomInfo};
 use super::{Body, MessageId, Nonce, RoomKey, RoomName, Ts, Uid, UserName};
 
 /// Maximum bytes of a request's line.
@@ -46,6 +47,10 @@ pub enum ControlRequest {
         offset: u64,
         bytes: String,
     },
+    /// Lists the open rooms. The answer is `OpenRooms`.
+    OpenRooms,
+    /// Asks for the oldest messages of an open room after a time. The answer is `Messages`.
+    Messages { room: RoomName, after: Ts },
     /// Lists the imported people. The answer is `ImportedPeople`.
     ImportedPeople,
     /// Hands an imported person's messages to their owner. `person` is a name or `=` and an id. With `by`, the owner is
@@ -90,6 +95,14 @@ pub enum ControlAnswer {
     FileRules {
         max: u64,
         page: String,
+    },
+    /// Each room has the name by which `Messages` asks for it.
+    OpenRooms {
+        rooms: Vec<(RoomName, RoomInfo)>,
+    },
+    Messages {
+        messages: Vec<Message>,
+        more: bool,
     },
     /// No message links to the file, or the node has it already.
     FileNotWanted,

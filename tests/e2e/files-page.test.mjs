@@ -412,3 +412,33 @@ test("on a phone, files fit the screen and meet the accessibility rules, in ligh
   await lea.getByRole("complementary", { name: "Files" }).getByText("clip.webm").waitFor();
   await check();
 });
+
+test("a private file is forwarded as a copy, and its bare link gets a warning", async () => {
+  const [vera, walt] = [await user("vera"), await join_as(browser, `${first.url}#vera`, "walt")];
+  const say = async (text) => {
+    await composer(vera).fill(text);
+    await composer(vera).press("Enter");
+  };
+  await say("/msg vera");
+  await vera.waitForURL(/#(@|%40)vera/);
+  const name = `${"Договор ".repeat(12)}[2].csv`;
+  const original = await send(vera, "the list", { [name]: Buffer.from("M\xfcller", "latin1") });
+  const link = await original.getByRole("link", { name, exact: true }).getAttribute("href");
+  await say("/forward vera");
+  await tray(vera).getByText(name).waitFor();
+  await composer(vera).press("Enter");
+  await sent(walt, "Forwarded from vera").getByText("Müller").waitFor();
+  await sent(walt, "the list").getByRole("link", { name, exact: true }).waitFor();
+
+  await composer(vera).fill(link);
+  await vera.getByRole("button", { name: "Attach a copy instead" }).click();
+  await tray(vera).getByText(name).waitFor();
+  assert.equal(await composer(vera).inputValue(), "");
+});
+
+test("a pasted image is attached although the clipboard has its address too", async () => {
+  const xena = await user("xena");
+  await paste(xena, png(8, 8), "https://example.org/images?id=7");
+  await tray(xena).getByText("image.png").waitFor();
+  assert.equal(await composer(xena).inputValue(), "");
+});

@@ -49,6 +49,9 @@ pub(crate) struct SendFiles {
     /// Attach this file, or with `-` standard input; repeatable. TEXT is then optional
     #[arg(long, value_name = "FILE")]
     pub file: Vec<PathBuf>,
+    /// Attach a copy of the file of another message; repeatable
+    #[arg(long, value_name = "LINK", value_parser = file_link)]
+    pub forward: Vec<FileLink>,
     /// The name of the file from standard input, or of the only file
     #[arg(long, value_name = "NAME", requires = "file")]
     pub file_name: Option<String>,
@@ -72,6 +75,14 @@ pub(crate) struct ExportFiles {
     /// Save the files of the messages in this folder; HTML and Markdown then link there
     #[arg(long = "files", value_name = "DIR")]
     pub files_folder: Option<PathBuf>,
+    /// As the operator, without signing in: export the open rooms of the node with this data folder
+    #[arg(long = "data", id = ExportFiles::DATA, value_name = "DIR")]
+    pub data: Option<PathBuf>,
+}
+
+impl ExportFiles {
+    /// The id of `--data`, which no variable sets: a `$CHAT_DATA` for other commands would change whose export it is.
+    pub(crate) const DATA: &str = "export_data";
 }
 
 #[derive(Debug, Default, Args)]
@@ -79,6 +90,15 @@ pub(crate) struct ImportFiles {
     /// For json: the folder that `chat export --files` has written
     #[arg(long = "files", value_name = "DIR")]
     pub files_folder: Option<PathBuf>,
+    /// For slack: download the files that the export only links to, and keep them in this folder for later runs
+    #[arg(long, value_name = "DIR")]
+    pub download: Option<PathBuf>,
+    /// With --download: a token of Slack that may read files, if the export's addresses have none
+    #[arg(long, value_name = "FILE", requires = "download")]
+    pub slack_token_file: Option<PathBuf>,
+    /// With --download: let addresses lead to this private address or network, such as 10.0.0.0/8
+    #[arg(long, value_name = "NETWORK", value_delimiter = ',')]
+    pub allow: Vec<String>,
 }
 
 #[derive(Debug, Default, Args)]
@@ -121,6 +141,7 @@ pub(crate) struct FileOptions {
     pub backup: BackupFiles,
     pub export: ExportFiles,
     pub import: ImportFiles,
+    pub claim: super::ClaimOptions,
 }
 
 /// It only reads the options. `AnyChat` adds them to the commands.
@@ -148,6 +169,7 @@ impl FromArgMatches for FileOptions {
             backup: options_of(chat, "backup")?,
             export: options_of(chat, "export")?,
             import: options_of(chat, "import")?,
+            claim: options_of(chat, "claim")?,
         })
     }
 

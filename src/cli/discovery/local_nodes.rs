@@ -90,7 +90,7 @@ pub(crate) fn node_data(named: Option<&PathBuf>) -> Result<PathBuf, ExitError> {
 }
 
 /// Only a running node accepts connections at its socket.
-fn is_running(data: &Path) -> bool {
+pub(crate) fn is_running(data: &Path) -> bool {
     SocketPath::new(data, CONTROL_SOCKET)
         .and_then(|socket| UnixStream::connect(socket.as_path()))
         .is_ok()

@@ -1,21 +1,25 @@
 //! `chat export`: writes the messages of rooms to standard output, to read them or to take them to another chat.
 
 use std::io::{self, BufWriter, ErrorKind, Write};
+use std::path::PathBuf;
 use std::time::Duration;
 
 use chat_client::Command;
+use chat_node::store::file_folder::FileFolder;
 use chat_protocol::limits::HISTORY_MAX;
 use chat_protocol::requests::{
     AnyFrame, AnyRequest, ExtensionBody, ExtensionFrame, ExtensionRequest, may_be_cut,
 };
-use chat_protocol::server::{History, RoomInfo};
-use chat_protocol::{ClientFrame, ErrorCode, HistoryRange, RoomRef, ServerFrame, Ts};
+use chat_protocol::server::{Message, RoomInfo};
+use chat_protocol::{ClientFrame, ErrorCode, HistoryRange, RoomName, RoomRef, ServerFrame, Ts};
 use tokio::time::sleep;
 
+use super::export_as_operator as operator;
 use super::export_format::ExportWriter;
-use super::files::export::FileExport;
+use super::files::export::{FileExport, FileSource};
 use super::script_client::{ScriptClient, SignIn};
 use crate::cli::args::{Export, ExportFiles};
+use crate::cli::discovery::local_nodes;
 use crate::cli::process::exit_error::{ExitError, failure, print_notice};
 
 const PROGRAM: &str = "chat export";
@@ -23,17 +27,37 @@ const PROGRAM: &str = "chat export";
 /// The delay before retrying a request that a node cannot answer yet, unless the node specifies a delay.
 const RETRY_DELAY: Duration = Duration::from_secs(1);
 
+/// The way on which an export reads the chat.
+enum Reader {
+    Session(Box<ScriptClient>),
+    /// The socket in this data folder, and the name by which it knows each of the rooms.
+    Operator(PathBuf, Vec<RoomName>),
+}
+
 pub(crate) async fn run(args: &Export, options: &ExportFiles) -> Result<(), ExitError> {
-    let mut script = ScriptClient::connect(PROGRAM, &args.person, SignIn::Exact).await?;
-    let rooms = choose_rooms(&mut script, args).await?;
+    let mut reader = connect(args, options).await?;
+    let rooms = match &mut reader {
+        Reader::Session(script) => choose_rooms(script, args).await?,
+        Reader::Operator(data, names) => {
+            let rooms;
+            (*names, rooms) = operator::choose_rooms(data, &args.room).await?;
+            rooms
+        }
+    };
     let mut writer = ExportWriter::new(args.format, BufWriter::new(io::stdout().lock()));
     let mut files = None;
     if let Some(folder) = &options.files_folder {
-        files = Some(FileExport::begin(&mut script, &args.person, folder).await?);
+        let source = match &mut reader {
+            Reader::Session(script) => FileSource::of_session(script, &args.person).await?,
+            Reader::Operator(data, _) => FileSource::Disk(FileFolder::in_data(data)),
+        };
+        files = Some(FileExport::begin(source, folder)?);
         writer.files_folder = Some(folder.clone());
     }
-    let written = write_rooms(&mut script, &rooms, args.since, &mut writer, &mut files).await;
-    script.client.close().await;
+    let written = write_rooms(&mut reader, &rooms, args.since, &mut writer, &mut files).await;
+    if let Reader::Session(script) = reader {
+        script.client.close().await;
+    }
     match written {
         // The program that reads the output has closed the pipe, as `head` does. This is no error.
         Err(ExportError::Output(error)) if error.kind() == ErrorKind::BrokenPipe => Ok(()),
@@ -45,6 +69,26 @@ pub(crate) async fn run(args: &Export, options: &ExportFiles) -> Result<(), Exit
             files.map_or(Ok(()), FileExport::finish)
         }
     }
+}
+
+/// Signs in. If a node of this machine refuses that, its operator needs no account.
+async fn connect(args: &Export, options: &ExportFiles) -> Result<Reader, ExitError> {
+    let data = match &options.data {
+        Some(named) => local_nodes::node_data(Some(named))?,
+        None => {
+            let mut script = ScriptClient::connect(PROGRAM, &args.person, SignIn::Exact).await?;
+            let Err(refusal) = script.session().await else {
+                return Ok(Reader::Session(Box::new(script)));
+            };
+            let own = operator::data_of_node_at(&script.current_address);
+            let is_meant = args.person.name.is_none() && !script.stop.is_cancelled();
+            own.filter(|_| is_meant).ok_or(refusal)?
+        }
+    };
+    let notice =
+        "exporting as the operator: the open rooms, without private rooms and direct messages";
+    print_notice(PROGRAM, notice);
+    Ok(Reader::Operator(data, Vec::new()))
 }
 
 enum ExportError {
@@ -187,7 +231,7 @@ async fn rooms_of_older_node(script: &mut ScriptClient) -> Result<Vec<RoomInfo>,
 
 /// Writes all messages of the rooms from `since` on, and returns their number.
 async fn write_rooms<W: Write>(
-    script: &mut ScriptClient,
+    reader: &mut Reader,
     rooms: &[RoomInfo],
     since: Option<Ts>,
     writer: &mut ExportWriter<W>,
@@ -195,51 +239,58 @@ async fn write_rooms<W: Write>(
 ) -> Result<usize, ExportError> {
     writer.begin()?;
     let mut count = 0;
-    for info in rooms {
+    for (nth, info) in rooms.iter().enumerate() {
         writer.begin_room(info)?;
         let room = RoomRef::parse(&info.room)
             .map_err(|refusal| failure(format!("{}: {}", info.room, refusal.message)))?;
-        if !room.is_direct() {
+        if let (Reader::Session(script), false) = (&*reader, room.is_direct()) {
             let joined = script.client.join(room.clone(), Some(1));
             joined.map_err(failure)?;
         }
         // The bound `after` is exclusive and `since` is inclusive, so `after` starts one microsecond earlier.
         let mut after = Ts(since.map_or(0, |since| since.0 - 1));
         loop {
-            let page = load_page(script, &room, after).await?;
-            for message in &page.messages {
+            let (messages, more) = match reader {
+                Reader::Session(script) => load_page(script, &room, after).await?,
+                Reader::Operator(data, names) => {
+                    operator::load_page(data, &names[nth], after).await?
+                }
+            };
+            for message in &messages {
                 if let Some(files) = files {
                     files.save(message).await?;
                 }
                 writer.message(message)?;
             }
-            count += page.messages.len();
-            match page.messages.last() {
-                Some(last) if page.more => after = last.ts,
+            count += messages.len();
+            match messages.last() {
+                Some(last) if more => after = last.ts,
                 _ => break,
             }
         }
         // Leaves the room, because a session can be in only a limited number of rooms.
-        let leave = Command::Leave { room };
-        script.client.command(leave).map_err(failure)?;
+        if let Reader::Session(script) = reader {
+            let leave = Command::Leave { room };
+            script.client.command(leave).map_err(failure)?;
+        }
     }
     writer.end()?;
     Ok(count)
 }
 
-/// Returns a page of the room's history: the oldest messages after the time `after`.
+/// Returns a page of the room's history: the oldest messages after the time `after`, and whether more follow.
 async fn load_page(
     script: &mut ScriptClient,
     room: &RoomRef,
     after: Ts,
-) -> Result<History, ExitError> {
+) -> Result<(Vec<Message>, bool), ExitError> {
     let question = ClientFrame::History {
         room: room.clone(),
         range: HistoryRange::After(after),
         limit: Some(HISTORY_MAX),
     };
     match ask_patiently(script, question).await? {
-        AnyFrame::Released(ServerFrame::History(page)) => Ok(page),
+        AnyFrame::Released(ServerFrame::History(page)) => Ok((page.messages, page.more)),
         other => Err(refusal(other)),
     }
 }

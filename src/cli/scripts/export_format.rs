@@ -13,7 +13,7 @@ use jiff::civil::Date;
 use jiff::tz::TimeZone;
 
 use super::export_markdown::{escape, quoted, quoted_blocks};
-use super::files::export::link_into;
+use super::files::export::{link_into, with_plain_labels};
 use super::message_format::frame_line;
 use crate::cli::args::ExportFormat;
 
@@ -105,7 +105,7 @@ impl<W: Write> ExportWriter<W> {
         }
         let time = moment.strftime("%H:%M").to_string();
         let said = message.text.as_deref();
-        let mut said = said.map(|text| parse_blocks(&clean_to_edit(text)));
+        let mut said = said.map(|text| parse_blocks(&clean_to_edit(&with_plain_labels(text))));
         if let (Some(folder), Some(blocks)) = (&self.files_folder, &mut said) {
             link_into(folder, message, blocks);
         }

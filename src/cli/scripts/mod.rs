@@ -1,6 +1,7 @@
 //! The commands that are clients of a node: `chat send`, `get`, `tail`, `status` and `export`.
 
 pub(super) mod export;
+mod export_as_operator;
 pub(super) mod export_format;
 pub(super) mod export_markdown;
 pub(super) mod files;

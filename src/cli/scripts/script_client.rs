@@ -70,7 +70,7 @@ pub(crate) struct ScriptClient {
     /// The failed connection attempts before the first session: each address with its error.
     unreachable: Vec<(String, String)>,
     /// The address to which the client is connecting.
-    current_address: String,
+    pub(super) current_address: String,
     identity: SavedIdentity,
     program: &'static str,
     /// The latest session, with the address of its server.

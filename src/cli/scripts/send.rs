@@ -27,19 +27,20 @@ const UNCALLED_TIMEOUT: Duration = Duration::from_secs(2);
 
 pub(crate) async fn run(args: &Send, options: &SendFiles) -> Result<(), ExitError> {
     let files = upload::open_all(args, options)?;
-    let mut texts = match files.is_empty() || args.text.is_some() {
+    let has_files = !files.is_empty() || !options.forward.is_empty();
+    let mut texts = match !has_files || args.text.is_some() {
         true => messages(&read_markdown(args, options.urgent)?),
         false => Vec::new(),
     };
-    if texts.is_empty() && files.is_empty() {
+    if texts.is_empty() && !has_files {
         return Err(nothing_to_send());
     }
     let sign_in = args.token_file.clone().map_or(SignIn::Brief, SignIn::App);
     let mut script = ScriptClient::connect(PROGRAM, &args.person, sign_in).await?;
+    upload::check_links(&mut script, args, &texts).await?;
     let mut last_nonce = None;
-    if !files.is_empty() {
-        last_nonce =
-            Some(upload::attach(&mut script, args, &files, options.original, &mut texts).await?);
+    if has_files {
+        last_nonce = Some(upload::attach(&mut script, args, &files, options, &mut texts).await?);
     }
     deliver(script, &args.room, texts, last_nonce, options.urgent).await
 }

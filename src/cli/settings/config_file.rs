@@ -3,13 +3,11 @@
 //! An unknown key or a value of the wrong type is an error that names file, line and key, because a silently
 //! ignored setting is worse than none.
 
-use std::any::TypeId;
 use std::borrow::Cow;
 use std::path::{Path, PathBuf};
 
 use chat_common::nearest_word::nearest;
 use chat_common::text_file;
-use chat_protocol::files::ByteSize;
 use chat_tui::input::keymap::{Keymap, Rebinding};
 use clap::{Arg, ArgAction, Command};
 use toml::Spanned;
@@ -256,7 +254,6 @@ fn option_values(arg: &Arg, value: &Spanned<DeValue<'_>>) -> Result<Vec<String>,
 }
 
 fn option_value(arg: &Arg, value: &DeValue<'_>) -> Result<String, String> {
-    let parsed_as = arg.get_value_parser().type_id();
     let wanted = match arg.get_action() {
         ArgAction::SetTrue => "true or false",
         _ if option_values::is_number(arg) => "a number",
@@ -265,11 +262,29 @@ fn option_value(arg: &Arg, value: &DeValue<'_>) -> Result<String, String> {
     };
     match value {
         DeValue::Boolean(on) if wanted == "true or false" => Ok(on.to_string()),
-        DeValue::Integer(number) if wanted == "a number" => Ok(number.to_string()),
-        DeValue::Integer(bytes) if parsed_as == TypeId::of::<ByteSize>() => Ok(bytes.to_string()),
+        DeValue::Integer(number) if wanted == "a number" || may_be_number(arg) => {
+            Ok(number.to_string())
+        }
         DeValue::String(text) if wanted.starts_with("a string") => Ok(text.to_string()),
         _ => Err(format!(", but must be {wanted}{}", help_summary(arg))),
     }
+}
+
+/// Returns whether a bare number is one of the option's forms, as a port is of an address. The option's parser judges it.
+fn may_be_number(arg: &Arg) -> bool {
+    const FORMS: [&str; 9] = [
+        "N",
+        "COUNT",
+        "DAYS",
+        "MS",
+        "WAITS",
+        "SIZE",
+        "PORT",
+        "ADDR:PORT",
+        "ID",
+    ];
+    let mut forms = arg.get_value_names().unwrap_or_default().iter();
+    forms.any(|form| FORMS.contains(&form.as_str()))
 }
 
 /// Returns the first words of the option's help, in brackets.

@@ -10,6 +10,7 @@ use std::os::unix::ffi::OsStrExt;
 use std::os::unix::fs::PermissionsExt;
 use std::path::{Path, PathBuf};
 
+use crate::cli::args::ExportFiles;
 use clap::builder::ValueParser;
 use clap::error::{ContextKind, ContextValue, ErrorKind};
 use clap::parser::ValueSource;
@@ -30,7 +31,17 @@ use crate::cli::process::exit_error::{ExitError, print_notice, usage_error};
 const HIDDEN_IN_HELP: [&str; 4] = ["images", "keys", "plain", "no_joins"];
 
 /// Options that count only on the command line. A script that has its own `$CHAT_FILE` must not upload that file.
-pub(super) const ONLY_TYPED: [&str; 4] = ["file", "file-name", "files", "output"];
+pub(super) const ONLY_TYPED: [&str; 9] = [
+    "download",
+    "joined",
+    "links",
+    "mail",
+    "file",
+    "file-name",
+    "files",
+    "forward",
+    "output",
+];
 
 /// The sources of the settings of one program.
 #[derive(Clone, Copy, Debug)]
@@ -285,6 +296,7 @@ impl ConfigLayers {
 
     fn variable_of(&self, arg: &Arg) -> Option<String> {
         let long = arg.get_long().filter(|long| !ONLY_TYPED.contains(long));
+        let long = long.filter(|_| arg.get_id() != ExportFiles::DATA);
         long.map(|long| self.variable_name(long))
     }
 

@@ -17,9 +17,10 @@ use tokio::sync::OwnedSemaphorePermit;
 
 use super::tidying::WithoutMessage;
 use super::{FileKind, Files, blocking, images};
-use crate::store::file_folder::{is_intact, unless_missing};
+use crate::store::file_folder::{PreviewPart, is_intact, unless_missing};
 
-/// A preview can be far larger than its image, but not larger than its 800 × 800 pixels of four bytes.
+/// A preview can be far larger than its image, but not larger than its 800 × 800 pixels of four bytes and its
+/// colour profile.
 const PREVIEW_BYTES_MAX: u64 = 3 << 20;
 
 /// Maximum downloads at a time. Each holds buffers, however slowly its reader reads.
@@ -94,15 +95,15 @@ impl Files {
         self: &Arc<Self>,
         key: &FileKey,
         original: OpenFile,
+        part: PreviewPart,
     ) -> io::Result<Option<OpenFile>> {
         let (FileKind::Image(format), Some(_)) = (original.kind, key.file.pixels) else {
             return Ok(None);
         };
-        let path = self.folder.preview_path(key);
         let open = || {
-            let path = path.clone();
-            blocking(move || {
-                let file = unless_missing(File::open(path))?;
+            let key = key.clone();
+            self.blocking(move |files| {
+                let file = files.folder.open_preview(&key, part)?;
                 file.map(OpenFile::new).transpose()
             })
         };
@@ -113,8 +114,8 @@ impl Files {
                 let _space = self
                     .reserve(PREVIEW_BYTES_MAX)
                     .map_err(|full| io::Error::other(full.message))?;
-                let made = self.decode(move || images::preview(&original.file, format));
-                self.save_preview(key.clone(), made.await.unwrap_or_default())
+                let made = self.decode(move || images::preview(&original.file, format, part));
+                self.save_preview(key.clone(), part, made.await.unwrap_or_default())
                     .await?;
             }
             preview = open().await?;
@@ -122,13 +123,18 @@ impl Files {
         Ok(preview.filter(|preview| preview.size > 0))
     }
 
-    async fn save_preview(self: &Arc<Self>, key: FileKey, bytes: Vec<u8>) -> io::Result<()> {
+    async fn save_preview(
+        self: &Arc<Self>,
+        key: FileKey,
+        part: PreviewPart,
+        bytes: Vec<u8>,
+    ) -> io::Result<()> {
         self.blocking(move |files| {
             let mut draft = files.folder.draft()?;
             draft.write_all(&bytes)?;
             let _usage = lock(&files.usage);
             match files.folder.open(&key)? {
-                Some(_) => files.folder.install_preview(draft, &key),
+                Some(_) => files.folder.install_preview(draft, &key, part),
                 None => Ok(()),
             }
         })

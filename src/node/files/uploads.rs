@@ -10,12 +10,13 @@ use chat_protocol::files::{ByteSize, FileKey, FileMessage};
 use chat_protocol::{ErrorCode, Refusal};
 use futures_util::StreamExt;
 use futures_util::stream::BoxStream;
+use image::ImageFormat;
 use tokio::time::timeout;
 
 use super::incoming::IncomingFile;
 use super::quota::Uploader;
 use super::space::Reservation;
-use super::{FileKind, Files, images};
+use super::{FileKind, Files, images, location};
 use crate::store::file_folder::Draft;
 
 /// An upload ends if no byte arrives for this long.
@@ -28,6 +29,22 @@ pub(crate) struct Upload {
     size: u64,
     is_stored: bool,
     _space: Reservation,
+}
+
+pub(crate) struct StoredFile {
+    pub key: FileKey,
+    /// The number of disks that have it.
+    pub copies: u32,
+    /// Whether it may tell where it was made, although the sender has not asked for the original.
+    pub has_location: bool,
+}
+
+/// A file as it will be stored.
+struct Inspected {
+    draft: Draft,
+    /// The format of an image that is whole.
+    image: Option<ImageFormat>,
+    has_location: bool,
 }
 
 impl Files {
@@ -65,7 +82,7 @@ impl Files {
 }
 
 impl Upload {
-    /// Stores the body as a file of the message. Returns the file, and the number of disks that have it.
+    /// Stores the body as a file of the message.
     ///
     /// # Errors
     /// `bad_frame` if the body breaks off, `bad_nonce` if the message was sent without this file, `unavailable`.
@@ -74,10 +91,18 @@ impl Upload {
         message: FileMessage,
         body: BoxStream<'static, io::Result<Bytes>>,
         is_original: bool,
-    ) -> Result<(FileKey, u32), Refusal> {
+    ) -> Result<StoredFile, Refusal> {
         let draft = self.receive(body).await?;
-        let inspected = inspect(&self.files, draft, is_original).await;
-        let (draft, pixels) = inspected.map_err(not_stored)?;
+        let inspect = move |files: &Files| inspect(files, draft, is_original);
+        let inspected = self.files.blocking(inspect).await.map_err(not_stored)?;
+        let (draft, mut pixels) = (inspected.draft, None);
+        if let Some(format) = inspected.image {
+            let image = draft.read().map_err(not_stored)?;
+            pixels = self
+                .files
+                .decode(move || images::pixels(image, format))
+                .await;
+        }
         let key = message.key(draft.id(pixels));
         let installed = self.files.install(draft, &key).await;
         if !installed.map_err(not_stored)? {
@@ -85,8 +110,11 @@ impl Upload {
             return Err(Refusal::new(ErrorCode::BadNonce, message));
         }
         self.is_stored = true;
-        let copies = self.files.spread(&key).await;
-        Ok((key, copies.max(1)))
+        Ok(StoredFile {
+            copies: self.files.spread(&key).await.max(1),
+            key,
+            has_location: inspected.has_location,
+        })
     }
 
     async fn receive(
@@ -116,32 +144,35 @@ impl Drop for Upload {
     }
 }
 
-/// Removes the metadata of an image, and returns its width and height if it is whole and can be shown.
-async fn inspect(
-    files: &Arc<Files>,
-    draft: Draft,
-    is_original: bool,
-) -> io::Result<(Draft, Option<(u32, u32)>)> {
-    let cleaned = files.blocking(move |files| {
-        let (source, mut draft) = (draft.read()?, draft);
-        let FileKind::Image(format) = FileKind::of(&source)? else {
-            return Ok((draft, None));
-        };
-        let is_whole = if is_original {
-            images::copy_without_metadata(format, source, io::sink())?
-        } else {
+/// Removes the metadata of an image, unless the sender wants the original. Blocks.
+fn inspect(files: &Files, mut draft: Draft, is_original: bool) -> io::Result<Inspected> {
+    let source = draft.read()?;
+    let (mut image, mut has_location) = (None, false);
+    match FileKind::of(&source)? {
+        FileKind::Image(format) if is_original => {
+            image = images::copy_without_metadata(format, source, io::sink())?.then_some(format);
+        }
+        FileKind::Image(format) => {
+            // GIF is copied as it is.
+            has_location = format == ImageFormat::Gif && location::find(&source)?.remains;
             draft = files.folder.draft()?;
-            images::copy_without_metadata(format, source, &mut draft)?
-        };
-        let image = draft.read()?;
-        Ok((draft, is_whole.then_some((image, format))))
-    });
-    let (draft, image) = cleaned.await?;
-    let pixels = match image {
-        Some((image, format)) => files.decode(move || images::pixels(image, format)).await,
-        None => None,
-    };
-    Ok((draft, pixels))
+            image = images::copy_without_metadata(format, source, &mut draft)?.then_some(format);
+        }
+        FileKind::Media(_) | FileKind::Other if !is_original => {
+            let finding = location::find(&source)?;
+            has_location = finding.remains;
+            if !finding.blanks.is_empty() {
+                draft = files.folder.draft()?;
+                location::copy_with(&source, finding.blanks, &mut draft)?;
+            }
+        }
+        FileKind::Text(_) | FileKind::Media(_) | FileKind::Other => {}
+    }
+    Ok(Inspected {
+        draft,
+        image,
+        has_location,
+    })
 }
 
 pub(super) fn not_stored(error: io::Error) -> Refusal {

@@ -22,6 +22,7 @@ use tokio::io::{AsyncBufReadExt, AsyncReadExt, AsyncWriteExt, BufReader};
 use tokio::net::{UnixListener, UnixStream};
 use tokio::time::{sleep, timeout};
 
+use crate::dispatch::files::export;
 use crate::dispatch::{self, Actor, administrate};
 use crate::files::FileImport;
 use crate::jobs::forwarding::{self, Problems};
@@ -214,6 +215,10 @@ impl ControlConnection {
             ControlRequest::Forwards => ControlAnswer::Forwards {
                 forwards: forwarding::list(shared, &self.problems),
             },
+            ControlRequest::OpenRooms => export::open_rooms(shared).await?,
+            ControlRequest::Messages { room, after } => {
+                export::messages(shared, room, after).await?
+            }
             ControlRequest::SignOns => ControlAnswer::SignOns {
                 links: dispatch::sign_on_links(shared),
             },

@@ -126,6 +126,14 @@ impl FileId {
         (id.to_string() == text).then_some(id)
     }
 
+    /// Returns the size of the part that `?preview=top` shows, if this is an image like the screenshot of a long page.
+    /// Phones' screens are up to 2.4 times as high as wide.
+    pub fn top_pixels(&self) -> Option<(u32, u32)> {
+        let (width, height) = self.pixels?;
+        let is_long = 2 * u64::from(height) > 5 * u64::from(width) && height > 800;
+        is_long.then(|| (width, width + width / 4))
+    }
+
     /// Returns whether the bytes that `hasher` has read are this file.
     pub fn matches(&self, hasher: &blake3::Hasher) -> bool {
         *self == FileId::new(&hasher.finalize(), hasher.count(), self.pixels)
@@ -143,7 +151,25 @@ impl FileLink {
     /// Returns the links in a text, whatever their base.
     pub fn all_in(text: &str) -> impl Iterator<Item = FileLink> {
         let starts = text.match_indices(FOLDER);
-        starts.filter_map(|(at, _)| FileLink::at_start(&text[at + FOLDER.len()..]))
+        starts.filter_map(|(at, _)| {
+            let FileLink { key, name } = FileLink::at_start(&text[at + FOLDER.len()..])?;
+            let label = name.has_gap().then(|| label_before(&text[..at])).flatten();
+            let whole = label.and_then(|label| name.completed_by(label));
+            let name = whole.unwrap_or(name);
+            Some(FileLink { key, name })
+        })
+    }
+
+    /// Reads a line as a node of any version writes it, so that showing the name alone hides no words. Also returns the
+    /// link's base.
+    pub fn of_line(line: &str) -> Option<(FileLink, &str)> {
+        let inner = line.strip_prefix('[')?.strip_suffix(')')?;
+        let (label, address) = inner.rsplit_once("](")?;
+        let link = FileLink::all_in(line).last()?;
+        let (base, name) = address.rsplit_once(&format!("{FOLDER}{}/", link.key))?;
+        let is_name = FileName::decode(name).is_ok_and(|decoded| decoded.encoded() == name);
+        let is_label = label == link.name.label() || label == link.name.plain_label();
+        (is_name && is_label && !base.contains(char::is_whitespace)).then_some((link, base))
     }
 
     /// Reads `MESSAGE/FILE/NAME` at the start of a text. An edit that spoils the name does not lose the file.
@@ -164,8 +190,15 @@ impl FileLink {
 
     /// Returns the line for the message. `base` is the address of the page, with its last slash.
     pub fn markdown(&self, base: &str) -> String {
-        format!("[{}]({base}{})", self.name.label(), self.path())
+        let (label, name) = (self.name.label(), self.name.in_address().encoded());
+        format!("[{label}]({base}{FOLDER}{}/{name})", self.key)
     }
+}
+
+/// Returns the label of the link at the start of the text's last line.
+fn label_before(text: &str) -> Option<&str> {
+    let line = text.rsplit('\n').next()?.strip_prefix('[')?;
+    line.rsplit_once("](").map(|(label, _)| label)
 }
 
 impl fmt::Display for FileMessage {

@@ -15,10 +15,13 @@ use serde::{Deserialize, Serialize};
 
 pub use self::byte_size::ByteSize;
 pub use self::link::{FileId, FileKey, FileLink, FileMessage};
-pub use self::name::FileName;
+pub use self::name::{FileName, NAME_BYTES_MAX, start_of};
 
 /// Maximum files that a client attaches to one message. Their links have to fit into its text.
 pub const MESSAGE_FILES_MAX: usize = 10;
+
+/// An import writes this, the name and a backtick for a file that does not come.
+pub const NAMED_FILE_PREFIX: &str = "file: `";
 
 /// The base of links if neither a public URL nor a bridge says where the page is.
 pub const DEFAULT_PAGE: &str = "http://localhost:8080/";
@@ -28,6 +31,12 @@ pub const PAGE_HEADER: &str = "chat-page";
 
 /// A bridge sets this header if nobody can eavesdrop between it and its client.
 pub const SECURE_HEADER: &str = "chat-secure";
+
+/// Returns the text with which a message is forwarded, without its files. It does not name the room, which may be private.
+pub fn forwarded_text(author: &str, words: &str) -> String {
+    let quoted = words.trim_end().lines().map(|line| format!("\n> {line}"));
+    format!("Forwarded from {author}:{}", quoted.collect::<String>())
+}
 
 /// The first line of a connection for files. After the node's answer, both sides speak HTTP.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
@@ -46,7 +55,13 @@ pub enum FilesAnswer {
     /// Answers [`FilesHello`]. `max` is the size of the largest file that the node takes, in bytes.
     Files { max: u64 },
     /// Answers an upload. `link` is Markdown, and `copies` counts the disks that have the file.
-    File { link: String, copies: u32 },
+    File {
+        link: String,
+        copies: u32,
+        /// Tells the sender that the file keeps its location. The words follow the file's name.
+        #[serde(default, skip_serializing_if = "Option::is_none")]
+        warning: Option<String>,
+    },
 }
 
 /// A bridge gets a list of `ExtraFigures` at this path of a node.

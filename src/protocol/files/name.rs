@@ -1,14 +1,32 @@
-//! The name of a file, as it stands in a link.
+//! The name of a file, as it stands in a link. The label of a link has a long name, and its address only the start and the
+//! end of it.
 
 use std::fmt;
 
 use percent_encoding::{AsciiSet, NON_ALPHANUMERIC, percent_decode_str, utf8_percent_encode};
+use unicode_normalization::UnicodeNormalization;
+use unicode_segmentation::UnicodeSegmentation;
 
 use crate::text::{is_direction_mark, is_visible};
 use crate::{ErrorCode, Refusal};
 
-/// Maximum bytes of a name. Encoded, it may be three times as long, and several links share one message.
-pub(super) const NAME_BYTES_MAX: usize = 100;
+/// Maximum bytes of a name, as in file systems.
+pub const NAME_BYTES_MAX: usize = 255;
+
+/// Maximum bytes of the name in an address. Programs of version 0.3.0 take no longer one.
+pub(super) const ADDRESS_BYTES_MAX: usize = 100;
+
+/// The label and the encoded name share this many characters, so that ten links fit into a message.
+const LINK_CHARS_MAX: usize = 240;
+
+/// The encoded name may have this many characters beside the longest label, so that it keeps its ending.
+const ADDRESS_CHARS_MIN: usize = 48;
+
+/// Stands for the part of a name that an address leaves out.
+const GAP: &str = "…";
+
+/// These would end a label, or format it.
+const MARKUP: [char; 6] = ['[', ']', '*', '~', '`', '\\'];
 
 /// A shortened name keeps an ending of up to this many bytes, such as `.tar`.
 const ENDING_BYTES_MAX: usize = 16;
@@ -39,11 +57,14 @@ impl FileName {
     pub fn nearest(text: &str) -> FileName {
         let mut name = text.replace(is_forbidden, "-");
         if name.len() > NAME_BYTES_MAX {
+            // macOS takes letters apart, which can triple their bytes.
+            name = name.nfc().collect();
+        }
+        if name.len() > NAME_BYTES_MAX {
             let ending = name.rfind('.').map(|dot| &name[dot..]);
             let ending = ending.filter(|ending| ending.len() <= ENDING_BYTES_MAX);
             let ending = ending.unwrap_or_default();
-            let start = name.floor_char_boundary(NAME_BYTES_MAX - ending.len());
-            name = format!("{}{ending}", &name[..start]);
+            name = format!("{}{ending}", start_of(&name, NAME_BYTES_MAX - ending.len()));
         }
         FileName::parse(&name).unwrap_or_else(|_| FileName("file".to_owned()))
     }
@@ -56,10 +77,83 @@ impl FileName {
         utf8_percent_encode(&self.0, ENCODED).to_string()
     }
 
-    /// Returns the text of the link. It has no escapes, because clients up to version 0.2.0 would show them.
-    pub(super) fn label(&self) -> String {
-        self.0.replace(['[', ']', '*', '~', '`', '\\'], "-")
+    /// Returns the name for an address: this one, or its start and its end.
+    pub fn in_address(&self) -> FileName {
+        let label_chars = self.escaped().chars().count();
+        let room = LINK_CHARS_MAX.saturating_sub(label_chars);
+        let room = room.max(ADDRESS_CHARS_MIN);
+        if self.0.len() <= ADDRESS_BYTES_MAX && encoded_chars(&self.0) <= room {
+            return self.clone();
+        }
+        let half = (ADDRESS_BYTES_MAX - GAP.len()) / 2;
+        let fitting = |letters: &mut dyn Iterator<Item = &str>| {
+            let (mut bytes, mut chars) = (0, 0);
+            let fits = |letter: &&str| {
+                (bytes, chars) = (bytes + letter.len(), chars + encoded_chars(letter));
+                bytes <= half && chars <= (room - encoded_chars(GAP)) / 2
+            };
+            letters.take_while(fits).map(str::len).sum::<usize>()
+        };
+        let start = fitting(&mut self.0.graphemes(true));
+        let end = self.0.len() - fitting(&mut self.0.graphemes(true).rev());
+        FileName([&self.0[..start], GAP, &self.0[end..]].concat())
     }
+
+    /// Returns whether this may be only the start and the end of a name.
+    pub fn has_gap(&self) -> bool {
+        self.0.contains(GAP)
+    }
+
+    /// Returns the name in `label`, if this is its start and its end.
+    pub(super) fn completed_by(&self, label: &str) -> Option<FileName> {
+        let mut chars = label.chars();
+        let unescaped = std::iter::from_fn(|| match chars.next()? {
+            '\\' => chars.next(),
+            c => Some(c),
+        });
+        let whole = FileName::parse(&unescaped.collect::<String>()).ok()?;
+        let is_around = |(at, _): (usize, &str)| {
+            whole.0.starts_with(&self.0[..at]) && whole.0.ends_with(&self.0[at + GAP.len()..])
+        };
+        let is_own = self.0.match_indices(GAP).any(is_around) && label != self.plain_label();
+        is_own.then_some(whole)
+    }
+
+    /// Returns the text of the link.
+    pub(super) fn label(&self) -> String {
+        match self.in_address() == *self {
+            true => self.plain_label(),
+            false => self.escaped(),
+        }
+    }
+
+    /// Returns the characters that the name takes in its link.
+    pub fn link_chars(&self) -> usize {
+        self.label().chars().count() + self.in_address().encoded().len()
+    }
+
+    /// Returns the label of a name that stands whole in the address. It has no escapes, because clients up to version
+    /// 0.2.0 would show them.
+    pub fn plain_label(&self) -> String {
+        self.0.replace(MARKUP, "-")
+    }
+
+    fn escaped(&self) -> String {
+        let escaped = |c| MARKUP.contains(&c).then_some('\\').into_iter().chain([c]);
+        self.0.chars().flat_map(escaped).collect()
+    }
+}
+
+/// Returns at most `bytes` from the start of a text. It ends with a whole letter or syllable, unless the first is longer.
+pub fn start_of(text: &str, bytes: usize) -> &str {
+    let ends = text.grapheme_indices(true);
+    let ends = ends.map(|(at, letter)| at + letter.len());
+    let end = ends.take_while(|end| *end <= bytes).last();
+    &text[..end.unwrap_or_else(|| text.floor_char_boundary(bytes))]
+}
+
+fn encoded_chars(text: &str) -> usize {
+    utf8_percent_encode(text, ENCODED).map(str::len).sum()
 }
 
 impl fmt::Display for FileName {

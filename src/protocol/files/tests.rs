@@ -5,7 +5,7 @@ use proptest::prelude::*;
 use proptest::test_runner::RngSeed;
 use serde_json::Value;
 
-use super::name::NAME_BYTES_MAX;
+use super::name::ADDRESS_BYTES_MAX;
 use super::peer::FileFrame;
 use super::range::{Selection, select};
 use super::*;
@@ -39,6 +39,7 @@ fn links_are_written_as_the_shared_cases_say() {
         let (label, encoded) = (text(&case["label"]), text(&case["encoded"]));
         let expected = format!("[{label}]({BASE}files/{}/{encoded})", key());
         assert_eq!(link.markdown(BASE), expected);
+        assert_eq!(FileLink::of_line(&expected), Some((link, BASE)));
     }
     let all = |list: &str| cases[list].as_array().unwrap().iter().map(text);
     for name in all("bad_names") {
@@ -62,11 +63,31 @@ fn a_link_is_an_attachment_only_in_its_own_message() {
 }
 
 #[test]
-fn a_name_has_100_bytes_and_a_longer_one_keeps_its_ending() {
+fn a_name_has_255_bytes_and_a_longer_one_keeps_its_ending_and_whole_syllables() {
     assert!(FileName::parse(&"a".repeat(NAME_BYTES_MAX)).is_ok());
     assert!(FileName::parse(&"a".repeat(NAME_BYTES_MAX + 1)).is_err());
-    let name = FileName::nearest(&format!("{}.pdf", "ä".repeat(80)));
-    assert_eq!(name.as_str(), format!("{}.pdf", "ä".repeat(48)));
+    let nearest = |letter: &str, count| FileName::nearest(&format!("{}.pdf", letter.repeat(count)));
+    assert_eq!(nearest("ä", 200), nearest("ä", 125));
+    assert_eq!(nearest("कि", 50), nearest("कि", 41));
+    assert_eq!(nearest("\u{1112}\u{1161}\u{11ab}", 40), nearest("한", 40));
+}
+
+#[test]
+fn ten_links_with_long_russian_names_fit_into_a_message() {
+    for letters in [30, 48, 54, 125] {
+        let line = link(FileName::nearest(&format!("{}.pdf", "я".repeat(letters)))).markdown(BASE);
+        let text = vec![line; MESSAGE_FILES_MAX].join("\n");
+        assert!(crate::Text::parse(&text).is_ok(), "{letters}");
+    }
+}
+
+#[test]
+fn a_line_of_version_0_3_keeps_its_name() {
+    for name in ["я".repeat(50), "a…[b]".to_owned(), "a…b\\".to_owned()] {
+        let link = link(FileName::nearest(&name));
+        let line = format!("[{}]({BASE}{})", link.name.plain_label(), link.path());
+        assert_eq!(FileLink::of_line(&line), Some((link, BASE)));
+    }
 }
 
 #[test]
@@ -126,9 +147,10 @@ proptest! {
     #![proptest_config(ProptestConfig { rng_seed: RngSeed::Fixed(1), ..ProptestConfig::default() })]
 
     #[test]
-    fn any_text_gives_a_name_that_comes_back_from_its_link(name in "(.|[\\[\\]()/%\\n]){0,120}", before in "\\PC{0,20}") {
+    fn any_text_gives_a_name_that_comes_back_from_its_link(name in "(.|[\\[\\]()/%\\n…\\\\]){0,150}|[a-z *]{0,300}", before in "\\PC{0,20}") {
         let link = link(FileName::nearest(&name));
         prop_assert!(FileName::parse(link.name.as_str()).is_ok());
+        prop_assert!(link.name.in_address().as_str().len() <= ADDRESS_BYTES_MAX);
         let text = format!("{before}\n{}", link.markdown(BASE));
         prop_assert_eq!(key().message.attachments(&text), vec![link]);
     }

@@ -3,10 +3,11 @@
 use chat_protocol::server::Message;
 use chat_protocol::{MessageId, text};
 
-use super::reading::picked;
+use super::reading::{picked, picked_or_newest};
+use super::rooms;
 use super::support::reject;
 use crate::dialogs::message_list;
-use crate::files::attaching;
+use crate::files::{attaching, forwarding};
 use crate::model::event::Effect;
 use crate::model::outcome::Outcome;
 use crate::model::state::{State, same_name};
@@ -16,6 +17,24 @@ use crate::writing::{outbox, sending};
 
 /// Maximum number of similar emoji to suggest if the typed name is unknown.
 const SUGGESTIONS_MAX: usize = 3;
+
+/// Handles `/forward ROOM`. A name without a sign is a room, as for `/join`.
+pub(super) fn forward(state: &mut State, arguments: &str) -> Outcome {
+    if arguments.is_empty() || arguments.contains([' ', ',']) {
+        return reject("where to? /forward ROOM, or /forward @NAME");
+    }
+    let id = picked_or_newest(state)?;
+    let message = state.room().and_then(|room| room.timeline.message(&id));
+    let message = message.ok_or("there is no such message here")?.clone();
+    forwarding::check(state, &message)?;
+    let place = match arguments.starts_with(['#', '&', '@']) {
+        true => arguments.to_owned(),
+        false => format!("#{arguments}"),
+    };
+    let effects = rooms::message(state, &place)?;
+    forwarding::put_into_composer(state, &message);
+    Ok(effects)
+}
 
 /// Handles `/me`, with which users say what they are doing: others read `/me waves` as "alice *waves*".
 pub(super) fn send_action(state: &mut State, arguments: &str) -> Outcome {

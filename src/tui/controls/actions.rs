@@ -53,7 +53,8 @@ fn perform_feature(state: &mut State, action: FeatureAction) -> Vec<Effect> {
         FeatureAction::SaveForLater => {
             commands::run(state, "save").map(|_| selection::leave(state))
         }
-        FeatureAction::Remind => message_actions::begin_reminder(state),
+        FeatureAction::Remind => message_actions::begin_command(state, "/remind "),
+        FeatureAction::Forward => message_actions::begin_command(state, "/forward "),
         FeatureAction::Card => message_actions::show_author(state),
         FeatureAction::FoldRooms => list::toggle_shown_section(state),
         FeatureAction::OnlyUnread => list::toggle_only_unread(state),

@@ -150,13 +150,13 @@ pub fn toggle_follow(state: &mut State) -> Outcome {
     Ok(leave(state))
 }
 
-/// Begins the line `/remind` as an answer to the selected message, which the command then takes.
-pub fn begin_reminder(state: &mut State) -> Outcome {
+/// Begins a line such as `/remind` as an answer to the selected message, which the command then takes.
+pub fn begin_command(state: &mut State, start: &str) -> Outcome {
     if !state.composer().is_idle() {
         return Err("you have begun another text: send or clear it first".to_owned());
     }
     let effects = reply(state)?;
-    state.composer_mut().insert("/remind ");
+    state.composer_mut().insert(start);
     Ok(effects)
 }
 

@@ -1,6 +1,6 @@
 //! Puts files into the composer, takes them out again, and sends them with its text.
 
-use chat_protocol::files::MESSAGE_FILES_MAX;
+use chat_protocol::files::{FileLink, MESSAGE_FILES_MAX};
 use chat_protocol::limits::TEXT_CHARS_MAX;
 use chat_protocol::{MessageId, Nonce};
 
@@ -54,6 +54,7 @@ fn source_of(text: &str) -> Option<Source> {
 /// Offers to attach a paste. No paste uploads anything by itself.
 pub(crate) fn offer_paste(state: &mut State, text: &str, is_inserted: bool) {
     state.files.pasted = None;
+    check_links(state, text);
     let Some(source) = source_of(text).filter(|_| can_offer(state)) else {
         return;
     };
@@ -68,6 +69,23 @@ pub(crate) fn offer_paste(state: &mut State, text: &str, is_inserted: bool) {
         is_inserted,
         text_after: state.composer().text(),
     });
+}
+
+/// Has a node check that the readers of the shown room can open the files to which a text links.
+fn check_links(state: &mut State, text: &str) {
+    let links: Vec<FileLink> = FileLink::all_in(text).collect();
+    let room = state.room().and_then(|room| room.to_room_ref());
+    if let Some(room) = room.filter(|_| state.requests.are_sent && !links.is_empty()) {
+        state.files.jobs.push_back(FileJob::CheckLinks(links, room));
+    }
+}
+
+pub(crate) fn links_checked(state: &mut State, closed: Option<FileLink>) {
+    if let Some(FileLink { name, .. }) = closed {
+        state.flash_news(format!(
+            "not everybody here can open {name}: /forward its message instead"
+        ));
+    }
 }
 
 /// Says that a text does not fit into the composer.
@@ -140,6 +158,11 @@ pub(crate) fn opened(state: &mut State, trigger: Trigger, files: Result<Vec<Atta
         Trigger::Command(_) | Trigger::Key => {}
     }
     state.flash = None;
+    add(state, files);
+}
+
+/// Puts files into the shown composer.
+pub(crate) fn add(state: &mut State, files: Vec<Attachment>) {
     if let (None, Some(place)) = (state.attached(), state.composer_place()) {
         state.files.unsent.push(MessageFiles {
             nonce: state.nonces.next(state.now),
@@ -162,6 +185,7 @@ pub(crate) fn opened(state: &mut State, trigger: Trigger, files: Result<Vec<Atta
 
 /// Sends the composer's text with its files. The message waits in the outbox until nodes have all of them.
 pub(crate) fn send(state: &mut State, text: &str, reply_to: Option<MessageId>) -> Outcome {
+    check_links(state, text);
     let Some(message) = state.attached() else {
         return sending::send(state, text, reply_to);
     };

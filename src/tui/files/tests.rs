@@ -1,6 +1,6 @@
 //! Tests attaching, uploading and showing files. The tests answer the jobs in place of the runtime.
 
-use chat_client::file_transfer::TransferError;
+use chat_client::file_transfer::{TransferError, Uploaded};
 use chat_protocol::requests::AnyFrame;
 use chat_protocol::server::Message;
 use chat_protocol::{ClientFrame, MessageId, Nonce};
@@ -65,7 +65,8 @@ impl TestClient {
     }
 
     fn finish(&mut self, (id, nonce): &(TransferId, Nonce), file: &str) {
-        self.file_event(FileEvent::Uploaded(*id, Ok(own_line(nonce, file))));
+        let (line, warning) = (own_line(nonce, file), None);
+        self.file_event(FileEvent::Uploaded(*id, Ok(Uploaded { line, warning })));
     }
 
     fn refuse(&mut self, id: TransferId, why: &str) {
@@ -305,4 +306,40 @@ fn the_list_of_files_saves_and_shows_them() {
         alice.file_event(FileEvent::Saved(id, Ok(format!("/home/{name}"))));
     }
     assert!(alice.screen().contains("saved /home/build.log"));
+}
+
+#[test]
+fn a_forwarded_message_waits_in_the_other_composer_with_copies_of_its_files() {
+    let mut alice = TestClient::in_lobby(80, 24, vec![with_files(1, "bob")]);
+    alice.submit("/forward nowhere");
+    assert!(alice.screen().contains("you are not in nowhere"));
+    alice.state.composer_mut().set_text("");
+    alice.submit("/forward @bob");
+    assert_eq!(
+        alice.state.composer().text(),
+        "Forwarded from bob:\n> for tomorrow"
+    );
+    let FileJob::Upload { file, room, .. } = alice.job() else {
+        panic!("nothing is copied");
+    };
+    assert!(file.is_copy && file.path.contains(IMAGE) && room.is_direct());
+}
+
+#[test]
+fn the_sender_is_warned_of_a_location_and_of_a_link_that_others_cannot_open() {
+    let mut alice = TestClient::in_lobby(80, 24, Vec::new());
+    let (id, nonce) = alice.attach();
+    let (line, warning) = (own_line(&nonce, OTHER), Some("has a location".to_owned()));
+    alice.file_event(FileEvent::Uploaded(id, Ok(Uploaded { line, warning })));
+    assert!(alice.screen().contains("plan.png ⚠ has a location"));
+    alice.submit(&own_line(&nonce, IMAGE));
+    let FileJob::CheckLinks(mut links, _) = alice.job() else {
+        panic!("no link is checked");
+    };
+    alice.file_event(FileEvent::LinksChecked(links.pop()));
+    assert!(
+        alice
+            .screen()
+            .contains("not everybody here can open plan.png")
+    );
 }

@@ -1,6 +1,6 @@
 //! Starts uploads, handles their results, and lets a message go once nodes have all its files.
 
-use chat_client::file_transfer::TransferError;
+use chat_client::file_transfer::{TransferError, Uploaded};
 use chat_protocol::files::{FileLink, MESSAGE_FILES_MAX};
 use chat_protocol::{MessageId, RoomRef, Ts};
 
@@ -127,7 +127,7 @@ fn is_due(file: &Attachment, id: &MessageId, now: Ts) -> bool {
 pub(crate) fn uploaded(
     state: &mut State,
     id: TransferId,
-    result: Result<String, TransferError>,
+    result: Result<Uploaded, TransferError>,
 ) -> Vec<Effect> {
     let (now, is_online) = (state.now, state.is_online());
     let found = state.files.unsent.iter_mut().find_map(|message| {
@@ -140,6 +140,10 @@ pub(crate) fn uploaded(
     };
     let message = MessageId::new(&me.uid, &nonce);
     let Err(why) = apply(file, result, &message, now, is_online) else {
+        if let Some(warning) = &file.warning {
+            let told = format!("{} {warning}", file.name);
+            state.flash_news(told);
+        }
         return Vec::new();
     };
     let name = file.name.clone();
@@ -154,14 +158,14 @@ pub(crate) fn uploaded(
 /// Notes the result of an upload. Returns an error if the user has to decide how to go on.
 fn apply(
     file: &mut Attachment,
-    result: Result<String, TransferError>,
+    result: Result<Uploaded, TransferError>,
     message: &MessageId,
     now: Ts,
     is_online: bool,
 ) -> Result<(), String> {
     let earlier = file.link().map(|link| link.key.file);
     let (why, has_changed) = match result {
-        Ok(line) => match FileLink::all_in(&line).last() {
+        Ok(Uploaded { line, warning }) => match FileLink::all_in(&line).last() {
             None => ("the answer cannot be read".to_owned(), false),
             Some(link) if earlier.is_some_and(|earlier| earlier != link.key.file) => {
                 ("it has changed since it was attached".to_owned(), true)
@@ -170,7 +174,7 @@ fn apply(
                 ("you are another user now".to_owned(), false)
             }
             Some(_) => {
-                file.stored = Some(Stored { line, at: now });
+                (file.stored, file.warning) = (Some(Stored { line, at: now }), warning);
                 (file.upload, file.breaks) = (Upload::Idle, 0);
                 return Ok(());
             }

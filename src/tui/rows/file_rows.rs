@@ -94,6 +94,7 @@ pub(crate) fn progress(state: &State, file: &Attachment) -> String {
         Upload::Running(id) => format!(" · {size} · {} %", state.files.percent(*id, file.size)),
         Upload::Failed(why) => format!(" ✗ {why}"),
         Upload::Paused(_) => format!(" · {size} · connection lost, trying again"),
+        _ if let Some(warning) = &file.warning => format!(" ⚠ {warning}"),
         _ if file.stored.is_some() => format!(" · {size} · uploaded"),
         Upload::Idle | Upload::NotRepeated => format!(" · {size}"),
     }

@@ -82,7 +82,9 @@ impl Confinement {
         }
         let answer = match job {
             // A preview comes from the chat, and stays in memory.
-            job @ (FileJob::Preview { .. } | FileJob::Portrait(..)) => return Ok(job),
+            job @ (FileJob::Preview { .. } | FileJob::Portrait(..) | FileJob::CheckLinks(..)) => {
+                return Ok(job);
+            }
             FileJob::Look(_) => return Err(None),
             FileJob::OwnPicture(_) => FileEvent::OwnPicture(Err(NO_PICTURE.to_owned())),
             FileJob::Complete(typed) => FileEvent::Completed(typed, Vec::new()),

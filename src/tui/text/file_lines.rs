@@ -44,12 +44,8 @@ pub(crate) fn with_names(message: &Message) -> Option<Cow<'_, str>> {
     })
 }
 
-/// Accepts only a line as a node writes it, so that showing the name alone hides no words.
 pub(crate) fn parse(line: &str) -> Option<FileLink> {
-    let (_, address) = line.split_once("](")?;
-    let link = FileLink::all_in(address).last()?;
-    let base = address.strip_suffix(')')?.strip_suffix(&link.path())?;
-    (!base.contains(char::is_whitespace) && line == link.markdown(base)).then_some(link)
+    FileLink::of_line(line).map(|(link, _)| link)
 }
 
 #[cfg(test)]

@@ -5,7 +5,8 @@ use std::io::Cursor;
 
 use image::codecs::jpeg::JpegEncoder;
 use image::imageops::FilterType;
-use image::{DynamicImage, ImageDecoder, ImageReader, ImageResult, Limits};
+use image::{DynamicImage, ImageDecoder, ImageReader, ImageResult, Limits, RgbaImage};
+use moxcms::{ColorProfile, DataColorSpace, Layout, TransformOptions};
 use ratatui::buffer::{Buffer, Cell};
 use ratatui::layout::{Rect, Size};
 use ratatui::style::{Color, Style};
@@ -20,7 +21,7 @@ use ratatui_image::protocol::sixel::Sixel;
 use super::graphics::ImageSupport;
 use crate::model::files::previews::{Graphics, Preview};
 
-/// Maximum bytes of a decoded image, as on a node.
+/// Maximum bytes of a decoded image.
 const DECODED_BYTES_MAX: u64 = 160 << 20;
 
 /// The side of a profile picture in pixels, and its largest size in bytes, as the protocol says.
@@ -71,11 +72,12 @@ impl Encoder {
     }
 
     pub(crate) fn encode(&self, bytes: &[u8]) -> Result<Picture, String> {
-        let mut image = decode(bytes).map_err(|error| error.to_string())?;
+        let (mut image, profile) = decode(bytes).map_err(|error| error.to_string())?;
         let (width, height) = self.pixels();
         if image.width() > width || image.height() > height {
             image = image.thumbnail(width, height);
         }
+        let image = in_srgb(image, profile);
         let (size, is_in_tmux) = (self.size, self.support.is_in_tmux);
         let preview = match self.support.graphics {
             Graphics::Kitty => return self.placeholders(image),
@@ -129,7 +131,7 @@ impl Encoder {
 
 /// Returns the middle of an image as a profile picture, in the best quality that a node takes.
 pub(crate) fn profile_picture(bytes: &[u8]) -> Option<Vec<u8>> {
-    let image = decode(bytes).ok()?;
+    let (image, profile) = decode(bytes).ok()?;
     let side = image.width().min(image.height());
     let square = image.crop_imm(
         (image.width() - side) / 2,
@@ -137,8 +139,8 @@ pub(crate) fn profile_picture(bytes: &[u8]) -> Option<Vec<u8>> {
         side,
         side,
     );
-    let small =
-        opaque(square.resize_exact(PROFILE_SIDE, PROFILE_SIDE, FilterType::Triangle)).into_rgb8();
+    let small = square.resize_exact(PROFILE_SIDE, PROFILE_SIDE, FilterType::Triangle);
+    let small = opaque(in_srgb(small, profile)).into_rgb8();
     [90, 75, 50, 25].into_iter().find_map(|quality| {
         let mut jpeg = Vec::new();
         JpegEncoder::new_with_quality(&mut jpeg, quality)
@@ -148,19 +150,34 @@ pub(crate) fn profile_picture(bytes: &[u8]) -> Option<Vec<u8>> {
     })
 }
 
-fn decode(bytes: &[u8]) -> ImageResult<DynamicImage> {
+/// Also returns the colour profile.
+fn decode(bytes: &[u8]) -> ImageResult<(DynamicImage, Option<Vec<u8>>)> {
     let mut limits = Limits::default();
     limits.max_alloc = Some(DECODED_BYTES_MAX);
     let mut reader = ImageReader::new(Cursor::new(bytes)).with_guessed_format()?;
     reader.limits(limits.clone());
     let mut decoder = reader.into_decoder()?;
     limits.reserve(decoder.total_bytes())?;
-    let orientation = decoder.orientation();
+    let (orientation, profile) = (decoder.orientation(), decoder.icc_profile());
     let mut image = DynamicImage::from_decoder(decoder)?;
     if let Ok(orientation) = orientation {
         image.apply_orientation(orientation);
     }
-    Ok(image)
+    Ok((image, profile.ok().flatten()))
+}
+
+/// Terminals know no colour profiles. An image whose profile cannot be used stays as it is.
+fn in_srgb(image: DynamicImage, profile: Option<Vec<u8>>) -> DynamicImage {
+    let convert = || {
+        let profile = ColorProfile::new_from_slice(&profile?).ok()?;
+        (profile.color_space == DataColorSpace::Rgb).then_some(())?;
+        let (srgb, options) = (ColorProfile::new_srgb(), TransformOptions::default());
+        let transform = profile.create_transform_8bit(Layout::Rgba, &srgb, Layout::Rgba, options);
+        let mut converted = RgbaImage::new(image.width(), image.height());
+        let done = transform.ok()?.transform(&image.to_rgba8(), &mut converted);
+        done.ok().map(|()| converted.into())
+    };
+    convert().unwrap_or(image)
 }
 
 fn opaque(image: DynamicImage) -> DynamicImage {
@@ -207,4 +224,17 @@ fn nearest_of_256(colour: Color) -> Color {
         115.. => (part - 35) / 40,
     };
     Color::Indexed(16 + 36 * level(red) + 6 * level(green) + level(blue))
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn the_colours_of_a_wide_gamut_image_are_converted() {
+        let green = RgbaImage::from_pixel(1, 1, [117, 251, 76, 255].into());
+        let profile = ColorProfile::new_display_p3().encode().ok();
+        let [red, green, blue, _] = in_srgb(green.into(), profile).into_rgba8()[(0, 0)].0;
+        assert!(red < 20 && green > 250 && blue < 20, "{red} {green} {blue}");
+    }
 }

@@ -5,6 +5,7 @@ pub mod at_node;
 mod backup;
 mod copies;
 mod deleting;
+mod forwarding;
 mod limits;
 mod listing;
 mod mattermost;

@@ -2,10 +2,11 @@
 
 use serde_json::{Value, json};
 
-use super::{Chat, address_in, bearer_of, content, curl, stored_in};
+use super::{Chat, address_in, bearer, bearer_of, content, curl, stored_in};
 use crate::moderation::at_shell;
+use crate::people_support::PASSWORD;
 use crate::programs::ProgramOutput;
-use crate::support::texts;
+use crate::support::{Client, texts};
 
 fn newest_text(chat: &Chat) -> Value {
     let tail = ["--room", "ops", "--json", "-n", "1"];
@@ -106,4 +107,80 @@ async fn curl_sends_a_file_in_one_call_and_a_search_finds_its_name() {
         .request(json!({"type": "search", "query": "report"}))
         .await;
     assert_eq!(texts(&found).len(), 1);
+}
+
+#[test]
+fn ten_long_names_share_a_message_and_stay_whole_in_a_copy_and_a_download() {
+    let chat = Chat::start(&[]);
+    let node = chat.node.address();
+    let name = |nth: usize| format!("{} [{nth}] {}.pdf", "я".repeat(61), "ю".repeat(62));
+    let paths: Vec<String> = (0..10)
+        .map(|nth| chat.write(&name(nth), &content(nth)))
+        .collect();
+    let mut options = vec!["--room", "ops"];
+    options.extend(paths.iter().flat_map(|path| ["--file", path]));
+    chat.run("send", &node, &options).assert_success();
+    let forward = [
+        "--room",
+        "ops",
+        "--forward",
+        &address_in(&newest_text(&chat)),
+    ];
+    chat.run("send", &node, &forward).assert_success();
+    std::fs::remove_file(&paths[9]).unwrap();
+    let saved = chat.run("get", &node, &[&address_in(&newest_text(&chat))]);
+    assert_eq!(saved.assert_success().trim_end(), name(9));
+    assert_eq!(std::fs::read(&paths[9]).unwrap(), content(9));
+    let html = chat
+        .run("export", &node, &["--files", "saved", "--format", "html"])
+        .assert_success();
+    let (_, last) = html.rsplit_once("href=\"").unwrap();
+    let path = percent_encoding::percent_decode_str(last.split('"').next().unwrap());
+    assert!(
+        chat.space.path(&path.decode_utf8().unwrap()).is_file(),
+        "{last}"
+    );
+}
+
+#[test]
+fn the_sender_of_a_video_with_a_location_is_warned() {
+    let chat = Chat::start(&[]);
+    let video = chat.write(
+        "a.mov",
+        b"\0\0\0\x0cftypqt  \0\0\0\x10moov\0\0\0\x08\xa9xyz",
+    );
+    let sent = chat.run(
+        "send",
+        &chat.node.address(),
+        &["--room", "ops", "--file", &video],
+    );
+    assert!(
+        sent.err.contains("a.mov may tell where it was recorded"),
+        "{}",
+        sent.err
+    );
+}
+
+#[tokio::test]
+async fn the_operator_of_a_team_exports_its_files_without_an_account() {
+    let chat = Chat::start(&["--team", "Acme"]);
+    let printed = chat.space.run("chat", &["owner"]).assert_success();
+    let (_, ticket) = printed.split_once("#code=").expect(&printed);
+    let ticket = ticket.split_whitespace().next();
+    let mut olga = Client::connect(chat.node.address().parse().unwrap()).await;
+    olga.user_join(json!({"name": "olga", "password": PASSWORD, "ticket": ticket}))
+        .await;
+    let sent = chat.put(
+        "a.txt?room=ops&send=true",
+        b"green",
+        &["-H", &bearer(&olga)],
+    );
+    let address = address_in(&sent.frames()[1]["file"]["link"]);
+    let exported = chat.run("export", &chat.node.address(), &["--files", "saved"]);
+    assert!(exported.assert_success().contains(&address));
+    let (_, path) = address.split_once("/files/").unwrap();
+    assert_eq!(
+        std::fs::read(chat.space.path("saved").join(path)).unwrap(),
+        b"green"
+    );
 }

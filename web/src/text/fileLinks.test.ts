@@ -1,7 +1,14 @@
 import { readFileSync } from "node:fs";
 import { describe, expect, test } from "vitest";
-import { attachmentsOf, encodeName, messageOfLink, splitLinks } from "./fileLinks";
-import { formatSize, isFileName, NAME_BYTES_MAX, nearestFileName } from "./fileNames";
+import {
+  attachmentsOf,
+  encodeName,
+  linkedFiles,
+  messageOfLink,
+  splitLinks,
+  withWholeName,
+} from "./fileLinks";
+import { formatSize, isFileName, NAME_BYTES_MAX, nearestFileName, withGap } from "./fileNames";
 import { withFileNames } from "./linkLabels";
 
 const cases = JSON.parse(
@@ -22,10 +29,10 @@ const link = (encoded: string, { label = "x", id = ID, file = cases.file } = {})
 describe("links to files", () => {
   test("are read as the shared cases say", () => {
     for (const { name, label, encoded } of cases.names) {
-      const path = `files/${ID}/${cases.file}/${encoded}`;
+      const path = `files/${ID}/${cases.file}/${encodeName(name)}`;
       const pixels = { width: 1280, height: 720 };
       expect(attachmentsOf(ID, link(encoded, { label }))).toEqual([{ path, name, size: 48213, pixels }]);
-      expect(withFileNames(`look\n${link(encoded, { label })}`)).toBe(`look\n${label}`);
+      expect(withFileNames(`look\n${link(encoded, { label })}`)).toBe(`look\n${label.replaceAll("\\", "")}`);
     }
     expect(cases.bad_names.filter(isFileName)).toEqual([]);
     for (const id of cases.bad_messages) expect(attachmentsOf(id, link("a", { id })), id).toEqual([]);
@@ -52,10 +59,19 @@ describe("links to files", () => {
   });
 });
 
-test("a name has 100 bytes, and a longer one keeps its ending", () => {
+test("a name has 255 bytes, and a longer one keeps its ending and whole syllables", () => {
   expect(isFileName("a".repeat(NAME_BYTES_MAX))).toBe(true);
   expect(isFileName("a".repeat(NAME_BYTES_MAX + 1))).toBe(false);
-  expect(nearestFileName(`${"ä".repeat(80)}.pdf`)).toBe(`${"ä".repeat(48)}.pdf`);
+  expect(nearestFileName(`${"ä".repeat(200)}.pdf`)).toBe(`${"ä".repeat(125)}.pdf`);
+  expect(nearestFileName(`${"कि".repeat(50)}.pdf`)).toBe(`${"कि".repeat(41)}.pdf`);
+  expect(nearestFileName("한".repeat(40).normalize("NFD"))).toBe("한".repeat(40));
+});
+
+test("a long name survives an upload to a node that takes only its start and its end", () => {
+  const name = `${"я".repeat(60)} [2] \\ ${"ю".repeat(60)}.pdf`;
+  const line = withWholeName(link(encodeName(withGap(name))), name);
+  expect(linkedFiles(`look\n${line}`).map((file) => file.name)).toEqual([name]);
+  expect(splitLinks(ID, line).links).toEqual([line]);
 });
 
 test("sizes have units", () => {

@@ -1,8 +1,8 @@
 /**
- * The links by which a message has files: `[LABEL](BASEfiles/MESSAGE/FILE/NAME)`. The node has the same rules, and
- * `tests/cases/file-links.json` has their cases.
+ * The links by which a message has files: `[LABEL](BASEfiles/MESSAGE/FILE/NAME)`. A long name is whole only in the
+ * label. The node has the same rules, and `tests/cases/file-links.json` has their cases.
  */
-import { isFileName, UNNAMED } from "./fileNames";
+import { GAP, isFileName, UNNAMED } from "./fileNames";
 
 export interface Attachment {
   /** `files/MESSAGE/FILE/NAME`, below the address of the page. The link's own base may be out of date. */
@@ -25,22 +25,36 @@ export interface TextAndLinks {
 const MESSAGE = /^[A-Za-z0-9]+\.[A-Za-z0-9]{1,32}$/;
 const NUMBER = "(0|[1-9][0-9]*)";
 const FILE_AND_NAME = new RegExp(`^([0-9a-f]{32}-${NUMBER}(?:-${NUMBER}x${NUMBER})?)/([\\w.%-]*)`);
-const LINK_LINE = /^\[[^[\]]*\]\([^\s()]+\)$/;
+const LINK_LINE = /^\[(?:[^[\]\\]|\\.)*\]\([^\s()]+\)$/;
+const LABEL_BEFORE = /(?:^|\n)\[(.*)\]\(\S*$/;
+const MARKUP = /[[\]*~`\\]/g;
 
 /** Returns the files of the message with this id, each once. A link to a file of another message is none. */
 export function attachmentsOf(id: string, text: string): Attachment[] {
   const folder = `files/${id}/`;
   if (!text.includes(folder) || !MESSAGE.test(id)) return [];
   const found = new Map<string, Attachment>();
-  for (const rest of text.split(folder).slice(1)) {
+  const pieces = text.split(folder);
+  for (const [at, rest] of pieces.slice(1).entries()) {
     const [, file, size, width, height, encoded = ""] = FILE_AND_NAME.exec(rest) ?? [];
     if (file === undefined) continue;
-    const name = decodeName(encoded);
+    const name = wholeName(decodeName(encoded), pieces[at] ?? "");
     const pixels = width === undefined ? null : { width: Number(width), height: Number(height) };
     const path = `${folder}${file}/${encodeName(name)}`;
     found.set(path, { path, name, size: Number(size), pixels });
   }
   return [...found.values()];
+}
+
+/** Returns the files of any messages to which a text links. */
+export function linkedFiles(text: string): Attachment[] {
+  const ids = Array.from(text.matchAll(/files\/([A-Za-z0-9]+\.[A-Za-z0-9]+)(?=\/)/g), ([, id]) => id ?? "");
+  return [...new Set(ids)].flatMap((id) => attachmentsOf(id, text));
+}
+
+/** Gives the whole name to a link that has only its start and its end. */
+export function withWholeName(link: string, name: string): string {
+  return `[${name.replace(MARKUP, "\\$&")}${link.slice(link.lastIndexOf("]("))}`;
 }
 
 export function splitLinks(id: string, text: string): TextAndLinks {
@@ -58,6 +72,16 @@ export function messageOfLink(text: string): string {
 export function encodeName(name: string): string {
   const escape = (char: string) => `%${char.charCodeAt(0).toString(16).toUpperCase()}`;
   return encodeURIComponent(name).replace(/[!'()*~]/g, escape);
+}
+
+/** Returns the name in the label at the end of `before`, if the address has its start and its end. */
+function wholeName(name: string, before: string): string {
+  const label = name.includes(GAP) ? LABEL_BEFORE.exec(before)?.[1] : undefined;
+  if (label === undefined || label === name.replace(MARKUP, "-")) return name;
+  const whole = label.replace(/\\(.?)/g, "$1");
+  const isAround = ({ index }: RegExpExecArray) =>
+    whole.startsWith(name.slice(0, index)) && whole.endsWith(name.slice(index + GAP.length));
+  return isFileName(whole) && [...name.matchAll(new RegExp(GAP, "g"))].some(isAround) ? whole : name;
 }
 
 /** An edit that spoils the name does not lose the file. */

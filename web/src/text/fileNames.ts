@@ -4,10 +4,16 @@
 export const UNNAMED = "file";
 
 /** The node refuses a name with more bytes. */
-export const NAME_BYTES_MAX = 100;
+export const NAME_BYTES_MAX = 255;
 
 /** A shortened name keeps an ending of up to this many bytes, such as `.tar`. */
 const ENDING_BYTES_MAX = 16;
+
+/** The start and the end that a node of version 0.3.0 gets of a long name each have this many bytes. */
+const PART_BYTES_MAX = 18;
+
+/** Stands for the part of a name that an address leaves out. */
+export const GAP = "…";
 
 const FORBIDDEN = /[/\p{Cc}\p{Cs}\p{Bidi_Control}\u2028\u2029]/gu;
 const INVISIBLE = /^(?:[\s\u00ad\u2060-\u2064]|\u200b|\u200c|\u200d)*$/;
@@ -16,10 +22,10 @@ export type FileKind = "image" | "video" | "audio" | "text" | "other";
 
 const ENDINGS: [FileKind, RegExp][] = [
   ["image", /\.(png|jpe?g|gif|webp)$/i],
-  ["video", /\.(mp4|m4v|mov|webm|ogv)$/i],
-  ["audio", /\.(mp3|m4a|wav|ogg|oga|opus)$/i],
+  ["video", /\.(mp4|m4v|mov|3gp|webm|mkv|ogv)$/i],
+  ["audio", /\.(mp3|m4a|m4b|aac|flac|wav|ogg|oga|opus)$/i],
   ["text", /\.(txt|log|out|md|csv|tsv|jsonl?|ya?ml|toml|ini|conf|cfg|xml|html?|css|diff|patch|sql)$/i],
-  ["text", /\.(sh|py|rb|rs|go|c|h|cpp|cs|java|kt|swift|php|lua|m?js|[jt]sx|ts)$/i],
+  ["text", /\.(sh|bat|cmd|ps1|py|rb|rs|go|c|h|cpp|cs|java|kt|swift|php|lua|m?js|[jt]sx|ts)$/i],
 ];
 
 const bytesOf = (text: string) => new TextEncoder().encode(text).length;
@@ -32,13 +38,30 @@ export function isFileName(name: string): boolean {
 /** Returns the valid name that is nearest to any text. */
 export function nearestFileName(text: string): string {
   let name = text.replace(FORBIDDEN, "-");
+  // macOS takes letters apart, which can triple their bytes.
+  if (bytesOf(name) > NAME_BYTES_MAX) name = name.normalize("NFC");
   if (bytesOf(name) > NAME_BYTES_MAX) {
     const found = /\.[^.]*$/.exec(name)?.[0] ?? "";
     const ending = bytesOf(found) <= ENDING_BYTES_MAX ? found : "";
-    const { read } = new TextEncoder().encodeInto(name, new Uint8Array(NAME_BYTES_MAX - bytesOf(ending)));
-    name = name.slice(0, read) + ending;
+    name = within(lettersOf(name), NAME_BYTES_MAX - bytesOf(ending)).join("") + ending;
   }
   return isFileName(name) ? name : UNNAMED;
+}
+
+/** Returns the start and the end of a long name. */
+export function withGap(name: string): string {
+  const end = within(lettersOf(name).toReversed(), PART_BYTES_MAX).toReversed();
+  return [...within(lettersOf(name), PART_BYTES_MAX), GAP, ...end].join("");
+}
+
+/** Splits a text into whole letters and syllables, if the browser can. */
+function lettersOf(text: string): string[] {
+  if (!Intl.Segmenter) return [...text];
+  return Array.from(new Intl.Segmenter().segment(text), ({ segment }) => segment);
+}
+
+function within(letters: string[], bytes: number): string[] {
+  return letters.filter((letter) => (bytes -= bytesOf(letter)) >= 0);
 }
 
 /** Guesses what a file is. The guess only reserves space in the list; the node decides by the file's first bytes. */

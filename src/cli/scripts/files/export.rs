@@ -1,10 +1,13 @@
 //! `chat export --files DIR`: saves each file as `DIR/MESSAGE/FILE/NAME`, and lets the export link there.
 
+use std::fs::File;
+use std::io;
 use std::os::unix::ffi::OsStrExt;
 use std::path::{Path, PathBuf};
 
 use chat_client::file_transfer::FileServers;
 use chat_markup::{Block, Inline};
+use chat_node::store::file_folder::{FileFolder, is_intact};
 use chat_protocol::files::{FileLink, FileMessage};
 use chat_protocol::server::Message;
 use percent_encoding::{AsciiSet, NON_ALPHANUMERIC, percent_encode};
@@ -25,24 +28,58 @@ const ENCODED_IN_PATH: &AsciiSet = &NON_ALPHANUMERIC
     .remove(b'_');
 
 pub(in crate::cli::scripts) struct FileExport {
-    servers: FileServers,
+    source: FileSource,
     folder: PathBuf,
-    stop: CancellationToken,
     /// The number of files that could not be fetched.
     lacking: usize,
 }
 
-impl FileExport {
-    pub(in crate::cli::scripts) async fn begin(
+pub(in crate::cli::scripts) enum FileSource {
+    /// The token tells of a signal.
+    Servers(FileServers, CancellationToken),
+    /// The operator reads a node's disk.
+    Disk(FileFolder),
+}
+
+impl FileSource {
+    pub(in crate::cli::scripts) async fn of_session(
         script: &mut ScriptClient,
         person: &Person,
+    ) -> Result<FileSource, ExitError> {
+        let servers = find_servers(script, person).await?;
+        Ok(FileSource::Servers(servers, script.stop.clone()))
+    }
+
+    async fn fetch(&self, link: &FileLink, target: &mut File) -> Result<(), ExitError> {
+        let folder = match self {
+            FileSource::Servers(servers, stop) => {
+                let progress = Progress::new(link.key.file.size, stop);
+                return fetch(servers, link, &progress, target).await;
+            }
+            FileSource::Disk(folder) => folder,
+        };
+        let mut copy = || match folder.open(&link.key)? {
+            Some(mut file) if is_intact(&file, &link.key.file)? => io::copy(&mut file, target),
+            _ => Err(io::Error::other("this node has no intact copy")),
+        };
+        let failed = |why| failure(format!("{}: {why}", link.name));
+        copy().map(drop).map_err(failed)
+    }
+
+    fn is_interrupted(&self) -> bool {
+        matches!(self, FileSource::Servers(_, stop) if stop.is_cancelled())
+    }
+}
+
+impl FileExport {
+    pub(in crate::cli::scripts) fn begin(
+        source: FileSource,
         folder: &Path,
     ) -> Result<FileExport, ExitError> {
         std::fs::create_dir_all(folder).map_err(|error| about(folder, error))?;
         Ok(FileExport {
-            servers: find_servers(script, person).await?,
+            source,
             folder: folder.to_owned(),
-            stop: script.stop.clone(),
             lacking: 0,
         })
     }
@@ -64,13 +101,12 @@ impl FileExport {
             }
             let failed = |error| about(&path, error);
             let mut draft = NamedTempFile::new_in(&self.folder).map_err(failed)?;
-            let progress = Progress::new(link.key.file.size, &self.stop);
-            match fetch(&self.servers, &link, &progress, draft.as_file_mut()).await {
+            match self.source.fetch(&link, draft.as_file_mut()).await {
                 Ok(()) => {
                     std::fs::create_dir_all(&folder).map_err(failed)?;
                     draft.persist(&path).map_err(|lost| failed(lost.error))?;
                 }
-                Err(ExitError::Failed(why)) if !self.stop.is_cancelled() => {
+                Err(ExitError::Failed(why)) if !self.source.is_interrupted() => {
                     print_notice("chat export", &format!("{}/{why}", link.key));
                     self.lacking += 1;
                 }
@@ -88,17 +124,30 @@ impl FileExport {
     }
 }
 
+/// Returns the text with plain labels for long names, because Markdown here has no escape for `]`.
+pub(in crate::cli::scripts) fn with_plain_labels(text: &str) -> String {
+    let plain = |line: &str| match FileLink::of_line(line).filter(|_| line.contains('\\')) {
+        Some((link, base)) => format!("[{}]({base}{})", link.name.plain_label(), link.path()),
+        None => line.to_owned(),
+    };
+    Vec::from_iter(text.split('\n').map(plain)).join("\n")
+}
+
 /// Lets the links to the message's own files lead into `folder`. They stand on lines of their own, outside of other markup.
 pub(in crate::cli::scripts) fn link_into(folder: &Path, message: &Message, blocks: &mut [Block]) {
     let folder = percent_encode(folder.as_os_str().as_bytes(), ENCODED_IN_PATH).to_string();
-    let is_own = |file: &FileLink| *file.key.message.id() == message.id;
+    let id = FileMessage::parse(message.id.as_str());
+    let files = id.zip(message.text.as_ref());
+    let files = files.map_or(Vec::new(), |(id, text)| id.attachments(text));
+    // The address alone may lack the middle of the name.
+    let own = |found: FileLink| files.iter().find(|file| file.key == found.key);
     for block in blocks {
         let Block::Paragraph(parts) = block else {
             continue;
         };
         for part in parts {
             let Inline::Link(link) = part else { continue };
-            let own = FileLink::all_in(&link.address).find(is_own);
+            let own = FileLink::all_in(&link.address).find_map(own);
             if let Some(FileLink { key, name }) = own {
                 let folder = folder.trim_end_matches('/');
                 (link.address, link.host) = (format!("{folder}/{key}/{}", name.encoded()), None);

@@ -17,17 +17,10 @@ use crate::cli::scripts::script_client::{ScriptClient, SignIn};
 const PROGRAM: &str = "chat get";
 
 pub(crate) async fn run(args: &GetArgs) -> Result<(), ExitError> {
-    let own_name = PathBuf::from(args.link.name.as_str());
-    let path = args.output.as_ref().unwrap_or(&own_name);
-    let about = |error: io::Error| failure(format!("{}: {error}", path.display()));
     let to_output = args.output.as_deref() == Some(Path::new("-"));
     if to_output && io::stdout().is_terminal() {
         let why = "a file could take control of the terminal: pipe it into a program such as less";
         return Err(usage_error(why));
-    }
-    if args.output.is_none() && path.symlink_metadata().is_ok() {
-        let exists = format!("{} exists already: name the file with -o", path.display());
-        return Err(failure(exists));
     }
     let sign_in = args.token_file.clone().map_or(SignIn::Exact, SignIn::App);
     let mut script = ScriptClient::connect(PROGRAM, &args.person, sign_in).await?;
@@ -36,6 +29,17 @@ pub(crate) async fn run(args: &GetArgs) -> Result<(), ExitError> {
     script.client.close().await;
     if to_output {
         return fetch(&servers, &args.link, &progress, &mut io::stdout()).await;
+    }
+    let name = match args.output.is_none() && args.link.name.has_gap() {
+        true => servers.whole_name(&args.link).await.map_err(failure)?,
+        false => args.link.name.clone(),
+    };
+    let own_name = PathBuf::from(name.as_str());
+    let path = args.output.as_ref().unwrap_or(&own_name);
+    let about = |error: io::Error| failure(format!("{}: {error}", path.display()));
+    if args.output.is_none() && path.symlink_metadata().is_ok() {
+        let exists = format!("{} exists already: name the file with -o", path.display());
+        return Err(failure(exists));
     }
     // A device, a pipe or a symbolic link must not be replaced.
     if path.symlink_metadata().is_ok_and(|found| !found.is_file()) {
@@ -56,7 +60,7 @@ pub(crate) async fn run(args: &GetArgs) -> Result<(), ExitError> {
     draft
         .persist_noclobber(path)
         .map_err(|failed| about(failed.error))?;
-    print_output(&format!("{}\n", args.link.name)).map(drop)
+    print_output(&format!("{name}\n")).map(drop)
 }
 
 pub(super) async fn fetch(

@@ -4,11 +4,13 @@ use std::fs::File;
 use std::io::{self, Read};
 use std::path::Path;
 use std::sync::Arc;
+use std::time::Duration;
 
 use chat_client::connection::new_nonce;
-use chat_client::file_transfer::{LocalFile, UploadTarget};
-use chat_protocol::files::{ByteSize, FileName, MESSAGE_FILES_MAX};
+use chat_client::file_transfer::{LocalFile, TransferError, UploadTarget, Uploaded};
+use chat_protocol::files::{ByteSize, FileLink, FileName, MESSAGE_FILES_MAX};
 use chat_protocol::{Nonce, Text};
+use tokio::time::timeout;
 
 use super::find_servers;
 use super::progress::Progress;
@@ -20,6 +22,9 @@ use crate::cli::scripts::script_client::ScriptClient;
 /// the disk.
 const PIPE_BYTES_MAX: u64 = 2 << 30;
 
+/// A message waits this long for the check of its links to files.
+const CHECK_TIMEOUT: Duration = Duration::from_secs(5);
+
 /// Opens all files before anything is sent.
 pub(in crate::cli::scripts) fn open_all(
     args: &Send,
@@ -27,7 +32,7 @@ pub(in crate::cli::scripts) fn open_all(
 ) -> Result<Vec<LocalFile>, ExitError> {
     let is_input = |path: &Path| path == Path::new("-");
     let inputs = options.file.iter().filter(|path| is_input(path)).count();
-    if options.file.len() > MESSAGE_FILES_MAX {
+    if options.file.len() + options.forward.len() > MESSAGE_FILES_MAX {
         let wrong = format!("a message has {MESSAGE_FILES_MAX} files at most");
         return Err(usage_error(wrong));
     } else if inputs + usize::from(args.text.as_deref() == Some("-")) > 1 {
@@ -91,21 +96,23 @@ pub(in crate::cli::scripts) async fn attach(
     script: &mut ScriptClient,
     args: &Send,
     files: &[LocalFile],
-    is_original: bool,
+    options: &SendFiles,
     texts: &mut Vec<Text>,
 ) -> Result<Nonce, ExitError> {
     let servers = find_servers(script, &args.person).await?;
     let target = UploadTarget {
         room: args.room.clone(),
         nonce: new_nonce(),
-        is_original,
+        is_original: options.original,
     };
     let mut links = Vec::new();
+    for link in &options.forward {
+        links.push(line_of(&link.name, servers.copy(link, &target).await)?);
+    }
     for file in files {
         let progress = Progress::new(file.size, &script.stop);
         let uploaded = progress.watch(servers.upload(file, &target, &progress.done));
-        let not_sent = |why| failure(format!("not sent: {}: {why}", file.name));
-        links.push(uploaded.await.map_err(not_sent)?);
+        links.push(line_of(&file.name, uploaded.await)?);
     }
     let links = Text::parse(&links.join("\n")).map_err(|_| {
         failure("not sent: the links do not fit into one message; send fewer files")
@@ -115,4 +122,36 @@ pub(in crate::cli::scripts) async fn attach(
     texts.pop_if(|_| joined.is_some());
     texts.push(joined.unwrap_or(links));
     Ok(target.nonce)
+}
+
+fn line_of(name: &FileName, result: Result<Uploaded, TransferError>) -> Result<String, ExitError> {
+    let uploaded = result.map_err(|why| failure(format!("not sent: {name}: {why}")))?;
+    if let Some(warning) = uploaded.warning {
+        print_notice("chat send", &format!("{name} {warning}"));
+    }
+    Ok(uploaded.line)
+}
+
+/// Warns if the texts link to a file that not all readers of the room can open.
+pub(in crate::cli::scripts) async fn check_links(
+    script: &mut ScriptClient,
+    args: &Send,
+    texts: &[Text],
+) -> Result<(), ExitError> {
+    let links = texts
+        .iter()
+        .flat_map(|text| FileLink::all_in(text.as_str()));
+    let links: Vec<FileLink> = links.collect();
+    if links.is_empty() {
+        return Ok(());
+    }
+    let servers = find_servers(script, &args.person).await?;
+    let closed = timeout(CHECK_TIMEOUT, servers.find_closed(links, &args.room));
+    if let Ok(Some(FileLink { name, .. })) = closed.await {
+        let room = &args.room;
+        let notice =
+            format!("not everybody in {room} can open {name}: --forward LINK sends a copy");
+        print_notice("chat send", &notice);
+    }
+    Ok(())
 }

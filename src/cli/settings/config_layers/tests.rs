@@ -152,6 +152,22 @@ fn an_invalid_key_binding_is_reported_with_line_key_and_value() {
 }
 
 #[test]
+fn a_length_and_a_port_need_no_quotes() {
+    let read = |content: &str| {
+        let content = format!("[node]\n{content}\n");
+        with_file::<crate::cli::args::AnyNodeArgs>(Program::Node, "chat-node", &content).map(drop)
+    };
+    for content in [
+        "password-min = 12",
+        "password-min = \"12\"",
+        "listen = 19001",
+    ] {
+        assert_eq!(read(content), Ok(()));
+    }
+    assert!(read("listen = 70000").is_err());
+}
+
+#[test]
 fn an_invalid_chat_tui_setting_is_reported_with_the_allowed_values() {
     let wrong = |content: &str| with_file::<Tui>(Program::Tui, "chat-tui", content).unwrap_err();
     for (content, told) in [

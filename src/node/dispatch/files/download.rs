@@ -6,7 +6,7 @@ use std::time::Duration;
 use chat_common::spawn::SpawnBoxed;
 use chat_protocol::files::range::{self, Selection};
 use chat_protocol::files::{FileKey, FileLink};
-use chat_protocol::{ErrorCode, Refusal, Uid};
+use chat_protocol::{ErrorCode, Refusal, RoomKey, RoomRef, Uid};
 use futures_util::TryStreamExt;
 use http::header::{self, HeaderName};
 use http::{Response, StatusCode};
@@ -18,6 +18,7 @@ use super::{FileRequest, FileResponse, pass, response, set_header};
 use crate::files::{FileKind, OpenFile};
 use crate::shared::Shared;
 use crate::store::Attachments;
+use crate::store::file_folder::PreviewPart;
 
 /// A refusal waits this long and looks again, because the message may be on its way from another node.
 const REFUSAL_DELAY: Duration = Duration::from_secs(1);
@@ -42,16 +43,27 @@ const HEADERS: [(HeaderName, &str); 6] = [
 ];
 
 pub(super) async fn download(request: &FileRequest, path: &str) -> Result<FileResponse, Refusal> {
-    let link = authorize(request, path).await?;
+    let key = FileLink::at_start(path).map(|link| link.key);
+    let user = bearer(request)?.or_else(|| pass::holder(request));
+    let uid = user.as_ref().map(|user| &user.uid);
+    let (link, room) = authorize(&request.shared, uid, key).await?;
+    let option = |option: &str| request.query().find(|(key, _)| key == option);
+    let has = |name: &str| option(name).is_some();
+    if let Some((_, other)) = option("readers") {
+        return check_readers(&request.shared, uid.ok_or_else(no_token)?, &room, &other);
+    }
     let permit = request.shared.files.admit_download()?;
-    let has = |option: &str| request.query().any(|(key, _)| key == option);
     let mut file = open(&request.shared, &link.key).await?;
     let mut etag = format!("\"{}\"", link.key.file);
-    if has("preview") {
-        let preview = request.shared.files.preview(&link.key, file).await;
+    if let Some((_, part)) = option("preview") {
+        let (part, word) = match &*part {
+            "top" => (PreviewPart::Top, "top"),
+            _ => (PreviewPart::Whole, "whole"),
+        };
+        let preview = request.shared.files.preview(&link.key, file, part).await;
         let none = || Refusal::new(ErrorCode::NoSuchMessage, "this file has no preview");
         file = preview.map_err(not_read)?.ok_or_else(none)?;
-        etag = format!("\"{}-preview\"", link.key.file);
+        etag = format!("\"{}-{word}\"", link.key.file);
     }
     let kind = match file.kind {
         // The image is cut off, or too large to decode.
@@ -79,19 +91,49 @@ pub(super) async fn download(request: &FileRequest, path: &str) -> Result<FileRe
     }))
 }
 
-/// Returns the link as it stands in its message. The refusal is the same whether the file exists or not.
-async fn authorize(request: &FileRequest, path: &str) -> Result<FileLink, Refusal> {
-    let user = bearer(request)?.or_else(|| pass::holder(request));
-    let uid = user.as_ref().map(|user| &user.uid);
-    let key = FileLink::at_start(path).map(|link| link.key);
+/// Answers whether all readers of the room `other` may read a file of `room`. The user may see both rooms.
+fn check_readers(
+    shared: &Shared,
+    uid: &Uid,
+    room: &RoomKey,
+    other: &str,
+) -> Result<FileResponse, Refusal> {
+    let other = shared.find_room(&RoomRef::parse(other)?, uid)?;
+    let may_all = match (&other, shared.members_of(&other)) {
+        _ if other == *room => true,
+        (RoomKey::Direct(one, two), _) => shared.may_see(room, one) && shared.may_see(room, two),
+        (_, Some(members)) => members.iter().all(|it| shared.may_see(room, &it.uid)),
+        (RoomKey::Room(_), None) => {
+            let externals: Vec<Uid> = (shared.accounts)
+                .look(|accounts| accounts.externals().map(|(uid, _)| uid.clone()).collect());
+            let mut externals = externals.iter().filter(|uid| shared.may_see(&other, uid));
+            matches!(room, RoomKey::Room(name) if !shared.is_private(name))
+                && externals.all(|uid| shared.may_see(room, uid))
+        }
+    };
+    if !may_all {
+        let message = "not all readers of that room may read this file";
+        return Err(Refusal::new(ErrorCode::Forbidden, message));
+    }
+    let mut response = response(StatusCode::NO_CONTENT, "");
+    set_header(&mut response, header::CACHE_CONTROL, "no-store");
+    Ok(response)
+}
+
+/// Returns the link as it stands in its message, and its room. The refusal is the same whether the file exists or not.
+pub(super) async fn authorize(
+    shared: &Shared,
+    uid: Option<&Uid>,
+    key: Option<FileKey>,
+) -> Result<(FileLink, RoomKey), Refusal> {
     for delay in [None, Some(REFUSAL_DELAY)] {
         if let Some(delay) = delay {
             tokio::time::sleep(delay).await;
         }
         if let Some(key) = &key
-            && let Some(link) = visible_link(&request.shared, uid, key).await?
+            && let Some(found) = visible_link(shared, uid, key).await?
         {
-            return Ok(link);
+            return Ok(found);
         }
     }
     let message = "this file was deleted, or is in a room that you cannot see";
@@ -105,19 +147,20 @@ async fn visible_link(
     shared: &Shared,
     uid: Option<&Uid>,
     key: &FileKey,
-) -> Result<Option<FileLink>, Refusal> {
+) -> Result<Option<(FileLink, RoomKey)>, Refusal> {
     let message = key.message.clone();
     let found = shared.store.read(move |log| log.attachments(&message));
     Ok(match found.await? {
         Attachments::Current { room, links, .. } if may_read(shared, uid, &room) => {
-            links.into_iter().find(|link| link.key == *key)
+            let link = links.into_iter().find(|link| link.key == *key);
+            link.map(|link| (link, room))
         }
         _ => None,
     })
 }
 
 /// Opens the file, and fetches it first if this node lacks it.
-async fn open(shared: &Shared, key: &FileKey) -> Result<OpenFile, Refusal> {
+pub(super) async fn open(shared: &Shared, key: &FileKey) -> Result<OpenFile, Refusal> {
     if let Some(file) = shared.files.open(key).await.map_err(not_read)? {
         return Ok(file);
     }

@@ -1,9 +1,11 @@
 //! The HTTP requests about files, which clients and bridges send over a connection of their own.
 //!
-//! `access` says who asks and what they may do; `upload`, `download` and `pass` are the routes.
+//! `access` says who asks and what they may do; `upload`, `download` and `pass` are the routes. `export` is for
+//! the operator's socket.
 
 mod access;
 mod download;
+pub(crate) mod export;
 mod pass;
 mod upload;
 

@@ -1,11 +1,12 @@
-//! `PUT /files/NAME`: stores a file for a message that the client sends afterwards.
+//! `PUT /files/NAME`: stores a file for a message that the client sends afterwards. The bytes are those of the body, or
+//! of a file that the user may read.
 
 use std::io;
 
 use chat_common::listen::counted_address;
 use chat_protocol::accounts::Access;
 use chat_protocol::fact::Rank;
-use chat_protocol::files::{DEFAULT_PAGE, FileLink, FileMessage, FileName, FilesAnswer};
+use chat_protocol::files::{DEFAULT_PAGE, FileKey, FileLink, FileMessage, FileName, FilesAnswer};
 use chat_protocol::{ErrorCode, Refusal, RoomRef, Uid};
 use futures_util::{StreamExt, TryStreamExt};
 use http::{StatusCode, header};
@@ -13,8 +14,10 @@ use http_body_util::BodyDataStream;
 use hyper::body::Incoming;
 
 use super::access::{bearer, check_may_send, no_token};
-use super::{FileRequest, FileResponse, json_response, response};
+use super::{FileRequest, FileResponse, download, json_response, response};
 use crate::files::{Payer, Uploader};
+
+const LOCATION_WARNING: &str = "may tell where it was recorded: its location could not be removed";
 
 #[derive(Default)]
 struct UploadQuery {
@@ -23,6 +26,8 @@ struct UploadQuery {
     is_original: bool,
     /// The size of a file about which the client only asks, because a browser cannot send `Expect`.
     check: Option<u64>,
+    /// The file that is forwarded.
+    copy: Option<FileKey>,
 }
 
 /// Everything is checked before the body is read, so a client that sends `Expect: 100-continue` wastes no byte.
@@ -33,13 +38,19 @@ pub(super) async fn upload(
 ) -> Result<FileResponse, Refusal> {
     let shared = &request.shared;
     let uid = bearer(request)?.ok_or_else(no_token)?.uid;
-    let (name, query) = (FileName::decode(name)?, parse_query(request)?);
+    let (mut name, query) = (FileName::decode(name)?, parse_query(request)?);
     let missing = |key| Refusal::field(key, "is missing");
     let room = RoomRef::parse(&query.room.ok_or_else(|| missing("room"))?)?;
     let message = FileMessage::new(&uid, &query.nonce.ok_or_else(|| missing("nonce"))?)?;
     check_may_send(shared, &uid, &room)?;
-    let size = request.header(header::CONTENT_LENGTH);
-    let size = size.and_then(|size| size.parse().ok()).ok_or_else(|| {
+    let mut size = request
+        .header(header::CONTENT_LENGTH)
+        .and_then(|size| size.parse().ok());
+    if query.copy.is_some() {
+        let (original, _) = download::authorize(shared, Some(&uid), query.copy.clone()).await?;
+        (name, size) = (original.name, Some(original.key.file.size));
+    }
+    let size = size.ok_or_else(|| {
         let message = "an upload needs `Content-Length`: send a file, not a pipe";
         Refusal::new(ErrorCode::BadFrame, message)
     })?;
@@ -49,12 +60,21 @@ pub(super) async fn upload(
     if query.check.is_some() {
         return Ok(response(StatusCode::NO_CONTENT, ""));
     }
-    let body = BodyDataStream::new(body).map_err(io::Error::other).boxed();
-    let (key, copies) = upload.store(message, body, query.is_original).await?;
+    let body = match &query.copy {
+        Some(original) => download::open(shared, original).await?.read(0..size),
+        None => BodyDataStream::new(body).map_err(io::Error::other).boxed(),
+    };
+    let stored = upload.store(message, body, query.is_original).await?;
+    let (key, copies) = (stored.key, stored.copies);
+    let warning = stored.has_location.then(|| LOCATION_WARNING.to_owned());
     let page = shared.public_url().or_else(|| request.page());
     let page = page.map_or(DEFAULT_PAGE.to_owned(), |page| page.to_string());
     let link = FileLink { key, name }.markdown(&page);
-    let answer = FilesAnswer::File { link, copies };
+    let answer = FilesAnswer::File {
+        link,
+        copies,
+        warning,
+    };
     Ok(json_response(StatusCode::CREATED, answer.encode()))
 }
 
@@ -79,6 +99,10 @@ fn parse_query(request: &FileRequest) -> Result<UploadQuery, Refusal> {
             ("check", size) => {
                 let wrong = |_| Refusal::field("check", "is a size in bytes");
                 query.check = Some(size.parse().map_err(wrong)?);
+            }
+            ("copy", key) => {
+                let wrong = || Refusal::field("copy", "is MESSAGE/FILE, as in a link");
+                query.copy = Some(FileKey::parse(key).ok_or_else(wrong)?);
             }
             ("original", "true" | "false") => query.is_original = value == "true",
             ("original", _) => return Err(Refusal::field("original", "is true or false")),

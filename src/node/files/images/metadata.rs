@@ -1,7 +1,8 @@
 //! Copies an image without the metadata in which phones note the location. The orientation and the colour profile stay,
 //! and the pixels are not encoded again. The copy needs little memory, and a damaged image is copied as far as it goes.
 
-use std::io::{self, BufRead, BufReader, BufWriter, Read, Write};
+use std::fs::File;
+use std::io::{self, BufRead, BufReader, BufWriter, Read, Seek, Write};
 
 use image::ImageFormat;
 use image::metadata::Orientation;
@@ -13,6 +14,12 @@ const JPEG_EXIF: &[u8] = b"Exif\0\0";
 
 /// PNG text chunks whose keywords begin like this have XMP, or Exif as ImageMagick writes it.
 const PNG_KEYWORDS: [&[u8]; 3] = [b"XML:com.adobe.xmp", b"Raw profile type", b"exif:"];
+
+/// The signature and the header of a PNG.
+const PNG_HEAD_BYTES: usize = 33;
+
+/// No chunk that describes colours without a profile is longer.
+const PNG_COLOURS_BYTES_MAX: u32 = 32;
 
 /// The flag of a WebP file that says that it has XMP.
 const WEBP_HAS_XMP: u8 = 0x04;
@@ -129,6 +136,25 @@ fn copy_png(from: &mut dyn BufRead, to: &mut dyn Write) -> io::Result<bool> {
     }
 }
 
+/// Gives a preview the chunks with which a PNG describes its colours without a profile.
+pub(super) fn copy_png_colours(mut from: &File, preview: &mut Vec<u8>) -> io::Result<()> {
+    from.seek(io::SeekFrom::Start(PNG_HEAD_BYTES as u64))?;
+    let mut from = BufReader::new(from);
+    let mut wanted = vec![b"cICP", b"sRGB", b"gAMA", b"cHRM"];
+    while let ([length, kind], _) = read_up_to(&mut from, 8)?.as_chunks::<4>()
+        && kind != b"IDAT"
+    {
+        let mut length = u32::from_be_bytes(*length);
+        if wanted.contains(&kind) && length <= PNG_COLOURS_BYTES_MAX {
+            let content = read_up_to(&mut from, std::mem::take(&mut length).into())?;
+            preview.splice(PNG_HEAD_BYTES..PNG_HEAD_BYTES, png_chunk(kind, &content));
+            wanted.retain(|other| *other != kind);
+        }
+        from.seek_relative(i64::from(length) + 4)?;
+    }
+    Ok(())
+}
+
 pub(super) fn png_chunk(kind: &[u8; 4], content: &[u8]) -> Vec<u8> {
     let mut checksum = flate2::Crc::new();
     checksum.update(kind);
@@ -172,6 +198,12 @@ fn copy_webp(from: &mut dyn BufRead, to: &mut dyn Write) -> io::Result<bool> {
 /// Returns Exif data with the orientation of `exif` and nothing else; `None` if it has no orientation.
 fn only_orientation(exif: &[u8]) -> Option<Vec<u8>> {
     Orientation::from_exif_chunk(exif).map(|orientation| exif_with(orientation.to_exif()))
+}
+
+/// Returns Exif data with only an orientation, as a JPEG or a HEIF image has it.
+pub(in crate::files) fn bare_exif(exif: &[u8]) -> Vec<u8> {
+    let bare = only_orientation(exif).unwrap_or_else(|| exif_with(1));
+    [JPEG_EXIF, &bare].concat()
 }
 
 pub(super) fn exif_with(orientation: u8) -> Vec<u8> {

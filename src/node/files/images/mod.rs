@@ -1,5 +1,7 @@
 //! Measures images, makes their previews, and removes their metadata. All functions block.
 
+mod jpeg;
+mod jpeg_averages;
 mod metadata;
 #[cfg(test)]
 mod tests;
@@ -11,78 +13,161 @@ use std::io::{BufReader, Seek};
 use image::codecs::jpeg::JpegEncoder;
 use image::codecs::png::PngEncoder;
 use image::metadata::Orientation;
-use image::{DynamicImage, ImageDecoder, ImageFormat, ImageReader, Limits};
+use image::{
+    DynamicImage, GenericImageView, ImageDecoder, ImageEncoder, ImageFormat, ImageReader, Limits,
+    imageops,
+};
 
-pub(super) use self::metadata::copy_without_metadata;
+pub(super) use self::metadata::{bare_exif, copy_without_metadata};
+use crate::store::file_folder::PreviewPart;
 
-/// A larger image is a plain attachment. Decoded, a pixel takes up to 8 bytes.
-const PIXELS_MAX: u64 = 50_000_000;
+/// A larger image is a plain attachment. Phones take photos of up to 200 megapixels.
+const PIXELS_MAX: u64 = 210_000_000;
 
-/// A small file can decode to more than a small machine has, and a decoder needs several rows besides.
-const DECODED_BYTES_MAX: u64 = 160 << 20;
-const SIDE_MAX: u32 = 20_000;
+/// JPEG and GIF have no longer sides, and browsers show none.
+const SIDE_MAX: u32 = 65_535;
 
-/// A WebP image that might take more memory gets no preview.
-const WEBP_DECODING_BYTES_MAX: u64 = 256 << 20;
+/// An image whose pixels might take more memory to decode gets no preview. With the rest, a preview takes 256 MiB at most.
+const DECODING_BYTES_MAX: u64 = 224 << 20;
+
+/// Maximum bytes of a decoder for rows and metadata.
+const DECODER_BYTES_MAX: u64 = 16 << 20;
 
 /// Maximum width and height of a preview.
 const PREVIEW_SIDE_MAX: u32 = 800;
 
+/// The top of a long image has this width, if it is as high as a preview may be.
+const TOP_WIDTH: u32 = 640;
+
+/// A preview with a larger colour profile could exceed its 3 MiB. Those of screens and cameras have a few KiB.
+const PROFILE_BYTES_MAX: usize = 512 << 10;
+
 const PREVIEW_QUALITY: u8 = 80;
+
+/// The first frame of an image, perhaps at a fraction of its size.
+struct Decoded {
+    image: DynamicImage,
+    orientation: Orientation,
+    profile: Option<Vec<u8>>,
+}
 
 /// Returns the width and the height as the image is shown; `None` if it is too large or cannot be read.
 pub(super) fn pixels(file: File, format: ImageFormat) -> Option<(u32, u32)> {
-    let (decoder, orientation) = open(file, format)?;
+    let (size, orientation) = match format {
+        ImageFormat::Jpeg => jpeg::measure(&file)?,
+        _ => open(&file, format).map(|(decoder, turn)| (decoder.dimensions(), turn))?,
+    };
+    is_shown(size).then(|| upright(size, orientation))
+}
+
+/// Returns a small, upright copy of the first frame, in its colours: a PNG for a PNG or for transparency, else a JPEG.
+pub(super) fn preview(file: &File, format: ImageFormat, part: PreviewPart) -> Option<Vec<u8>> {
+    let decoded = match format {
+        ImageFormat::Jpeg => jpeg::decode(file, part)?,
+        _ => decode(file, format)?,
+    };
+    let is_grey = !decoded.image.color().has_color();
+    let space: &[u8] = if is_grey { b"GRAY" } else { b"RGB " };
+    let fits = |it: &Vec<u8>| it.len() <= PROFILE_BYTES_MAX && it.get(16..20) == Some(space);
+    let profile = decoded.profile.filter(fits).unwrap_or_default();
+    let mut image = shrink(decoded.image, decoded.orientation, part);
+    image.apply_orientation(decoded.orientation);
+    let is_transparent = image.to_rgba8().pixels().any(|pixel| pixel[3] < u8::MAX);
+    let image = match (is_grey, is_transparent) {
+        (true, true) => DynamicImage::from(image.into_luma_alpha8()),
+        (true, false) => DynamicImage::from(image.into_luma8()),
+        (false, true) => DynamicImage::from(image.into_rgba8()),
+        (false, false) => DynamicImage::from(image.into_rgb8()),
+    };
+    let mut bytes = Vec::new();
+    if is_transparent || format == ImageFormat::Png {
+        encode(&image, profile, PngEncoder::new(&mut bytes))?;
+    } else {
+        let encoder = JpegEncoder::new_with_quality(&mut bytes, PREVIEW_QUALITY);
+        encode(&image, profile, encoder)?;
+    }
+    if format == ImageFormat::Png {
+        metadata::copy_png_colours(file, &mut bytes).ok()?;
+    }
+    Some(bytes)
+}
+
+fn decode(file: &File, format: ImageFormat) -> Option<Decoded> {
+    let (mut decoder, orientation) = open(file, format)?;
     let (width, height) = decoder.dimensions();
-    // The Exif orientations from 5 on turn the image on its side.
-    Some(match orientation.to_exif() >= 5 {
-        true => (height, width),
-        false => (width, height),
+    is_shown((width, height)).then_some(())?;
+    let spare_bytes = DECODING_BYTES_MAX.checked_sub(decoder.total_bytes())?;
+    match format {
+        ImageFormat::WebP if !webp::fits(file, u64::from(width) * u64::from(height)) => {
+            return None;
+        }
+        // A frame may need a buffer of its own, and one for its indexes.
+        ImageFormat::Gif => decoder.set_limits(limits(spare_bytes / 2)).ok()?,
+        _ => {}
+    }
+    let profile = decoder.icc_profile().ok().flatten();
+    Some(Decoded {
+        profile: profile.filter(|profile| profile.len() <= PROFILE_BYTES_MAX),
+        orientation,
+        image: DynamicImage::from_decoder(decoder).ok()?,
     })
 }
 
-/// Returns a small, upright copy of the first frame: a PNG for a PNG or for transparency, else a JPEG.
-pub(super) fn preview(file: &File, format: ImageFormat) -> Option<Vec<u8>> {
-    let (decoder, orientation) = open(file.try_clone().ok()?, format)?;
-    let (width, height) = decoder.dimensions();
-    if format == ImageFormat::WebP
-        && webp::decoding_bytes(file, u64::from(width) * u64::from(height))?
-            > WEBP_DECODING_BYTES_MAX
-    {
-        return None;
+fn shrink(image: DynamicImage, orientation: Orientation, part: PreviewPart) -> DynamicImage {
+    let (width, height) = image.dimensions();
+    let top = top_height((width, height), orientation, part);
+    if let Some(top) = top {
+        let (view, across) = (image.view(0, 0, width, top), width.min(TOP_WIDTH));
+        return imageops::thumbnail(&*view, across, top.min(PREVIEW_SIDE_MAX)).into();
     }
-    let mut image = DynamicImage::from_decoder(decoder).ok()?;
-    if image.width().max(image.height()) > PREVIEW_SIDE_MAX {
-        image = image.thumbnail(PREVIEW_SIDE_MAX, PREVIEW_SIDE_MAX);
+    match width.max(height) > PREVIEW_SIDE_MAX {
+        true => image.thumbnail(PREVIEW_SIDE_MAX, PREVIEW_SIDE_MAX),
+        false => image,
     }
-    image.apply_orientation(orientation);
-    let is_transparent = image.to_rgba8().pixels().any(|pixel| pixel[3] < u8::MAX);
-    let image = match is_transparent {
-        true => DynamicImage::from(image.into_rgba8()),
-        false => DynamicImage::from(image.into_rgb8()),
-    };
-    let mut bytes = Vec::new();
-    let written = match is_transparent || format == ImageFormat::Png {
-        true => image.write_with_encoder(PngEncoder::new(&mut bytes)),
-        false => {
-            image.write_with_encoder(JpegEncoder::new_with_quality(&mut bytes, PREVIEW_QUALITY))
-        }
-    };
-    written.ok().map(|()| bytes)
 }
 
-fn open(mut file: File, format: ImageFormat) -> Option<(impl ImageDecoder, Orientation)> {
+/// Returns the rows that the preview has, unless it has all. Screenshots are never turned.
+fn top_height(size: (u32, u32), orientation: Orientation, part: PreviewPart) -> Option<u32> {
+    let top = size.0 * PREVIEW_SIDE_MAX / TOP_WIDTH;
+    let is_cut = part == PreviewPart::Top && orientation == Orientation::NoTransforms;
+    (is_cut && top < size.1).then_some(top)
+}
+
+fn encode(image: &DynamicImage, profile: Vec<u8>, mut encoder: impl ImageEncoder) -> Option<()> {
+    encoder.set_icc_profile(profile).ok()?;
+    let (width, height) = image.dimensions();
+    let written = encoder.write_image(image.as_bytes(), width, height, image.color().into());
+    written.ok()
+}
+
+fn open(mut file: &File, format: ImageFormat) -> Option<(impl ImageDecoder, Orientation)> {
     if format == ImageFormat::WebP {
         // Even for the orientation, the decoder takes as much memory as a chunk claims.
-        webp::decoding_bytes(&file, 0)?;
+        webp::decoding_bytes(file, 0)?;
     }
     file.rewind().ok()?;
     let mut reader = ImageReader::with_format(BufReader::new(file), format);
-    reader.limits(Limits::default());
+    reader.limits(limits(DECODER_BYTES_MAX));
     let mut decoder = reader.into_decoder().ok()?;
-    let (width, height) = decoder.dimensions();
     let orientation = decoder.orientation().unwrap_or(Orientation::NoTransforms);
-    let is_shown = (1..=PIXELS_MAX).contains(&(u64::from(width) * u64::from(height)));
-    let fits = width.max(height) <= SIDE_MAX && decoder.total_bytes() <= DECODED_BYTES_MAX;
-    (is_shown && fits).then_some((decoder, orientation))
+    Some((decoder, orientation))
+}
+
+fn limits(bytes: u64) -> Limits {
+    let mut limits = Limits::default();
+    limits.max_alloc = Some(bytes);
+    limits
+}
+
+fn is_shown((width, height): (u32, u32)) -> bool {
+    width.max(height) <= SIDE_MAX
+        && (1..=PIXELS_MAX).contains(&(u64::from(width) * u64::from(height)))
+}
+
+/// The Exif orientations from 5 on turn the image on its side.
+fn upright((width, height): (u32, u32), orientation: Orientation) -> (u32, u32) {
+    match orientation.to_exif() >= 5 {
+        true => (height, width),
+        false => (width, height),
+    }
 }

@@ -2,7 +2,7 @@
 
 use std::io::{Cursor, Write};
 
-use image::{Rgb, RgbImage};
+use image::{Pixel, Rgb, RgbImage};
 use proptest::prelude::*;
 use proptest::test_runner::RngSeed;
 
@@ -85,6 +85,10 @@ fn file(bytes: &[u8]) -> File {
     file
 }
 
+fn preview(file: &File, format: ImageFormat) -> Option<Vec<u8>> {
+    super::preview(file, format, PreviewPart::Whole)
+}
+
 fn has_location(bytes: &[u8]) -> bool {
     bytes.windows(LOCATION.len()).any(|some| some == LOCATION)
 }
@@ -130,6 +134,62 @@ fn an_image_without_metadata_keeps_every_byte() {
 }
 
 #[test]
+fn a_preview_keeps_the_colour_profile() {
+    let profile = [&[0; 16][..], b"RGB ", &[7; 200]].concat();
+    let image = DynamicImage::from(RgbImage::new(8, 8));
+    let [mut png, mut jpeg, mut webp] = [const { Vec::new() }; 3];
+    encode(&image, profile.clone(), PngEncoder::new(&mut png)).unwrap();
+    encode(&image, profile.clone(), JpegEncoder::new(&mut jpeg)).unwrap();
+    let lossless = image::codecs::webp::WebPEncoder::new_lossless(&mut webp);
+    encode(&image, profile.clone(), lossless).unwrap();
+    for (bytes, format) in [jpeg, png, webp].iter().zip(FORMATS) {
+        let small = Cursor::new(preview(&file(bytes), format).unwrap());
+        let reader = ImageReader::new(small).with_guessed_format().unwrap();
+        let kept = reader.into_decoder().unwrap().icc_profile().unwrap();
+        assert_eq!(kept.as_ref(), Some(&profile), "{format:?}");
+    }
+}
+
+#[test]
+fn a_preview_keeps_the_gamma_of_a_png() {
+    let (plain, gamma) = (
+        plain(ImageFormat::Png, 8, 8),
+        png_chunk(b"gAMA", &[0, 1, 0, 0]),
+    );
+    let image = [&plain[..33], &gamma, &plain[33..]].concat();
+    assert!(preview(&file(&image), ImageFormat::Png).unwrap()[33..].starts_with(&gamma));
+}
+
+#[test]
+fn the_top_of_a_long_screenshot_keeps_its_width() {
+    for format in FORMATS {
+        let top = super::preview(&file(&plain(format, 40, 1000)), format, PreviewPart::Top);
+        let top = image::load_from_memory(&top.unwrap()).unwrap();
+        assert_eq!(top.dimensions(), (40, 50), "{format:?}");
+    }
+}
+
+/// A gradient of 75 by 43 pixels from `cjpeg -progressive -sample 2x2 -restart 1`.
+const PROGRESSIVE: &[u8] = include_bytes!("progressive.jpg");
+
+#[test]
+fn the_averages_of_a_progressive_jpeg_are_the_image_at_an_eighth() {
+    let small = jpeg_averages::decode(&file(PROGRESSIVE), (75, 43)).unwrap();
+    let whole = image::load_from_memory(PROGRESSIVE).unwrap();
+    assert_eq!(small.dimensions(), (10, 6));
+    for (x, y, pixel) in small.view(0, 0, 9, 5).pixels() {
+        let exact = whole.get_pixel(8 * x + 4, 8 * y + 4);
+        // Four blocks share one colour, and each has its own brightness.
+        let is_near = |nth: usize| pixel[nth].abs_diff(exact[nth]) < 48;
+        let is_as_bright = pixel.to_luma()[0].abs_diff(exact.to_luma()[0]) < 16;
+        assert!(
+            (0..3).all(is_near) && is_as_bright,
+            "{x} {y}: {pixel:?} {exact:?}"
+        );
+    }
+}
+
+#[test]
 fn a_preview_has_800_pixels_a_side_at_most() {
     let wide = plain(ImageFormat::Png, 1600, 10);
     let small = preview(&file(&wide), ImageFormat::Png).unwrap();
@@ -137,7 +197,7 @@ fn a_preview_has_800_pixels_a_side_at_most() {
 }
 
 #[test]
-fn an_image_with_too_many_pixels_or_bytes_is_not_decoded() {
+fn an_image_with_too_many_pixels_is_not_shown_and_one_with_too_many_bytes_not_decoded() {
     let (plain, format) = (plain(ImageFormat::Png, 8, 8), ImageFormat::Png);
     let (rgb, rgba) = (2, 6);
     let claiming = |width: u32, height: u32, colours: u8| {
@@ -149,19 +209,17 @@ fn an_image_with_too_many_pixels_or_bytes_is_not_decoded() {
         let header = png_chunk(b"IHDR", &header.concat());
         file(&[&plain[..8], &header[..], &plain[33..]].concat())
     };
-    for (width, height, colours) in [(20_000, 1, rgb), (10_000, 5_000, rgb), (8192, 5120, rgba)] {
+    for (width, height, colours) in [(65_535, 1, rgb), (21_000, 10_000, rgba)] {
         assert!(pixels(claiming(width, height, colours), format).is_some());
         assert_eq!(pixels(claiming(width + 1, height, colours), format), None);
     }
+    assert!(decode(&claiming(8192, 7169, rgba), format).is_none());
     assert_eq!(preview(&claiming(60_000, 60_000, rgb), format), None);
 }
 
 #[test]
 fn a_webp_image_is_judged_by_what_its_chunks_can_make_the_decoder_take() {
-    let fits = |chunks: &[Vec<u8>]| {
-        let bytes = webp::decoding_bytes(&webp_with(chunks), 64 * 32);
-        bytes.unwrap() <= WEBP_DECODING_BYTES_MAX
-    };
+    let fits = |chunks: &[Vec<u8>]| webp::fits(&webp_with(chunks), 64 * 32);
     let lossy = |side: u16| {
         [
             &[0, 0, 0, 0x9d, 0x01, 0x2a][..],
@@ -181,14 +239,17 @@ fn a_webp_image_is_judged_by_what_its_chunks_can_make_the_decoder_take() {
 }
 
 #[test]
-fn a_webp_image_with_much_lossless_data_or_an_overlong_chunk_has_no_preview() {
+fn much_lossless_data_has_a_preview_unless_it_may_all_be_tables() {
     let format = ImageFormat::WebP;
     let mut data = plain(format, 64, 32).split_off(20);
     assert!(preview(&webp_with(&[riff(b"VP8L", &data)]), format).is_some());
     let overlong = webp_with(&[riff(b"VP8L", &data), b"EXIF\xff\xff\xff\xff".to_vec()]);
     assert_eq!(pixels(overlong, format), None);
     data.resize(400_000, 0);
+    assert!(preview(&webp_with(&[riff(b"VP8L", &data)]), format).is_some());
+    data[5..].fill(0);
     let large = webp_with(&[riff(b"VP8L", &data)]);
+    assert!(!webp::fits(&large, 64 * 32));
     assert_eq!(preview(&large, format), None);
     assert_eq!(pixels(large, format), Some((64, 32)));
 }
@@ -212,6 +273,15 @@ proptest! {
             photo[at] = byte;
         }
         prop_assert!(cleaned(FORMATS[kind], &photo).0.len() <= photo.len() + 64);
+    }
+
+    #[test]
+    fn no_damage_makes_reading_the_averages_panic(changes in prop::collection::vec((0..330usize, any::<u8>()), 1..4)) {
+        let mut photo = PROGRESSIVE.to_vec();
+        for (at, byte) in changes {
+            photo[at] = byte;
+        }
+        prop_assert!(jpeg_averages::decode(&file(&photo), (75, 43)).is_none_or(|small| small.width() == 10));
     }
 
     #[test]

@@ -1,7 +1,7 @@
 //! The folder `files` in the data folder. A file is `XX/MESSAGE/FILE`, where `XX` begins a hash of `MESSAGE`. Beside it
 //! may stand:
 //!
-//! - `FILE.preview`: a small image, or nothing if none can be made;
+//! - `FILE.preview` and `FILE.top`: a small image of all of it or of its top, or nothing if none can be made;
 //! - `FILE.wanted`, in place of a file that this node lacks;
 //! - `sent`, once the log has had the message. The log forgets an expired message, so only this tells it from one that
 //!   has not come yet.
@@ -10,16 +10,22 @@ use std::fs::{self, DirBuilder, File};
 use std::io::{self, Read, Seek, Write};
 use std::os::unix::fs::DirBuilderExt;
 use std::path::{Path, PathBuf};
+use std::time::{Duration, SystemTime};
 
 use chat_protocol::VersionVector;
 use chat_protocol::files::{FileId, FileKey, FileMessage};
 use tempfile::NamedTempFile;
 
 const PREVIEW: &str = ".preview";
+const TOP: &str = ".top";
 const WANTED: &str = ".wanted";
 const SENT: &str = "sent";
 const CURSOR: &str = "cursor";
 const TMP: &str = "tmp";
+
+/// Previews have this time of modification, counted from 1970. One with another is made again: up to version 0.3.0, previews
+/// lacked their colour profiles, and fewer images had one.
+const PREVIEW_STAMP: Duration = Duration::from_secs(1_000_000_000);
 
 /// Marks of wanted files leave this many inodes to the rest of the machine, or a tenth on a small disk.
 const FREE_INODES_MIN: u64 = 10_000;
@@ -27,6 +33,14 @@ const FREE_INODES_MIN: u64 = 10_000;
 #[derive(Clone, Debug)]
 pub struct FileFolder {
     root: PathBuf,
+}
+
+/// The part of an image that a preview shows.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub(crate) enum PreviewPart {
+    Whole,
+    /// All of a long screenshot would be a thin strip.
+    Top,
 }
 
 /// What the folder has of one message.
@@ -62,8 +76,23 @@ impl FileFolder {
         self.beside(key, "")
     }
 
-    pub(crate) fn preview_path(&self, key: &FileKey) -> PathBuf {
-        self.beside(key, PREVIEW)
+    pub(crate) fn open_preview(
+        &self,
+        key: &FileKey,
+        part: PreviewPart,
+    ) -> io::Result<Option<File>> {
+        let Some(file) = unless_missing(File::open(self.preview_path(key, part)))? else {
+            return Ok(None);
+        };
+        let is_current = file.metadata()?.modified()? == SystemTime::UNIX_EPOCH + PREVIEW_STAMP;
+        Ok(is_current.then_some(file))
+    }
+
+    fn preview_path(&self, key: &FileKey, part: PreviewPart) -> PathBuf {
+        match part {
+            PreviewPart::Whole => self.beside(key, PREVIEW),
+            PreviewPart::Top => self.beside(key, TOP),
+        }
     }
 
     /// Returns the free bytes on the folder's disk.
@@ -105,13 +134,20 @@ impl FileFolder {
         sync_folder(&folder)
     }
 
-    pub(crate) fn install_preview(&self, draft: Draft, key: &FileKey) -> io::Result<()> {
+    pub(crate) fn install_preview(
+        &self,
+        draft: Draft,
+        key: &FileKey,
+        part: PreviewPart,
+    ) -> io::Result<()> {
+        let stamp = SystemTime::UNIX_EPOCH + PREVIEW_STAMP;
+        draft.file.as_file().set_modified(stamp)?;
         draft.sync()?;
-        draft.file.persist(self.preview_path(key))?;
+        draft.file.persist(self.preview_path(key, part))?;
         Ok(())
     }
 
-    pub(crate) fn open(&self, key: &FileKey) -> io::Result<Option<File>> {
+    pub fn open(&self, key: &FileKey) -> io::Result<Option<File>> {
         unless_missing(File::open(self.path(key)))
     }
 
@@ -185,9 +221,11 @@ impl FileFolder {
         unless_missing(fs::remove_file(self.beside(key, WANTED))).map(drop)
     }
 
-    /// Removes a file and its preview.
+    /// Removes a file and its previews.
     pub(crate) fn remove(&self, key: &FileKey) -> io::Result<()> {
-        unless_missing(fs::remove_file(self.preview_path(key)))?;
+        for part in [PreviewPart::Whole, PreviewPart::Top] {
+            unless_missing(fs::remove_file(self.preview_path(key, part)))?;
+        }
         unless_missing(fs::remove_file(self.path(key))).map(drop)
     }
 

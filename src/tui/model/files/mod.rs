@@ -6,7 +6,7 @@ pub(crate) mod uploads;
 
 use std::collections::{HashMap, VecDeque};
 
-use chat_client::file_transfer::TransferError;
+use chat_client::file_transfer::{TransferError, Uploaded};
 use chat_protocol::files::{FileKey, FileLink};
 use chat_protocol::{Nonce, RoomRef, Uid};
 
@@ -74,6 +74,8 @@ pub(crate) enum FileJob {
         nonce: Nonce,
     },
     Save(TransferId, FileLink),
+    /// Asks whether all readers of the room can open the files of these links.
+    CheckLinks(Vec<FileLink>, RoomRef),
     Preview {
         link: FileLink,
         shape: Shape,
@@ -92,8 +94,9 @@ pub(crate) enum FileEvent {
     Found(usize),
     /// The typed text, and the paths that begin with it. Those of folders end with a slash.
     Completed(String, Vec<String>),
-    /// The result is the line for the message.
-    Uploaded(TransferId, Result<String, TransferError>),
+    /// The link whose file not all readers of the room can open, if there is one.
+    LinksChecked(Option<FileLink>),
+    Uploaded(TransferId, Result<Uploaded, TransferError>),
     /// The result is the path of the new file.
     Saved(TransferId, Result<String, String>),
     Previewed(FileKey, Shape, Result<Preview, String>),

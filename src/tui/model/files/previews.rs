@@ -123,7 +123,7 @@ impl Previews {
         columns: usize,
         screen: (u16, u16),
     ) -> Option<Shape> {
-        let Some(pixels) = link.key.file.pixels else {
+        let Some(pixels) = link.key.file.top_pixels().or(link.key.file.pixels) else {
             let (_, ending) = link.name.as_str().rsplit_once('.')?;
             let mut endings = TEXT_ENDINGS.split_whitespace();
             endings.find(|known| known.eq_ignore_ascii_case(ending))?;

@@ -48,6 +48,12 @@ pub(crate) struct Attachment {
     pub path: String,
     pub size: u64,
     pub stored: Option<Stored>,
+    /// Whether the file is forwarded. `path` is then that of the original's link.
+    #[serde(default)]
+    pub is_copy: bool,
+    /// The node's warning about the file.
+    #[serde(skip)]
+    pub warning: Option<String>,
     #[serde(skip)]
     pub upload: Upload,
     /// How often the connection has broken during the upload.
@@ -92,10 +98,7 @@ impl MessageFiles {
     pub(crate) fn link_chars(&self) -> usize {
         let chars = self.files.iter().map(|file| match &file.stored {
             Some(stored) => stored.line.chars().count() + 1,
-            None => {
-                let encoded = FileName::nearest(&file.name).encoded();
-                file.name.len() + encoded.len() + LINK_CHARS_USUAL
-            }
+            None => FileName::nearest(&file.name).link_chars() + LINK_CHARS_USUAL,
         });
         chars.sum()
     }
@@ -117,8 +120,17 @@ impl Attachment {
             path,
             size,
             stored: None,
+            is_copy: false,
+            warning: None,
             upload: Upload::Idle,
             breaks: 0,
+        }
+    }
+
+    pub(crate) fn copy_of(link: &FileLink) -> Attachment {
+        Attachment {
+            is_copy: true,
+            ..Attachment::new(link.name.as_str(), link.path(), link.key.file.size)
         }
     }
 

@@ -6,6 +6,7 @@ use std::os::unix::fs::PermissionsExt;
 use std::path::{Path, PathBuf};
 
 use chat_common::private_file;
+use chat_protocol::files::{NAME_BYTES_MAX, start_of};
 use directories::UserDirs;
 use tempfile::NamedTempFile;
 
@@ -130,7 +131,10 @@ pub(super) fn finish_download(mut draft: NamedTempFile, name: &str) -> io::Resul
     for number in 1..=NUMBER_MAX {
         let path = draft.path().with_file_name(match number {
             1 => name.clone(),
-            _ => format!("{stem} ({number}){ending}"),
+            _ => {
+                let end = format!(" ({number}){}", start_of(ending, NAME_BYTES_MAX / 2));
+                format!("{}{end}", start_of(stem, NAME_BYTES_MAX - end.len()))
+            }
         });
         match draft.persist_noclobber(&path) {
             Ok(_) => return Ok(path.display().to_string()),
@@ -148,7 +152,10 @@ mod tests {
     #[test]
     fn a_download_replaces_no_file_and_is_never_hidden() {
         let folder = tempfile::tempdir().unwrap();
+        let (long, shortened) = ("a".repeat(251) + ".pdf", "a".repeat(247) + " (2).pdf");
         for (name, saved) in [
+            (&*long, &*long),
+            (&long, &shortened),
             ("a.tar.gz", "a.tar.gz"),
             ("a.tar.gz", "a (2).tar.gz"),
             ("a.tar.gz", "a (3).tar.gz"),

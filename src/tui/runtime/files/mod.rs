@@ -147,6 +147,11 @@ impl Runtime {
                 let save = transfers::save(work.servers.clone(), id, link, Arc::clone(&done));
                 (id, work.tasks.spawn(save))
             }
+            FileJob::CheckLinks(links, room) => {
+                work.tasks
+                    .spawn(transfers::check_links(work.servers.clone(), links, room));
+                return None;
+            }
             FileJob::OwnPicture(path) => {
                 work.tasks.spawn_blocking(move || portraits::scale(&path));
                 return None;

@@ -5,6 +5,7 @@ use std::sync::Arc;
 
 use bytes::Bytes;
 use chat_client::file_transfer::{BytesDone, FileServers, LocalFile, TransferError, UploadTarget};
+use chat_common::text_file::guess_encoding;
 use chat_protocol::files::{FileLink, FileName};
 use chat_protocol::{Nonce, RoomRef};
 
@@ -23,6 +24,9 @@ const PREVIEW_SIDE_MAX: u32 = 800;
 
 /// The viewer shows the preview of a larger file.
 const VIEWED_BYTES_MAX: u64 = 32 << 20;
+
+/// The same goes for more pixels. A progressive JPEG takes ten bytes for each.
+const VIEWED_PIXELS_MAX: u64 = 25_000_000;
 
 pub(in crate::runtime) struct Finished {
     pub event: FileEvent,
@@ -52,6 +56,9 @@ pub(super) async fn upload(
         is_original: false,
     };
     let upload = async {
+        if let Some(original) = FileLink::all_in(&file.path).find(|_| file.is_copy) {
+            return servers.find().await?.copy(&original, &target).await;
+        }
         let found = local::describe(&file.path).map_err(TransferError::for_good)?;
         let file = LocalFile {
             name: FileName::nearest(&file.name),
@@ -61,6 +68,15 @@ pub(super) async fn upload(
         servers.find().await?.upload(&file, &target, &done).await
     };
     FileEvent::Uploaded(id, upload.await).into()
+}
+
+pub(super) async fn check_links(
+    servers: KnownServers,
+    links: Vec<FileLink>,
+    room: RoomRef,
+) -> Finished {
+    let check = async { servers.find().await.ok()?.find_closed(links, &room).await };
+    FileEvent::LinksChecked(check.await).into()
 }
 
 pub(super) async fn save(
@@ -91,7 +107,10 @@ pub(super) async fn preview(
                 preview: first_lines(&servers.first_bytes(&link, TEXT_BYTES).await?, count)?,
                 transmission: None,
             }),
-            Shape::Timeline(_) => encode(encoder, servers.preview(&link).await?).await,
+            Shape::Timeline(_) => {
+                let is_top = link.key.file.top_pixels().is_some();
+                encode(encoder, servers.preview(&link, is_top).await?).await
+            }
             Shape::Viewer(_) => encode(encoder, full_size(&servers, &link, encoder).await?).await,
         }
     };
@@ -112,10 +131,15 @@ async fn full_size(
     link: &FileLink,
     encoder: Encoder,
 ) -> Result<Bytes, TransferError> {
-    let preview = servers.preview(link).await?;
+    let preview = servers.preview(link, false).await?;
     let (file, shown) = (link.key.file, encoder.pixels());
     let is_large = |(width, height): (u32, u32)| width.max(height) > PREVIEW_SIDE_MAX;
-    if !is_large(shown) || !file.pixels.is_some_and(is_large) || file.size > VIEWED_BYTES_MAX {
+    let fits =
+        |&(width, height): &(u32, u32)| u64::from(width) * u64::from(height) <= VIEWED_PIXELS_MAX;
+    if !is_large(shown)
+        || !file.pixels.filter(fits).is_some_and(is_large)
+        || file.size > VIEWED_BYTES_MAX
+    {
         return Ok(preview);
     }
     let mut original = Vec::new();
@@ -130,10 +154,9 @@ async fn encode(encoder: Encoder, bytes: Bytes) -> Result<Picture, TransferError
 }
 
 fn first_lines(bytes: &[u8], count: u16) -> Result<Preview, TransferError> {
-    if bytes.contains(&0) {
-        return Err(TransferError::for_good("the file is not text"));
-    }
-    let text = String::from_utf8_lossy(bytes);
+    let encoding = guess_encoding(bytes);
+    let encoding = encoding.ok_or_else(|| TransferError::for_good("the file is not text"))?;
+    let (text, _) = encoding.decode_with_bom_removal(bytes);
     let lines = text.lines().take(usize::from(count));
     Ok(Preview::Lines(lines.map(str::to_owned).collect()))
 }

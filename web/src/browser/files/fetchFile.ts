@@ -10,6 +10,8 @@ import type { Chat } from "../runtime";
 /** The browser has this long to begin saving a copy. */
 const SAVE_MS = 60_000;
 
+const IMAGE_HEAD_BYTES = 4096;
+
 /** Rejects unless the bridge sends the file. */
 export async function fetchFile(
   { token }: State,
@@ -31,6 +33,14 @@ export async function copyFile(state: State, path: string, signal: AbortSignal |
   const response = await fetchFile(state, path, signal);
   // A copy has the page's origin, but the node gives no file a type that a browser would run.
   return URL.createObjectURL(await response.blob());
+}
+
+/** Returns whether an image is an animation. WebP, PNG and GIF say so near their start. */
+export async function isAnimation(state: State, path: string, signal: AbortSignal): Promise<boolean> {
+  const response = await fetchFile(state, path, signal, { Range: `bytes=0-${IMAGE_HEAD_BYTES - 1}` });
+  const head = (await response.blob()).slice(0, IMAGE_HEAD_BYTES);
+  const start = String.fromCharCode(...new Uint8Array(await head.arrayBuffer()));
+  return start.startsWith("WEBPVP8X", 8) ? (start.charCodeAt(20) & 2) !== 0 : /acTL|NETSCAPE2/.test(start);
 }
 
 /** Links to files name the page's own address. While that is silent, a click saves the file from the current bridge. */

@@ -13,8 +13,9 @@ export async function fetchFirstLines(
 ): Promise<string[] | null> {
   const response = await fetchFile(state, path, signal, { Range: `bytes=0-${BYTES_MAX - 1}` });
   const reader = response.body?.getReader();
-  const isText = response.headers.get("Content-Type")?.startsWith("text/plain");
-  const decoder = new TextDecoder();
+  const type = response.headers.get("Content-Type") ?? "";
+  const isText = type.startsWith("text/plain");
+  const decoder = new TextDecoder(/charset=(utf-16[lb]e|windows-1252)/.exec(type)?.[1]);
   let text = "";
   // A proxy may ignore `Range`.
   for (let bytes = 0; reader && isText && bytes < BYTES_MAX;) {

@@ -1,7 +1,8 @@
 /** Uploads one file. It uses `XMLHttpRequest`, because `fetch` does not report the progress of an upload. */
 import type { ErrorCode } from "../../protocol/frames";
 import { parseFrame } from "../../protocol/parseFrame";
-import { encodeName } from "../../text/fileLinks";
+import { encodeName, withWholeName } from "../../text/fileLinks";
+import { withGap } from "../../text/fileNames";
 import { asSentence } from "../../text/sentence";
 import { bridgeUrl, currentBridge, FILE_SILENCE_MS, leaveSilentBridge } from "../../transport/bridges";
 
@@ -18,6 +19,8 @@ const SHORT_PAUSE_MS = 2000;
 export interface NamedFile {
   name: string;
   blob: Blob;
+  /** The path of the file that is forwarded. The node copies that, and `blob` is empty. */
+  original?: string | undefined;
 }
 
 export interface Destination {
@@ -32,7 +35,8 @@ export interface UploadFailure {
   code: ErrorCode | "cut_off" | "refused";
 }
 
-export type UploadResult = { link: string } | UploadFailure;
+/** The words of a warning follow the file's name. */
+export type UploadResult = { link: string; warning: string | null } | UploadFailure;
 
 interface Answer {
   /** 0 if no answer came. */
@@ -43,12 +47,30 @@ interface Answer {
 const NO_ANSWER: Answer = { status: 0, body: null };
 
 export async function putFile(
-  { name, blob }: NamedFile,
+  file: NamedFile,
+  to: Destination,
+  signal: AbortSignal,
+  onProgress?: (bytes: number) => void,
+): Promise<UploadResult> {
+  let result = await putOnce(file, to, signal, onProgress);
+  // A node of version 0.3.0 takes no long name, and cannot forward.
+  if ("code" in result && result.code === "bad_name") {
+    result = await putOnce({ ...file, name: withGap(file.name) }, to, signal, onProgress);
+    if ("link" in result) return { ...result, link: withWholeName(result.link, file.name) };
+  }
+  if ("code" in result && /copy.*not known/i.test(result.problem))
+    return { code: "refused", problem: "This node cannot forward files yet: it needs an upgrade." };
+  return result;
+}
+
+async function putOnce(
+  { name, blob, original }: NamedFile,
   { room, nonce, token }: Destination,
   signal: AbortSignal,
   onProgress?: (bytes: number) => void,
 ): Promise<UploadResult> {
-  const path = `files/${encodeName(name)}?${new URLSearchParams({ room, nonce })}`;
+  const copy = original === undefined ? {} : { copy: original.split("/").slice(1, 3).join("/") };
+  const path = `files/${encodeName(name)}?${new URLSearchParams({ room, nonce, ...copy })}`;
   const put = async (address: string, body: Blob | null): Promise<Answer> => {
     // An upload moves by itself only once, because a proxy that takes long to pass it on is silent too.
     for (let mayMove = true; ;) {
@@ -77,8 +99,9 @@ export async function putFile(
     if (checked.status !== 204) return toFailure(checked);
   }
   const answer = await put(path, blob);
-  const link = (answer.body as { link?: unknown } | null)?.link;
-  if (answer.status === 201 && typeof link === "string") return { link };
+  const { link, warning } = (answer.body ?? {}) as { link?: unknown; warning?: unknown };
+  if (answer.status === 201 && typeof link === "string")
+    return { link, warning: typeof warning === "string" ? warning : null };
   if (answer.status === 0 && !(await isReadable(blob)))
     return {
       code: "refused",

@@ -9,16 +9,16 @@ const STORE = "unsent";
 
 export async function saveFiles(nonce: string, files: NamedFile[]): Promise<void> {
   // A chosen file is only a reference to the disk, where it may change. So the bytes are saved.
-  const read = async ({ name, blob }: NamedFile) => ({ name, bytes: await blob.arrayBuffer() });
+  const read = async ({ blob, ...rest }: NamedFile) => ({ ...rest, bytes: await blob.arrayBuffer() });
   const saved = await Promise.all(files.map(read)).catch(() => undefined);
   if (saved) await inStore((store) => store.put(saved, nonce));
 }
 
 export async function loadFiles(nonce: string): Promise<NamedFile[] | undefined> {
-  const saved = await inStore<{ name: string; bytes: ArrayBuffer }[] | undefined>((store) =>
-    store.get(nonce),
+  const saved = await inStore<{ name: string; original?: string; bytes: ArrayBuffer }[] | undefined>(
+    (store) => store.get(nonce),
   );
-  return saved?.map(({ name, bytes }) => ({ name, blob: new Blob([bytes]) }));
+  return saved?.map(({ name, original, bytes }) => ({ name, original, blob: new Blob([bytes]) }));
 }
 
 export async function dropFilesExcept(isNeeded: (nonce: string) => boolean): Promise<void> {

@@ -9,7 +9,7 @@ import { findComposer, sendWithFiles, showProblem } from "../../machine/files/se
 import { focusComposer, messageTextOf } from "../../machine/messages/composer";
 import { draftKey, findRoom, placeName, type Room, type State } from "../../machine/model/state";
 import { countScalars } from "../../text/countScalars";
-import { attachmentsOf, messageOfLink } from "../../text/fileLinks";
+import { attachmentsOf, messageOfLink, type Attachment } from "../../text/fileLinks";
 import { nearestFileName } from "../../text/fileNames";
 import { newNonce } from "../nonce";
 import type { Chat } from "../runtime";
@@ -26,6 +26,7 @@ const RUNNING_MAX = 3;
 const OWN_COPY_MS = 60_000;
 
 export interface Upload extends NamedFile {
+  size: number;
   /** The address of the browser's own copy, if the file is an image. */
   imageUrl: string | null;
   /** The composer's text, if the file was made from it. */
@@ -33,7 +34,7 @@ export interface Upload extends NamedFile {
   status:
     | { is: "waiting" }
     | { is: "running"; bytes: number; abort: () => void }
-    | { is: "done"; link: string; at: number }
+    | { is: "done"; link: string; warning: string | null; at: number }
     | ({ is: "failed" } & UploadFailure);
 }
 
@@ -97,7 +98,8 @@ class Uploads {
     return this.ownCopies.get(path);
   }
 
-  add(room: Room, files: File[], text: string | null = null): void {
+  /** Attaches files of this device, or copies of the files of other messages. */
+  add(room: Room, files: (File | Attachment)[], text: string | null = null): void {
     const { run } = this.chat;
     if (room.draft.editing !== null)
       return run(showProblem, room, "An edit cannot add files. Send them in a new message.");
@@ -107,6 +109,10 @@ class Uploads {
       const composer = findComposer(context.state, room);
       if (composer) composer.note = null;
       focusComposer(context, room, false);
+      const cut = fitting.find(
+        ({ name }) => nearestFileName(name).normalize().length < name.normalize().length,
+      );
+      if (cut) showProblem(context, room, `${cut.name} is sent as ${nearestFileName(cut.name)}.`);
       if (left.length > 0)
         showProblem(
           context,
@@ -118,8 +124,10 @@ class Uploads {
     const added = fitting.map((file) =>
       createMutable<Upload>({
         name: nearestFileName(file.name),
-        blob: file,
-        imageUrl: /^image\/(png|jpeg|gif|webp)$/.test(file.type) ? URL.createObjectURL(file) : null,
+        size: file.size,
+        ...(file instanceof Blob ? { blob: file } : { blob: new Blob(), original: file.path }),
+        imageUrl:
+          "type" in file && /^image\/(png|jpeg|gif|webp)$/.test(file.type) ? URL.createObjectURL(file) : null,
         text,
         status: { is: "waiting" },
       }),
@@ -248,7 +256,12 @@ class Uploads {
     });
     if (stop.signal.aborted) return;
     if (state.me?.uid !== uid) return this.retry(upload);
-    if ("link" in result) return void (upload.status = { is: "done", link: result.link, at: Date.now() });
+    if ("link" in result) {
+      // A message that waits for its files leaves before the composer could show the warning.
+      if (result.warning !== null && tray.waitingText !== null)
+        run((context) => context.showToast(`${upload.name} ${result.warning}.`, "warn"));
+      return void (upload.status = { is: "done", ...result, at: Date.now() });
+    }
     if (result.code === "cut_off" && !isOnline(state)) return this.retry(upload);
     const room = findComposer(state, tray.room());
     if (room?.name !== state.current) {
@@ -277,7 +290,7 @@ class Uploads {
     run(sendWithFiles, unwrap(tray.room()), { nonce: tray.nonce, text, links, uploadedAt });
     this.unsent.keep(
       tray.nonce,
-      tray.uploads.map(({ name, blob }) => ({ name, blob })),
+      tray.uploads.map(({ name, blob, original }) => ({ name, blob, original })),
     );
   }
 

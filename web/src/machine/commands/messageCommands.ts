@@ -28,6 +28,9 @@ import { followThread } from "../threads/following";
 export const unread = onMessage((context, { id }) => markAsUnread(context, id));
 export const thread = onMessage((context, { id }) => openThread(context, id));
 export const link = onMessage((context, { id }) => context.addEffect({ type: "copy_link", id }));
+export const forward = onMessage((context, { id }, _nonce, to) =>
+  setOverlay(context, { kind: "forward", id, to }),
+);
 export const pin = onMessage((context, message, nonce) => setPinned(context, message, true, nonce));
 export const unpin = onMessage(
   (context, message, nonce) => setPinned(context, message, false, nonce),

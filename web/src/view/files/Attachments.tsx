@@ -1,5 +1,6 @@
 /** The files of a message. Each has its final size before anything is loaded, so the list does not jump. */
 import { createEffect, createMemo, createSignal, For, on, onCleanup, Show, type JSX } from "solid-js";
+import { isAnimation } from "../../browser/files/fetchFile";
 import { fetchFirstLines } from "../../browser/files/firstLines";
 import { hasPass } from "../../browser/files/pass";
 import { uploadsOf } from "../../browser/files/uploads";
@@ -14,9 +15,12 @@ import { currentBridge, HOME } from "../../transport/bridges";
 import { useChat } from "../context";
 import { FileIcon } from "./fileIcons";
 import {
+  BACKDROP,
   DownloadLink,
   isBrokenImage,
+  isLong,
   isPlainClick,
+  previewPath,
   useFileAttempts,
   useFileSource,
   viewImage,
@@ -29,6 +33,12 @@ const SEVERAL_IMAGES = { width: 260, height: 160 };
 
 /** A tiny or very narrow image still gets a box that a finger can hit. */
 const SIDE_PX_MIN = 48;
+
+/** The preview of a long image's top is this much higher than wide. */
+const TOP_RATIO = 1.25;
+
+/** A larger animation plays only after a click, because it costs traffic and memory. */
+const AUTOPLAY = { bytes: 8 << 20, pixels: 2_100_000 };
 
 const LINES_MAX = 6;
 
@@ -89,58 +99,103 @@ export function Attachments(props: { room: Room; message: Message }): JSX.Elemen
 
 function Preview(props: FileProps & { isAlone: boolean; view: () => void }): JSX.Element {
   const uploads = uploadsOf(useChat());
+  const animation = useAnimation(props);
   const source = useFileSource(
-    () => `${props.file.path}?preview`,
+    () => (animation.isPlaying() ? props.file.path : previewPath(props.file)),
     () => props.isSent,
   );
   const url = () => source.url() ?? uploads.ownCopy(props.file.path);
-  const box = () => {
+  const size = () => {
     const { width, height } = props.file.pixels ?? ONE_IMAGE;
+    const shown = isLong(props.file) ? width * TOP_RATIO : height;
     const max = props.isAlone ? ONE_IMAGE : SEVERAL_IMAGES;
-    const scale = Math.min(1, max.width / width, max.height / height);
-    const side = (pixels: number) => Math.max(SIDE_PX_MIN, Math.round(pixels * scale) || 0);
-    return { width: `${side(width)}px`, "aspect-ratio": `${side(width)} / ${side(height)}` };
+    const scale = Math.min(1, max.width / width, max.height / shown);
+    return [width, shown].map((pixels) => Math.round(pixels * scale) || 1) as [number, number];
+  };
+  const box = () => {
+    const [width, height] = size().map((side) => Math.max(SIDE_PX_MIN, side));
+    return { width: `${width}px`, "aspect-ratio": `${width} / ${height}` };
   };
   const name = () => sanitizeLine(props.file.name);
   return (
-    <a
-      href={serverUrl(props.file.path)}
-      target="_blank"
-      aria-label={`Image ${name()}`}
-      aria-haspopup="dialog"
-      title={`${name()}, ${formatSize(props.file.size)}`}
-      class={`relative block max-w-full cursor-zoom-in overflow-hidden rounded-lg bg-shade ring-1 ring-line ${props.isSent ? "" : "opacity-60"}`}
-      style={box()}
-      onClick={(event) => {
-        if (props.isSent && !isPlainClick(event)) return;
-        event.preventDefault();
-        if (props.isSent) props.view();
-      }}
-    >
-      <Show
-        when={url()}
-        fallback={
-          <span class="remote absolute inset-0 flex items-center justify-center p-2 text-center text-xs text-muted">
-            {source.hasFailed() ? `No preview of ${name()}` : props.isSent ? "" : name()}
-          </span>
-        }
+    <div class={`relative max-w-full ${props.isSent ? "" : "opacity-60"}`} style={box()}>
+      <a
+        href={serverUrl(props.file.path)}
+        target="_blank"
+        aria-label={`Image ${name()}`}
+        aria-haspopup="dialog"
+        title={`${name()}, ${formatSize(props.file.size)}`}
+        class="absolute inset-0 cursor-zoom-in overflow-hidden rounded-lg bg-shade ring-1 ring-line"
+        onClick={(event) => {
+          if (props.isSent && !isPlainClick(event)) return;
+          event.preventDefault();
+          if (props.isSent) props.view();
+        }}
       >
-        <img
-          ref={watchImage}
-          src={url()}
-          alt=""
-          loading="lazy"
-          class="absolute inset-0 size-full object-scale-down"
-          onError={source.onError}
-        />
+        <Show
+          when={url()}
+          fallback={
+            <span class="remote absolute inset-0 flex items-center justify-center p-2 text-center text-xs text-muted">
+              {source.hasFailed() ? `No preview of ${name()}` : props.isSent ? "" : name()}
+            </span>
+          }
+        >
+          <img
+            ref={watchImage}
+            src={url()}
+            alt=""
+            loading="lazy"
+            class={`absolute inset-0 size-full ${isLong(props.file) ? "object-cover object-top" : "object-scale-down"}`}
+            onLoad={({ currentTarget }) => currentTarget.classList.add(BACKDROP)}
+            onError={source.onError}
+          />
+        </Show>
+        <Show when={isLong(props.file)}>
+          <span class="app-mark absolute right-1.5 bottom-1.5" aria-hidden="true">
+            Long image
+          </span>
+        </Show>
+      </a>
+      <Show when={props.isSent && animation.exists()}>
+        <button
+          class="absolute bottom-0 left-0 flex min-h-6 items-end p-1.5 pointer-coarse:min-h-11"
+          aria-label={`${animation.isPlaying() ? "Pause" : "Play"} ${name()}`}
+          onClick={(event) => {
+            event.stopPropagation();
+            animation.toggle();
+          }}
+        >
+          <span class="app-mark">{animation.isPlaying() ? "Pause" : "Play"}</span>
+        </button>
       </Show>
-      <Show when={/\.gif$/i.test(props.file.name)}>
-        <span class="app-mark absolute bottom-1.5 left-1.5" aria-hidden="true">
-          GIF
-        </span>
-      </Show>
-    </a>
+    </div>
   );
+}
+
+/** Says whether an image is an animation, and whether that plays. Each check costs a request, so `.png` gets none. */
+function useAnimation(props: FileProps): { exists(): boolean; isPlaying(): boolean; toggle(): void } {
+  const { state } = useChat();
+  const [exists, setFound] = createSignal(false);
+  const [choice, setChoice] = createSignal<boolean>();
+  const attempts = useFileAttempts(() => props.isSent && /\.(gif|webp|apng)$/i.test(props.file.name));
+  createEffect(
+    on(attempts.bridge, (bridge) => {
+      if (bridge === undefined) return;
+      const stop = new AbortController();
+      onCleanup(() => stop.abort());
+      isAnimation(state, props.file.path, stop.signal).then(
+        setFound,
+        () => stop.signal.aborted || attempts.onError(),
+      );
+    }),
+  );
+  const startsByItself = () => {
+    const { width, height } = props.file.pixels ?? ONE_IMAGE;
+    const isSmall = props.file.size <= AUTOPLAY.bytes && width * height <= AUTOPLAY.pixels;
+    return isSmall && !matchMedia("(prefers-reduced-motion: reduce)").matches;
+  };
+  const isPlaying = () => exists() && (choice() ?? startsByItself());
+  return { exists, isPlaying, toggle: () => setChoice(!isPlaying()) };
 }
 
 function FileCard(props: FileProps): JSX.Element {
@@ -185,6 +240,8 @@ function Player(props: FileProps & { isVideo: boolean }): JSX.Element {
     () => props.file.path,
     () => props.isSent && !isHeldBack(),
   );
+  // A browser that cannot decode the picture, such as HEVC, plays the sound without any error.
+  const [lacksPicture, setLacksPicture] = createSignal(false);
   const fill = "absolute inset-0 size-full -outline-offset-2";
   return (
     <div
@@ -215,9 +272,16 @@ function Player(props: FileProps & { isVideo: boolean }): JSX.Element {
             aria-label={sanitizeLine(props.file.name)}
             class={fill}
             playsinline
+            onLoadedMetadata={({ currentTarget }) => setLacksPicture(currentTarget.videoWidth === 0)}
+            on:resize={({ currentTarget }) => setLacksPicture(currentTarget.videoWidth === 0)}
             onError={source.onError}
           />
         </Show>
+      </Show>
+      <Show when={lacksPicture() && source.url()}>
+        <p class="pointer-events-none absolute inset-x-4 top-4 rounded-lg bg-raised px-3 py-2 text-center text-[13px]">
+          This browser finds no picture that it can show. Download the video to watch it.
+        </p>
       </Show>
       <Show when={props.isSent && isHeldBack()}>
         <button
@@ -228,7 +292,7 @@ function Player(props: FileProps & { isVideo: boolean }): JSX.Element {
         </button>
       </Show>
       <Show when={source.hasFailed()}>
-        <Failure text="This cannot be played here." retry={source.retry} />
+        <Failure text="This cannot be played here. Download it to play it." retry={source.retry} />
       </Show>
     </div>
   );
@@ -274,7 +338,7 @@ function FirstLines(props: FileProps): JSX.Element {
 
 function Failure(props: { text: string; retry: () => void }): JSX.Element {
   return (
-    <p class="text-[13px] text-muted">
+    <p class="px-3 text-center text-[13px] text-muted">
       {props.text}{" "}
       <button class="min-h-6 rounded px-1 font-semibold text-accent underline" onClick={() => props.retry()}>
         Try again

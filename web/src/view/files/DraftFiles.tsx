@@ -9,9 +9,12 @@ import { formatSize } from "../../text/fileNames";
 import { sanitizeLine } from "../../text/sanitize";
 import { useChat } from "../context";
 import { Close } from "../parts/icons";
+import { lazyView } from "../lazyView";
 import { isBrokenImage, Thumbnail } from "./fileParts";
 import { FileIcon } from "./fileIcons";
 import { takePastesAndDrops } from "./pasteAndDrop";
+
+const ClosedLinks = lazyView(() => import("./ClosedLinks").then((part) => part.ClosedLinks));
 
 const LINK_BUTTON = "min-h-6 rounded px-1 font-semibold text-accent underline pointer-coarse:min-h-11";
 
@@ -87,6 +90,20 @@ export function DraftFiles(props: { room: Room }): JSX.Element {
             </Show>
           )}
         </For>
+        <For each={shown()}>
+          {(upload) => (
+            <Show when={upload.status.is === "done" && upload.status.warning}>
+              {(warning) => (
+                <p role="alert" class="remote pb-1 text-warn">
+                  {sanitizeLine(`${upload.name} ${warning()}.`)}
+                </p>
+              )}
+            </Show>
+          )}
+        </For>
+        <Show when={room.draft.text.includes("/files/")}>
+          <ClosedLinks room={room} buttonClass={LINK_BUTTON} />
+        </Show>
         <For each={failed()}>
           {(upload) => (
             <p class="remote pb-1 text-bad">
@@ -124,7 +141,7 @@ export function DraftFiles(props: { room: Room }): JSX.Element {
 function UploadChip(props: { upload: Upload; remove: () => void }): JSX.Element {
   const { state } = useChat();
   const [isUnreadable, setUnreadable] = createSignal(false);
-  const size = () => formatSize(props.upload.blob.size);
+  const size = () => formatSize(props.upload.size);
   const percent = () => {
     const { status, blob } = props.upload;
     return status.is === "running" ? Math.floor((100 * status.bytes) / Math.max(1, blob.size)) : 0;

@@ -12,7 +12,7 @@ import { LoadProblem } from "../parts/accountParts";
 import { Close } from "../parts/icons";
 import { Modal } from "../parts/Modal";
 import { Left, NewTab, Right } from "./fileIcons";
-import { DownloadLink, useFileSource, watchImage } from "./fileParts";
+import { BACKDROP, DownloadLink, isLong, useFileSource, watchImage } from "./fileParts";
 
 /** A finger that moves this far sideways changes the image. */
 const SWIPE_PX = 60;
@@ -32,8 +32,10 @@ export function ImageViewer(props: { overlay: Extract<Overlay, { kind: "image" }
     if (!images[at() + by]) return;
     setZoomed(false);
     setAt(at() + by);
+    frame.scrollTo(0, 0);
   };
-  let touchedAt: number | null = null;
+  let frame!: HTMLDivElement;
+  let touchedAt: Touch | undefined;
   return (
     <Modal
       label="Image"
@@ -75,6 +77,7 @@ export function ImageViewer(props: { overlay: Extract<Overlay, { kind: "image" }
           </button>
         </div>
         <div
+          ref={frame}
           tabindex="0"
           autofocus
           role="group"
@@ -84,13 +87,12 @@ export function ImageViewer(props: { overlay: Extract<Overlay, { kind: "image" }
           onKeyDown={({ key, target, currentTarget }) =>
             key === "Enter" && target === currentTarget && setZoomed(!isZoomed())
           }
-          onTouchStart={({ touches }) =>
-            (touchedAt = touches.length === 1 ? (touches[0]?.clientX ?? null) : null)
-          }
+          onTouchStart={({ touches }) => (touchedAt = touches.length === 1 ? touches[0] : undefined)}
           onTouchEnd={({ changedTouches }) => {
-            const moved = (changedTouches[0]?.clientX ?? 0) - (touchedAt ?? NaN);
+            const moved = (changedTouches[0]?.clientX ?? 0) - (touchedAt?.clientX ?? NaN);
+            const scrolled = Math.abs((changedTouches[0]?.clientY ?? 0) - (touchedAt?.clientY ?? NaN));
             const isPanning = isZoomed() || (visualViewport?.scale ?? 1) > 1;
-            if (!isPanning && Math.abs(moved) > SWIPE_PX) step(-Math.sign(moved));
+            if (!isPanning && Math.abs(moved) > Math.max(SWIPE_PX, scrolled)) step(-Math.sign(moved));
           }}
         >
           <Show when={image()} keyed>
@@ -132,8 +134,10 @@ function Picture(props: {
   const [isLoaded, setLoaded] = createSignal(false);
   const style = () => {
     const { width, height } = props.file.pixels ?? { width: 1, height: 1 };
+    // A long image fits the width, and scrolls.
+    const fitting = isLong(props.file) ? "100cqw" : `${width / height} * 100cqh`;
     return {
-      width: props.isZoomed ? `${width}px` : `min(${width}px, 100cqw, ${width / height} * 100cqh)`,
+      width: props.isZoomed ? `${width}px` : `min(${width}px, 100cqw, ${fitting})`,
       "aspect-ratio": `${width} / ${height}`,
       // A copy from another bridge is whole, and has no preview.
       "background-image": isLoaded() || source.bridge() !== HOME ? "none" : `url("${source.url()}?preview")`,
@@ -161,7 +165,7 @@ function Picture(props: {
           ref={watchImage}
           src={source.url()}
           alt={sanitizeLine(props.file.name)}
-          class={`m-auto max-w-none flex-none bg-[#b4b4b4] bg-cover ${props.isZoomed ? "cursor-zoom-out" : "cursor-zoom-in"}`}
+          class={`m-auto max-w-none flex-none bg-cover ${BACKDROP} ${props.isZoomed ? "cursor-zoom-out" : "cursor-zoom-in"}`}
           style={style()}
           onLoad={() => setLoaded(true)}
           onError={source.onError}

@@ -21,6 +21,9 @@ import { currentBridge, HOME, watchSilence, type Bridge } from "../../transport/
 import { useChat } from "../context";
 import { Download, FileIcon } from "./fileIcons";
 
+/** The grey behind transparent pixels, on which both black and white lines show. */
+export const BACKDROP = "bg-[#b4b4b4]";
+
 export interface FileAttempts {
   /** The bridge from which to load the file; undefined while nothing can be loaded. */
   bridge: Accessor<Bridge | undefined>;
@@ -104,6 +107,16 @@ export function isBrokenImage(file: Attachment | undefined): boolean {
   return file?.pixels === null && kindOfName(file.name) === "image";
 }
 
+/** Returns whether an image is like the screenshot of a long page. Phones' screens are up to 2.4 times as high as wide. */
+export function isLong({ pixels }: Attachment): boolean {
+  return pixels !== null && pixels.height > 2.5 * pixels.width && pixels.height > 800;
+}
+
+/** Returns the path of an image's preview, which has only the top of a long one. */
+export function previewPath(file: Attachment): string {
+  return `${file.path}?preview${isLong(file) ? "=top" : ""}`;
+}
+
 /** Opens the viewer at `file`. It leads to the images among `others`. */
 export function viewImage(context: UpdateContext, file: Attachment, others: Attachment[]): void {
   const images = others.some(({ path }) => path === file.path)
@@ -120,7 +133,7 @@ export function isPlainClick({ ctrlKey, metaKey, shiftKey, altKey }: MouseEvent)
 
 /** Fills its square with an image's preview, or shows an icon. */
 export function Thumbnail(props: { file: Attachment }): JSX.Element {
-  const source = useFileSource(() => `${props.file.path}?preview`);
+  const source = useFileSource(() => previewPath(props.file));
   return (
     <Show when={props.file.pixels && source.url()} fallback={<FileIcon name={props.file.name} />}>
       {(url) => (
@@ -129,7 +142,7 @@ export function Thumbnail(props: { file: Attachment }): JSX.Element {
           src={url()}
           alt=""
           loading="lazy"
-          class="size-full object-cover"
+          class={`size-full object-cover ${BACKDROP}`}
           onError={source.onError}
         />
       )}

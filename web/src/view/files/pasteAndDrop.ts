@@ -4,6 +4,8 @@ import { createSignal, onCleanup, type Accessor } from "solid-js";
 /** Browsers repeat `dragover` at least every 550 ms. Not all of them report that a drag was given up. */
 const DRAG_SILENCE_MS = 700;
 
+const ADDRESS = /^(file:\/\/.*|(https?:\/\/|blob:|data:image\/)\S+)$/i;
+
 /** Returns whether files are being dragged over this composer's part of the page. */
 export function takePastesAndDrops(inThread: boolean, add: (files: File[]) => void): Accessor<boolean> {
   const [isOver, setOver] = createSignal(false);
@@ -50,11 +52,18 @@ export function takePastesAndDrops(inThread: boolean, add: (files: File[]) => vo
   return isOver;
 }
 
-/** Office programs add a picture of the copied text, so a text wins, unless it only names the files. */
+/** Office programs add a picture of the copied text, so a text wins, unless it only names the files or their addresses. */
 function pastedFiles(data: DataTransfer | null): File[] {
   const files = [...(data?.files ?? [])];
+  if (files.length === 0) return [];
   const namesFile = (line: string) =>
-    line.startsWith("file://") || files.some(({ name }) => line.split(/[/\\]/).at(-1) === name);
+    ADDRESS.test(line.trim()) || files.some(({ name }) => line.split(/[/\\]/).at(-1) === name);
   const lines = (data?.getData("text/plain") ?? "").split(/[\r\n]+/).filter((line) => line.trim() !== "");
-  return lines.every(namesFile) ? files : [];
+  // A copied cell or paragraph may be only an address too. Its HTML then has that text, and a copied image's has none.
+  const html = new DOMParser().parseFromString(data?.getData("text/html") ?? "", "text/html");
+  const isCopiedText =
+    lines.some((line) => /^https?:/.test(line)) &&
+    html.body.textContent.trim() !== "" &&
+    !html.querySelector("img");
+  return lines.every(namesFile) && !isCopiedText ? files : [];
 }

@@ -1,0 +1,129 @@
+//! Finds the metadata of a HEIC or AVIF image. Exif and XMP are items, which `iinf` lists and `iloc` places in the file.
+
+use std::fs::File;
+use std::ops::Range;
+
+use super::{Blank, Part, READ_BYTES, big_endian, contains, parts, read};
+use crate::files::images::bare_exif;
+
+/// Maximum items with metadata, and stretches of one item. A photo has a few of the first, each in one piece.
+const ITEMS_MAX: usize = 64;
+
+const EMPTY_XMP: &[u8] = b"<x:xmpmeta xmlns:x=\"adobe:ns:meta/\"/>";
+
+/// XMP without these words stays, because it also describes the image's HDR and depth.
+const XMP_PLACES: [&[u8]; 5] = [b"GPS", b"Gps", b"Location", b"City", b"Country"];
+
+pub(super) fn is_heif(start: &[u8]) -> bool {
+    let length = big_endian(start.iter().take(4)) as usize;
+    let (brands, _) = start.get(8..length).unwrap_or_default().as_chunks::<4>();
+    let is_image = |brand: &[u8; 4]| matches!(brand, b"mif1" | b"heic" | b"heix" | b"avif");
+    brands.iter().any(is_image)
+}
+
+/// Returns `None` if the file is damaged, or places an item in a way that this function does not know.
+pub(super) fn blanks(file: &File, top: &[Part], size: u64) -> Option<Vec<Blank>> {
+    let meta = &child(top, b"meta")?.content;
+    let meta = parts(file, meta.start + 4..meta.end);
+    let items = metadata_items(file, child(&meta, b"iinf")?)?;
+    let mut blanks = Vec::new();
+    for (id, is_exif) in items {
+        let stretches = stretches(file, &meta, id, size)?;
+        let first = stretches.first()?;
+        let content = read_start(file, first)?;
+        let is_read = stretches.len() == 1 && content.len() as u64 == first.end - first.start;
+        let has_place = XMP_PLACES.iter().any(|word| contains(&content, word));
+        let (mut start, filler) = if is_exif {
+            // The first number says where the Exif data begins.
+            let skipped = 4 + big_endian(content.iter().take(4)) as usize;
+            let exif = bare_exif(content.get(skipped..).unwrap_or_default());
+            ([&[0, 0, 0, 6], &exif[..]].concat(), 0)
+        } else if has_place || !is_read || !contains(&content, b"xmpmeta") {
+            (EMPTY_XMP.to_vec(), b' ')
+        } else {
+            continue;
+        };
+        blanks.extend(stretches.into_iter().map(|range| Blank {
+            range,
+            start: std::mem::take(&mut start),
+            filler,
+        }));
+    }
+    // Behind the image, phones put a video and notes with a location of their own.
+    let is_added = |part: &&Part| matches!(&part.kind, b"mpvd" | b"sefd");
+    blanks.extend(top.iter().filter(is_added).map(|part| Blank {
+        range: part.content.clone(),
+        start: Vec::new(),
+        filler: 0,
+    }));
+    Some(blanks)
+}
+
+/// Returns the id of each item with metadata, and whether it is Exif.
+fn metadata_items(file: &File, list: &Part) -> Option<Vec<(u64, bool)>> {
+    let version = *read_start(file, &list.content)?.first()?;
+    let first = list.content.start + if version == 0 { 6 } else { 8 };
+    let mut items = Vec::new();
+    for entry in parts(file, first..list.content.end) {
+        let entry = read_start(file, &entry.content)?;
+        let bytes = &mut &entry[..];
+        let version = Some(take(bytes, 4)? >> 24).filter(|version| *version >= 2)?;
+        let id = take(bytes, if version == 2 { 2 } else { 4 })?;
+        let kind = bytes.get(2..6)?;
+        if kind == b"Exif" || (kind == b"mime" && contains(bytes, b"xml")) {
+            items.push((id, kind == b"Exif"));
+        }
+    }
+    (items.len() <= ITEMS_MAX).then_some(items)
+}
+
+/// Returns the stretches of the file that make up an item.
+fn stretches(file: &File, meta: &[Part], wanted: u64, size: u64) -> Option<Vec<Range<u64>>> {
+    let table = read_start(file, &child(meta, b"iloc")?.content)?;
+    let bytes = &mut &table[..];
+    let (version, sizes) = (take(bytes, 4)? >> 24, take(bytes, 2)? as usize);
+    let [offset_bytes, length_bytes, base_bytes, index_bytes] =
+        [12, 8, 4, 0].map(|shift| sizes >> shift & 15);
+    let id_bytes = if version < 2 { 2 } else { 4 };
+    let (method_bytes, index_bytes) = if version > 0 {
+        (2, index_bytes)
+    } else {
+        (0, 0)
+    };
+    for _ in 0..take(bytes, id_bytes)? {
+        let (id, method) = (take(bytes, id_bytes)?, take(bytes, method_bytes)? & 15);
+        let (other_file, base) = (take(bytes, 2)?, take(bytes, base_bytes)?);
+        let count = take(bytes, 2)? as usize;
+        if id != wanted {
+            *bytes = bytes.get(count * (index_bytes + offset_bytes + length_bytes)..)?;
+            continue;
+        }
+        let origin = match (method, other_file) {
+            (0, 0) if count <= ITEMS_MAX => 0,
+            (1, 0) if count <= ITEMS_MAX => child(meta, b"idat")?.content.start,
+            _ => return None,
+        };
+        let stretch = |_| {
+            take(bytes, index_bytes)?;
+            let start = origin.checked_add(base)?;
+            let start = start.checked_add(take(bytes, offset_bytes)?)?;
+            let end = start.checked_add(take(bytes, length_bytes)?)?;
+            (start < end && end <= size).then_some(start..end)
+        };
+        return (0..count).map(stretch).collect();
+    }
+    None
+}
+
+fn child<'a>(parts: &'a [Part], kind: &[u8; 4]) -> Option<&'a Part> {
+    parts.iter().find(|part| part.kind == *kind)
+}
+
+fn read_start(file: &File, range: &Range<u64>) -> Option<Vec<u8>> {
+    read(file, range.start..range.end.min(range.start + READ_BYTES)).ok()
+}
+
+/// Takes a number of so many bytes from the start.
+fn take(bytes: &mut &[u8], count: usize) -> Option<u64> {
+    bytes.split_off(..count).map(|it| big_endian(it.iter()))
+}

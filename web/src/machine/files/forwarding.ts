@@ -1,0 +1,27 @@
+/** Forwards the words of a message. The caller attaches its files, which are not in the state. */
+import { splitLinks } from "../../text/fileLinks";
+import { changeDraft, focusComposer } from "../messages/composer";
+import { currentRoom, type Message } from "../model/state";
+import type { UpdateContext } from "../model/updateContext";
+import { openRoom } from "../rooms/rooms";
+import { showProblem } from "./sending";
+
+/**
+ * Opens a room, and adds the message to its draft. The text does not name the message's room, which may be private.
+ * Returns false if that cannot be done.
+ */
+export function forwardWords(context: UpdateContext, message: Message, place: string): boolean {
+  const words = splitLinks(message.id, message.text).text.trimEnd();
+  const quoted = words === "" ? [] : words.split("\n").map((line) => `> ${line}`);
+  openRoom(context, place);
+  const room = currentRoom(context.state);
+  if (room?.name !== place) return false;
+  if (room.draft.editing !== null) {
+    showProblem(context, room, "Not forwarded: end your edit here first.");
+    return false;
+  }
+  const lines = [room.draft.text, `Forwarded from ${message.from}:`, ...quoted];
+  changeDraft(context, lines.filter((line) => line !== "").join("\n"));
+  focusComposer(context, room, false);
+  return true;
+}
