@@ -254,7 +254,7 @@ fn run_command(command: ChatCommand, files: &FileOptions) -> Result<(), ExitErro
         }
         ChatCommand::Import(args) => run_async(&args.common, "warn", async {
             let found = import_files::find(&args, &files.import)?;
-            import::run(&args).await?;
+            import::run(&args, &files.import).await?;
             import_files::send(&args, &found).await
         }),
         ChatCommand::People(command) => run_async(
@@ -265,7 +265,11 @@ fn run_command(command: ChatCommand, files: &FileOptions) -> Result<(), ExitErro
         ChatCommand::Forward(args) => {
             run_async(&args.shell.common, "warn", operator::forward(&args))
         }
-        ChatCommand::Claim(args) => run_async(&args.shell.common, "warn", operator::claim(&args)),
+        ChatCommand::Claim(args) => run_async(
+            &args.shell.common,
+            "warn",
+            admin::claim::run(&args, &files.claim),
+        ),
         ChatCommand::Backup(args) => run_async(&args.common, "warn", async {
             backup::save(&args, &files.backup)
         }),

@@ -71,7 +71,12 @@ impl Gateway {
     /// # Errors
     /// The node's refusal, or `unavailable`.
     pub async fn sign_on(&self, request: SignOn) -> Result<SignOnAnswer, Refusal> {
-        SignOnAnswer::decode(&self.switchboard.ask_node(Ask::SignOn(request)).await?)
+        SignOnAnswer::decode(
+            &self
+                .switchboard
+                .ask_node(Ask::SignOn(Box::new(request)))
+                .await?,
+        )
     }
 
     /// Returns a token of the device that an SSH key is tied to. Call it only for a key that has signed. Also returns `None`

@@ -42,8 +42,9 @@ pub fn lines_in_team(
         ],
         // This direct conversation belonged to the user's earlier guest account. Opening it needs no notice.
         AccountAnswer::Joined { room } if room.starts_with('@') => Vec::new(),
+        // The frame does not say whether the user has joined on another device, or somebody has added them.
         AccountAnswer::Joined { room } => {
-            vec![format!("you have joined {room} on another device")]
+            vec![format!("{room} is one of your rooms now: /join {room}")]
         }
         AccountAnswer::Muted { room, until, why } => {
             vec![muted_text(room.as_deref(), until.map(time), why)]
@@ -393,6 +394,13 @@ pub(crate) fn unconfirmed(node: &UnconfirmedNode, readers: Option<&str>) -> Stri
 #[cfg(test)]
 mod tests {
     use super::*;
+
+    #[test]
+    fn the_notice_of_a_new_room_also_fits_somebody_who_was_added() {
+        let room = "ops".to_owned();
+        let lines = lines(&AccountAnswer::Joined { room }, |_| String::new());
+        assert_eq!(lines, ["ops is one of your rooms now: /join ops"]);
+    }
 
     #[test]
     fn the_answer_to_a_removal_says_where_the_person_can_still_read() {

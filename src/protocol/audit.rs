@@ -108,6 +108,13 @@ pub enum Decision {
         person: String,
         owner: String,
     },
+    ClaimUndone {
+        person: String,
+        owner: String,
+    },
+    ImportFinished {
+        run: String,
+    },
     SignOnLinked {
         issuer: String,
     },
@@ -228,6 +235,13 @@ impl Decision {
             Decision::EverybodySignedOut => {
                 "ended everybody's access, after a change of the secret".to_owned()
             }
+            Decision::Claimed { person, owner } if by == Some(owner) => {
+                format!("claimed the imported {person}")
+            }
+            Decision::ClaimUndone { person, owner } => {
+                format!("took the imported {person} back from {owner}")
+            }
+            Decision::ImportFinished { run } => format!("imported history, as the run {run}"),
             // These phrases are good sentences.
             _ => self.released_phrase(user),
         }
@@ -335,6 +349,10 @@ impl Decision {
                     rooms.join(", ")
                 )
             }
+            Decision::ClaimUndone { person, owner } => {
+                format!("set {owner} to no longer own the imported {person}")
+            }
+            Decision::ImportFinished { run } => format!("set up the history of the import {run}"),
             _ => "set something".to_owned(),
         }
     }

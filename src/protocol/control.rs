@@ -1,11 +1,14 @@
 //! Requests that only the operator can make, on the control socket in a node's data folder, and their answers. Each is
 //! one line of JSON. They are not part of the client protocol: `chat` and the node must have the same version.
 
+use std::collections::BTreeSet;
+
 use serde::{Deserialize, Serialize};
 
 use super::accounts::TicketInfo;
 use super::checkup::Checkup;
 use super::fact::ImportedPerson;
+use super::fact::imports::{ImportedAccess, ImportedProfile};
 use super::files::FileKey;
 use super::server::{Message, RoomInfo};
 use super::{Body, MessageId, Nonce, RoomKey, RoomName, Ts, Uid, UserName};
@@ -23,6 +26,21 @@ pub enum ControlRequest {
         people: Vec<ImportedPerson>,
         dry_run: bool,
     },
+    /// Asks where open channels go, by their ids and names. The answer is `FoundRooms`.
+    FindRooms { channels: Vec<(String, RoomName)> },
+    /// Records channels and their members, after the people. The answer is `Done`.
+    ImportRooms {
+        rooms: Vec<RoomListing>,
+        dry_run: bool,
+    },
+    /// Records who the people are, after the rooms. The answer is `Done`.
+    ImportProfiles {
+        profiles: Vec<ImportedProfile>,
+        dry_run: bool,
+    },
+    /// Gives the owners of imported people their rooms, once before the events and once after them. The answer is
+    /// `Unfinished` until it is `Settled`.
+    SettleImport { has_messages: bool, dry_run: bool },
     /// Stores events of another chat. All events on one connection must be in the order of their times. The answer is
     /// `Imported`.
     ImportEvents {
@@ -55,7 +73,19 @@ pub enum ControlRequest {
     ImportedPeople,
     /// Hands an imported person's messages to their owner. `person` is a name or `=` and an id. With `by`, the owner is
     /// that existing user, and the answer is `Done`. Without it, the answer is a `Ticket` for choosing a password.
-    Claim { person: String, by: Option<String> },
+    Claim {
+        person: String,
+        by: Option<String>,
+        /// For how long the ticket is valid; one day by default.
+        #[serde(default)]
+        days: Option<u32>,
+    },
+    /// Takes a person back from their owner. The answer is `ClaimUndone`.
+    UndoClaim { person: String },
+    /// The answer is `ClaimObstacles`.
+    ClaimObstacles,
+    /// Mails the link of a claim. The answer is `Done`.
+    MailClaim { to: String, ticket: TicketInfo },
     /// Makes a link whose first user becomes the owner. The answer is `Ticket`.
     OwnerLink,
     /// Creates or replaces an outgoing webhook. The answer is `Forwarding`.
@@ -91,6 +121,17 @@ pub enum ControlAnswer {
     },
     Checkup(Box<Checkup>),
     Imported(ImportCounts),
+    FoundRooms {
+        rooms: Vec<FoundRoom>,
+    },
+    Unfinished,
+    Settled(ImportReport),
+    /// Without `owner`, only codes have ended.
+    ClaimUndone {
+        owner: Option<String>,
+        by_code: bool,
+    },
+    ClaimObstacles(ClaimObstacles),
     /// `max` is the size of the largest file in bytes, and `page` the base of links.
     FileRules {
         max: u64,
@@ -172,6 +213,69 @@ pub struct ImportedEvent {
     pub name: UserName,
     pub nonce: Nonce,
     pub body: Body,
+    #[serde(default)]
+    pub pin: ImportedPin,
+}
+
+/// Whether the other chat had pinned a message.
+#[derive(Clone, Debug, Default, PartialEq, Serialize, Deserialize)]
+#[serde(rename_all = "snake_case")]
+pub enum ImportedPin {
+    /// The source has no pins, or the event is no message.
+    #[default]
+    Unknown,
+    No,
+    By(Uid, UserName),
+}
+
+/// What an export says about a channel or a group message. [`ImportedRoom`](super::fact::imports::ImportedRoom) explains the
+/// fields that it has too.
+#[derive(Clone, Debug, PartialEq, Serialize, Deserialize)]
+pub struct RoomListing {
+    pub id: String,
+    pub room: RoomName,
+    pub name: RoomName,
+    pub access: ImportedAccess,
+    /// `None` if the export does not say.
+    pub members: Option<BTreeSet<Uid>>,
+    pub moderators: BTreeSet<Uid>,
+    pub archived: bool,
+    pub as_of: Ts,
+    /// Without messages in the export, the listing counts only for a room that was imported before.
+    pub has_messages: bool,
+}
+
+/// Where an open channel can go. The first two are names in the log.
+#[derive(Clone, Debug, PartialEq, Serialize, Deserialize)]
+pub struct FoundRoom {
+    /// The room into which it was imported before.
+    pub earlier: Option<RoomName>,
+    /// The room to which its name leads.
+    pub named: RoomName,
+    /// The present name of `earlier`, or else of `named`.
+    pub shown: RoomName,
+}
+
+/// What a run has done beyond adding people and messages, or would do.
+#[derive(Clone, Debug, Default, PartialEq, Serialize, Deserialize)]
+pub struct ImportReport {
+    pub conversations: usize,
+    pub archived: usize,
+    pub pins: usize,
+    /// The number of earlier messages that have got their files.
+    pub completed: usize,
+    /// The number of edits and topics that would have replaced those of people in this chat.
+    pub overruled: usize,
+    pub renamed: Vec<(String, String)>,
+    pub removals: Vec<String>,
+    pub notes: Vec<String>,
+}
+
+/// Says why guests cannot become external members, and why links cannot be mailed.
+#[derive(Clone, Debug, PartialEq, Serialize, Deserialize)]
+pub struct ClaimObstacles {
+    pub external: Option<String>,
+    pub mail: Option<String>,
 }
 
 /// Counts imported people or messages by their outcome, also in a dry run. Of events, only messages count.
@@ -216,6 +320,19 @@ pub struct ImportedPersonInfo {
     pub claimed_by: Option<UserName>,
     /// When the first import brought this person. It tells namesakes from different imports apart.
     pub imported_at: Ts,
+    pub full_name: Option<String>,
+    pub email: Option<String>,
+    #[serde(default)]
+    pub guest: bool,
+    /// Set for bots, and for people who are deactivated, banned or of another workspace.
+    #[serde(default)]
+    pub inactive: bool,
+    #[serde(default)]
+    pub has_code: bool,
+    #[serde(default)]
+    pub is_name_taken: bool,
+    /// A member with the same name or full name, who has claimed nobody.
+    pub namesake: Option<UserName>,
 }
 
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]

@@ -6,6 +6,7 @@
 //! knowing of each other: the facts are concurrent.
 
 pub mod extensions;
+pub mod imports;
 pub mod index;
 pub mod targets;
 

@@ -33,6 +33,9 @@ pub static REMOVALS: LazyLock<Origin> = LazyLock::new(|| constant(Origin::parse(
 /// A dummy origin. The `seq` of a read marker with it tells whether the user's devices open the room automatically.
 pub static OWN_ROOMS: LazyLock<Origin> = LazyLock::new(|| constant(Origin::parse("own-rooms")));
 
+/// A dummy origin, for [`Register::own_room_by_import`].
+static BY_IMPORT: LazyLock<Origin> = LazyLock::new(|| constant(Origin::parse("own-rooms:import")));
+
 /// A user's id has at most this many characters.
 const UID_CHARS_MAX: usize = 32;
 
@@ -65,6 +68,11 @@ impl Register<Switch> {
     /// Whether every device of the user opens the room automatically.
     pub fn own_room(uid: Uid, room: RoomKey) -> Register<Switch> {
         Register::new(uid, room, Some(&OWN_ROOMS))
+    }
+
+    /// The value that an import has last given [`Register::own_room`]. If the two differ, a person has decided since.
+    pub fn own_room_by_import(uid: &Uid, room: RoomKey) -> Register<Switch> {
+        Register::new(dummy_user("importedfor", uid), room, Some(&BY_IMPORT))
     }
 
     /// Returns the register and its value, if the row belongs to [`Register::own_room`].

@@ -14,7 +14,7 @@ use crate::programs::{ProgramOutput, Workspace, path_str};
 use crate::support::{Client, TestNode, texts};
 
 /// Runs `chat` for the node with this data folder. The node runs in the test's runtime, so this must not block it.
-async fn chat(space: &Workspace, data: &Path, arguments: &[&str]) -> ProgramOutput {
+pub async fn chat(space: &Workspace, data: &Path, arguments: &[&str]) -> ProgramOutput {
     let mut command = space.command("chat", &[arguments, &["--data", path_str(data)]].concat());
     let output = tokio::task::spawn_blocking(move || command.output().unwrap());
     ProgramOutput::from_output(&output.await.unwrap())
@@ -101,7 +101,7 @@ async fn listed_room(client: &mut Client, field: &str, value: &str) -> Value {
     rooms.find(|room| room[field] == value).unwrap().clone()
 }
 
-async fn search(client: &mut Client, query: &str) -> Vec<String> {
+pub async fn search(client: &mut Client, query: &str) -> Vec<String> {
     let mut found = Value::Null;
     wait_until("the index is complete", async || {
         found = client
@@ -113,7 +113,7 @@ async fn search(client: &mut Client, query: &str) -> Vec<String> {
     texts(&found)
 }
 
-fn assert_contains(output: &str, parts: &[&str]) {
+pub fn assert_contains(output: &str, parts: &[&str]) {
     for part in parts {
         assert!(output.contains(part), "{part:?} is not in:\n{output}");
     }
@@ -383,7 +383,7 @@ async fn an_export_adds_nothing_to_its_own_chat_and_everything_to_another() {
     other.stop().await;
 }
 
-fn run_of(summary: &str) -> &str {
+pub fn run_of(summary: &str) -> &str {
     let (_, rest) = summary.split_once("--undo ").expect(summary);
     rest.split_once('`').unwrap().0
 }

@@ -58,6 +58,7 @@ mod messages;
 mod metrics;
 mod moderation;
 mod monitor;
+mod moving_from_slack;
 mod moving_in;
 mod nats;
 mod node_failover;

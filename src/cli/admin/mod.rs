@@ -1,6 +1,7 @@
 //! The operator's commands on a node's machine: backup, restore, import, adding a machine, and managing people.
 
 pub(super) mod backup;
+pub(crate) mod claim;
 pub(super) mod control_client;
 pub(super) mod files;
 mod forget;

@@ -1,19 +1,16 @@
-//! The commands that send one request to a node on this machine, and print the answer: `chat forward`, `claim`, `signon`,
+//! The commands that send one request to a node on this machine, and print the answer: `chat forward`, `signon`,
 //! `erase`, `2fa`, `end-access` and `test-mail`.
 
-use chat_protocol::account_text;
-use chat_protocol::accounts::AccountAnswer;
 use chat_protocol::control::{
-    ControlAnswer, ControlRequest, EndedAccess, ForwardInfo, ImportedPersonInfo, SignOnInfo,
-    SignOnState,
+    ControlAnswer, ControlRequest, EndedAccess, ForwardInfo, SignOnInfo, SignOnState,
 };
 use chat_protocol::requests::ExtensionRequest;
 
 use super::control_client::ControlClient;
 use super::manage_people::{local_time, print_lines};
 use crate::cli::args::{
-    ClaimArgs, EndAccessArgs, EraseArgs, ForwardArgs, GroupAction, GroupArgs, SecondFactorArgs,
-    Shell, SignOnLinksArgs, TestMailArgs,
+    EndAccessArgs, EraseArgs, ForwardArgs, GroupAction, GroupArgs, SecondFactorArgs, Shell,
+    SignOnLinksArgs, TestMailArgs,
 };
 use crate::cli::process::exit_error::{ExitError, failure, print_output, usage_error};
 
@@ -28,17 +25,6 @@ pub(crate) async fn forward(args: &ForwardArgs) -> Result<(), ExitError> {
             allow: args.allow.clone(),
         },
         (Some(name), ..) => ControlRequest::EndForward { name },
-    };
-    run(&args.shell, &request).await
-}
-
-pub(crate) async fn claim(args: &ClaimArgs) -> Result<(), ExitError> {
-    let request = match &args.name {
-        None => ControlRequest::ImportedPeople,
-        Some(name) => ControlRequest::Claim {
-            person: name.to_string(),
-            by: args.by.as_ref().map(ToString::to_string),
-        },
     };
     run(&args.shell, &request).await
 }
@@ -198,10 +184,6 @@ fn lines(answer: ControlAnswer) -> Vec<String> {
             vec!["there are no outgoing webhooks".to_owned()]
         }
         ControlAnswer::Forwards { forwards } => forwards.iter().map(forward_line).collect(),
-        ControlAnswer::ImportedPeople { people } if people.is_empty() => {
-            vec!["nobody was imported; see chat import --help".to_owned()]
-        }
-        ControlAnswer::ImportedPeople { people } => people.iter().map(person_line).collect(),
         ControlAnswer::SignOns { links } if links.is_empty() => {
             vec!["nobody uses single sign-on".to_owned()]
         }
@@ -217,9 +199,6 @@ fn lines(answer: ControlAnswer) -> Vec<String> {
             std::iter::once(format!("members moved: {moved}"))
                 .chain(skipped)
                 .collect()
-        }
-        ControlAnswer::Ticket { ticket } => {
-            account_text::lines(&AccountAnswer::Ticket(ticket), local_time)
         }
         _ => {
             vec!["done".to_owned()]
@@ -256,13 +235,4 @@ fn sign_on_line(link: &SignOnInfo) -> String {
     let (name, last) = (link.name.as_str(), local_time(link.last));
     let (subject, issuer) = (&link.subject, &link.issuer);
     format!("{name:<20} signed on {last}  {state:<22}  {subject} at {issuer}")
-}
-
-fn person_line(person: &ImportedPersonInfo) -> String {
-    let state = match &person.claimed_by {
-        Some(owner) => format!("claimed by {owner}"),
-        None => "not claimed".to_owned(),
-    };
-    let (name, imported) = (person.name.as_str(), local_time(person.imported_at));
-    format!("{name:<20} ={}  imported {imported}  {state}", person.uid)
 }

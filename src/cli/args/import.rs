@@ -14,8 +14,8 @@ use crate::cli::settings::value_parsers::room_name;
 
 /// Bring in the history of Slack, Mattermost, IRC, or `chat export`
 ///
-/// Run it on the machine of a running node, first with --dry-run. Nobody is notified, and a second run adds only what is
-/// new. Afterwards, `chat claim` hands each imported person to their owner.
+/// Run it on the machine of a running node, first with --dry-run. Nobody is notified, and a second run brings only what has
+/// changed. Afterwards, `chat claim --links` hands the imported people to their owners.
 #[derive(Debug, Args)]
 pub struct Import {
     /// Where the files come from
@@ -85,6 +85,7 @@ pub(super) fn with_undo(import: Command) -> Command {
             "source",
             "files",
             "files_folder",
+            "download",
             "room",
             "encoding",
             "zone",

@@ -54,6 +54,7 @@ pub(crate) use self::machine::{MachineArgs, MachineCommand};
 pub(crate) use self::node::AnyNodeArgs;
 pub use self::node::NodeArgs;
 pub(crate) use self::notify::NotifyArgs;
+pub(crate) use self::operator::ClaimOptions;
 pub use self::operator::{ClaimArgs, ForwardArgs};
 pub use self::people::{PeopleCommand, Shell};
 pub(crate) use self::rooms::{AnyInvite, ExternalArgs, RoomAction, RoomArgs};
@@ -98,6 +99,7 @@ const AFTER_HELP: &str =
 #[command(mut_subcommand("send", SendFiles::augment_args))]
 #[command(mut_subcommand("export", ExportFiles::augment_args))]
 #[command(mut_subcommand("import", ImportFiles::augment_args))]
+#[command(mut_subcommand("claim", ClaimOptions::augment_args))]
 #[command(mut_subcommand("backup", BackupFiles::augment_args))]
 pub(crate) struct AnyChat {
     // It comes first, because reading the command consumes its options.

@@ -1,6 +1,7 @@
 //! The options of `chat forward` and `chat claim`.
 
 use chat_protocol::accounts::UserRef;
+use chat_protocol::limits::INVITATION_DAYS_MAX;
 use chat_protocol::{RoomName, UserName};
 use clap::Args;
 
@@ -44,4 +45,24 @@ pub struct ClaimArgs {
     pub by: Option<UserRef>,
     #[command(flatten)]
     pub shell: Shell,
+}
+
+// It has no doc comment, which would replace the command's help.
+#[derive(Debug, Default, Args)]
+pub(crate) struct ClaimOptions {
+    /// Make a link for each active person whom nobody has claimed, and print them as a table (CSV)
+    #[arg(long, conflicts_with = "name")]
+    pub links: bool,
+    /// Mail these links to the addresses in the export; the table has the links that were not mailed
+    #[arg(long, conflicts_with = "name")]
+    pub mail: bool,
+    /// Hand each person to the member with the same name or full name; the list of people shows who that is
+    #[arg(long, conflicts_with = "name")]
+    pub joined: bool,
+    /// How long the codes are valid [default: 1 for one person, 14 for all]
+    #[arg(long, value_name = "N", value_parser = clap::value_parser!(u32).range(1..=i64::from(INVITATION_DAYS_MAX)))]
+    pub days: Option<u32>,
+    /// Take the person back from their owner, or end their codes
+    #[arg(long, requires = "name", conflicts_with = "by")]
+    pub undo: bool,
 }

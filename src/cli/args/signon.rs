@@ -67,6 +67,9 @@ pub(crate) struct SignOnArgs {
     /// Who gets in as an external member, and sees only the rooms to which they are added; repeatable
     #[arg(long, value_name = "CLAIM=VALUE", help_heading = HEADING)]
     signon_external: Vec<Rule>,
+    /// Let a verified e-mail address claim the imported person who has it
+    #[arg(long, help_heading = HEADING)]
+    signon_claim: bool,
     /// How many days a sign-on keeps somebody in the chat; 0 for good [default: 14]
     #[arg(long, value_name = "N", value_parser = clap::value_parser!(u32).range(..=3650), help_heading = HEADING)]
     signon_days: Option<u32>,
@@ -119,6 +122,7 @@ impl SignOnArgs {
                 allow: self.signon_allow.clone(),
                 admin: self.signon_admin.clone(),
                 external: self.signon_external.clone(),
+                claims_imported: self.signon_claim,
             },
             label: self.signon_label.as_deref().unwrap_or(label).to_owned(),
             days: self.signon_days.unwrap_or(DAYS_DEFAULT),
@@ -153,6 +157,7 @@ impl SignOnArgs {
             ("signon-allow", !self.signon_allow.is_empty(), either),
             ("signon-admin", !self.signon_admin.is_empty(), either),
             ("signon-external", !self.signon_external.is_empty(), either),
+            ("signon-claim", self.signon_claim, provider),
             ("signon-days", self.signon_days.is_some(), either),
             ("signon-label", self.signon_label.is_some(), either),
         ] {

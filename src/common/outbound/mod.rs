@@ -10,5 +10,5 @@ mod stream;
 
 pub use destination::{Destination, DestinationError, is_public, parse_network};
 pub use proxy::Proxy;
-pub use request::{Answer, fetch, post, retry_after, send};
+pub use request::{Answer, Download, download, fetch, post, retry_after, send};
 pub use stream::BoxError;

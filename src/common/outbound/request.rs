@@ -107,6 +107,20 @@ pub async fn fetch(mut request: Request<Bytes>) -> Result<Response<Bytes>, BoxEr
     timeout(FETCH_WAIT, whole).await.map_err(too_late)?
 }
 
+/// A response whose body is still to come.
+pub type Download = Response<Incoming>;
+
+/// Asks for a body of any size. Does not follow redirects, and has no time limit.
+pub async fn download(destination: &Destination, headers: HeaderMap) -> Result<Download, BoxError> {
+    let url = &destination.url;
+    let mut request = Request::get(&url[Position::BeforePath..Position::AfterQuery])
+        .header(HOST, &url[Position::BeforeHost..Position::AfterPort])
+        .header(USER_AGENT, AGENT)
+        .body(Bytes::new())?;
+    request.headers_mut().extend(headers);
+    Ok(exchange(destination, request).await?.0)
+}
+
 /// A connection whose response is being read. Dropping it closes the connection.
 struct Lease(Option<Route>, Connection);
 

@@ -17,6 +17,9 @@ use crate::shared::Shared;
 /// For this many seconds after its start, a node may not have heard yet when the other nodes last saw a guest.
 const LAST_SEEN_KNOWN_AFTER_S: u64 = 60;
 
+/// A room waits this many microseconds for an imported moderator whom nobody has claimed yet: 30 days.
+const IMPORTED_AWAITED_US: i64 = 30 * 24 * 3600 * 1_000_000;
+
 /// The reason that the room's audit log gives.
 const WHY: &str = "no moderator can get in";
 
@@ -65,7 +68,10 @@ pub(super) fn is_shut_out(shared: &Shared, room: &RoomName, uid: &Uid) -> bool {
 }
 
 fn appointment(shared: &Shared, room: &RoomName) -> Option<Change> {
-    let now = time_for_expiry(shared);
+    let (now, awaited_since) = (
+        time_for_expiry(shared),
+        Ts(shared.now().0 - IMPORTED_AWAITED_US),
+    );
     let people = shared.people();
     shared.accounts.look(|accounts| {
         let private = accounts
@@ -76,7 +82,12 @@ fn appointment(shared: &Shared, room: &RoomName) -> Option<Change> {
             can_get_in(now, &people, accounts, uid, member)
         };
         let mut managers = private.members().filter(|(_, member)| member.is_manager);
-        if managers.any(|manager| is_in(&manager)) {
+        let is_awaited = |(uid, member): &(&Uid, &PrivateRoomMember)| {
+            member.has_manager_role
+                && member.since > awaited_since
+                && people.names.is_only_imported(uid)
+        };
+        if managers.any(|manager| is_in(&manager) || is_awaited(&manager)) {
             return None;
         }
         let members = private.members().filter(is_in);

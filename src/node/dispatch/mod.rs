@@ -34,7 +34,7 @@ use std::sync::Arc;
 
 use accounts::deleter;
 pub use accounts::team::owner_link;
-pub(super) use accounts::{Actor, administrate, claim, import_people, imported_people, random_uid};
+pub(super) use accounts::{Actor, administrate, imported_people, random_uid};
 pub(super) use accounts::{
     end_everybodys, move_issuer, short_id, sign_on, sign_on_links, ssh_key, unlink,
 };
@@ -267,7 +267,7 @@ impl RequestContext {
     /// Returns what is needed to show the room to this user: the room's name as the user sees it, and which message
     /// authors are the user's former guest accounts.
     fn view(&self, room: &RoomKey) -> RoomView {
-        let joined = self.joined_name(room).map(RoomView::named);
+        let joined = self.joined_name(room).map(|it| self.shared.named_view(it));
         joined.unwrap_or_else(|| self.shared.view(room, &self.user.uid))
     }
 

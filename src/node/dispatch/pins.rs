@@ -59,13 +59,11 @@ pub(super) async fn unpin(
     let (stored, users) = shared.store.read(read).await?;
     // The people of a conversation are equals, so each of them may.
     if let Some(name) = name.filter(|name| !name.is_of_conversation()) {
+        let own = shared
+            .accounts
+            .look(|it| it.with_claimed(&context.user.uid));
         let others = users.iter().map(|(uid, _)| uid);
-        record_moderation(
-            context,
-            name,
-            others.filter(|uid| **uid != context.user.uid),
-        )
-        .await?;
+        record_moderation(context, name, others.filter(|uid| !own.contains(uid))).await?;
     }
     let events = users.into_iter().map(|(uid, name)| NewEvent {
         room: stored.clone(),

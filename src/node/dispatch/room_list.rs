@@ -135,6 +135,7 @@ fn listed_rooms(
     let mut rooms = reader.rooms_and(|room| online_count(&shared.people(), room) > 0)?;
     rooms.retain(|room| {
         shared.may_see(&room.room, uid)
+            && !room_name(&room.room).is_some_and(|it| shared.is_shown_elsewhere(it))
             && !room_name(&room.room).is_some_and(|it| shared.is_archived(it))
     });
     rooms.sort_by_key(|room| Reverse(room.last));

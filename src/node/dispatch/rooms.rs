@@ -16,7 +16,6 @@ use super::managers::appoint_manager;
 use super::published_changes::PublishedChanges;
 use super::{RequestContext, RequestError, own_rooms};
 use crate::online::names::Stay;
-use crate::online::people::RoomView;
 use crate::rooms::{ChannelKey, SubscriptionStart};
 use crate::session::{Answer, Effect, Handling, User};
 use crate::shared::Shared;
@@ -176,7 +175,9 @@ pub(super) async fn enter(
     // these changes, so the page must include them too. `apply_to` returns false if the room's ring buffer has dropped
     // changes. That is harmless, because the session then gets them from the store after this response.
     let _ = PublishedChanges::after(&entry).apply_to(&mut room.messages, &entry.cursor.held);
-    let view = RoomView::named(channel.room_label().unwrap_or_default());
+    let view = context
+        .shared
+        .named_view(channel.room_label().unwrap_or_default());
     let frame = ServerFrame::Room(Box::new(server::Room {
         re: context.re.clone(),
         topic: room.topic,
@@ -268,7 +269,9 @@ async fn load_room(
     let shared = &context.shared;
     let (uid, key) = (context.user.uid.clone(), RoomKey::Room(name.clone()));
     let logs = shared.held_logs(Arc::clone(&entry.cursor.held));
-    let read = move |reader: &Reader| read_room(reader, &key, &uid, since.as_ref(), limit, &logs);
+    let rooms = context.stored_rooms(&key);
+    let read =
+        move |reader: &Reader| read_room(reader, &key, &rooms, &uid, since.as_ref(), limit, &logs);
     let mut room = shared.store.read(read).await?;
     if !room.known {
         let rows = rows_of_new_room(name, room.removed);
@@ -356,15 +359,16 @@ struct LoadedRoom {
 fn read_room(
     reader: &Reader,
     room: &RoomKey,
+    stored_rooms: &[RoomKey],
     uid: &Uid,
     since: Option<&VersionVector>,
     limit: usize,
     logs: &HeldLogs,
 ) -> Result<LoadedRoom, StoreError> {
     let missed = match since {
-        Some(since) => reader.since_for_client(room, since, limit, logs)?,
+        Some(since) => reader.since_for_client(stored_rooms, since, limit, logs)?,
         None => {
-            let page = reader.newest(room, limit, &logs.held)?;
+            let page = reader.newest(stored_rooms, limit, &logs.held)?;
             SincePage {
                 messages: page.messages,
                 updates: Vec::new(),

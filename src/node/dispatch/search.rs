@@ -20,9 +20,7 @@ pub(super) fn search(
     limit: Option<usize>,
 ) -> Result<Handling, RequestError> {
     let mut query = Query::parse(query)?;
-    context.shared.accounts.look(|accounts| {
-        query.add_all_former_names(|name| accounts.names_before(name));
-    });
+    add_other_names(context, &mut query);
     query.before = [query.before, before].into_iter().flatten().min();
     let scope = scope(context, room.as_ref(), &query.rooms)?;
     let limit = limit.unwrap_or(SEARCH_DEFAULT);
@@ -49,9 +47,7 @@ pub(super) async fn wide(
     let (shared, uid) = (&context.shared, &context.user.uid);
     let mut query = Query::parse_wide(query)?;
     query.replace_authors(|name| authors(context, name));
-    shared
-        .accounts
-        .look(|accounts| query.add_all_former_names(|name| accounts.names_before(name)));
+    add_other_names(context, &mut query);
     query.before = [query.before, before].into_iter().flatten().min();
     let mut rooms = Vec::new();
     for typed in &query.rooms {
@@ -88,6 +84,26 @@ pub(super) async fn wide(
         more: found.more,
         indexed: found.indexed,
     })
+}
+
+/// Lets `from:` find what its people have written under former names, and as imported people.
+fn add_other_names(context: &RequestContext, query: &mut Query) {
+    let people = context.shared.people();
+    context.shared.accounts.look(|accounts| {
+        query.add_imported_authors(|name| {
+            let mut guests = people.names.records().filter(|it| it.name.key() == *name);
+            let user = accounts
+                .holder(name)
+                .or_else(|| guests.next().map(|it| &it.uid));
+            let mut authors = Vec::new();
+            for person in user.map(|it| accounts.with_claimed(it)).unwrap_or_default() {
+                let names = accounts.imported.names_of(&person);
+                authors.extend(names.map(|name| (name.key(), person.clone())));
+            }
+            authors
+        });
+        query.add_all_former_names(|name| accounts.names_before(name));
+    });
 }
 
 /// Returns the names that a `from:` stands for: the user's for `me`, and the only one that begins so if nobody has it.
@@ -182,7 +198,7 @@ fn scope(
         None if typed.is_empty() => {
             let rooms = context.user.rooms().into_iter().map(RoomKey::Room);
             return Ok(Scope {
-                rooms: rooms.collect(),
+                rooms: rooms.flat_map(|room| context.stored_rooms(&room)).collect(),
                 directs_of: Some(context.user.uid.clone()),
             });
         }

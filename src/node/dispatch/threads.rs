@@ -34,9 +34,15 @@ pub(super) async fn summaries(
     let (roots, mut threads) = context.shared.store.read(read).await?;
     context.check_still_visible(&room)?;
     let people = context.shared.people();
-    for user in threads.iter_mut().flat_map(|thread| &mut thread.people) {
-        if let Some(name) = people.name(&user.uid) {
-            user.name = name.to_string();
+    for thread in &mut threads {
+        for mut user in std::mem::take(&mut thread.people) {
+            user.uid = people.names.holder(&user.uid).clone();
+            if let Some(name) = people.name(&user.uid) {
+                user.name = name.to_string();
+            }
+            if thread.people.iter().all(|other| other.uid != user.uid) {
+                thread.people.push(user);
+            }
         }
     }
     drop(people);

@@ -8,7 +8,7 @@ use chat_protocol::fact::{Author, Change};
 use chat_protocol::limits::{REACTIONS_BYTES_MAX, REACTIONS_MAX};
 use chat_protocol::server::{Done, Message, Sent, TopicChanged};
 use chat_protocol::{
-    Body, ErrorCode, MessageId, Nonce, Refusal, RoomKey, RoomRef, ServerFrame, Ts, UserName,
+    Body, ErrorCode, MessageId, Nonce, Refusal, RoomKey, RoomRef, ServerFrame, Ts, Uid, UserName,
 };
 
 use super::{RequestContext, RequestError, deleter};
@@ -52,8 +52,10 @@ pub(super) fn write_event(
         return context.refuse(refusal);
     }
     let nonce = nonce.unwrap_or_else(new_nonce);
+    let claimed = claimed_people(&context, &body);
     if let Body::Delete { id } = &body
         && id.uid() != context.user.uid
+        && !claimed.contains(&id.uid())
         && let Some(by) = deleter(&context.shared, &context.user.uid, &room, &id.uid())
     {
         let id = id.clone();
@@ -73,7 +75,7 @@ pub(super) fn write_event(
         }
     };
     let event = match build_event(&context, room, body, nonce, after) {
-        Ok(event) => event,
+        Ok(event) => as_author(event, &claimed),
         Err(refusal) => return context.refuse(refusal),
     };
     let elsewhere = other_rooms.into_iter().map(|room| NewEvent {
@@ -87,6 +89,21 @@ pub(super) fn write_event(
             Ok(store_and_respond(context, event, elsewhere, kind).await)
         });
     }
+    if matches!(event.body, Body::React { .. }) && !claimed.is_empty() {
+        return context.run_alone(|context| async move {
+            remove_imported_reactions(&context, &event, &claimed).await?;
+            Ok(store_and_respond(context, event, elsewhere, kind).await)
+        });
+    }
+    submit(context, event, elsewhere, kind)
+}
+
+fn submit(
+    context: RequestContext,
+    event: NewEvent,
+    elsewhere: Vec<NewEvent>,
+    kind: ResponseKind,
+) -> Handling {
     if !elsewhere.is_empty() {
         // The rooms are tried one by one until the message is found. `Handling::Alone` makes the session's next
         // requests wait, so that they cannot overtake this event.
@@ -106,6 +123,63 @@ pub(super) fn write_event(
         }
         Err(error) => context.deny(error.into()),
     }
+}
+
+/// Returns the imported people whom the user has claimed for their account, if the event changes a message.
+fn claimed_people(context: &RequestContext, body: &Body) -> Vec<Uid> {
+    match body {
+        Body::Message { .. } | Body::Topic { .. } => Vec::new(),
+        _ => context
+            .shared
+            .accounts
+            .look(|it| it.with_claimed(&context.user.uid))
+            .split_off(1),
+    }
+}
+
+/// Nodes of all versions take an edit or a deletion only from the message's author, so it goes in the claimed person's name.
+fn as_author(mut event: NewEvent, claimed: &[Uid]) -> NewEvent {
+    if let Body::Edit { id, .. } | Body::Delete { id } = &event.body
+        && claimed.contains(&id.uid())
+    {
+        event.uid = id.uid();
+    }
+    event
+}
+
+/// Repeats the removal of a reaction for each of the `claimed` people who has it, because it is shown as the user's own.
+async fn remove_imported_reactions(
+    context: &RequestContext,
+    event: &NewEvent,
+    claimed: &[Uid],
+) -> Result<(), StoreError> {
+    let Body::React { id, emoji, .. } = event.body.clone() else {
+        return Ok(());
+    };
+    let rooms = context.stored_rooms(&event.room);
+    let read = context.shared.store.read(move |reader| {
+        let room = reader.message_log(&id)?.map(|(_, room)| room);
+        Ok((
+            room.filter(|it| rooms.contains(it)),
+            reader.reacted_by(&id, &emoji)?,
+        ))
+    });
+    let (Some(room), users) = read.await? else {
+        return Ok(());
+    };
+    for (uid, _) in users.into_iter().filter(|(uid, _)| claimed.contains(uid)) {
+        let room = room.clone();
+        store(
+            context,
+            NewEvent {
+                room,
+                uid,
+                ..event.clone()
+            },
+        )
+        .await?;
+    }
+    Ok(())
 }
 
 /// Checks that the other user of a direct conversation can get in to read a message.

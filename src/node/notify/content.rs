@@ -18,6 +18,13 @@ pub enum Content {
     Test,
     /// The code that confirms a mail address.
     Code(String),
+    /// The link by which the owner of an imported person gets in.
+    Claim {
+        team: Option<String>,
+        name: String,
+        link: String,
+        until: String,
+    },
     /// The oldest first.
     Messages(Vec<Excerpt>),
     Urgent(Excerpt),

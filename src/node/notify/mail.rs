@@ -197,9 +197,9 @@ pub async fn check_server(options: &MailOptions, limit: Duration) -> Result<(), 
     }
 }
 
-/// Sends a test. The error has the server's own words.
-pub async fn send_test(options: &MailOptions, to: &str) -> Result<(), String> {
-    let mail = compose(&options.from, to, &Content::Test, (TargetText::None, None))
+/// Sends a mail for which the operator waits. The error has the server's own words.
+pub async fn send_now(options: &MailOptions, to: &str, content: &Content) -> Result<(), String> {
+    let mail = compose(&options.from, to, content, (TargetText::None, None))
         .map_err(|it| it.to_string())?;
     let sent = in_thread(options, move |server, domain| {
         server.send(&mail, domain, TEST_STEP_LIMIT)
@@ -275,7 +275,7 @@ fn compose(
     let about = match content {
         Content::Messages(all) => String::from_iter(all.iter().map(|it| format!("{} ", it.id))),
         Content::Urgent(excerpt) => format!("urgent {}", excerpt.id),
-        Content::Code(_) | Content::Test => {
+        Content::Code(_) | Content::Claim { .. } | Content::Test => {
             getrandom::u64().map_err(|it| it.to_string())?.to_string()
         }
     };
@@ -317,6 +317,22 @@ fn subject_and_text(content: &Content, (allowed, page): Shown<'_>) -> (String, S
                  If you have not asked for that, ignore this mail.\n"
             );
             return ("Your code for mail from the chat".to_owned(), text);
+        }
+        Content::Claim {
+            team,
+            name,
+            link,
+            until,
+        } => {
+            let chat = team
+                .as_ref()
+                .map_or("the new chat".to_owned(), |it| format!("the chat of {it}"));
+            let text = format!(
+                "Your channels and messages have moved to {chat}.\n\
+                 Choose a password for your account {name} here:\n\n{link}\n\n\
+                 The link works once, until {until}.\nIt opens your private messages, so do not pass it on.\n"
+            );
+            return (format!("Your account in {chat}"), text);
         }
         Content::Test => {
             let text = "Notifications from the chat reach this address.\n";

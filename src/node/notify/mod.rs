@@ -28,7 +28,7 @@ pub(crate) use self::audience::{Audience, QuietTime, Reason, Recipient};
 pub(crate) use self::content::{Content, Excerpt};
 pub(crate) use self::delivery::{Failure, FailureKind, Sending};
 pub use self::mail::MailServer;
-pub(crate) use self::mail::{check_mail_address, check_server, send_test};
+pub(crate) use self::mail::{check_mail_address, check_server, send_now};
 pub use self::options::{MailOptions, NotifyOptions, Waits};
 pub(crate) use self::preferences::Preferences;
 pub(crate) use self::schedule::{Attempt, MAIL_FRESH_US, Note, QueueKey, Schedule};

@@ -1,10 +1,12 @@
 //! Keeps presence and user names under one lock, so that a user claims a name and appears online in one atomic step.
 
+use std::sync::Arc;
+
 use chat_protocol::limits::ROOM_USERS_LISTED;
 use chat_protocol::server::{Message, MessageUpdate, UserListUpdate};
 use chat_protocol::{RoomKey, RoomName, ServerFrame, Uid, UserName};
 
-use super::names::Names;
+use super::names::{Names, Owners};
 use super::presence::Presence;
 
 /// Everything that this node knows of users.
@@ -22,6 +24,7 @@ pub struct RoomView {
     /// `(former id, current id)` for each guest account that this user had earlier. Messages from those accounts are
     /// shown as the user's own.
     former: Vec<(Uid, Uid)>,
+    owners: Option<Arc<Owners>>,
 }
 
 impl RoomView {
@@ -31,6 +34,22 @@ impl RoomView {
         RoomView {
             label,
             former: Vec::new(),
+            owners: None,
+        }
+    }
+
+    /// Shows the messages and reactions of claimed people as those of their owners.
+    pub(crate) fn with_owners(self, owners: Arc<Owners>) -> RoomView {
+        let owners = Some(owners);
+        RoomView { owners, ..self }
+    }
+
+    pub(crate) fn apply_to_update(&self, update: &mut MessageUpdate) {
+        if update.room != self.label {
+            self.label.clone_into(&mut update.room);
+        }
+        if let (Some(owners), Some(reactions)) = (&self.owners, &mut update.reactions) {
+            owners.rename_reactors(&update.id, reactions);
         }
     }
 
@@ -46,7 +65,7 @@ impl RoomView {
     /// Sets the room's name, as this user sees it, in message updates from the log.
     pub fn updates(&self, mut updates: Vec<MessageUpdate>) -> Vec<MessageUpdate> {
         for update in &mut updates {
-            self.label.clone_into(&mut update.room);
+            self.apply_to_update(update);
         }
         updates
     }
@@ -56,6 +75,9 @@ impl RoomView {
     pub fn apply_to(&self, message: &mut Message) {
         if message.room != self.label {
             self.label.clone_into(&mut message.room);
+        }
+        if let Some(owners) = &self.owners {
+            owners.apply_to(message);
         }
         let mut former = self.former.iter();
         if let Some((_, user)) = former.find(|(former, _)| *former == message.uid) {
@@ -76,7 +98,7 @@ impl People {
     /// partner's name is unknown or now belongs to somebody else, returns `@=<partner's id>`, so that replies still
     /// reach the partner.
     pub fn direct_label(&self, room: &RoomKey, uid: &Uid) -> String {
-        let Some(other) = self.partner(room, uid) else {
+        let Some(other) = self.shown_partner(room, uid) else {
             return room.to_string();
         };
         let theirs =
@@ -106,6 +128,11 @@ impl People {
             .or_else(|| is_former(other).then_some(one))
     }
 
+    /// Like [`People::partner`], but returns the owner of a claimed person, in whose conversation `uid` sees the room.
+    pub(crate) fn shown_partner<'a>(&'a self, room: &'a RoomKey, uid: &Uid) -> Option<&'a Uid> {
+        Some(self.names.holder(self.partner(room, uid)?))
+    }
+
     /// Returns the name of a direct conversation and the authors of its messages, as `uid` sees them. `uid` must have
     /// the right to read the conversation.
     pub fn direct_view(&self, room: &RoomKey, uid: &Uid) -> RoomView {
@@ -117,18 +144,34 @@ impl People {
         RoomView {
             label: self.direct_label(room, uid),
             former: former.map(|former| (former.clone(), uid.clone())).collect(),
+            owners: Some(self.names.owners()),
         }
     }
 
     /// Returns the stored conversations that `uid` sees merged into `room`, with `room` itself first. For example, the
-    /// conversation with Bob also shows what Bob exchanged with the former guest accounts of `uid`.
+    /// conversation with Bob also shows what Bob exchanged with the former guest accounts of `uid`, and what the
+    /// imported people exchanged whom the two have claimed.
     pub fn stored_rooms(&self, room: &RoomKey, uid: &Uid) -> Vec<RoomKey> {
         let mut rooms = vec![room.clone()];
-        if let Some(partner) = room.other_side(uid).filter(|partner| *partner != uid) {
-            for former in self.names.former_users_of(uid, &self.presence) {
-                let earlier = RoomKey::direct(former, partner);
-                if !rooms.contains(&earlier) {
-                    rooms.push(earlier);
+        if let RoomKey::Room(name) = room {
+            rooms.extend(
+                self.names
+                    .earlier_rooms(name)
+                    .iter()
+                    .cloned()
+                    .map(RoomKey::Room),
+            );
+        } else if let Some(partner) = room.other_side(uid) {
+            // The conversation with one's own former guest account stays one of two people.
+            let own = match partner == uid {
+                true => self.names.with_claimed(uid),
+                false => [vec![uid], self.names.former_users_of(uid, &self.presence)].concat(),
+            };
+            for other in self.names.with_claimed(partner) {
+                for earlier in own.iter().map(|own| RoomKey::direct(own, other)) {
+                    if !rooms.contains(&earlier) {
+                        rooms.push(earlier);
+                    }
                 }
             }
         }
@@ -163,7 +206,7 @@ impl People {
     /// Returns the most recent name of the partner in a direct conversation, but only if that name now belongs to
     /// somebody else. In that case [`direct_label`](People::direct_label) shows the partner's id.
     pub fn former_name(&self, room: &RoomKey, uid: &Uid) -> Option<String> {
-        let other = self.partner(room, uid)?;
+        let other = self.shown_partner(room, uid)?;
         let by_id = self.direct_label(room, uid).starts_with("@=");
         let name = self.name(other).filter(|_| by_id)?;
         Some(name.to_string())

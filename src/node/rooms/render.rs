@@ -14,7 +14,16 @@ pub fn event_line(event: &Event, outcome: &Outcome, view: &RoomView) -> Option<R
     let room = &view.label;
     let frame = match outcome {
         Outcome::Message(message) | Outcome::Moved(message) => message_frame(message.clone(), view),
-        Outcome::Updated { kind, view } => update(event, *kind, view, room),
+        Outcome::Updated {
+            kind,
+            view: message,
+        } => {
+            let mut frame = update(event, *kind, message, room);
+            if let ServerFrame::MessageUpdate(update) = &mut frame {
+                view.apply_to_update(update);
+            }
+            frame
+        }
         Outcome::Early(early) => ServerFrame::MessageUpdate(MessageUpdate {
             room: room.clone(),
             ..early.clone()

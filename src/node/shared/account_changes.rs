@@ -14,6 +14,7 @@ use chat_common::spawn::SpawnBoxed;
 use chat_protocol::ChangeExt;
 use chat_protocol::accounts::{Access, AccountAnswer};
 use chat_protocol::fact::extensions::ExtensionChange;
+use chat_protocol::fact::imports::BY_IMPORT;
 use chat_protocol::fact::{Author, Change, Fact, Rank, RoomRole};
 use chat_protocol::limits::ROOM_USERS_LISTED;
 use chat_protocol::password::Password;
@@ -174,7 +175,10 @@ impl Shared {
         let concerns_others = |change: &Change| {
             matches!(
                 change,
-                Change::Access { .. } | Change::RoomClosed { .. } | Change::Removed { .. }
+                Change::Access { .. }
+                    | Change::RoomClosed { .. }
+                    | Change::Removed { .. }
+                    | Change::Successor { .. }
             ) || matches!(
                 change.extension(),
                 Some(ExtensionChange::RoomRenamed { .. })
@@ -185,7 +189,7 @@ impl Shared {
             // Wakes all connections to recheck their sessions, because these decisions affect more users than they
             // name. Closing the chat to strangers signs out guests. Making a room private expels non-members. Removing
             // a person signs out the apps through which that person could still read. A rename may take a
-            // name from another room.
+            // name from another room, and a claim may replace a conversation.
             self.hub.wake_all();
         }
         for uid in users {
@@ -264,7 +268,8 @@ impl Shared {
             }
             Change::RoomRole { uid, room, .. } if room.is_of_conversation() => {
                 // The first role is that of the user who begins the conversation, which has nobody else yet.
-                if fact.by == Author::Machine {
+                // An imported conversation is closed at first.
+                if fact.by == Author::Machine && fact.why != BY_IMPORT {
                     self.show_joined(uid, room, None);
                 }
                 return;
@@ -331,7 +336,7 @@ impl Shared {
             let labels: Vec<String> = {
                 let people = shared.people();
                 let rooms = conversations.iter().map(|conversation| &conversation.room);
-                let partners = rooms.filter_map(|room| people.partner(room, &user));
+                let partners = rooms.filter_map(|room| people.shown_partner(room, &user));
                 let partners = partners.filter(|partner| **partner != user);
                 let label = |partner| people.direct_label(&RoomKey::direct(&user, partner), &user);
                 partners.take(CONVERSATIONS_OPENED).map(label).collect()

@@ -57,7 +57,7 @@ impl Shared {
     /// Returns the other people of a conversation, in the order of their names; `None` for a room.
     pub(crate) fn conversation_people(&self, room: &RoomKey, uid: &Uid) -> Option<Vec<NamedUser>> {
         let others: Vec<Uid> = match room {
-            RoomKey::Direct(..) => vec![self.people().partner(room, uid)?.clone()],
+            RoomKey::Direct(..) => vec![self.people().shown_partner(room, uid)?.clone()],
             RoomKey::Room(name) if name.is_of_conversation() => {
                 let mut members = self.private_members(name);
                 members.retain(|member| member != uid);
@@ -116,6 +116,21 @@ impl Shared {
             match (change, change.extension()) {
                 (Change::Name { uid, .. } | Change::Removed { uid, .. }, _) => {
                     changed.insert(uid.clone());
+                }
+                // A claim brings or takes a full name.
+                (
+                    Change::Successor {
+                        uid,
+                        successor: Some(owner),
+                        ..
+                    },
+                    _,
+                ) if self.accounts.look(|it| it.imported.get(uid).is_some()) => {
+                    changed.insert(owner.clone());
+                }
+                (_, Some(ExtensionChange::ClaimUndone { owner, .. })) => {
+                    self.show_unread_changed(&owner, None);
+                    changed.insert(owner);
                 }
                 (Change::App { .. }, _) => may_see_new_apps.extend(&watchers),
                 (Change::RoomRole { uid, room, .. }, _) if !room.is_of_conversation() => {
@@ -230,7 +245,7 @@ fn person(people: &People, accounts: &Accounts, uid: &Uid) -> Option<Person> {
         presence,
         guest: accounts.is_guest(uid),
         external: accounts.is_external(uid),
-        full_name: shown(settings.full_name),
+        full_name: shown(accounts.full_name(uid)),
         status: shown(settings.status),
         dnd_until: None,
         picture: settings

@@ -360,9 +360,9 @@ impl Shared {
 
     fn send_notice(&self, notice: &Notice) {
         for room in notice.rooms() {
-            for (key, view) in self.channels_of(&RoomKey::Room(room.clone())) {
+            for key in self.channel_keys(room) {
                 let except = notice.except().cloned().map(Except::User);
-                let frame = notice.to_frame(view.label);
+                let frame = notice.to_frame(key.room_label().unwrap_or_default());
                 self.hub.say(&key, &frame, except);
             }
         }

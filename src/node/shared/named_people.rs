@@ -130,7 +130,7 @@ impl Shared {
             let members = accounts.users().filter_map(|(uid, account)| {
                 let name = account.name.as_ref()?.as_str();
                 Some((
-                    similarity(name, &accounts.settings(uid).full_name),
+                    similarity(name, &accounts.full_name(uid)),
                     name.to_owned(),
                     Some(uid.clone()),
                 ))

@@ -2,6 +2,9 @@
 
 use std::collections::BTreeSet;
 
+use crate::SharedTeam;
+use chat_protocol::TsExt;
+use chat_protocol::accounts::TicketInfo;
 use chat_protocol::fact::Author;
 use chat_protocol::fact::extensions::ExtensionChange;
 use chat_protocol::fact::targets::{Target, TargetAddress, TargetId};
@@ -10,11 +13,12 @@ use chat_protocol::register::{Preference, RoomFlag};
 use chat_protocol::requests::{ExtensionBody, IgnoredUser, UserPreferences};
 use chat_protocol::soft::SoftRow;
 use chat_protocol::{ErrorCode, Refusal, Ts, Uid};
+use jiff::tz::TimeZone;
 
 use super::Shared;
 use crate::notify::MailOptions;
 use crate::notify::{
-    Content, Failure, FailureKind, QuietTime, Sending, check_mail_address, send_test,
+    Content, Failure, FailureKind, QuietTime, Sending, check_mail_address, send_now,
 };
 
 impl Shared {
@@ -187,17 +191,40 @@ impl Shared {
 
     /// Tries the mail settings for the operator, who may see all that the server says.
     pub(crate) async fn send_test_mail(&self, to: &str) -> Result<(), Refusal> {
-        let refused = |message: String| Refusal::new(ErrorCode::Unavailable, message);
-        let no_server = || {
-            refused(
-                "this node sends no mail: it needs --smtp and --mail-from, and no --no-push"
-                    .to_owned(),
+        let options = self.required_mail_options()?;
+        send_now(options, &check_mail_address(to)?, &Content::Test)
+            .await
+            .map_err(unavailable)
+    }
+
+    /// Checks that the node can mail the links of `chat claim`.
+    pub(crate) fn check_claims_mailable(&self) -> Result<&MailOptions, Refusal> {
+        let options = self.required_mail_options()?;
+        let no_page = || {
+            unavailable(
+                "a link needs the page's address: start the bridge with --public-url".to_owned(),
             )
         };
-        let options = self.mail_options().ok_or_else(no_server)?;
-        send_test(options, &check_mail_address(to)?)
+        self.public_url().map(|_| options).ok_or_else(no_page)
+    }
+
+    pub(crate) async fn mail_claim(&self, to: &str, ticket: TicketInfo) -> Result<(), Refusal> {
+        let options = self.check_claims_mailable()?;
+        let content = Content::Claim {
+            team: self.team_name(),
+            name: ticket.user.unwrap_or_default(),
+            link: ticket.url.unwrap_or_default(),
+            until: ticket.expires.format(&TimeZone::UTC, "%Y-%m-%d %H:%M UTC"),
+        };
+        send_now(options, &check_mail_address(to)?, &content)
             .await
-            .map_err(refused)
+            .map_err(unavailable)
+    }
+
+    fn required_mail_options(&self) -> Result<&MailOptions, Refusal> {
+        let message = "this node sends no mail: it needs --smtp and --mail-from, and no --no-push";
+        self.mail_options()
+            .ok_or_else(|| unavailable(message.to_owned()))
     }
 
     pub(crate) fn mail_options(&self) -> Option<&MailOptions> {
@@ -216,4 +243,8 @@ impl Shared {
             }
         }
     }
+}
+
+fn unavailable(message: String) -> Refusal {
+    Refusal::new(ErrorCode::Unavailable, message)
 }

@@ -98,6 +98,12 @@ impl Shared {
         self.accounts.look(|it| it.room_names.is_archived(room))
     }
 
+    /// Returns whether the room only holds messages of a conversation, which stands for it in all lists.
+    pub(crate) fn is_shown_elsewhere(&self, room: &RoomName) -> bool {
+        self.accounts
+            .look(|it| it.imported.is_shown_elsewhere(room))
+    }
+
     pub fn is_private(&self, room: &RoomName) -> bool {
         self.accounts
             .look(|accounts| accounts.rooms.is_private(room))
@@ -144,6 +150,7 @@ impl Shared {
             }
             RoomRef::DirectUid(other) => self.people().name(other).map(|_| other.clone()),
         };
+        let partner = partner.map(|it| self.people().names.holder(&it).clone());
         let partner = partner.filter(|partner| self.may_know(uid, partner));
         let partner = partner.ok_or_else(|| {
             let name = room.to_string();
@@ -200,9 +207,30 @@ impl Shared {
                 );
                 Err(Refusal::new(ErrorCode::Forbidden, message))
             }
+            RoomKey::Room(name) if name.is_of_conversation() => {
+                self.check_may_talk(&self.private_members(name))?;
+                self.check_not_muted(uid, Some(name))
+            }
             RoomKey::Room(name) => self.check_not_muted(uid, Some(name)),
             RoomKey::Direct(..) => self.check_not_muted(uid, None),
         }
+    }
+
+    /// Checks that the external members among the people of a conversation share rooms with all the others.
+    pub(crate) fn check_may_talk(&self, people: &[Uid]) -> Result<(), Refusal> {
+        let present = self
+            .accounts
+            .look(|it| Vec::from_iter(people.iter().filter(|uid| !it.is_removed(uid))));
+        let Some(uid) = present
+            .iter()
+            .find(|uid| !present.iter().all(|other| self.may_know(uid, other)))
+        else {
+            return Ok(());
+        };
+        let name = self.named_user(uid).name;
+        let message =
+            format!("{name} is an external member, and shares no room with some of these people");
+        Err(Refusal::new(ErrorCode::Forbidden, message))
     }
 
     /// Checks that the user is not muted, either in this room or in the whole chat.
@@ -250,6 +278,7 @@ impl Shared {
         self.accounts
             .look(|accounts| match accounts.rooms.is_private(room) {
                 true => {
+                    let room = accounts.imported.shown_room(room);
                     let label = accounts.private_label(room, uid).unwrap_or(room);
                     ChannelKey::private(room.clone(), label.clone())
                 }
@@ -270,6 +299,7 @@ impl Shared {
     pub(crate) fn channels_for(&self, room: &RoomName, uid: &Uid) -> Vec<ChannelKey> {
         self.accounts
             .look(|accounts| match accounts.rooms.is_private(room) {
+                true if accounts.imported.is_shown_elsewhere(room) => Vec::new(),
                 true => {
                     let labels = accounts.private_labels(room, uid).into_iter();
                     labels
@@ -299,9 +329,14 @@ impl Shared {
     /// must have the right to read the room.
     pub fn view(&self, room: &RoomKey, uid: &Uid) -> RoomView {
         match room {
-            RoomKey::Room(_) => RoomView::named(self.room_label(room, uid)),
+            RoomKey::Room(_) => self.named_view(self.room_label(room, uid)),
             RoomKey::Direct(..) => self.people().direct_view(room, uid),
         }
+    }
+
+    /// Returns the view of a room that is not a direct conversation.
+    pub(crate) fn named_view(&self, label: String) -> RoomView {
+        RoomView::named(label).with_owners(self.people().names.owners())
     }
 
     /// Returns the view of the room (its name and message authors) for the readers of the channel `key`.
@@ -309,7 +344,7 @@ impl Shared {
         match key {
             ChannelKey::Personal(uid) => self.view(room, uid),
             ChannelKey::Room(_) | ChannelKey::Private(_) => {
-                RoomView::named(key.room_label().unwrap_or_default())
+                self.named_view(key.room_label().unwrap_or_default())
             }
         }
     }
@@ -338,10 +373,21 @@ impl Shared {
         users.into_iter().map(with_view).collect()
     }
 
-    /// Returns the room's channels, one for each name under which somebody may see it.
     fn room_channels(&self, name: &RoomName) -> Vec<(ChannelKey, RoomView)> {
-        let keys = self
+        let with_view = |key: ChannelKey| {
+            let view = self.named_view(key.room_label().unwrap_or_default());
+            (key, view)
+        };
+        self.channel_keys(name).into_iter().map(with_view).collect()
+    }
+
+    /// Returns the room's channels, one for each name under which somebody may see it. Unlike [`Shared::channels_of`], it
+    /// can be called under the lock on [`People`].
+    pub(super) fn channel_keys(&self, name: &RoomName) -> Vec<ChannelKey> {
+        let name = &self
             .accounts
+            .look(|it| it.imported.shown_room(name).clone());
+        self.accounts
             .look(|accounts| match accounts.rooms.get(name) {
                 None if accounts.rooms.is_private(name) => Vec::new(),
                 None => open_channels(accounts, name),
@@ -351,12 +397,7 @@ impl Shared {
                         |label: &RoomName| ChannelKey::private(name.clone(), label.clone());
                     labels.map(channel).collect()
                 }
-            });
-        let with_view = |key: ChannelKey| {
-            let view = RoomView::named(key.room_label().unwrap_or_default());
-            (key, view)
-        };
-        keys.into_iter().map(with_view).collect()
+            })
     }
 }
 

@@ -3,11 +3,13 @@
 use std::collections::HashSet;
 
 use chat_protocol::control::ImportRun;
-use chat_protocol::{MessageId, Nonce, Origin, OriginExt, RoomKey, Ts, Uid};
+use chat_protocol::requests::PIN;
+use chat_protocol::{MessageId, Nonce, Origin, OriginExt, RoomKey, Ts, Uid, UserName, UserNameExt};
 
 use super::tables::event_rows::kind;
 use super::tables::interner::{Oid, Rid, all_oids};
 use super::writing::merge::update_position;
+use super::writing::registers::message_changes;
 use super::writing::writer::WriteRequest;
 use super::{Expired, Reader, Store, StoreError};
 
@@ -19,6 +21,24 @@ pub(crate) struct LogUse {
     pub authors: HashSet<Uid>,
     pub other_rooms: HashSet<RoomKey>,
     pub other_authors: HashSet<Uid>,
+}
+
+/// Where the messages of a room come from.
+#[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
+pub(crate) enum Writers {
+    Nobody,
+    Imports,
+    /// At least one was written in this chat.
+    People,
+}
+
+/// The last time that a user has pinned or unpinned a message.
+pub(crate) struct PinState {
+    pub uid: Uid,
+    pub name: UserName,
+    pub is_on: bool,
+    pub ts: Ts,
+    pub is_imported: bool,
 }
 
 impl Store {
@@ -57,6 +77,50 @@ impl Reader {
             Some((position, target)) => Ok(Some((self.origin(position.oid)?, target))),
             None => Ok(None),
         }
+    }
+
+    /// Returns whether somebody has edited or deleted the message in this chat.
+    pub(crate) fn is_changed_here(&self, id: &MessageId) -> Result<bool, StoreError> {
+        let changes = message_changes(self.conn(), id.uid().as_str(), id.nonce().as_str())?;
+        Ok(match changes.map(|it| (it.deleted, it.edit)) {
+            Some((true, _)) => true,
+            Some((_, Some(edit))) => !self.origin(edit.oid)?.is_of_import(),
+            _ => false,
+        })
+    }
+
+    pub(crate) fn pin_states(&self, id: &MessageId) -> Result<Vec<PinState>, StoreError> {
+        let mut select = self.conn().prepare_cached(
+            "SELECT by, name, active, ts, oid FROM reactions WHERE uid = ?1 AND nonce = ?2 AND emoji = ?3",
+        )?;
+        let (uid, nonce) = (id.uid(), id.nonce());
+        let states = select.query_and_then((uid.as_str(), nonce.as_str(), PIN), |row| {
+            let (uid, name): (String, String) = (row.get(0)?, row.get(1)?);
+            Ok(PinState {
+                uid: Uid::parse(&uid).map_err(StoreError::damaged("a user's id"))?,
+                name: UserName::from_stored(&name).map_err(StoreError::damaged("a user's name"))?,
+                is_on: row.get(2)?,
+                ts: Ts(row.get(3)?),
+                is_imported: self.origin(row.get(4)?)?.is_of_import(),
+            })
+        })?;
+        states.collect()
+    }
+
+    pub(crate) fn writers(&self, room: &RoomKey) -> Result<Writers, StoreError> {
+        let mut select = self
+            .conn()
+            .prepare("SELECT DISTINCT oid FROM timeline WHERE rid = ?1")?;
+        let mut writers = Writers::Nobody;
+        for oid in select.query_map([self.rid(room)?], |row| row.get(0))? {
+            let is_imported = self.origin(oid?)?.is_of_import();
+            writers = writers.max(if is_imported {
+                Writers::Imports
+            } else {
+                Writers::People
+            });
+        }
+        Ok(writers)
     }
 
     /// Describes each import that still has events. Its `open_rooms` are all rooms but direct conversations.

@@ -69,7 +69,7 @@ use disk::high_water_mark::HighWaterMark;
 pub use disk::high_water_mark::MARKS;
 use disk::wal::Checkpointer;
 pub use error::StoreError;
-pub(crate) use import_logs::LogUse;
+pub(crate) use import_logs::{LogUse, Writers};
 pub(crate) use reading::attachments::Attachments;
 pub use reading::current_message::message_bytes;
 pub(crate) use reading::message_scan::ScannedMessage;

@@ -13,7 +13,7 @@ use std::time::Duration;
 use chat_common::socket_path::SocketPath;
 use chat_common::spawn::SpawnBoxed;
 use chat_protocol::accounts::{AccountRequest, UserRef};
-use chat_protocol::control::{ControlAnswer, ControlRequest, REQUEST_BYTES_MAX};
+use chat_protocol::control::{ClaimObstacles, ControlAnswer, ControlRequest, REQUEST_BYTES_MAX};
 use chat_protocol::files::DEFAULT_PAGE;
 use chat_protocol::requests::{AnyFrame, AnyRequest, ExtensionFrame};
 use chat_protocol::server::ErrorFrame;
@@ -23,7 +23,7 @@ use tokio::net::{UnixListener, UnixStream};
 use tokio::time::{sleep, timeout};
 
 use crate::dispatch::files::export;
-use crate::dispatch::{self, Actor, administrate};
+use crate::dispatch::{self, Actor, administrate, imported_people};
 use crate::files::FileImport;
 use crate::jobs::forwarding::{self, Problems};
 use crate::jobs::import::{self, ImportState, undo};
@@ -148,9 +148,35 @@ impl ControlConnection {
             ControlRequest::ImportPeople { people, dry_run } => {
                 let log = self.import.log()?;
                 ControlAnswer::Imported(
-                    dispatch::import_people(shared, people, &log, dry_run).await?,
+                    self.import
+                        .lists
+                        .add_people(shared, people, &log, dry_run)
+                        .await?,
                 )
             }
+            ControlRequest::FindRooms { channels } => ControlAnswer::FoundRooms {
+                rooms: imported_people::find_rooms(shared, &channels),
+            },
+            ControlRequest::ImportRooms { rooms, dry_run } => {
+                let log = self.import.log()?;
+                self.import
+                    .lists
+                    .add_rooms(shared, rooms, &log, dry_run)
+                    .await?;
+                ControlAnswer::Done
+            }
+            ControlRequest::ImportProfiles { profiles, dry_run } => {
+                let log = self.import.log()?;
+                self.import
+                    .lists
+                    .add_profiles(shared, profiles, &log, dry_run)
+                    .await?;
+                ControlAnswer::Done
+            }
+            ControlRequest::SettleImport {
+                has_messages,
+                dry_run,
+            } => self.import.settle(shared, has_messages, dry_run).await?,
             ControlRequest::ImportEvents { events, dry_run } => {
                 ControlAnswer::Imported(self.import.store(shared, events, dry_run).await?)
             }
@@ -180,7 +206,43 @@ impl ControlConnection {
                 file,
                 offset,
                 bytes,
-            } => self.file.take(&shared.files, file, offset, bytes).await?,
+            } => {
+                let file = import::stored_key(shared, file).await?;
+                self.file.take(&shared.files, file, offset, bytes).await?
+            }
+            request => return self.hand_over(request).await,
+        })
+    }
+
+    /// Executes the requests of `chat claim`.
+    async fn hand_over(&self, request: ControlRequest) -> Result<ControlAnswer, Refusal> {
+        let shared = &self.shared;
+        Ok(match request {
+            ControlRequest::ImportedPeople => ControlAnswer::ImportedPeople {
+                people: imported_people::imported_people(shared),
+            },
+            ControlRequest::Claim { person, by, days } => {
+                let (person, by) = (
+                    UserRef::parse(&person)?,
+                    by.as_deref().map(UserRef::parse).transpose()?,
+                );
+                imported_people::claim(shared, &person, by.as_ref(), days.unwrap_or(1)).await?
+            }
+            ControlRequest::UndoClaim { person } => {
+                imported_people::undo_claim(shared, &UserRef::parse(&person)?).await?
+            }
+            ControlRequest::ClaimObstacles => ControlAnswer::ClaimObstacles(ClaimObstacles {
+                external: shared
+                    .check_external_possible()
+                    .await
+                    .err()
+                    .map(|it| it.message),
+                mail: shared.check_claims_mailable().err().map(|it| it.message),
+            }),
+            ControlRequest::MailClaim { to, ticket } => {
+                shared.mail_claim(&to, ticket).await?;
+                ControlAnswer::Done
+            }
             request => return self.administrate(request).await,
         })
     }
@@ -189,13 +251,6 @@ impl ControlConnection {
     async fn administrate(&self, request: ControlRequest) -> Result<ControlAnswer, Refusal> {
         let shared = &self.shared;
         Ok(match request {
-            ControlRequest::ImportedPeople => ControlAnswer::ImportedPeople {
-                people: dispatch::imported_people(shared),
-            },
-            ControlRequest::Claim { person, by } => {
-                let by = by.as_deref().map(UserRef::parse).transpose()?;
-                dispatch::claim(shared, &UserRef::parse(&person)?, by.as_ref()).await?
-            }
             ControlRequest::OwnerLink => ControlAnswer::Ticket {
                 ticket: dispatch::owner_link(shared).await?,
             },

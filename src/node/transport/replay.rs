@@ -153,7 +153,19 @@ impl ReplayTask {
         let to = self.shared.hub.now(&self.channel);
         let rooms = match &self.channel.key {
             ChannelKey::Room(name) => vec![RoomKey::Room(name.clone())],
-            ChannelKey::Private(private) => vec![RoomKey::Room(private.room.clone())],
+            ChannelKey::Private(private) => {
+                let earlier = self
+                    .shared
+                    .people()
+                    .names
+                    .earlier_rooms(&private.room)
+                    .to_vec();
+                earlier
+                    .into_iter()
+                    .chain([private.room.clone()])
+                    .map(RoomKey::Room)
+                    .collect()
+            }
             ChannelKey::Personal(uid) => self.direct_rooms(uid.clone()).await?,
         };
         let held = VersionVector::clone(&self.held);

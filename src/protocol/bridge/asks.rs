@@ -42,7 +42,7 @@ pub struct AskLine<'a> {
 #[derive(Clone, Debug, PartialEq, Serialize, Deserialize)]
 #[serde(tag = "ask", rename_all = "snake_case")]
 pub enum Ask {
-    SignOn(SignOn),
+    SignOn(Box<SignOn>),
     SshKey(SshKey),
     /// The bridge reports about itself, and gets a [`ClusterView`].
     Report {
@@ -90,6 +90,9 @@ pub struct SignOn {
     pub name: String,
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub full_name: Option<String>,
+    /// A verified address, by which the person claims an imported one. Only `--signon-claim` sends it.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub email: Option<String>,
     /// Whether the person is an administrator. `None` leaves the rank as it is.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub admin: Option<bool>,

@@ -3,6 +3,7 @@
 
 use serde::{Deserialize, Serialize};
 
+use super::imports::{ImportedProfile, ImportedRoom};
 use super::targets::{PushKey, Target, TargetId};
 use super::{Change, Fact, TicketId};
 use crate::bridge::ssh_session::KeyFingerprint;
@@ -74,6 +75,18 @@ pub enum ExtensionChange {
         room: RoomName,
     },
     ImportUndone(UndoneImport),
+    ImportedProfile(ImportedProfile),
+    ImportedRoom(Box<ImportedRoom>),
+    /// Records for the audit log that a run has stored messages.
+    ImportFinished {
+        log: Origin,
+    },
+    /// The imported person `uid` is no longer the user `owner`'s. If the two are the same, the password of this fact
+    /// makes no member.
+    ClaimUndone {
+        uid: Uid,
+        owner: Uid,
+    },
     SignOn(SignedOn),
     /// The user's links with providers of single sign-on end.
     SignOnUnlinked {
@@ -197,6 +210,8 @@ pub enum ExtensionChange {
 pub struct ExternalTerms {
     /// The names in the log, of open and private rooms.
     pub rooms: Vec<RoomName>,
+    /// Those of them that were private when the invitation was made.
+    pub private: Vec<RoomName>,
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub until: Option<Ts>,
 }
@@ -243,7 +258,7 @@ pub struct UndoneImport {
     pub log: Origin,
     /// Imported people who are forgotten.
     pub people: Vec<Uid>,
-    /// Private rooms to which a claim no longer leads.
+    /// Rooms to which a claim no longer leads.
     pub rooms: Vec<RoomName>,
 }
 
@@ -278,7 +293,7 @@ impl ExtensionChange {
         }
     }
 
-    /// Returns a sign-on, an SSH key or a change of somebody's own settings without its personal data.
+    /// Returns a sign-on, an SSH key, an imported profile or a change of somebody's own settings without its personal data.
     pub fn blank(&self) -> Option<ExtensionChange> {
         let mut blank = self.clone();
         match &mut blank {
@@ -303,6 +318,7 @@ impl ExtensionChange {
             } => (*bare_names, *urgent_when_quiet) = (None, None),
             ExtensionChange::SignOn(it) => (it.subject, it.person_hash) = (String::new(), None),
             ExtensionChange::SshKey { key, .. } => *key = None,
+            ExtensionChange::ImportedProfile(it) => (it.full_name, it.email) = (None, None),
             _ => return None,
         }
         Some(blank)

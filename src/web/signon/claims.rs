@@ -34,6 +34,8 @@ pub struct Rules {
     pub allow: Vec<Rule>,
     pub admin: Vec<Rule>,
     pub external: Vec<Rule>,
+    /// Whether a verified address claims the imported person who has it.
+    pub claims_imported: bool,
 }
 
 /// A person whom the rules admit. It has no groups, because long lists of them would not fit into a cookie.
@@ -43,6 +45,8 @@ pub struct Person {
     /// The proposal for a new member's name. It may be empty.
     pub name: String,
     pub full_name: Option<String>,
+    /// A verified address, if that may claim an imported person.
+    pub email: Option<String>,
     /// `None` if sign-on changes no rank.
     pub admin: Option<bool>,
     /// `None` if no rule is about external members.
@@ -89,6 +93,7 @@ impl Rules {
             subject: subject.to_owned(),
             name,
             full_name: claims.proposal("name"),
+            email: claims.verified_email().filter(|_| self.claims_imported),
             external: (!self.external.is_empty()).then_some(is_external),
             // An unknown list is not an empty one, and demotes nobody.
             admin: Some(matches(&self.admin))
@@ -100,7 +105,9 @@ impl Rules {
     pub fn can_judge(&self, set: &ClaimSet) -> bool {
         let has = |name: &str| claim(set, name).is_some_and(|value| !value.is_null());
         let rules = self.allow.iter().chain(&self.admin).chain(&self.external);
-        let mut names = rules.filter_map(Rule::claim);
+        let mut names = rules
+            .filter_map(Rule::claim)
+            .chain(self.claims_imported.then_some("email"));
         names.all(|name| has(name) && (name != "email" || has("email_verified")))
     }
 
@@ -188,6 +195,13 @@ impl Claims {
         self.0.iter().any(points) && self.0.iter().all(|set| claim(set, name).is_none())
     }
 
+    fn verified_email(&self) -> Option<String> {
+        let mut verified = self.0.iter().filter(|set| has_verified_email(set));
+        let address = verified.find_map(|set| set.get("email")?.as_str())?;
+        let is_plain = address.len() <= PROPOSAL_BYTES_MAX && !address.contains(char::is_control);
+        is_plain.then(|| address.to_owned())
+    }
+
     fn proposal(&self, name: &str) -> Option<String> {
         let mut texts = self.texts(name).map(|text| clean(text.trim(), false));
         texts.find(|text| (1..=PROPOSAL_BYTES_MAX).contains(&text.len()))
@@ -238,6 +252,7 @@ mod tests {
             allow: vec![allow.parse().unwrap()],
             admin: admin.iter().map(|rule| rule.parse().unwrap()).collect(),
             external: Vec::new(),
+            claims_imported: false,
         };
         let sets = sets.iter().map(|set| set.as_object().unwrap().clone());
         rules.admit(&Claims(sets.collect()))
@@ -271,6 +286,27 @@ mod tests {
         assert!(!admits(&[with(json!(false))]) && !admits(&[with(json!("false"))]));
         let other = json!({"email": "mal@example.org", "email_verified": true});
         assert!(!admits(&[with(Value::Null), other]));
+    }
+
+    #[test]
+    fn only_a_verified_address_claims_an_imported_person_and_only_if_the_operator_wants_that() {
+        let address = |claims_imported, flag: bool| {
+            let (allow, admin, external) = (vec![Rule::Any], Vec::new(), Vec::new());
+            let rules = Rules {
+                allow,
+                admin,
+                external,
+                claims_imported,
+            };
+            let sets = [
+                json!({"sub": "1", "email": "al@example.org", "email_verified": flag}),
+                json!({"email_verified": true}),
+            ];
+            let sets = sets.map(|set| set.as_object().unwrap().clone());
+            rules.admit(&Claims(sets.into())).unwrap().email
+        };
+        assert_eq!(address(true, true).as_deref(), Some("al@example.org"));
+        assert_eq!((address(true, false), address(false, true)), (None, None));
     }
 
     #[test]
@@ -308,6 +344,7 @@ mod tests {
             allow: vec![Rule::Any, "email=al@example.org".parse().unwrap()],
             admin: vec!["groups=admins".parse().unwrap()],
             external: Vec::new(),
+            claims_imported: false,
         };
         let all = json!({"email": "bo@example.org", "email_verified": false, "groups": []});
         let all = all.as_object().unwrap();

@@ -159,6 +159,7 @@ mod tests {
             subject: text.repeat(512),
             name: text.repeat(256),
             full_name: Some(text.repeat(256)),
+            email: Some(text.repeat(256)),
             admin: Some(false),
             external: Some(false),
         })

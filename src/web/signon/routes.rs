@@ -235,6 +235,7 @@ impl<'a> Visit<'a> {
             subject: person.subject,
             name: person.name,
             full_name: person.full_name,
+            email: person.email,
             admin: person.admin,
             external: person.external,
             days: settings.days,

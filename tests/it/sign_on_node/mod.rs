@@ -2,6 +2,7 @@
 //! provider has vouched for.
 
 mod accounts;
+mod imported;
 mod leavers;
 
 use chat::node::{Node, Tuning};

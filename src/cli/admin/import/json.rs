@@ -3,6 +3,8 @@
 use std::collections::{BTreeMap, BTreeSet, HashMap};
 use std::path::PathBuf;
 
+use super::history::Pin;
+use chat_protocol::files::FileMessage;
 use chat_protocol::names::PRIVATE_PREFIX;
 use chat_protocol::server::{Message, RoomInfo};
 use chat_protocol::{MessageId, RoomKey, ServerFrame, Ts, Uid};
@@ -154,11 +156,17 @@ fn add_message(
         archive.skipped.add(Skipped::DeletedMessages, 1);
         return Ok(());
     };
+    let files = FileMessage::parse(message.id.as_str()).map(|it| it.attachments(&markdown));
+    archive
+        .skipped
+        .add(Skipped::UnnamedFolder, files.map_or(0, |it| it.len()));
     let post = ImportedPost {
         room: room.clone(),
-        author: archive.add_person(message.uid, &message.from),
+        // The message of a claimed person shows its owner, but keeps its id.
+        author: archive.add_person(message.id.uid(), &message.from),
         nonce: message.nonce,
         former_id: None,
+        pin: Pin::Unknown,
         ts: message.ts,
         markdown,
         reply_to: message.reply_to.map(Parent::Id),

@@ -4,6 +4,7 @@
 //! temporary file. Only when all files have been read does [`upload`] send it to a node, so a damaged file stores nothing.
 
 mod archive;
+mod attachments;
 mod compare;
 mod files;
 mod history;
@@ -22,19 +23,25 @@ pub(crate) mod undo;
 mod upload;
 
 use self::archive::Archive;
+use self::attachments::Attachments;
 use self::files::ReadError;
-use self::mattermost::Attachments;
+use self::skipped::Skipped;
+use self::slack::Downloader;
 use super::control_client::ControlClient;
-use crate::cli::args::{Import, ImportFormat};
+use crate::cli::args::{Import, ImportFiles, ImportFormat};
 use crate::cli::process::exit_error::{ExitError, failure, print_output, usage_error};
 
-pub(crate) async fn run(args: &Import) -> Result<(), ExitError> {
-    check_options(args)?;
+pub(crate) async fn run(args: &Import, options: &ImportFiles) -> Result<(), ExitError> {
+    check_options(args, options)?;
+    let downloader = Downloader::new(options)?;
     let mut attachments = match args.source {
-        ImportFormat::Mattermost => Attachments::for_node(args).await?,
-        _ => Attachments::default(),
+        ImportFormat::Slack | ImportFormat::Mattermost => Attachments::for_node(args).await?,
+        ImportFormat::Irc | ImportFormat::Json => Attachments::default(),
     };
-    let archive = read(args, &mut attachments).map_err(failure)?;
+    let mut archive = read(args, &mut attachments, downloader.as_ref()).await?;
+    if options.files_folder.is_some() {
+        archive.skipped.counts.remove(&Skipped::UnnamedFolder);
+    }
     let mut history = archive.into_history().map_err(failure)?;
     if history.posts.entries.is_empty() {
         return Err(failure(summary::nothing_found(&history)));
@@ -45,10 +52,16 @@ pub(crate) async fn run(args: &Import) -> Result<(), ExitError> {
     counts.messages.known += known;
     print_output(&summary::format(&history, &counts, args.dry_run))?;
     attachments.send(args).await?;
-    summary::check_understood(&history, counts.messages.future).map_err(failure)
+    summary::check_understood(&history, counts.messages.future).map_err(failure)?;
+    summary::check_downloaded(&history).map_err(failure)
 }
 
-fn check_options(args: &Import) -> Result<(), ExitError> {
+fn check_options(args: &Import, options: &ImportFiles) -> Result<(), ExitError> {
+    if options.download.is_some() && args.source != ImportFormat::Slack {
+        return Err(usage_error(
+            "--download works only with chat import slack: leave it out",
+        ));
+    }
     let irc_options = [
         ("--room", args.room.is_some()),
         ("--encoding", args.encoding.is_some()),
@@ -62,14 +75,26 @@ fn check_options(args: &Import) -> Result<(), ExitError> {
     }
 }
 
-fn read(args: &Import, attachments: &mut Attachments) -> Result<Archive, ReadError> {
-    let mut archive = Archive::default();
-    let paths = &args.files;
-    match args.source {
-        ImportFormat::Slack => slack::read(paths, &mut archive)?,
-        ImportFormat::Mattermost => mattermost::read(paths, &mut archive, attachments)?,
-        ImportFormat::Irc => irc::read(paths, &irc::IrcOptions::new(args), &mut archive)?,
-        ImportFormat::Json => json::read(paths, &mut archive)?,
-    }
-    Ok(archive)
+async fn read(
+    args: &Import,
+    attachments: &mut Attachments,
+    downloader: Option<&Downloader>,
+) -> Result<Archive, ExitError> {
+    let (mut archive, paths) = (Archive::default(), &args.files);
+    let read: Result<(), ReadError> = match args.source {
+        ImportFormat::Slack => {
+            let mut exports =
+                slack::Exports::open(paths, &mut archive, attachments).map_err(failure)?;
+            if let Some(downloader) = downloader {
+                exports
+                    .download(downloader, attachments, args.dry_run)
+                    .await?;
+            }
+            exports.read(&mut archive, attachments)
+        }
+        ImportFormat::Mattermost => mattermost::read(paths, &mut archive, attachments),
+        ImportFormat::Irc => irc::read(paths, &irc::IrcOptions::new(args), &mut archive),
+        ImportFormat::Json => json::read(paths, &mut archive),
+    };
+    read.map(|()| archive).map_err(failure)
 }

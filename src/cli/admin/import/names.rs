@@ -4,6 +4,7 @@ use std::collections::HashSet;
 
 use chat_markup::slack_markup;
 use chat_protocol::limits::{NAME_CHARS_MAX, ROOM_CHARS_MAX};
+use chat_protocol::requests::PIN;
 use chat_protocol::{NameKey, Refusal, RoomName, RoomNameExt, UserName};
 use unicode_normalization::char::is_combining_mark;
 
@@ -63,10 +64,13 @@ pub(super) fn from_title(title: &str) -> String {
     words.join("-")
 }
 
-/// Returns the emoji that Slack or Mattermost calls so, or `:name:` for a custom one.
+/// Returns the emoji that Slack or Mattermost calls so, or `:name:` for a custom one, and for the one that would
+/// pin the message here.
 pub(super) fn reaction(name: &str) -> String {
     let custom = || format!(":{}:", name.split_once("::").map_or(name, |(base, _)| base));
-    slack_markup::emoji(name).unwrap_or_else(custom)
+    slack_markup::emoji(name)
+        .filter(|it| it != PIN)
+        .unwrap_or_else(custom)
 }
 
 /// Shortens the name, and replaces spaces by `-` and other forbidden characters by `_`.

@@ -23,10 +23,15 @@ pub(super) enum Skipped {
     Attachments,
     MissingFiles,
     LargeFiles,
+    LinkedFiles,
+    GoneFiles,
+    FailedDownloads,
+    UnnamedFolder,
     LinkPreviews,
-    Pins,
     Documents,
     LongTopics,
+    LongNames,
+    Addresses,
     EmptyRooms,
     OtherLogs,
     OtherFiles,
@@ -115,7 +120,18 @@ impl Skipped {
             Skipped::MissingFiles => "attached files that the export lacks (their names come)",
             Skipped::LargeFiles => "attached files above the node's --file-max (their names come)",
             Skipped::LinkPreviews => "link previews (the links come)",
-            Skipped::Pins => "pins (the messages come)",
+            Skipped::LinkedFiles => {
+                "attached files that the export only links to (their names come; --download DIR fetches them)"
+            }
+            Skipped::GoneFiles => "attached files that the server no longer has (their names come)",
+            Skipped::FailedDownloads => {
+                "attached files whose download has failed (their names come)"
+            }
+            Skipped::UnnamedFolder => {
+                "attached files (their links come; --files DIR brings those that chat export --files has saved)"
+            }
+            Skipped::LongNames => "ends of full names that are too long",
+            Skipped::Addresses => "e-mail addresses that are not valid",
             Skipped::Documents => "canvases, lists and transcripts of huddles",
             Skipped::LongTopics => "ends of topics that are too long",
             Skipped::EmptyRooms => "rooms without messages",

@@ -15,6 +15,7 @@ const RENAMINGS_MAX: usize = 30;
 struct Wording {
     imported: &'static str,
     renamed: &'static str,
+    removed: &'static str,
     skipped: &'static str,
     next_step: &'static str,
 }
@@ -22,23 +23,28 @@ struct Wording {
 const DONE: Wording = Wording {
     imported: "Imported:",
     renamed: "Renamed:",
+    removed: "Removed:",
     skipped: "Left out:",
-    next_step: "`chat claim` lists the imported people, and `chat claim NAME` hands one to their owner.",
+    next_step: "`chat claim` lists the imported people, and `chat claim --links` makes the links by which they get in.",
 };
 
 const DRY_RUN: Wording = Wording {
     imported: "Will be imported:",
     renamed: "Will be renamed:",
+    removed: "Will be removed:",
     skipped: "Will be left out:",
     next_step: "Nothing was stored. Import without --dry-run, then hand people to their owners with `chat claim`.",
 };
 
 pub(super) fn format(history: &ImportedHistory, counts: &UploadCounts, dry_run: bool) -> String {
     let wording = if dry_run { DRY_RUN } else { DONE };
+    let renamed = [counts.report.renamed.as_slice(), &history.renamed].concat();
     let sections = [
-        section(wording.imported, &imported_lines(counts)),
-        section(wording.renamed, &renamed_lines(&history.renamed)),
-        section(wording.skipped, &skipped_lines(history, counts.messages)),
+        section(wording.imported, &imported_lines(history, counts)),
+        section(wording.renamed, &renamed_lines(&renamed)),
+        section(wording.removed, &counts.report.removals),
+        section(wording.skipped, &skipped_lines(history, counts)),
+        section("Notes:", &counts.report.notes),
     ];
     let undo = counts
         .run
@@ -54,7 +60,7 @@ pub(super) fn format(history: &ImportedHistory, counts: &UploadCounts, dry_run: 
 
 /// Explains why files without any usable message cannot be imported.
 pub(super) fn nothing_found(history: &ImportedHistory) -> String {
-    let skipped = skipped_lines(history, ImportCounts::default());
+    let skipped = skipped_lines(history, &UploadCounts::default());
     let mut text = "the files have no message that can be imported".to_owned();
     if !skipped.is_empty() {
         text += &format!("; left out: {}", skipped.join("; "));
@@ -82,6 +88,15 @@ pub(super) fn check_understood(history: &ImportedHistory, future: usize) -> Resu
     }
 }
 
+pub(super) fn check_downloaded(history: &ImportedHistory) -> Result<(), String> {
+    match history.skipped.counts.get(&Skipped::FailedDownloads) {
+        Some(count) => Err(format!(
+            "downloads have failed ({count}); the summary says why, and the same command continues them"
+        )),
+        None => Ok(()),
+    }
+}
+
 fn advice(history: &ImportedHistory) -> Option<String> {
     let advice =
         "If unpacking has garbled the names of folders, import the ZIP file as it was exported.";
@@ -101,26 +116,38 @@ pub(super) fn section(title: &str, lines: &[String]) -> String {
     format!("{title}\n{}", indented.collect::<String>())
 }
 
-fn imported_lines(counts: &UploadCounts) -> Vec<String> {
+fn imported_lines(history: &ImportedHistory, counts: &UploadCounts) -> Vec<String> {
     let new_and_known =
         |counts: ImportCounts| format!("{} new, {} already here", counts.new, counts.known);
-    let mut lines = room_lines(counts);
+    let mut lines = room_lines(history, counts);
     lines.extend([
         format!("people: {}", new_and_known(counts.people)),
         format!("messages: {}", new_and_known(counts.messages)),
         format!("reactions to these: {}", counts.reactions),
         format!("edits of these: {}", counts.edits),
     ]);
+    let further = [
+        ("new pins", counts.report.pins),
+        ("rooms that get archived", counts.report.archived),
+        (
+            "earlier messages that get their files",
+            counts.report.completed,
+        ),
+    ];
+    let further = further.into_iter().filter(|(_, count)| *count > 0);
+    lines.extend(further.map(|(what, count)| format!("{what}: {count}")));
     lines
 }
 
 /// Private rooms are only counted, because their names can be confidential.
-fn room_lines(counts: &UploadCounts) -> Vec<String> {
-    let (mut open, mut private, mut direct) = (Vec::new(), 0, 0);
+fn room_lines(history: &ImportedHistory, counts: &UploadCounts) -> Vec<String> {
+    let (mut open, mut private, mut direct) = (Vec::new(), 0_usize, 0);
     for room in &counts.rooms {
         match room {
             RoomKey::Room(name) if name.is_of_private_room() => private += 1,
-            RoomKey::Room(name) => open.push(name.as_str()),
+            RoomKey::Room(name) => {
+                open.push(history.shown_names.get(name).unwrap_or(name).as_str())
+            }
             RoomKey::Direct(..) => direct += 1,
         }
     }
@@ -130,7 +157,14 @@ fn room_lines(counts: &UploadCounts) -> Vec<String> {
     };
     vec![
         format!("open rooms: {open}"),
-        format!("private rooms: {private}"),
+        format!(
+            "private rooms: {}",
+            private.saturating_sub(counts.report.conversations)
+        ),
+        format!(
+            "conversations of three or more: {}",
+            counts.report.conversations
+        ),
         format!("direct conversations: {direct}"),
     ]
 }
@@ -144,13 +178,18 @@ fn renamed_lines(renamed: &[(String, String)]) -> Vec<String> {
     lines
 }
 
-fn skipped_lines(history: &ImportedHistory, messages: ImportCounts) -> Vec<String> {
+fn skipped_lines(history: &ImportedHistory, counts: &UploadCounts) -> Vec<String> {
+    let messages = counts.messages;
     let by_node = [
         (
             "messages older than their room keeps them",
             messages.expired,
         ),
         ("messages dated in the future", messages.future),
+        (
+            "edits and topics that people have replaced here",
+            counts.report.overruled,
+        ),
     ];
     by_node
         .into_iter()

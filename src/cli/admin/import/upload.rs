@@ -1,10 +1,10 @@
 //! Sends a history to a node, in batches.
 
-use std::collections::BTreeSet;
+use std::collections::{BTreeSet, HashSet};
 use std::io::{IsTerminal, Write};
 
 use chat_protocol::control::{
-    ControlAnswer, ControlRequest, ImportCounts, ImportedEvent, REQUEST_BYTES_MAX,
+    ControlAnswer, ControlRequest, ImportCounts, ImportReport, ImportedEvent, REQUEST_BYTES_MAX,
 };
 use chat_protocol::fact::ImportedPerson;
 use chat_protocol::{Body, RoomKey};
@@ -26,6 +26,15 @@ const PEOPLE_BATCH: BatchLimit = BatchLimit {
     bytes: 128 * 1024,
 };
 
+/// The node may read the store for each room.
+const LIST_BATCH: BatchLimit = BatchLimit {
+    items: 500,
+    bytes: REQUEST_BYTES_MAX / 2,
+};
+
+/// An upper bound for the JSON bytes of a member in a list.
+const MEMBER_BYTES: usize = 32;
+
 /// An upper bound for the JSON bytes of an event without its text.
 const EVENT_BYTES: usize = 2048;
 
@@ -45,6 +54,7 @@ pub(super) struct UploadCounts {
     pub rooms: BTreeSet<RoomKey>,
     /// The id by which `--undo` names this run; `None` if it has stored no event.
     pub run: Option<String>,
+    pub report: ImportReport,
 }
 
 #[derive(Clone, Copy)]
@@ -93,6 +103,8 @@ async fn send_batches(
         }
     }
     counts.people.add(ask(node, as_request(batch.items)).await?);
+    send_lists(node, history, dry_run).await?;
+    settle(node, false, dry_run).await?;
 
     let (mut batch, total, progress) = (Batch::new(EVENT_BATCH), steps.len(), ProgressLine);
     let as_request = |events| ControlRequest::ImportEvents { events, dry_run };
@@ -110,11 +122,64 @@ async fn send_batches(
     counts
         .messages
         .add(ask(node, as_request(batch.items)).await?);
+    counts.report = settle(node, true, dry_run).await?;
     // All is stored by now, so a node that cannot name the run is no failure.
     if let Ok(ControlAnswer::CurrentRun { run }) = node.ask(&ControlRequest::CurrentRun).await {
         counts.run = run;
     }
     Ok(counts)
+}
+
+async fn send_lists(
+    node: &mut ControlClient,
+    history: &ImportedHistory,
+    dry_run: bool,
+) -> Result<(), ExitError> {
+    let mut batch = Batch::new(LIST_BATCH);
+    for listing in &history.listings {
+        let members = listing.members.as_ref().map_or(0, BTreeSet::len);
+        if let Some(rooms) = batch.push(listing.clone(), EVENT_BYTES + members * MEMBER_BYTES) {
+            node.ask(&ControlRequest::ImportRooms { rooms, dry_run })
+                .await?;
+        }
+    }
+    let rooms = batch.items;
+    node.ask(&ControlRequest::ImportRooms { rooms, dry_run })
+        .await?;
+    let recorded: HashSet<_> = history.people.iter().map(|person| &person.uid).collect();
+    let profiles = history
+        .profiles
+        .iter()
+        .filter(|it| recorded.contains(&it.uid));
+    for profiles in Vec::from_iter(profiles.cloned())
+        .chunks(LIST_BATCH.items)
+        .map(<[_]>::to_vec)
+    {
+        node.ask(&ControlRequest::ImportProfiles { profiles, dry_run })
+            .await?;
+    }
+    Ok(())
+}
+
+async fn settle(
+    node: &mut ControlClient,
+    has_messages: bool,
+    dry_run: bool,
+) -> Result<ImportReport, ExitError> {
+    let progress = ProgressLine;
+    loop {
+        match node
+            .ask(&ControlRequest::SettleImport {
+                has_messages,
+                dry_run,
+            })
+            .await?
+        {
+            ControlAnswer::Unfinished => progress.show("giving people their rooms"),
+            ControlAnswer::Settled(report) => return Ok(report),
+            _ => return Err(other_version()),
+        }
+    }
 }
 
 async fn ask(node: &mut ControlClient, request: ControlRequest) -> Result<ImportCounts, ExitError> {

@@ -207,6 +207,7 @@ impl Accounts {
     /// the private ones when that user is removed. An app that an operator created from a shell may post to the private
     /// rooms in `app.rooms`, but only if it is write-only.
     pub fn may_see(&self, room: &RoomName, uid: &Uid) -> bool {
+        let room = self.imported.shown_room(room);
         let only_writes =
             |app: &AppAccount| app.maker.is_none() && !app.read && app.rooms.contains(room);
         let by_maker = self.maker_of(uid);
@@ -239,7 +240,8 @@ impl Accounts {
     /// Returns the private room that has this label. An app sees the rooms of the user who made it, under the same
     /// labels.
     pub fn find_private_room(&self, label: &RoomName, uid: &Uid) -> Option<&RoomName> {
-        self.rooms.find(label, self.maker_of(uid).unwrap_or(uid))
+        let found = self.rooms.find(label, self.maker_of(uid).unwrap_or(uid));
+        found.filter(|room| !self.imported.is_shown_elsewhere(room))
     }
 
     /// Returns the label of a private room. An app sees the same labels as the user who made it.

@@ -158,7 +158,9 @@ fn subjects(change: &Change) -> impl Iterator<Item = Subject> + use<> {
 fn subject_of_extension(change: ExtensionChange) -> Option<Subject> {
     use ExtensionChange as E;
     Some(match change {
-        E::ImportUndone(_) => Subject::Imports,
+        E::ImportUndone(_) | E::ImportedProfile(_) | E::ImportedRoom(_) | E::ClaimUndone { .. } => {
+            Subject::Imports
+        }
         E::Erased { .. } => Subject::Erasures,
         E::Profile { uid, .. }
         | E::NotifySettings { uid, .. }
@@ -185,6 +187,7 @@ fn subject_of_extension(change: ExtensionChange) -> Option<Subject> {
         E::RoomArchived { room, .. } => Subject::Archived(room),
         E::External { uid, .. } | E::ExternalRoom { uid, .. } => Subject::User(uid),
         E::Unpinned { .. }
+        | E::ImportFinished { .. }
         | E::ExternalInvitation(_)
         | E::Lapsed { .. }
         | E::SignOnLimitKept { .. }

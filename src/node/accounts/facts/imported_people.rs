@@ -1,41 +1,66 @@
-//! The people whose messages were imported from other chats. Nobody can sign in as such a person, and the name is not
-//! reserved, until the operator lets the owner claim it.
+//! The people whose messages were imported from other chats, and the rooms in which they were. Nobody can sign in as such
+//! a person, and the name is not reserved, until the operator lets the owner claim it.
+//!
+//! The name of a conversation follows from its people, and a claim can put another user in a person's place. So a group
+//! message stays in a room of its own, and is shown in the conversation of whoever owns its people now.
 
-use std::collections::{BTreeMap, HashSet};
+use std::collections::{BTreeMap, BTreeSet, HashMap, HashSet};
 
 use chat_protocol::fact::extensions::{ExtensionChange, UndoneImport};
-use chat_protocol::fact::{Change, ImportedPerson};
-use chat_protocol::{ChangeExt, Origin, Uid};
+use chat_protocol::fact::imports::{ImportedAccess, ImportedProfile, ImportedRoom};
+use chat_protocol::fact::{Change, Fact, ImportedPerson};
+use chat_protocol::{ChangeExt, Origin, RoomName, RoomNameExt, Ts, Uid, UserName};
 
-use super::decide::Decisions;
+use super::decide::{Decision, Decisions};
+use super::history::Subject;
+use super::{Accounts, Facts, FormerUserRecords};
 
 #[derive(Debug, Default, PartialEq)]
 pub struct ImportedPeople(Imports);
 
-#[derive(Debug, Default, PartialEq)]
+#[derive(Clone, Debug, Default, PartialEq)]
 struct Imports {
     people: BTreeMap<Uid, ImportedPerson>,
+    profiles: HashMap<Uid, ImportedProfile>,
+    /// The names that people had in earlier exports.
+    former_names: HashMap<Uid, Vec<UserName>>,
+    /// By their ids.
+    rooms: BTreeMap<String, ListedRoom>,
+    /// For each room that is shown in a conversation, that conversation.
+    shown_in: HashMap<RoomName, RoomName>,
+    /// The reverse of `shown_in`.
+    earlier: HashMap<RoomName, Vec<RoomName>>,
+    /// The people whose claim was undone once.
+    disputed: HashSet<Uid>,
     /// The logs of the undone imports, in the order of the decisions.
     undone: Vec<Origin>,
 }
 
+#[derive(Clone, Debug, PartialEq)]
+pub(crate) struct ListedRoom {
+    /// Its `joined` and `left` are empty.
+    pub state: ImportedRoom,
+    pub members: BTreeSet<Uid>,
+    /// The log of the run that has listed the room last.
+    log: String,
+}
+
 impl ImportedPeople {
-    /// Collects the people of all imports. A person keeps the first name, and has the private rooms of every import. An
-    /// undo removes what came before it.
-    pub(super) fn new(decisions: &Decisions) -> ImportedPeople {
+    /// Collects the people of all imports. An undo removes what came before it.
+    pub(super) fn new(decisions: &Decisions, former: &FormerUserRecords) -> ImportedPeople {
         let mut imports = ImportedPeople::default();
         for decision in &decisions.additions {
-            if let Change::Imported { person } = decision.change() {
-                let entry = imports.0.people.entry(person.uid.clone());
-                entry
-                    .and_modify(|known| known.rooms.extend(person.rooms.iter().cloned()))
-                    .or_insert_with(|| person.clone());
-            } else if let Some(ExtensionChange::ImportUndone(undone)) =
-                decision.change().extension()
-            {
-                imports.undo(undone);
-            }
+            imports.apply(decision.change(), &decision.fact.why);
         }
+        imports.link_conversations(former);
+        imports
+    }
+
+    /// Returns what a dry run would make of this.
+    pub(crate) fn with(&self, changes: &[Change], former: &FormerUserRecords) -> ImportedPeople {
+        let mut imports = ImportedPeople(self.0.clone());
+        changes.iter().for_each(|change| imports.apply(change, ""));
+        imports.link_conversations(former);
         imports
     }
 
@@ -51,16 +76,179 @@ impl ImportedPeople {
         &self.0.undone
     }
 
-    fn undo(&mut self, UndoneImport { log, people, rooms }: UndoneImport) {
-        if !self.0.undone.contains(&log) {
-            self.0.undone.push(log);
+    pub(crate) fn profile(&self, uid: &Uid) -> Option<&ImportedProfile> {
+        self.0.profiles.get(uid)
+    }
+
+    /// Returns the names under which the person's messages are stored.
+    pub(crate) fn names_of(&self, uid: &Uid) -> impl Iterator<Item = &UserName> {
+        let former = self.0.former_names.get(uid).into_iter().flatten();
+        self.get(uid).map(|it| &it.name).into_iter().chain(former)
+    }
+
+    pub(crate) fn is_disputed(&self, uid: &Uid) -> bool {
+        self.0.disputed.contains(uid)
+    }
+
+    pub(crate) fn room(&self, id: &str) -> Option<&ListedRoom> {
+        self.0.rooms.get(id)
+    }
+
+    pub(crate) fn rooms(&self) -> impl Iterator<Item = &ListedRoom> {
+        self.0.rooms.values()
+    }
+
+    /// Returns the room in which people see the messages of `room`. That is nearly always the same.
+    pub(crate) fn shown_room<'a>(&'a self, room: &'a RoomName) -> &'a RoomName {
+        self.0.shown_in.get(room).unwrap_or(room)
+    }
+
+    pub(crate) fn is_shown_elsewhere(&self, room: &RoomName) -> bool {
+        self.0.shown_in.contains_key(room)
+    }
+
+    /// Returns the other rooms whose messages people see in this conversation.
+    pub(crate) fn earlier_rooms(&self, room: &RoomName) -> &[RoomName] {
+        self.0.earlier.get(room).map_or(&[], Vec::as_slice)
+    }
+
+    /// Returns the user who has claimed an imported person for another account, and otherwise `uid` itself.
+    pub(crate) fn holder<'a>(&self, uid: &'a Uid, former: &'a FormerUserRecords) -> &'a Uid {
+        let successor = self.get(uid).and_then(|_| former.successor(uid, |_| false));
+        successor.unwrap_or(uid)
+    }
+
+    fn apply(&mut self, change: &Change, why: &str) {
+        if let Change::Imported { person } = change {
+            let entry = self.0.people.entry(person.uid.clone());
+            entry
+                .and_modify(|known| known.rooms.extend(person.rooms.iter().cloned()))
+                .or_insert_with(|| person.clone());
         }
+        match change.extension() {
+            Some(ExtensionChange::ImportedProfile(profile)) => self.set_profile(profile),
+            Some(ExtensionChange::ImportedRoom(room)) => self.list(*room, why),
+            Some(ExtensionChange::ImportUndone(undone)) => self.undo(undone),
+            Some(ExtensionChange::ClaimUndone { uid, .. }) => drop(self.0.disputed.insert(uid)),
+            _ => {}
+        }
+    }
+
+    fn set_profile(&mut self, profile: ImportedProfile) {
+        let Some(person) = self.0.people.get_mut(&profile.uid) else {
+            return;
+        };
+        if person.name != profile.name {
+            let former = self.0.former_names.entry(profile.uid.clone()).or_default();
+            former.push(std::mem::replace(&mut person.name, profile.name.clone()));
+        }
+        self.0.profiles.insert(profile.uid.clone(), profile);
+    }
+
+    fn list(&mut self, mut state: ImportedRoom, log: &str) {
+        let known = self.0.rooms.remove(&state.id);
+        let mut members = known.map(|it| it.members).unwrap_or_default();
+        members.extend(std::mem::take(&mut state.joined));
+        for uid in std::mem::take(&mut state.left) {
+            members.remove(&uid);
+        }
+        let (id, log) = (state.id.clone(), log.to_owned());
+        self.0.rooms.insert(
+            id,
+            ListedRoom {
+                state,
+                members,
+                log,
+            },
+        );
+    }
+
+    fn undo(&mut self, UndoneImport { log, people, rooms }: UndoneImport) {
         for uid in &people {
             self.0.people.remove(uid);
+            self.0.profiles.remove(uid);
+            self.0.former_names.remove(uid);
         }
         let rooms = HashSet::<_>::from_iter(rooms);
         for person in self.0.people.values_mut() {
             person.rooms.retain(|(room, _)| !rooms.contains(room));
         }
+        self.0.rooms.retain(|_, it| !rooms.contains(&it.state.room));
+        // An export that is older than the undone one counts again.
+        for listed in self
+            .0
+            .rooms
+            .values_mut()
+            .filter(|it| it.log == log.as_str())
+        {
+            listed.state.as_of = Ts(0);
+        }
+        if !self.0.undone.contains(&log) {
+            self.0.undone.push(log);
+        }
     }
+
+    fn link_conversations(&mut self, former: &FormerUserRecords) {
+        let (mut shown_in, mut earlier) = (HashMap::new(), HashMap::<_, Vec<_>>::new());
+        for ListedRoom { state, members, .. } in self.rooms() {
+            if state.access == ImportedAccess::Conversation {
+                let people = members.iter().map(|uid| self.holder(uid, former).clone());
+                let shown = RoomName::of_conversation(&people.collect());
+                if shown != state.room {
+                    shown_in.insert(state.room.clone(), shown.clone());
+                    earlier.entry(shown).or_default().push(state.room.clone());
+                }
+            }
+        }
+        (self.0.shown_in, self.0.earlier) = (shown_in, earlier);
+    }
+}
+
+impl Accounts {
+    /// Returns the user, and the imported people whom they have claimed for their account.
+    pub(crate) fn with_claimed(&self, uid: &Uid) -> Vec<Uid> {
+        let former = self.former_users.former(uid, |_| false).into_iter();
+        let claimed = former.filter(|it| self.imported.get(it).is_some());
+        std::iter::once(uid).chain(claimed).cloned().collect()
+    }
+
+    /// Returns the full name that the user has chosen, or else the one from the other chat. It may be empty.
+    pub(crate) fn full_name(&self, uid: &Uid) -> String {
+        let chosen = self.settings.get(uid).and_then(|it| it.full_name.clone());
+        let of_person = |person: &Uid| self.imported.profile(person)?.full_name.clone();
+        let imported = || self.with_claimed(uid).iter().find_map(of_person);
+        chosen.or_else(imported).unwrap_or_default()
+    }
+}
+
+impl Facts {
+    /// Returns the profiles of the people who are erased, or whose import was undone, each without its personal data.
+    pub(super) fn spent_profiles(&self, users: &[Uid]) -> Vec<(&Decision, Change)> {
+        let accounts = self.accounts();
+        let is_gone =
+            |uid: &Uid| accounts.erased.contains(uid) || accounts.imported.get(uid).is_none();
+        // Most calls are about a member who has changed a setting.
+        if !users
+            .iter()
+            .any(|uid| accounts.erased.contains(uid) || accounts.is_guest(uid))
+        {
+            return Vec::new();
+        }
+        let decisions = self.state.history.counted(&Subject::Imports).iter();
+        let blanks = decisions.filter_map(|decision| {
+            let change = decision.change().extension()?;
+            let is_spent =
+                matches!(&change, ExtensionChange::ImportedProfile(it) if is_gone(&it.uid));
+            let blank = change.blank().filter(|it| is_spent && *it != change)?;
+            Some((decision, blank.into_change()))
+        });
+        blanks.collect()
+    }
+}
+
+/// Returns whether the fact takes an account back from somebody who has claimed it by a code. Its password is none for
+/// this version, and one that nobody knows for older ones.
+pub(super) fn undoes_claim(fact: &Fact) -> bool {
+    let mut changes = fact.changes.iter().filter_map(Change::extension);
+    changes.any(|it| matches!(it, ExtensionChange::ClaimUndone { .. }))
 }

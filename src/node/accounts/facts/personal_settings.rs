@@ -16,8 +16,9 @@ use super::{DeviceSignIn, Facts, SignedOut};
 
 #[derive(Clone, Debug, Default, PartialEq)]
 pub(crate) struct PersonalSettings {
-    /// Empty if the user has none, like `status`.
-    pub full_name: String,
+    /// `None` if the user has never set one; [`Accounts::full_name`] then knows an imported one.
+    pub full_name: Option<String>,
+    /// Empty if the user has none.
     pub status: String,
     /// When it was set, and a JPEG in base64.
     pub picture: Option<(Ts, Arc<str>)>,
@@ -44,7 +45,7 @@ impl PersonalSettings {
                 Some(ExtensionChange::Profile {
                     full_name, status, ..
                 }) => {
-                    settings.full_name = full_name.unwrap_or(settings.full_name);
+                    settings.full_name = full_name.or(settings.full_name);
                     settings.status = status.unwrap_or(settings.status);
                 }
                 Some(ExtensionChange::NotifySettings {

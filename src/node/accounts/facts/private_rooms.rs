@@ -48,6 +48,8 @@ pub struct PrivateRoom {
 pub struct PrivateRoomMember {
     pub is_manager: bool,
     pub since: Ts,
+    /// False for a manager who only is one because the room has no other.
+    pub(crate) has_manager_role: bool,
     labels: Vec<RoomName>,
 }
 
@@ -94,6 +96,7 @@ impl PrivateRooms {
                     // The people of a conversation are equals, and nobody adds to them.
                     is_manager: managers.contains(uid) && !name.is_of_conversation(),
                     since: room_roles::member_since(&roles.of(uid).collect::<Vec<_>>()),
+                    has_manager_role: *role == RoomRole::Manager,
                     labels: self.labels_of(name, uid),
                 };
                 room.members.insert(uid.clone(), member);
@@ -237,8 +240,8 @@ fn assign_labels(decisions: &Decisions, history: &History) -> Labels {
     labels
 }
 
-/// Returns the claims of one user's roles, and of the renames that came after the user's first role in a room. Also
-/// returns the label of the last rename of each such room. A rename leaves the labels that it knew to their rooms.
+/// Returns the claims of one user's roles and of the renames that concern the user, and the last new label of each renamed
+/// room. If the user already had another room with a new name, the renamed room wants a numbered one.
 fn claims<'a>(
     decisions: &'a Decisions,
     history: &'a History,
@@ -251,11 +254,7 @@ fn claims<'a>(
         let (fact, label) = (&*decision.fact, label.clone());
         claims.push(Claim { fact, room, label });
         if rooms.insert(room) {
-            let mut all = renames(history, room);
-            if all.last().is_some_and(|last| !fact.knew(last.fact)) {
-                all.retain(|rename| !fact.knew(rename.fact));
-                later.append(&mut all);
-            }
+            later.extend(renames_while_member(decisions, history, room, fact));
         }
     }
     later.sort_by(|one, other| one.fact.position().cmp(&other.fact.position()));
@@ -274,6 +273,23 @@ fn claims<'a>(
         claims.push(rename);
     }
     (claims, renamed)
+}
+
+/// Returns the renames after `first`, the user's first role in the room. Those after the user has left would tell the name.
+fn renames_while_member<'a>(
+    decisions: &Decisions,
+    history: &'a History,
+    room: &'a RoomName,
+    first: &Fact,
+) -> Vec<Claim<'a>> {
+    let mut all = renames(history, room);
+    let mut roles = decisions.current.values().filter(|_| !all.is_empty());
+    let left = roles.find(|it| matches!(it.change(), Change::RoomRole { room: of, role: RoomRole::None, .. } if of == room));
+    all.retain(|rename| left.is_none_or(|left| !rename.fact.knew(&left.fact)));
+    // If the role has the present name already, a concurrent rename that has lost must not replace it.
+    let has_present_name = all.last().is_none_or(|last| first.knew(last.fact));
+    all.retain(|rename| !has_present_name && !first.knew(rename.fact));
+    all
 }
 
 /// Returns the renames of a private room, the oldest first.

@@ -20,7 +20,7 @@ const DAY_US: i64 = 24 * 3600 * 1_000_000;
 const AFTER_RESET_US: i64 = 7 * DAY_US;
 
 impl Facts {
-    /// Returns copies of the facts that have spent hashes, settings, subjects or SSH keys of these users, without those.
+    /// Returns copies of the facts that have spent hashes, settings, profiles, subjects or SSH keys of these users, without those.
     pub(in crate::accounts) fn without_spent_hashes(
         &self,
         users: &[Uid],
@@ -28,6 +28,7 @@ impl Facts {
     ) -> Vec<IndexedFact> {
         // One fact can have several spent changes, which must all be in the same copy.
         let mut copies = BTreeMap::new();
+        let mut spent = self.spent_profiles(users);
         for uid in users {
             let hashes = self.spent_hashes(uid, now).into_iter();
             let hashes = hashes.map(|decision| (decision, without_hash(decision.change())));
@@ -36,12 +37,13 @@ impl Facts {
                 self.spent_subjects(uid),
                 self.spent_ssh_keys(uid),
             ];
-            for (Decision { fact, index }, blank) in hashes.chain(others.into_iter().flatten()) {
-                if let Some(stored) = self.index.get(&fact.origin, fact.seq) {
-                    let copy = copies.entry(fact.position());
-                    let copy = copy.or_insert_with(|| stored.clone());
-                    Arc::make_mut(&mut copy.fact).changes[*index] = blank;
-                }
+            spent.extend(hashes.chain(others.into_iter().flatten()));
+        }
+        for (Decision { fact, index }, blank) in spent {
+            if let Some(stored) = self.index.get(&fact.origin, fact.seq) {
+                let copy = copies.entry(fact.position());
+                let copy = copy.or_insert_with(|| stored.clone());
+                Arc::make_mut(&mut copy.fact).changes[*index] = blank;
             }
         }
         copies.into_values().collect()
@@ -54,7 +56,11 @@ impl Facts {
         let users = subjects.filter(|subject| {
             matches!(
                 subject,
-                Subject::User(_) | Subject::Settings(_) | Subject::SignOns(_) | Subject::SshKeys(_)
+                Subject::Imports
+                    | Subject::User(_)
+                    | Subject::Settings(_)
+                    | Subject::SignOns(_)
+                    | Subject::SshKeys(_)
             )
         });
         let users = users.collect();

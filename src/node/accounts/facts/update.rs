@@ -11,7 +11,7 @@ use super::decide::{Decision, Decisions, author_of};
 use super::erasures::Erasures;
 use super::former_users::FormerUserRecords;
 use super::history::{History, Subject};
-use super::imported_people::ImportedPeople;
+use super::imported_people::{ImportedPeople, undoes_claim};
 use super::lapses::{is_only_lapsed, was_banned_when_erased};
 use super::personal_settings::{PersonalSettings, push_keys};
 use super::retention::Retention;
@@ -70,8 +70,9 @@ impl Accounts {
                 Subject::Successors => {
                     let records = FormerUserRecords::new(&decisions, |uid| self.is_guest(uid));
                     self.former_users = Arc::new(records);
+                    pending.subjects.insert(Subject::Imports);
                 }
-                Subject::Imports => self.imported = Arc::new(ImportedPeople::new(&decisions)),
+                Subject::Imports => self.update_imports(&decisions),
                 Subject::Erasures => self.erased = Erasures::new(&decisions),
                 Subject::Retention => self.retention = Retention::new(&decisions),
                 Subject::RoomNames => self.room_names.update_names(&decisions),
@@ -111,6 +112,10 @@ impl Accounts {
     /// if none is left, another member becomes the manager.
     fn is_away(&self, uid: &Uid) -> bool {
         self.is_removed(uid) || self.is_app(uid)
+    }
+
+    fn update_imports(&mut self, decisions: &Decisions) {
+        self.imported = Arc::new(ImportedPeople::new(decisions, &self.former_users));
     }
 
     fn apply_chat_decisions(&mut self, decisions: &Decisions) {
@@ -219,7 +224,8 @@ fn current_values(decisions: &Decisions) -> (Account, Option<(Ts, UserName)>) {
     for decision in decisions.current.values() {
         match decision.change() {
             Change::Password { hash, .. } => {
-                account.password = Some(hash.clone());
+                let is_none = hash.0.is_empty() && undoes_claim(&decision.fact);
+                account.password = (!is_none).then(|| hash.clone());
                 account.password_set_at = decision.fact.ts;
                 account.has_random_password = decision.fact.is_of_sign_on();
             }

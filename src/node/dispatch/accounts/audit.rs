@@ -157,6 +157,7 @@ fn is_about_chat(
             false
         }
         Change::RoomClosed { .. } | Change::App { .. } => true,
+        Change::Name { uid, .. } if claimed_name(shared, fact, uid).is_some() => true,
         // The first owner has chosen the name, although the link makes the decision a shell's.
         Change::Name { .. } if fact.changes.iter().any(uses_ticket) => false,
         Change::TicketRevoked { id } if tickets.contains(id) => true,
@@ -183,6 +184,11 @@ fn entry(shared: &Shared, fact: &Fact, change: &Change, void: bool) -> Option<Au
             .map_or_else(|| format!("={uid}"), ToString::to_string)
     };
     let is_new_app = |change: &Change| matches!(change, Change::App { .. });
+    let room_then = |room: &RoomName| {
+        shared
+            .accounts
+            .look(|it| it.room_names.name_at(room, fact.ts).to_string())
+    };
     let extensions = || fact.changes.iter().filter_map(Change::extension);
     let (decision, user) = match change {
         // This is `chat claim --by`. A guest's own move to another account is not listed: see `is_about_chat`.
@@ -192,6 +198,10 @@ fn entry(shared: &Shared, fact: &Fact, change: &Change, void: bool) -> Option<Au
             ..
         } => {
             let (person, owner) = (name_of(uid), name_of(owner));
+            (Decision::Claimed { person, owner }, None)
+        }
+        Change::Name { uid, .. } if let Some(person) = claimed_name(shared, fact, uid) => {
+            let owner = name_of(uid);
             (Decision::Claimed { person, owner }, None)
         }
         // The entry about the link names the new member.
@@ -211,13 +221,9 @@ fn entry(shared: &Shared, fact: &Fact, change: &Change, void: bool) -> Option<Au
         Change::Unknown(_) => {
             let change = change.extension()?;
             describe_room_access(shared, fact, &change)
-                .or_else(|| describe_extension(change, name_of))?
+                .or_else(|| describe_extension(change, name_of, room_then))?
         }
-        _ => describe(change, |room| {
-            shared
-                .accounts
-                .look(|it| it.room_names.name_at(room, fact.ts).to_string())
-        })?,
+        _ => describe(change, room_then)?,
     };
     let is_by_invitation = fact
         .changes
@@ -241,6 +247,18 @@ fn entry(shared: &Shared, fact: &Fact, change: &Change, void: bool) -> Option<Au
         why: fact.why.clone(),
         void,
     })
+}
+
+/// Returns the imported name of a user who takes a name in this fact, if that makes them the person's owner.
+fn claimed_name(shared: &Shared, fact: &Fact, uid: &Uid) -> Option<String> {
+    let is_first = fact
+        .changes
+        .iter()
+        .any(|it| matches!(it, Change::Password { .. }));
+    let name = shared
+        .accounts
+        .look(|it| Some(it.imported.get(uid)?.name.to_string()));
+    name.filter(|_| is_first)
 }
 
 /// Returns what was decided, and about whom; `None` for decisions that the audit log does not show. `named` gives the name
@@ -393,6 +411,7 @@ fn makes_full_member(change: &Change) -> bool {
 fn describe_extension(
     change: ExtensionChange,
     name_of: impl Fn(&Uid) -> String,
+    named: impl Fn(&RoomName) -> String,
 ) -> Option<(Decision, Option<Uid>)> {
     match change {
         ExtensionChange::Erased { uid } => Some((Decision::Erased, Some(uid))),
@@ -402,6 +421,14 @@ fn describe_extension(
             let run = undone.log.import_id().filter(|_| is_first)?.to_string();
             Some((Decision::ImportUndone { run }, None))
         }
+        ExtensionChange::ImportFinished { log } => {
+            let run = log.import_id()?.to_owned();
+            Some((Decision::ImportFinished { run }, None))
+        }
+        ExtensionChange::ClaimUndone { uid, owner } => {
+            let (person, owner) = (name_of(&uid), name_of(&owner));
+            Some((Decision::ClaimUndone { person, owner }, None))
+        }
         ExtensionChange::SignOn(it) if it.links => {
             Some((Decision::SignOnLinked { issuer: it.issuer }, Some(it.uid)))
         }
@@ -409,8 +436,9 @@ fn describe_extension(
         ExtensionChange::TeamStarted { name } => Some((Decision::TeamStarted { name }, None)),
         ExtensionChange::Team { name, rooms, .. } if name.is_some() || rooms.is_some() => {
             let with_first = |rooms: Vec<RoomName>| {
-                let names = std::iter::once(FIRST_ROOM).chain(rooms.iter().map(RoomName::as_str));
-                names.map(str::to_owned).collect()
+                std::iter::once(FIRST_ROOM.to_owned())
+                    .chain(rooms.iter().map(&named))
+                    .collect()
             };
             let rooms = rooms.map(with_first);
             Some((Decision::TeamSet { name, rooms }, None))
@@ -432,6 +460,8 @@ fn describe_extension(
             Some((Decision::GroupSet { name, members }, None))
         }
         ExtensionChange::SignOn(_)
+        | ExtensionChange::ImportedProfile(_)
+        | ExtensionChange::ImportedRoom(_)
         | ExtensionChange::RoomRenamed { .. }
         | ExtensionChange::RoomArchived { .. }
         | ExtensionChange::External { .. }

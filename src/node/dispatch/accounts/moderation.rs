@@ -70,6 +70,7 @@ pub(super) fn listed(shared: &Shared, matches: impl Fn(&PersonInfo) -> bool) -> 
         let mut uids: Vec<&Uid> = known.chain(members).collect();
         uids.sort_unstable();
         uids.dedup();
+        uids.retain(|uid| !people.names.is_only_imported(uid));
         let info = |uid: &Uid| {
             let seen = match people.presence.is_here(uid) {
                 true => now,
@@ -196,7 +197,7 @@ pub(in crate::dispatch) async fn remove(
         )));
     }
     if !on {
-        external_members::check_not_over(shared, &uid, &name)?;
+        external_members::check_may_return(shared, &uid, &name).await?;
     }
     shared.check_facts_possible()?;
     let (mut changes, invitations) = match on {

@@ -99,7 +99,9 @@ fn moderator(
     shared.accounts.look(
         |accounts| match room.and_then(|room| accounts.rooms.get(room)) {
             Some(private) => {
-                let may = private.is_manager(uid) && !private.is_manager(other);
+                let may = private.is_manager(uid)
+                    && !private.is_manager(other)
+                    && !accounts.is_external(uid);
                 may.then(|| Author::Self_ { uid: uid.clone() })
             }
             None => {
@@ -125,5 +127,6 @@ pub(in crate::dispatch) fn deleter(
     let actor = Actor {
         user: Some((uid.clone(), rank)),
     };
-    moderator(shared, &actor, Some(room), author)
+    let author = shared.people().names.holder(author).clone();
+    moderator(shared, &actor, Some(room), &author)
 }

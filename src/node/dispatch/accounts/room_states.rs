@@ -199,7 +199,7 @@ async fn room_to_change(
     Ok((room, by))
 }
 
-async fn check_name_free(
+pub(super) async fn check_name_free(
     shared: &Shared,
     actor: &Actor,
     room: &RoomName,
@@ -237,7 +237,7 @@ async fn check_name_free(
 }
 
 /// Returns the names of the apps that can send to the room, and of its outgoing webhooks.
-fn webhooks_of(shared: &Shared, room: &RoomName) -> Vec<String> {
+pub(super) fn webhooks_of(shared: &Shared, room: &RoomName) -> Vec<String> {
     shared.accounts.look(|accounts| {
         let apps = accounts
             .apps()

@@ -91,6 +91,41 @@ pub(super) async fn make_with_terms(
             (TicketPurpose::Password { uid }, DAY_US, 1, CLICKED_CHARS)
         }
     };
+    store_ticket(
+        shared,
+        actor,
+        (purpose, valid_us, uses, chars),
+        "",
+        external,
+    )
+    .await
+}
+
+/// Returns the code with which the owner of an imported person chooses a password.
+pub(super) async fn make_for_claim(
+    shared: &Shared,
+    uid: Uid,
+    days: u32,
+) -> Result<TicketInfo, Refusal> {
+    let valid_us = i64::from(from_one_to("days", days, INVITATION_DAYS_MAX)?) * DAY_US;
+    let ticket = (TicketPurpose::Password { uid }, valid_us, 1, CLICKED_CHARS);
+    store_ticket(
+        shared,
+        &Actor::at_machine(),
+        ticket,
+        "to claim the imported person",
+        None,
+    )
+    .await
+}
+
+async fn store_ticket(
+    shared: &Shared,
+    actor: &Actor,
+    (purpose, valid_us, uses, chars): (TicketPurpose, i64, u32, usize),
+    why: &str,
+    external: Option<ExternalTerms>,
+) -> Result<TicketInfo, Refusal> {
     let code = random_code(chars)?;
     let end_date = external.as_ref().and_then(|terms| terms.until);
     let expires = Ts(shared.now().0 + valid_us).min(end_date.unwrap_or(Ts(i64::MAX)));
@@ -110,7 +145,7 @@ pub(super) async fn make_with_terms(
         shared.prepare_external().await?;
         changes.push(ExtensionChange::ExternalInvitation(terms).into_change());
     }
-    shared.decide(by, "", changes).await?;
+    shared.decide(by, why, changes).await?;
     let mut info = describe(shared, &id, &purpose, None, expires);
     info.id = Some(short_id(&id).to_owned());
     info.ticket = Some(code.as_str().to_owned());
@@ -353,7 +388,7 @@ fn grant(
             rank: Rank::Owner,
         });
     }
-    if let Some(ExternalTerms { rooms, until }) = external {
+    if let Some(ExternalTerms { rooms, until, .. }) = external {
         changes.push(
             ExtensionChange::External {
                 uid: uid.clone(),

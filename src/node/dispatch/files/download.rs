@@ -101,11 +101,15 @@ fn check_readers(
     let other = shared.find_room(&RoomRef::parse(other)?, uid)?;
     let may_all = match (&other, shared.members_of(&other)) {
         _ if other == *room => true,
+        // An app learns nothing about the people of a room that it was not made for.
+        _ if !may_read(shared, Some(uid), &other) => false,
         (RoomKey::Direct(one, two), _) => shared.may_see(room, one) && shared.may_see(room, two),
         (_, Some(members)) => members.iter().all(|it| shared.may_see(room, &it.uid)),
         (RoomKey::Room(_), None) => {
-            let externals: Vec<Uid> = (shared.accounts)
-                .look(|accounts| accounts.externals().map(|(uid, _)| uid.clone()).collect());
+            let externals: Vec<Uid> = shared.accounts.look(|accounts| {
+                let all = accounts.externals().map(|(uid, _)| uid.clone());
+                all.filter(|uid| !accounts.is_removed(uid)).collect()
+            });
             let mut externals = externals.iter().filter(|uid| shared.may_see(&other, uid));
             matches!(room, RoomKey::Room(name) if !shared.is_private(name))
                 && externals.all(|uid| shared.may_see(room, uid))

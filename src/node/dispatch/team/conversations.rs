@@ -76,15 +76,7 @@ async fn find_or_begin(
         .iter()
         .try_for_each(|other| check_may_add(context, other))?;
     shared.check_not_muted(own, None)?;
-    if let Some(uid) = people
-        .iter()
-        .find(|uid| !people.iter().all(|other| shared.may_know(uid, other)))
-    {
-        let name = shared.named_user(uid).name;
-        let message =
-            format!("{name} is an external member, and shares no room with some of these people");
-        return Err(Refusal::new(ErrorCode::Forbidden, message));
-    }
+    shared.check_may_talk(&Vec::from_iter(people.iter().cloned()))?;
     // An older node would let the longest member add people.
     shared.check_all_nodes_upgraded("a conversation of three or more")?;
     // Nodes of all versions let a user create a private room only alone. That fact counts towards the user's daily limit,
@@ -102,16 +94,19 @@ async fn find_or_begin(
     Ok(room)
 }
 
-/// Returns the change that makes a user a member. The label has the names of the others, for older clients to show.
-fn role(shared: &Shared, room: &RoomName, people: &BTreeSet<Uid>, uid: &Uid) -> Change {
-    let others = people.iter().filter(|other| *other != uid);
-    let mut names: Vec<String> = others
-        .map(|other| shared.named_user(other).name.to_lowercase())
-        .collect();
+/// Returns a label with the names of a member's partners, for older clients to show.
+pub(in crate::dispatch) fn label(others: impl Iterator<Item = String>) -> RoomName {
+    let mut names: Vec<String> = others.map(|name| name.to_lowercase()).collect();
     names.sort_unstable();
     let wanted: String = names.join("-").chars().take(ROOM_CHARS_MAX).collect();
     let wanted = RoomName::parse(&wanted).or_else(|_| RoomName::parse(FALLBACK_LABEL));
-    let wanted = wanted.expect("the fallback is a room's name");
+    wanted.expect("the fallback is a room's name")
+}
+
+/// Returns the change that makes a user a member.
+fn role(shared: &Shared, room: &RoomName, people: &BTreeSet<Uid>, uid: &Uid) -> Change {
+    let others = people.iter().filter(|other| *other != uid);
+    let wanted = label(others.map(|other| shared.named_user(other).name));
     Change::RoomRole {
         room: room.clone(),
         uid: uid.clone(),

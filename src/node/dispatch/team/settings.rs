@@ -32,7 +32,7 @@ pub(in crate::dispatch) async fn profile(
     let status = status.map(|text| parse_line(&text, "status", "status", STATUS_CHARS_MAX));
     let full_name = full_name
         .transpose()?
-        .filter(|new| *new != stored.full_name);
+        .filter(|new| *new != shared.accounts.look(|it| it.full_name(uid)));
     let status = status.transpose()?.filter(|new| *new != stored.status);
     if full_name.is_some() || status.is_some() {
         shared.check_not_muted(uid, None)?;

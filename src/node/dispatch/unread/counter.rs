@@ -141,7 +141,7 @@ impl Counter<'_> {
         rooms.extend(reader.rooms_that_mention(&self.filter.signed_words(), mentioned_since)?);
         let mut found = Vec::new();
         for room in rooms {
-            if matches!(&room, RoomKey::Room(name) if !self.shared.is_archived(name))
+            if matches!(&room, RoomKey::Room(name) if !self.shared.is_archived(name) && !self.shared.is_shown_elsewhere(name))
                 && self.shared.may_see(&room, uid)
                 && reader.room_exists(&room)?
             {
@@ -158,7 +158,8 @@ impl Counter<'_> {
             for stored in self.reader.directs(identity)? {
                 let partner = stored.room.other_side(identity);
                 let partner = partner.filter(|partner| identity == uid || *partner != uid);
-                found.extend(partner.map(|partner| RoomKey::direct(uid, partner)));
+                let partner = partner.map(|it| self.shared.people().names.holder(it).clone());
+                found.extend(partner.map(|partner| RoomKey::direct(uid, &partner)));
             }
         }
         found.retain(|room| self.shared.may_see(room, uid));

@@ -1,9 +1,11 @@
 //! Tests with images that have a location in every place where a phone may put one.
 
 use std::io::{Cursor, Write};
+use std::sync::LazyLock;
 
 use image::{Pixel, Rgb, RgbImage};
 use proptest::prelude::*;
+use proptest::sample::Index;
 use proptest::test_runner::RngSeed;
 
 use super::metadata::{exif_with, png_chunk};
@@ -276,11 +278,27 @@ proptest! {
     }
 
     #[test]
-    fn no_damage_makes_reading_the_averages_panic(changes in prop::collection::vec((0..330usize, any::<u8>()), 1..4)) {
+    fn no_damage_makes_a_preview_panic(kind in 0..4usize, cut in prop::option::of(any::<Index>()), changes in prop::collection::vec(any::<(Index, u8)>(), 0..3)) {
+        static PHOTOS: LazyLock<[Vec<u8>; 3]> = LazyLock::new(|| FORMATS.map(|it| photo(it, 6)));
+        let mut photo = PHOTOS.get(kind).map_or(PROGRESSIVE, Vec::as_slice).to_vec();
+        let format = FORMATS[kind % 3];
+        for (at, byte) in changes {
+            *at.get_mut(&mut photo) = byte;
+        }
+        photo.truncate(cut.map_or(photo.len(), |cut| cut.index(photo.len())));
+        // An image that claims to be large would only take long.
+        if pixels(file(&photo), format).is_none_or(|(width, height)| width.max(height) < 100) {
+            prop_assert!(preview(&file(&photo), format).is_none_or(|small| !small.is_empty()));
+        }
+    }
+
+    #[test]
+    fn no_damage_makes_reading_the_averages_panic(cut in prop::option::of(0..330usize), changes in prop::collection::vec((0..330usize, any::<u8>()), 1..4)) {
         let mut photo = PROGRESSIVE.to_vec();
         for (at, byte) in changes {
             photo[at] = byte;
         }
+        photo.truncate(cut.unwrap_or(photo.len()));
         prop_assert!(jpeg_averages::decode(&file(&photo), (75, 43)).is_none_or(|small| small.width() == 10));
     }
 

@@ -78,7 +78,7 @@ fn without_tables(file: &File, pixels: u64) -> Option<(Vec<Chunk>, u64)> {
     Some((all, bytes))
 }
 
-/// Like [`without_tables`], without the chunks.
+/// Returns the bytes for the first frame without its Huffman tables; `None` if a chunk exceeds the file or its frame.
 pub(super) fn decoding_bytes(file: &File, pixels: u64) -> Option<u64> {
     without_tables(file, pixels).map(|(_, bytes)| bytes)
 }

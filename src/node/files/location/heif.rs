@@ -1,18 +1,29 @@
 //! Finds the metadata of a HEIC or AVIF image. Exif and XMP are items, which `iinf` lists and `iloc` places in the file.
 
+use std::collections::HashSet;
 use std::fs::File;
 use std::ops::Range;
 
 use super::{Blank, Part, READ_BYTES, big_endian, contains, parts, read};
 use crate::files::images::bare_exif;
 
-/// Maximum items with metadata, and stretches of one item. A photo has a few of the first, each in one piece.
-const ITEMS_MAX: usize = 64;
+/// Maximum stretches of the file with metadata. A photo has a few such items, each in one piece.
+const STRETCHES_MAX: usize = 64;
+
+/// Exif data has one of these headers.
+const TIFF_HEADS: [&[u8]; 2] = [b"II*\0", b"MM\0*"];
 
 const EMPTY_XMP: &[u8] = b"<x:xmpmeta xmlns:x=\"adobe:ns:meta/\"/>";
 
 /// XMP without these words stays, because it also describes the image's HDR and depth.
 const XMP_PLACES: [&[u8]; 5] = [b"GPS", b"Gps", b"Location", b"City", b"Country"];
+
+/// An entry of `iloc`.
+struct Item {
+    id: u64,
+    /// `None` if the item is not placed by offsets and lengths in this file.
+    stretches: Option<Vec<Range<u64>>>,
+}
 
 pub(super) fn is_heif(start: &[u8]) -> bool {
     let length = big_endian(start.iter().take(4)) as usize;
@@ -22,18 +33,27 @@ pub(super) fn is_heif(start: &[u8]) -> bool {
 }
 
 /// Returns `None` if the file is damaged, or places an item in a way that this function does not know.
-pub(super) fn blanks(file: &File, top: &[Part], size: u64) -> Option<Vec<Blank>> {
+pub(super) fn blanks(file: &File, top: &[Part]) -> Option<Vec<Blank>> {
     let meta = &child(top, b"meta")?.content;
     let meta = parts(file, meta.start + 4..meta.end);
-    let items = metadata_items(file, child(&meta, b"iinf")?)?;
+    let wanted = metadata_items(file, child(&meta, b"iinf")?)?;
+    let is_wanted = |item: &Item| wanted.iter().any(|(id, _)| *id == item.id);
+    let (own, others): (Vec<_>, Vec<_>) = items(file, &meta)?.into_iter().partition(is_wanted);
+    (own.len() == wanted.len()).then_some(())?;
+    let is_data = |part: &&Part| matches!(&part.kind, b"mdat" | b"idat");
+    let data = Vec::from_iter(top.iter().chain(&meta).filter(is_data));
     let mut blanks = Vec::new();
-    for (id, is_exif) in items {
-        let stretches = stretches(file, &meta, id, size)?;
+    for &(id, is_exif) in &wanted {
+        let stretches = own.iter().find(|item| item.id == id)?.stretches.clone()?;
+        (blanks.len() + stretches.len() <= STRETCHES_MAX).then_some(())?;
+        let may_overwrite = |range| may_overwrite(range, &data, &others);
+        stretches.iter().all(may_overwrite).then_some(())?;
         let first = stretches.first()?;
         let content = read_start(file, first)?;
         let is_read = stretches.len() == 1 && content.len() as u64 == first.end - first.start;
         let has_place = XMP_PLACES.iter().any(|word| contains(&content, word));
         let (mut start, filler) = if is_exif {
+            TIFF_HEADS.iter().find(|head| contains(&content, head))?;
             // The first number says where the Exif data begins.
             let skipped = 4 + big_endian(content.iter().take(4)) as usize;
             let exif = bare_exif(content.get(skipped..).unwrap_or_default());
@@ -59,26 +79,37 @@ pub(super) fn blanks(file: &File, top: &[Part], size: u64) -> Option<Vec<Blank>>
     Some(blanks)
 }
 
+/// In a damaged file, the place of an item may be that of the picture, or of the boxes that describe it.
+fn may_overwrite(range: &Range<u64>, data: &[&Part], others: &[Item]) -> bool {
+    let holds = |it: &&Part| it.content.start <= range.start && range.end <= it.content.end;
+    let mut taken = others.iter().flat_map(|it| it.stretches.iter().flatten());
+    data.iter().any(holds) && taken.all(|it| it.end <= range.start || range.end <= it.start)
+}
+
 /// Returns the id of each item with metadata, and whether it is Exif.
 fn metadata_items(file: &File, list: &Part) -> Option<Vec<(u64, bool)>> {
-    let version = *read_start(file, &list.content)?.first()?;
-    let first = list.content.start + if version == 0 { 6 } else { 8 };
-    let mut items = Vec::new();
-    for entry in parts(file, first..list.content.end) {
+    let head = read_start(file, &list.content)?;
+    let head_bytes = if *head.first()? == 0 { 6 } else { 8 };
+    let count = big_endian(head.get(4..head_bytes)?.iter());
+    let (mut ids, mut items) = (HashSet::new(), Vec::new());
+    for entry in parts(
+        file,
+        list.content.start + head_bytes as u64..list.content.end,
+    ) {
         let entry = read_start(file, &entry.content)?;
         let bytes = &mut &entry[..];
         let version = Some(take(bytes, 4)? >> 24).filter(|version| *version >= 2)?;
         let id = take(bytes, if version == 2 { 2 } else { 4 })?;
+        ids.insert(id).then_some(())?;
         let kind = bytes.get(2..6)?;
         if kind == b"Exif" || (kind == b"mime" && contains(bytes, b"xml")) {
             items.push((id, kind == b"Exif"));
         }
     }
-    (items.len() <= ITEMS_MAX).then_some(items)
+    (ids.len() as u64 >= count && items.len() <= STRETCHES_MAX).then_some(items)
 }
 
-/// Returns the stretches of the file that make up an item.
-fn stretches(file: &File, meta: &[Part], wanted: u64, size: u64) -> Option<Vec<Range<u64>>> {
+fn items(file: &File, meta: &[Part]) -> Option<Vec<Item>> {
     let table = read_start(file, &child(meta, b"iloc")?.content)?;
     let bytes = &mut &table[..];
     let (version, sizes) = (take(bytes, 4)? >> 24, take(bytes, 2)? as usize);
@@ -90,29 +121,29 @@ fn stretches(file: &File, meta: &[Part], wanted: u64, size: u64) -> Option<Vec<R
     } else {
         (0, 0)
     };
+    let idat = child(meta, b"idat").map(|part| part.content.start);
+    let mut items = Vec::new();
     for _ in 0..take(bytes, id_bytes)? {
         let (id, method) = (take(bytes, id_bytes)?, take(bytes, method_bytes)? & 15);
         let (other_file, base) = (take(bytes, 2)?, take(bytes, base_bytes)?);
         let count = take(bytes, 2)? as usize;
-        if id != wanted {
-            *bytes = bytes.get(count * (index_bytes + offset_bytes + length_bytes)..)?;
-            continue;
-        }
+        let list = &mut bytes.split_off(..count * (index_bytes + offset_bytes + length_bytes))?;
         let origin = match (method, other_file) {
-            (0, 0) if count <= ITEMS_MAX => 0,
-            (1, 0) if count <= ITEMS_MAX => child(meta, b"idat")?.content.start,
-            _ => return None,
+            (0, 0) => Some(0),
+            (1, 0) => idat,
+            _ => None,
         };
         let stretch = |_| {
-            take(bytes, index_bytes)?;
-            let start = origin.checked_add(base)?;
-            let start = start.checked_add(take(bytes, offset_bytes)?)?;
-            let end = start.checked_add(take(bytes, length_bytes)?)?;
-            (start < end && end <= size).then_some(start..end)
+            take(list, index_bytes)?;
+            let start = origin?.checked_add(base)?;
+            let start = start.checked_add(take(list, offset_bytes)?)?;
+            let end = start.checked_add(take(list, length_bytes)?)?;
+            (start < end).then_some(start..end)
         };
-        return (0..count).map(stretch).collect();
+        let stretches = (0..count).map(stretch).collect();
+        items.push(Item { id, stretches });
     }
-    None
+    Some(items)
 }
 
 fn child<'a>(parts: &'a [Part], kind: &[u8; 4]) -> Option<&'a Part> {

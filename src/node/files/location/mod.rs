@@ -33,7 +33,7 @@ const VIDEO_LOCATIONS: [&[u8]; 6] = [
 const TIFF_GPS: u16 = 0x8825;
 const TIFF_LATITUDE: u16 = 2;
 
-/// A part of an MP4, QuickTime or HEIF file.
+/// A box, as MP4, QuickTime and HEIF call the parts of a file.
 struct Part {
     kind: [u8; 4],
     content: Range<u64>,
@@ -68,7 +68,7 @@ pub(super) fn find(file: &File) -> io::Result<Finding> {
     let parts = parts(file, 0..size);
     let is_heif = heif::is_heif(&start);
     if is_heif {
-        let blanks = heif::blanks(file, &parts, size);
+        let blanks = heif::blanks(file, &parts);
         finding.remains = blanks.is_none();
         finding.blanks = blanks.unwrap_or_default();
     }

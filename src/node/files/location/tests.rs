@@ -11,6 +11,10 @@ const PHOTO: &[u8] = include_bytes!("located.heic");
 /// The degrees and minutes of its latitude, as Exif has them.
 const LATITUDE: &[u8] = b"\0\0\0\x34\0\0\0\x01\0\0\0\x1f\0\0\0\x01";
 
+/// Its boxes end here, and Exif, XMP and the picture follow.
+const DATA_START: usize = 0x1f0;
+const PICTURE_START: usize = 0x414;
+
 fn part(kind: &[u8], content: &[u8]) -> Vec<u8> {
     [&(content.len() as u32 + 8).to_be_bytes(), kind, content].concat()
 }
@@ -36,8 +40,35 @@ fn a_heic_photo_loses_its_location_and_nothing_moves() {
 }
 
 #[test]
-fn a_heic_photo_that_cannot_be_read_may_have_a_location() {
-    assert!(cleaned(&PHOTO[..PHOTO.len() / 2]).1);
+fn a_cut_off_heic_photo_loses_its_location_or_is_said_to_have_one() {
+    for length in 0..PHOTO.len() {
+        let (copy, remains) = cleaned(&PHOTO[..length]);
+        assert_eq!(copy.len(), length);
+        assert!(remains || !contains(&copy, LATITUDE), "{length}");
+    }
+}
+
+#[test]
+fn a_wrong_byte_in_the_boxes_never_has_them_or_the_picture_overwritten() {
+    for at in 0..DATA_START {
+        for change in [1, 2, 3, 0x10, 0x80] {
+            let mut photo = PHOTO.to_vec();
+            photo[at] ^= change;
+            let (copy, _) = cleaned(&photo);
+            for kept in [0..DATA_START, PICTURE_START..PHOTO.len()] {
+                assert!(copy[kept.clone()] == photo[kept], "{at} {change}");
+            }
+        }
+    }
+}
+
+#[test]
+fn a_heic_photo_whose_list_of_items_breaks_off_may_have_a_location() {
+    let mut photo = PHOTO.to_vec();
+    let exif = photo.windows(4).position(|it| it == b"Exif").unwrap();
+    // This is the length of the entry.
+    photo[exif - 13] = 2;
+    assert!(cleaned(&photo).1);
 }
 
 #[test]

@@ -71,6 +71,10 @@ impl ImportIds {
 }
 
 fn nonce_after(undone: &Origin, source: &Nonce) -> Nonce {
-    let hash = blake3::hash(format!("{undone} {source}").as_bytes());
+    derived_nonce(&format!("{undone} {source}"))
+}
+
+pub(super) fn derived_nonce(text: &str) -> Nonce {
+    let hash = blake3::hash(text.as_bytes());
     Nonce::parse(&hash.to_hex()[..NONCE_HEX_DIGITS]).expect("hex digits are a nonce")
 }

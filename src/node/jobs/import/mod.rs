@@ -4,22 +4,27 @@
 //! import writes a new log instead, which the other nodes fetch like any other.
 
 mod ids;
+mod select;
 pub(crate) mod undo;
 
-use std::collections::HashSet;
 use std::sync::Arc;
 
-use chat_protocol::control::{ImportCounts, ImportedEvent};
+use chat_protocol::control::{ControlAnswer, ImportCounts, ImportedEvent};
+use chat_protocol::fact::Author;
+use chat_protocol::fact::extensions::ExtensionChange;
+use chat_protocol::files::{FileKey, FileMessage};
 use chat_protocol::limits::SINCE_ORIGINS_MAX;
 use chat_protocol::{
-    Body, BodyErasure, ErrorCode, Event, MessageId, Origin, OriginExt, Refusal, RoomKey, Seq,
-    Tombstone, Ts,
+    BodyErasure, ErrorCode, Event, MessageId, Origin, OriginExt, Refusal, RoomKey, Seq, Tombstone,
+    Ts, TsExt,
 };
+use jiff::tz::TimeZone;
 
 use self::ids::ImportIds;
+use self::select::{Selected, Selection};
+use crate::dispatch::imported_people::ImportedLists;
 use crate::dispatch::random_uid;
 use crate::shared::Shared;
-use crate::store::{Reader, StoreError};
 
 /// No import begins once the chat has this many logs, because a version vector holds only twice as many.
 const ORIGINS_MAX: usize = SINCE_ORIGINS_MAX / 2;
@@ -35,6 +40,7 @@ pub struct ImportState {
     last_ts: Ts,
     /// The original time of the last event that has arrived.
     arrived_ts: Ts,
+    pub(crate) lists: ImportedLists,
 }
 
 impl ImportState {
@@ -58,7 +64,24 @@ impl ImportState {
             }
             self.arrived_ts = event.ts;
         }
-        let (new, counts) = select_new(shared, events).await?;
+        let selection = Selection {
+            ids: ImportIds {
+                undone: shared.undone_imports(),
+            },
+            now: shared.now(),
+            cutoffs: shared.retention_cutoffs(),
+            sets_pins: !self.lists.is_outdated,
+        };
+        let selected = shared
+            .store
+            .read(move |reader| selection.select(reader, events))
+            .await?;
+        self.report(shared, &selected);
+        let Selected {
+            events: new,
+            counts,
+            ..
+        } = selected;
         if dry_run || new.is_empty() {
             return Ok(counts);
         }
@@ -78,6 +101,25 @@ impl ImportState {
         Ok(counts)
     }
 
+    /// Answers `SettleImport`.
+    pub(crate) async fn settle(
+        &mut self,
+        shared: &Shared,
+        has_messages: bool,
+        dry_run: bool,
+    ) -> Result<ControlAnswer, Refusal> {
+        if !self.lists.settle(shared, has_messages, dry_run).await? {
+            return Ok(ControlAnswer::Unfinished);
+        }
+        if has_messages && self.last_seq > 0 {
+            let finished = ExtensionChange::ImportFinished { log: self.log()? };
+            shared
+                .decide(Author::Machine, "", vec![finished.into_change()])
+                .await?;
+        }
+        Ok(ControlAnswer::Settled(self.lists.report.clone()))
+    }
+
     /// Returns the name of the import's log.
     pub(crate) fn log(&mut self) -> Result<Origin, Refusal> {
         Ok(match &mut self.origin {
@@ -90,6 +132,25 @@ impl ImportState {
     pub(crate) fn run(&self) -> Option<String> {
         let log = self.origin.as_ref().filter(|_| self.last_seq > 0)?;
         log.import_id().map(str::to_owned)
+    }
+
+    fn report(&mut self, shared: &Shared, selected: &Selected) {
+        let report = &mut self.lists.report;
+        report.pins += selected.pins;
+        report.completed += selected.completed;
+        report.overruled += selected.overruled;
+        for (room, author, ts) in &selected.unpinned {
+            let place = match room {
+                RoomKey::Room(room) if !shared.is_private(room) => {
+                    shared.open_name(room).to_string()
+                }
+                _ => "private".to_owned(),
+            };
+            let time = ts.format(&TimeZone::UTC, "%Y-%m-%d %H:%M UTC");
+            report.removals.push(format!(
+                "the pin of what {author} wrote in {place} on {time}"
+            ));
+        }
     }
 
     fn check_log(&self, shared: &Shared, log: &Origin) -> Result<(), Refusal> {
@@ -135,83 +196,17 @@ pub(crate) async fn find(
     Ok(found.await?)
 }
 
-/// Returns the events that are neither stored already, nor expired, nor dated in the future, with their ids in this chat.
-async fn select_new(
-    shared: &Shared,
-    events: Vec<ImportedEvent>,
-) -> Result<(Vec<ImportedEvent>, ImportCounts), Refusal> {
-    let (now, cutoffs) = (shared.now(), shared.retention_cutoffs());
-    let has_expired = move |event: &ImportedEvent| {
-        let mut limits = cutoffs.iter().filter(|(_, cutoff)| event.ts < *cutoff);
-        !matches!(event.body, Body::Topic { .. })
-            && limits.any(|(room, _)| room.as_ref().is_none_or(|room| *room == event.room))
-    };
-    let ids = ImportIds {
-        undone: shared.undone_imports(),
-    };
-    let selected = shared.store.read(move |reader| {
-        let (mut new, mut counts, mut seen) = (Vec::new(), ImportCounts::default(), HashSet::new());
-        for mut event in events {
-            let is_message = matches!(event.body, Body::Message { .. });
-            let count = usize::from(is_message);
-            let id = MessageId::new(&event.uid, &event.nonce);
-            if event.ts > now {
-                counts.future += count;
-            } else if has_expired(&event) || !link_target(reader, &ids, &mut event.body, &seen)? {
-                counts.expired += count;
-            } else if is_known(reader, &ids, &event)? || !seen.insert((id, is_message)) {
-                counts.known += count;
-            } else {
-                counts.new += count;
-                event.nonce = ids.new_nonce(&event.nonce);
-                new.push(event);
-            }
-        }
-        Ok((new, counts))
-    });
-    Ok(selected.await?)
-}
-
-/// Replaces the id of the message that the event answers or changes by its id in this chat. Returns false if the event
-/// changes a message that is neither stored nor among the `selected` events, for example because the message has expired.
-/// An edit would otherwise bring the expired text along.
-fn link_target(
-    reader: &Reader,
-    ids: &ImportIds,
-    body: &mut Body,
-    selected: &HashSet<(MessageId, bool)>,
-) -> Result<bool, StoreError> {
-    let (target, is_reply) = match body {
-        Body::Message {
-            reply_to: Some(id), ..
-        } => (id, true),
-        Body::Edit { id, .. } | Body::Delete { id } | Body::React { id, .. } => (id, false),
-        Body::Message { reply_to: None, .. } | Body::Topic { .. } => return Ok(true),
-    };
-    *target = match ids.find_message(reader, target)? {
-        Some((stored, _)) => stored,
-        None if is_reply || selected.contains(&(target.clone(), true)) => ids.new_id(target),
-        None => return Ok(false),
-    };
-    Ok(true)
-}
-
-/// A room's current topic counts as known too, because the author of an imported topic is only a stand-in.
-fn is_known(reader: &Reader, ids: &ImportIds, event: &ImportedEvent) -> Result<bool, StoreError> {
-    let source = (&event.uid, &event.nonce);
-    match &event.body {
-        Body::Message { .. } => {
-            let id = MessageId::new(&event.uid, &event.nonce);
-            Ok(ids.find_message(reader, &id)?.is_some())
-        }
-        Body::Edit { id, .. } | Body::Delete { id } | Body::React { id, .. } => {
-            ids.has_update(reader, source, Some(id))
-        }
-        Body::Topic { topic } => {
-            let is_current = reader.topic(&event.room)?.is_some_and(|current| {
-                current.topic == *topic && !ids.undone.contains(&current.place.origin)
-            });
-            Ok(is_current || ids.has_update(reader, source, None)?)
-        }
+/// Returns the key under which this chat has a file of another chat's message.
+pub(crate) async fn stored_key(shared: &Shared, key: FileKey) -> Result<FileKey, Refusal> {
+    let (undone, source) = (shared.undone_imports(), key.message.id().clone());
+    if undone.is_empty() {
+        return Ok(key);
     }
+    let found = shared
+        .store
+        .read(move |reader| ImportIds { undone }.find_message(reader, &source));
+    let message = found
+        .await?
+        .and_then(|(id, _)| FileMessage::parse(id.as_str()));
+    Ok(message.map_or(key.clone(), |message| message.key(key.file)))
 }

@@ -6,13 +6,14 @@ use std::time::{Duration, Instant};
 
 use chat_protocol::control::{ImportRun, UndoCounts};
 use chat_protocol::fact::extensions::{ExtensionChange, UndoneImport};
-use chat_protocol::fact::{Author, Change, TicketPurpose};
+use chat_protocol::fact::imports::BY_IMPORT;
+use chat_protocol::fact::{Author, Change};
 use chat_protocol::register::Register;
 use chat_protocol::{
     ErrorCode, Origin, OriginExt, Refusal, RoomKey, RoomName, RoomNameExt, Ts, Uid,
 };
 
-use crate::dispatch;
+use crate::dispatch::imported_people::{archived_by_imports, imported_people, people_with_code};
 use crate::shared::Shared;
 use crate::store::{LogUse, Reader};
 
@@ -70,7 +71,7 @@ pub(crate) async fn begin(
         RoomKey::Room(name) => Some(name.clone()),
         RoomKey::Direct(..) => None,
     });
-    let (open, private): (Vec<_>, Vec<_>) = named.partition(|room| is_open(shared, room));
+    let mut named = Vec::from_iter(named);
     let part = |people: &[Uid], rooms: &[RoomName]| UndoneImport {
         log: log.clone(),
         people: people.to_vec(),
@@ -82,12 +83,18 @@ pub(crate) async fn begin(
             .chunks(NAMES_PER_FACT)
             .map(|people| part(people, &[])),
     );
-    parts.extend(private.chunks(NAMES_PER_FACT).map(|rooms| part(&[], rooms)));
+    parts.extend(named.chunks(NAMES_PER_FACT).map(|rooms| part(&[], rooms)));
     for part in parts {
         let change = ExtensionChange::ImportUndone(part).into_change();
         shared.decide(Author::Machine, "", vec![change]).await?;
     }
-    remove_rooms(shared, open).await?;
+    named.retain(|room| is_open(shared, room));
+    for changes in archived_by_imports(shared, &named).chunks(NAMES_PER_FACT) {
+        shared
+            .decide(Author::Machine, BY_IMPORT, changes.to_vec())
+            .await?;
+    }
+    remove_rooms(shared, named).await?;
     Ok(counts)
 }
 
@@ -136,7 +143,7 @@ fn people_to_remove(shared: &Shared, used: &LogUse, undone: &[Origin]) -> Vec<Ui
             person.is_some_and(|person| person.rooms.iter().any(stays))
         })
     };
-    let imported = dispatch::imported_people(shared).into_iter();
+    let imported = imported_people(shared).into_iter();
     let unclaimed = imported.filter(|person| person.claimed_by.is_none());
     unclaimed
         .map(|person| person.uid)
@@ -165,18 +172,6 @@ fn brought_only_by(shared: &Shared, undone: &[Origin], writers: &HashSet<Uid>) -
         }
     }
     &brought - &kept
-}
-
-fn people_with_code(shared: &Shared) -> HashSet<Uid> {
-    let now = shared.now();
-    shared.accounts.look(|accounts| {
-        let valid = accounts.tickets(now);
-        let people = valid.filter_map(|(_, ticket)| match &ticket.purpose {
-            TicketPurpose::Password { uid } => Some(uid.clone()),
-            TicketPurpose::Device { .. } | TicketPurpose::Invite { .. } => None,
-        });
-        people.collect()
-    })
 }
 
 /// A removed room stays in the list while somebody is in it, and comes back with its next message.

@@ -229,7 +229,7 @@ impl Noting {
             RoomKey::Room(_) => self.shared.may_see(stored, uid).then(|| stored.clone()),
             RoomKey::Direct(..) => {
                 let people = self.shared.people();
-                let partner = people.partner(stored, uid)?;
+                let partner = people.shown_partner(stored, uid)?;
                 Some(RoomKey::direct(uid, partner))
             }
         }

@@ -15,6 +15,7 @@
 mod conflicts;
 mod former_users;
 mod long_brief_sessions;
+mod owners;
 mod reserved_names;
 #[cfg(test)]
 mod tests;
@@ -29,6 +30,7 @@ use chat_protocol::presence::{Face, UserRecord};
 use chat_protocol::{ErrorCode, Refusal, Ts, Uid};
 use smallvec::SmallVec;
 
+pub(crate) use self::owners::Owners;
 use super::presence::Presence;
 use crate::accounts::facts::{FormerUserRecords, ImportedPeople};
 use crate::accounts::tokens::{TOKEN_VALID_US, TokenUser};
@@ -64,6 +66,7 @@ pub struct Names {
     /// Guests who now use another account. The names of these guests are reserved for 90 days.
     former_users: Arc<FormerUserRecords>,
     imported: Arc<ImportedPeople>,
+    owners: Arc<Owners>,
     /// Names that were reserved since the last call of [`Names::settle`]. The next call renames any online guest who
     /// uses one of them.
     newly_reserved: Vec<NameKey>,

@@ -34,6 +34,7 @@ impl Names {
         let new = reserved.iter().filter(is_new).map(|(key, _)| key.clone());
         self.newly_reserved.extend(new);
         self.reserved = reserved;
+        self.find_owners();
     }
 
     /// Updates the reservations after new facts. Looks only at the users whom they name, unless a name passes from one
@@ -53,6 +54,12 @@ impl Names {
         };
         if !(is_same && changes.all(is_done)) {
             self.reserve(accounts, now);
+        } else if facts
+            .iter()
+            .flat_map(|fact| &fact.changes)
+            .any(|it| matches!(it, Change::Name { .. }))
+        {
+            self.find_owners();
         }
     }
 

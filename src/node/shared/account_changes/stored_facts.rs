@@ -4,6 +4,7 @@ use std::collections::HashSet;
 use std::sync::Arc;
 use std::time::Duration;
 
+use chat_protocol::fact::extensions::ExtensionChange;
 use chat_protocol::fact::{Author, Change, Fact};
 use chat_protocol::{ChangeErasure, ChangeExt, Ts, Uid};
 
@@ -58,7 +59,12 @@ impl Shared {
                 .erased_user()
                 .or_else(|| change.extension()?.settings_of().cloned()),
         });
-        let users: HashSet<Uid> = users.collect();
+        let changes = facts.iter().flat_map(|fact| &fact.changes);
+        let forgotten = changes.filter_map(|change| match change.extension()? {
+            ExtensionChange::ImportUndone(undone) => Some(undone.people),
+            _ => None,
+        });
+        let users: HashSet<Uid> = users.chain(forgotten.flatten()).collect();
         if !users.is_empty() {
             // These facts may be only a part of what the other nodes have.
             self.erase_spent_hashes(Some(Vec::from_iter(users)), false)

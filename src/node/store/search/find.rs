@@ -7,6 +7,7 @@ use std::collections::HashSet;
 use chat_markup::link_addresses;
 use chat_protocol::files::FileMessage;
 use chat_protocol::server::Message;
+use chat_protocol::{UserName, UserNameExt};
 use rusqlite::Connection;
 
 use super::Scope;
@@ -63,7 +64,9 @@ pub(super) fn find(
     let messages = select.query_and_then((wanted, to, from), |row| {
         let found = current_message(log, (row.get(0)?, row.get(1)?))?;
         let found = found.filter(|(rid, message)| {
-            is_in_scope(log, scope, &rids, *rid) && matches_query(query, message)
+            is_in_scope(log, scope, &rids, *rid)
+                && has_author(query, message)
+                && matches_query(query, message)
         });
         Ok::<_, IndexError>(found.map(|(_, message)| message))
     })?;
@@ -103,7 +106,12 @@ fn match_expression(
         ));
     }
     if !query.from.is_empty() {
-        let writers = query.from.iter().map(|key| words::writer_tag(key.as_str()));
+        let imported = query.from_imported.iter().map(|(key, _)| key);
+        let writers = query
+            .from
+            .iter()
+            .chain(imported)
+            .map(|key| words::writer_tag(key.as_str()));
         all.push(any_of(writers.map(|word| phrase(&[word]))));
     }
     if rids.len() > TAGGED_ROOMS_MAX && !all.is_empty() {
@@ -183,6 +191,16 @@ fn is_in_scope(log: &Reader, scope: &Scope, rids: &HashSet<Rid>, rid: Rid) -> bo
             .is_ok_and(|room| room.other_side(uid).is_some())
     };
     rids.contains(&rid) || scope.directs_of.as_ref().is_some_and(is_side)
+}
+
+/// The index knows only the names of authors.
+fn has_author(query: &Query, message: &Message) -> bool {
+    query.from_imported.is_empty()
+        || query
+            .from_imported
+            .iter()
+            .any(|(_, uid)| *uid == message.uid)
+        || UserName::from_stored(&message.from).is_ok_and(|name| query.from.contains(&name.key()))
 }
 
 /// A file is found by its name, not by the words of its address.

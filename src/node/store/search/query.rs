@@ -2,7 +2,7 @@
 
 use chat_protocol::limits::{QUERY_CHARS_MAX, QUERY_PREFIX_CHARS_MIN, QUERY_TERMS_MAX};
 use chat_protocol::names::RoomRef;
-use chat_protocol::{NameKey, Refusal, Ts, UserName};
+use chat_protocol::{NameKey, Refusal, Ts, Uid, UserName};
 use jiff::civil::{Date, DateTime};
 use jiff::tz::TimeZone;
 
@@ -14,6 +14,8 @@ use super::words::{is_unspaced, words};
 pub struct Query {
     pub(super) terms: Vec<Term>,
     pub(super) from: Vec<NameKey>,
+    /// Further authors, whose names somebody else may have too.
+    pub(super) from_imported: Vec<(NameKey, Uid)>,
     /// The rooms as the user typed them. The handler of the search request finds the room for each of these names.
     pub rooms: Vec<RoomRef>,
     /// Only messages before this time match.
@@ -40,6 +42,14 @@ impl Query {
     /// The callback `former` maps a current name to the former one.
     pub fn add_former_names(&mut self, former: impl Fn(&NameKey) -> Option<NameKey>) {
         self.add_all_former_names(|name| former(name).into_iter().collect());
+    }
+
+    /// Adds the imported people whom the authors in the `from:` filter have claimed, each with a name of theirs.
+    pub(crate) fn add_imported_authors(
+        &mut self,
+        claimed: impl Fn(&NameKey) -> Vec<(NameKey, Uid)>,
+    ) {
+        self.from_imported = self.from.iter().flat_map(claimed).collect();
     }
 
     /// Does the same as [`Query::add_former_names`] for authors who may have had several names.

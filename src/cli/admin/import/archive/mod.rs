@@ -1,16 +1,24 @@
 //! Collects what the readers find, and turns it into valid people, rooms and posts.
 
+mod lists;
+
 use std::collections::{BTreeMap, HashMap, HashSet};
 
+use chat_protocol::control::RoomListing;
 use chat_protocol::fact::ImportedPerson;
+use chat_protocol::fact::imports::{ImportedAccess, ImportedProfile};
+use chat_protocol::files::NAMED_FILE_PREFIX;
 use chat_protocol::limits::TOPIC_CHARS_MAX;
 use chat_protocol::text::{clean, parse_emoji, parse_topic};
 use chat_protocol::{
     MessageId, Nonce, RoomKey, RoomName, RoomNameExt, Ts, Uid, UserName, outgoing_text,
 };
 
+pub(super) use self::lists::{Listing, Profile, newest};
 use super::files::Bundle;
-use super::history::{ImportedHistory, ImportedReaction, ImportedTopic, Parent, Posts, StoredPost};
+use super::history::{
+    ImportedHistory, ImportedReaction, ImportedTopic, Parent, Pin, Posts, StoredPost,
+};
 use super::limits;
 use super::names::{self, ImportedNames};
 use super::skipped::{Skipped, SkippedCounts};
@@ -20,6 +28,9 @@ use super::skipped::{Skipped, SkippedCounts};
 pub(super) struct Archive {
     names: ImportedNames,
     people: BTreeMap<Uid, ImportedPerson>,
+    profiles: BTreeMap<Uid, ImportedProfile>,
+    /// By their ids.
+    listings: BTreeMap<String, RoomListing>,
     post_counts: HashMap<Uid, usize>,
     open_rooms: HashMap<Uid, RoomName>,
     private_rooms: HashSet<Uid>,
@@ -42,6 +53,7 @@ pub(super) struct ImportedPost {
     pub reply_to: Option<Parent>,
     pub edited: Option<Ts>,
     pub reactions: Vec<ImportedReaction>,
+    pub pin: Pin,
 }
 
 pub(super) struct ImportedPrivateRoom {
@@ -77,6 +89,7 @@ impl ImportedPost {
             reply_to: self.reply_to.clone(),
             edited: None,
             reactions: Vec::new(),
+            pin: Pin::Unknown,
         }
     }
 }
@@ -98,6 +111,10 @@ impl Archive {
                 rooms: Vec::new(),
             });
         uid
+    }
+
+    pub(super) fn has_person(&self, uid: &Uid) -> bool {
+        self.people.contains_key(uid)
     }
 
     pub(super) fn name_of(&self, person: &Uid) -> &UserName {
@@ -125,8 +142,13 @@ impl Archive {
         }
     }
 
-    /// Adds a direct conversation, or a private room for more than two members. Returns `None` without members.
-    pub(super) fn add_conversation(&mut self, id: Uid, members: &[Uid]) -> Option<RoomKey> {
+    /// Adds a direct conversation, or a group message. Returns `None` without members.
+    pub(super) fn add_conversation(
+        &mut self,
+        id: Uid,
+        members: &[Uid],
+        as_of: Ts,
+    ) -> Option<RoomKey> {
         match members {
             [] => None,
             [only] => Some(RoomKey::direct(only, only)),
@@ -135,9 +157,13 @@ impl Archive {
                 let names = members.iter().map(|uid| self.name_of(uid).as_str());
                 let label = names.collect::<Vec<_>>().join("-");
                 let room = self.add_private_room(id, &label);
-                for member in members {
-                    self.add_member(&room, member);
-                }
+                let members = Some(members.iter().cloned().collect());
+                let listing = Listing {
+                    members,
+                    as_of,
+                    ..Listing::default()
+                };
+                self.list_private_room(&room, ImportedAccess::Conversation, listing);
                 Some(room.key())
             }
         }
@@ -181,6 +207,7 @@ impl Archive {
             texts: texts.iter().map(|text| text.as_str().to_owned()).collect(),
             reply_to: post.reply_to,
             reactions: post.reactions,
+            pin: post.pin,
         };
         self.posts.add(&stored, room, post.ts, post.edited)?;
         Ok(true)
@@ -216,13 +243,21 @@ impl Archive {
         self.count_empty_rooms();
         self.remove_contradictory_rooms();
         self.posts.link()?;
-        let topics = self.dated_topics();
+        let (topics, listings) = (self.dated_topics(), self.finish_lists());
+        let channels = self
+            .open_rooms
+            .into_iter()
+            .map(|(id, name)| (id.to_string(), name));
         let mut rooms: Vec<(RoomKey, UsedRoom)> = self.used_rooms.into_iter().collect();
         rooms.sort_unstable_by_key(|(_, used)| used.index);
         let name_of = |person: &ImportedPerson| (person.uid.clone(), person.name.clone());
         let mut history = ImportedHistory {
             names: self.people.values().map(name_of).collect(),
             people: self.people.into_values().collect(),
+            profiles: self.profiles.into_values().collect(),
+            listings,
+            channels: channels.collect(),
+            shown_names: HashMap::new(),
             post_counts: self.post_counts,
             rooms: rooms.into_iter().map(|(room, _)| room).collect(),
             topics,
@@ -286,7 +321,7 @@ impl Archive {
 pub(super) fn push_file_name(markdown: &mut String, name: &str) {
     let separator = if markdown.is_empty() { "" } else { "\n" };
     let name = clean(name, false).replace('`', "'");
-    *markdown += &format!("{separator}file: `{name}`");
+    *markdown += &format!("{separator}{NAMED_FILE_PREFIX}{name}`");
 }
 
 #[cfg(test)]

@@ -10,6 +10,7 @@ fn post(archive: &mut Archive, ts: i64, text: &str) -> ImportedPost {
         author: archive.add_person(ids::uid(&["ann"]), "ann"),
         nonce: ids::nonce(&[text]),
         former_id: None,
+        pin: Pin::Unknown,
         ts: Ts(ts),
         markdown: text.to_owned(),
         reply_to: None,

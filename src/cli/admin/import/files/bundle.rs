@@ -22,11 +22,14 @@ const ARCHIVE_ENDINGS: [&str; 4] = [".zip", ".tar", ".tar.gz", ".tgz"];
 /// The files that macOS, Windows and Git put beside people's files.
 const SYSTEM_NAMES: [&str; 5] = ["__MACOSX", ".DS_Store", "Thumbs.db", "desktop.ini", ".git"];
 
+/// The folder in which slackdump and Mattermost's tools keep the files of Slack, as `ID/NAME`.
+const SLACK_UPLOADS: &str = "__uploads";
+
 pub(in crate::cli::admin::import) struct Bundle {
     path: PathBuf,
     /// Sorted by name.
     files: Vec<BundledFile>,
-    /// The files that are attached to Mattermost's posts.
+    /// The files that are attached to messages.
     attached: Vec<BundledFile>,
     /// The symbolic links that are not followed, because they can form a loop or lead out of an archive.
     links: Vec<String>,
@@ -68,12 +71,12 @@ impl Bundle {
 
     /// Leaves out symbolic links, which could bring any file of this machine into the chat.
     pub(in crate::cli::admin::import) fn attached(&self) -> Vec<BundledFile> {
-        let is_link = |file: &&BundledFile| self.path_on_disk(file).is_some_and(Path::is_symlink);
-        self.attached
-            .iter()
-            .filter(|file| !is_link(file))
-            .cloned()
-            .collect()
+        let attached = self.attached.iter().filter(|file| !self.is_link(file));
+        attached.cloned().collect()
+    }
+
+    pub(in crate::cli::admin::import) fn is_link(&self, file: &BundledFile) -> bool {
+        self.path_on_disk(file).is_some_and(Path::is_symlink)
     }
 
     /// Copies a file into a temporary one. Returns `None` if it has more than `bytes_max` bytes.
@@ -175,8 +178,11 @@ impl Bundle {
             Some(format!("{folder}data/"))
         };
         let folders: Vec<String> = files.iter().filter_map(data_folder).collect();
+        let is_of_slack = files.iter().any(|file| file.name.ends_with("users.json"));
         let is_attached = |file: &mut BundledFile| {
             is_in_mattermost_data(&file.name)
+                || file.name.split('/').any(|part| part == SLACK_UPLOADS)
+                || (is_of_slack && slack_file_id(&file.name).is_some())
                 || folders.iter().any(|data| file.name.starts_with(data))
         };
         let attached = files.extract_if(.., is_attached).collect();
@@ -337,12 +343,22 @@ pub(in crate::cli::admin::import) fn inner_name(bytes: &[u8]) -> String {
     }
 }
 
-/// Returns whether the file is one of the system's, or is attached to a message of Slack. The summary counts attached files by
-/// their messages.
+/// Returns the id that Slack has given the file at this path. Besides `__uploads/ID/NAME`, slackdump writes
+/// `attachments/ID-NAME`.
+pub(in crate::cli::admin::import) fn slack_file_id(name: &str) -> Option<&str> {
+    match Vec::from_iter(name.split('/')).as_slice() {
+        [.., SLACK_UPLOADS, id, _] => Some(id),
+        [.., "attachments", file] => file
+            .split_once('-')
+            .map(|(id, _)| id)
+            .filter(|id| id.starts_with('F')),
+        _ => None,
+    }
+}
+
 fn is_ignored(name: &str) -> bool {
-    let parts: Vec<&str> = name.split('/').collect();
-    let is_of_system = |part: &&str| SYSTEM_NAMES.contains(part) || part.starts_with("._");
-    parts.iter().any(is_of_system) || parts.contains(&"__uploads")
+    name.split('/')
+        .any(|part| SYSTEM_NAMES.contains(&part) || part.starts_with("._"))
 }
 
 fn is_in_mattermost_data(name: &str) -> bool {

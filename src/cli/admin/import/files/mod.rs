@@ -14,7 +14,7 @@ use std::fmt::Display;
 use std::io;
 use std::path::Path;
 
-pub(super) use self::bundle::{Bundle, BundledFile, for_each_bundle, inner_name};
+pub(super) use self::bundle::{Bundle, BundledFile, for_each_bundle, inner_name, slack_file_id};
 pub(super) use self::objects::JsonFormat;
 
 pub(super) const MIB: usize = 1024 * 1024;

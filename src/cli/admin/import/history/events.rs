@@ -2,10 +2,10 @@
 
 use std::collections::HashSet;
 
-use chat_protocol::control::ImportedEvent;
+use chat_protocol::control::{ImportedEvent, ImportedPin};
 use chat_protocol::{Body, MessageId, Nonce, Text, Ts, Uid};
 
-use super::ImportedHistory;
+use super::{ImportedHistory, Pin};
 use crate::cli::admin::import::{ids, limits};
 
 /// The events of a history, a few at a time.
@@ -78,6 +78,7 @@ impl ImportedHistory {
             body: Body::Topic {
                 topic: topic.text.clone(),
             },
+            pin: ImportedPin::Unknown,
         }
     }
 
@@ -97,6 +98,7 @@ impl ImportedHistory {
                 .clone(),
             nonce,
             body,
+            pin: ImportedPin::Unknown,
         };
         let (author, mut events) = (id.uid(), Vec::new());
         for (part, text) in post.texts.iter().enumerate() {
@@ -113,6 +115,13 @@ impl ImportedHistory {
                 let reply_to = reply_to.clone();
                 events.push(event(&author, nonce, Body::Message { text, reply_to }));
             }
+        }
+        if let Some(first) = events.first_mut().filter(|_| step.kind == StepKind::Post) {
+            first.pin = match &post.pin {
+                Pin::Unknown => ImportedPin::Unknown,
+                Pin::No => ImportedPin::No,
+                Pin::By(uid) => ImportedPin::By(uid.clone(), self.names[uid].clone()),
+            };
         }
         for reaction in post
             .reactions

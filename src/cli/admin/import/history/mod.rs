@@ -5,15 +5,23 @@ mod posts;
 
 use std::collections::{BTreeMap, HashMap, HashSet};
 
+use chat_protocol::control::RoomListing;
 use chat_protocol::fact::ImportedPerson;
-use chat_protocol::{RoomKey, Ts, Uid, UserName};
+use chat_protocol::fact::imports::ImportedProfile;
+use chat_protocol::{RoomKey, RoomName, Ts, Uid, UserName};
 
-pub(super) use self::posts::{Identity, ImportedReaction, Parent, Posts, StoredPost, Thread};
+pub(super) use self::posts::{Identity, ImportedReaction, Parent, Pin, Posts, StoredPost, Thread};
 use super::skipped::SkippedCounts;
 
 pub(super) struct ImportedHistory {
     /// The people whom the node is to record.
     pub people: Vec<ImportedPerson>,
+    pub profiles: Vec<ImportedProfile>,
+    pub listings: Vec<RoomListing>,
+    /// The names of the open channels, by their ids.
+    pub channels: BTreeMap<String, RoomName>,
+    /// The present names of open rooms, by their names in the log.
+    pub shown_names: HashMap<RoomName, RoomName>,
     /// The names of all people in the files.
     pub names: HashMap<Uid, UserName>,
     /// How many posts each person has written.

@@ -68,6 +68,15 @@ pub(in crate::cli::admin::import) struct StoredPost {
     pub texts: Vec<String>,
     pub reply_to: Option<Parent>,
     pub reactions: Vec<ImportedReaction>,
+    pub pin: Pin,
+}
+
+#[derive(Serialize, Deserialize)]
+pub(in crate::cli::admin::import) enum Pin {
+    /// The source has no pins, or has them as reactions.
+    Unknown,
+    No,
+    By(Uid),
 }
 
 /// The post that a reply answers.

@@ -12,6 +12,7 @@ mod tests;
 use std::borrow::Cow;
 use std::path::{Path, PathBuf};
 
+use super::history::Pin;
 use chat_protocol::outgoing_text::verbatim;
 use chat_protocol::text::act;
 use chat_protocol::{MessageId, RoomKey, RoomName, Uid};
@@ -236,6 +237,7 @@ impl LogReader<'_> {
             author,
             nonce: nonce_in(&self.channel_id),
             former_id,
+            pin: Pin::Unknown,
             ts,
             markdown,
             reply_to: None,

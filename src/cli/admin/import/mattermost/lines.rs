@@ -31,11 +31,20 @@ pub(super) struct MattermostChannel {
     pub kind: Option<String>,
     pub header: Option<String>,
     pub purpose: Option<String>,
+    /// Above 0 for an archived channel.
+    pub deleted_at: Option<i64>,
 }
 
 #[derive(Deserialize)]
 pub(super) struct MattermostUser {
     pub username: String,
+    pub first_name: Option<String>,
+    pub last_name: Option<String>,
+    pub email: Option<String>,
+    /// Separated by spaces, such as `system_guest`.
+    pub roles: Option<String>,
+    /// Above 0 for a deactivated user.
+    pub delete_at: Option<i64>,
     pub teams: Option<Vec<TeamMembership>>,
 }
 
@@ -48,6 +57,8 @@ pub(super) struct TeamMembership {
 #[derive(Deserialize)]
 pub(super) struct ChannelMembership {
     pub name: String,
+    /// Separated by spaces, such as `channel_user channel_admin`.
+    pub roles: Option<String>,
 }
 
 /// A post has `team` and `channel`, a direct post has `channel_members`, and a reply has none of them.
@@ -92,6 +103,10 @@ impl MattermostPost<'_> {
         let attachments = self.attachments.iter().flatten();
         attachments.map(|attachment| attachment.path.as_str())
     }
+}
+
+pub(super) fn has_role(roles: Option<&str>, role: &str) -> bool {
+    roles.unwrap_or_default().split(' ').any(|it| it == role)
 }
 
 /// Returns the name that people saw above a webhook's post. `user` of such a post is whoever created the webhook.

@@ -1,28 +1,27 @@
 //! Reads Mattermost's bulk export: lines of JSON with the version, then channels, then users, then posts.
 
-mod attachments;
 mod lines;
 #[cfg(test)]
 mod tests;
 
-use std::collections::{HashMap, HashSet};
+use std::collections::{BTreeSet, HashMap, HashSet};
 use std::ops::Range;
 use std::path::PathBuf;
 
 use chat_markup::slack_markup::{mattermost_attachments, mattermost_text};
-use chat_protocol::files::{FileMessage, MESSAGE_FILES_MAX};
-use chat_protocol::limits::TEXT_CHARS_MAX;
+use chat_protocol::fact::imports::ImportedAccess;
 use chat_protocol::{MessageId, RoomKey, Ts, Uid};
 use serde::de::DeserializeOwned;
 use serde_json::Value;
 use serde_json::value::RawValue;
 
-pub(super) use self::attachments::Attachments;
-use self::attachments::{AttachedFile, file_name};
-use self::lines::{MattermostLine, MattermostPost};
-use super::archive::{Archive, ImportedPost, ImportedPrivateRoom, push_file_name};
-use super::files::{self, JsonFormat, MIB, ReadError};
-use super::history::{ImportedReaction, Parent};
+use self::lines::{MattermostLine, MattermostPost, has_role};
+use super::archive::{
+    Archive, ImportedPost, ImportedPrivateRoom, Listing, Profile, newest, push_file_name,
+};
+use super::attachments::{AttachedFile, Attachments};
+use super::files::{self, Bundle, BundledFile, JsonFormat, MIB, ReadError, inner_name};
+use super::history::{ImportedReaction, Parent, Pin};
 use super::ids::{self, Occurrences};
 use super::skipped::Skipped;
 use super::{limits, names};
@@ -57,6 +56,14 @@ struct MattermostReader<'a> {
     channels: HashMap<Uid, KnownChannel>,
     /// For each name of an open channel, in lower case, the teams that have one.
     teams: HashMap<String, HashSet<String>>,
+    /// By the ids of the channels. They wait for `as_of`.
+    listings: HashMap<Uid, Listing>,
+    /// False for the file of a converter that has only posts, and so says nothing about members.
+    has_users: bool,
+    /// The time of the newest post.
+    as_of: Ts,
+    /// The names within the bundle of the files that posts have.
+    attached: HashSet<String>,
     bots: HashSet<String>,
     occurrences: Occurrences,
 }
@@ -64,6 +71,7 @@ struct MattermostReader<'a> {
 enum KnownChannel {
     /// The room is added with the first post, because its name depends on the channels of all teams.
     Open {
+        team: String,
         name: String,
         topic: String,
     },
@@ -86,21 +94,7 @@ pub(super) fn read(
     for path in paths {
         let mut has_export = false;
         files::for_each_bundle(path, &mut |mut bundle| {
-            archive.skip_links(&bundle);
-            attachments.measure(&mut bundle)?;
-            for file in bundle.files() {
-                let (path, name) = (bundle.path_of(&file.name), file.name.to_lowercase());
-                if bundle.is_single_file() || FILE_ENDINGS.iter().any(|it| name.ends_with(it)) {
-                    has_export = true;
-                    let mut reader = MattermostReader::new(archive, attachments, &file.name, path);
-                    let lines = bundle.text(&file)?;
-                    lines.for_each_object(FORMAT, |json, number| reader.add_line(json, number))?;
-                    reader.count_empty_channels();
-                } else if !name.split('/').any(|folder| folder == "exported_emoji") {
-                    let place = || path.display().to_string();
-                    archive.skipped.add_at(Skipped::OtherFiles, 1, place);
-                }
-            }
+            has_export |= read_bundle(&mut bundle, archive, attachments)?;
             attachments.keep(bundle);
             Ok(())
         })?;
@@ -109,7 +103,50 @@ pub(super) fn read(
             return Err(ReadError::new(path, problem));
         }
     }
+    archive.mark_unlisted_people();
     Ok(())
+}
+
+/// Returns whether the bundle has an export.
+fn read_bundle(
+    bundle: &mut Bundle,
+    archive: &mut Archive,
+    attachments: &mut Attachments,
+) -> Result<bool, ReadError> {
+    archive.skip_links(bundle);
+    let is_export = |file: &BundledFile| {
+        bundle.is_single_file()
+            || FILE_ENDINGS
+                .iter()
+                .any(|it| file.name.to_lowercase().ends_with(it))
+    };
+    let (exports, mut others): (Vec<_>, Vec<_>) = bundle.files().into_iter().partition(is_export);
+    others.retain(|file| {
+        !file
+            .name
+            .split('/')
+            .any(|folder| folder == "exported_emoji")
+    });
+    if !exports.is_empty() {
+        // Older exports have the attached files beside the posts, and not in `data`.
+        let beside = others.iter().filter(|file| !bundle.is_link(file)).cloned();
+        let files = bundle.attached().into_iter().chain(beside);
+        let files = files.map(|file| (file.name.clone(), file)).collect();
+        attachments.measure(bundle, 0, files)?;
+    }
+    for file in &exports {
+        let mut reader =
+            MattermostReader::new(archive, attachments, &file.name, bundle.path_of(&file.name));
+        let lines = bundle.text(file)?;
+        lines.for_each_object(FORMAT, |json, number| reader.add_line(json, number))?;
+        reader.list_channels();
+        others.retain(|file| !reader.attached.contains(&file.name));
+    }
+    for file in others {
+        let place = || bundle.path_of(&file.name).display().to_string();
+        archive.skipped.add_at(Skipped::OtherFiles, 1, place);
+    }
+    Ok(!exports.is_empty())
 }
 
 impl<'a> MattermostReader<'a> {
@@ -127,6 +164,10 @@ impl<'a> MattermostReader<'a> {
             has_version: false,
             channels: HashMap::new(),
             teams: HashMap::new(),
+            listings: HashMap::new(),
+            has_users: false,
+            as_of: Ts(0),
+            attached: HashSet::new(),
             bots: HashSet::new(),
             occurrences: Occurrences::default(),
         }
@@ -174,29 +215,63 @@ impl<'a> MattermostReader<'a> {
         let name = shown.filter(|name| !name.is_empty()).unwrap_or(listed.name);
         let channel = if listed.kind.as_deref() == Some("O") {
             let teams = self.teams.entry(name.to_lowercase()).or_default();
-            teams.insert(listed.team);
-            KnownChannel::Open { name, topic }
+            teams.insert(listed.team.clone());
+            KnownChannel::Open {
+                team: listed.team,
+                name,
+                topic,
+            }
         } else {
             let room = self.archive.add_private_room(id.clone(), &name);
             self.archive.set_topic(&room.key(), &topic, None);
             KnownChannel::Private(room)
         };
+        self.listings.entry(id.clone()).or_default().archived = listed.deleted_at > Some(0);
         self.channels.insert(id, channel);
     }
 
-    fn count_empty_channels(&mut self) {
-        let is_unused = |channel: &&KnownChannel| matches!(channel, KnownChannel::Open { .. });
-        let unused = self.channels.values().filter(is_unused).count();
-        self.archive.skipped.add(Skipped::EmptyRooms, unused);
+    fn list_channels(&mut self) {
+        for (id, channel) in &self.channels {
+            let mut listing = self.listings.remove(id).unwrap_or_default();
+            listing.as_of = self.as_of;
+            listing.members = listing.members.or(self.has_users.then(BTreeSet::new));
+            match channel {
+                KnownChannel::Private(room) => {
+                    self.archive
+                        .list_private_room(room, ImportedAccess::Private, listing)
+                }
+                KnownChannel::Used(room) => {
+                    self.archive.list_open_room(id, &room.to_string(), listing)
+                }
+                KnownChannel::Open { team, name, .. } => {
+                    self.archive.skipped.add(Skipped::EmptyRooms, 1);
+                    self.archive
+                        .list_open_room(id, &room_name(&self.teams, team, name), listing);
+                }
+            }
+        }
     }
 
     fn add_user(&mut self, user: &lines::MattermostUser) {
         let uid = self.add_person(&user.username);
+        let parts = [&user.first_name, &user.last_name].map(|it| it.as_deref().unwrap_or_default());
+        let profile = Profile {
+            full_name: &parts.join(" "),
+            email: user.email.as_deref().unwrap_or_default(),
+            guest: has_role(user.roles.as_deref(), "system_guest"),
+            inactive: user.delete_at > Some(0) || self.bots.contains(&user.username),
+        };
+        self.archive.add_profile(&uid, &profile);
+        self.has_users = true;
         for team in user.teams.iter().flatten() {
             for membership in team.channels.iter().flatten() {
-                let id = channel_id(&team.name, &membership.name);
-                if let Some(KnownChannel::Private(room)) = self.channels.get(&id) {
-                    self.archive.add_member(room, &uid);
+                if let Some(listing) = self
+                    .listings
+                    .get_mut(&channel_id(&team.name, &membership.name))
+                {
+                    listing.members.get_or_insert_default().insert(uid.clone());
+                    let is_moderator = has_role(membership.roles.as_deref(), "channel_admin");
+                    listing.moderators.extend(is_moderator.then(|| uid.clone()));
                 }
             }
         }
@@ -214,11 +289,8 @@ impl<'a> MattermostReader<'a> {
         let room = match channel {
             KnownChannel::Private(room) => room.key(),
             KnownChannel::Used(room) => room.clone(),
-            KnownChannel::Open { name, topic } => {
-                let name = match self.teams[&name.to_lowercase()].len() {
-                    1 => name.clone(),
-                    _ => format!("{team}-{name}"),
-                };
+            KnownChannel::Open { name, topic, .. } => {
+                let name = room_name(&self.teams, team, name);
                 let room = self.archive.add_open_room(id.clone(), &name);
                 self.archive.set_topic(&room, topic, None);
                 *channel = KnownChannel::Used(room.clone());
@@ -239,7 +311,7 @@ impl<'a> MattermostReader<'a> {
         names.dedup();
         let id = ids::uid(&[&["mattermost", "conversation"], names.as_slice()].concat());
         let members: Vec<Uid> = names.iter().map(|name| self.add_person(name)).collect();
-        let room = self.archive.add_conversation(id.clone(), &members)?;
+        let room = self.archive.add_conversation(id.clone(), &members, Ts(0))?;
         Some(PostTarget { id, room })
     }
 
@@ -274,6 +346,7 @@ impl<'a> MattermostReader<'a> {
         post: &MattermostPost<'_>,
         reply_to: Option<MessageId>,
     ) -> Result<Option<MessageId>, String> {
+        self.as_of = newest(self.as_of, timestamp(post.create_at));
         if post
             .kind
             .as_ref()
@@ -282,8 +355,6 @@ impl<'a> MattermostReader<'a> {
             self.archive.skipped.add(Skipped::Notices, 1);
             return Ok(None);
         }
-        let is_pinned = post.is_pinned == Some(true);
-        self.archive.skipped.add(Skipped::Pins, is_pinned.into());
         // The text is no part of the nonce, because an edit changes it between two exports.
         let identity = [
             destination.id.as_str(),
@@ -307,6 +378,11 @@ impl<'a> MattermostReader<'a> {
         let files = self.find_files(post, &mut markdown);
         let post = ImportedPost {
             room: destination.room.clone(),
+            // The export does not say who has pinned a post.
+            pin: match post.is_pinned {
+                Some(true) => Pin::By(author.clone()),
+                Some(false) | None => Pin::No,
+            },
             author,
             nonce,
             former_id,
@@ -316,7 +392,10 @@ impl<'a> MattermostReader<'a> {
             edited: post.edit_at.filter(|at| *at > 0).map(timestamp),
             reactions: self.reactions(post),
         };
-        Ok(self.add_with_files(post, files)?.then_some(id))
+        Ok(self
+            .attachments
+            .add_post(self.archive, post, files)?
+            .then_some(id))
     }
 
     /// Returns the files that can come, and appends the names of the others to the text.
@@ -327,7 +406,18 @@ impl<'a> MattermostReader<'a> {
     ) -> Vec<AttachedFile> {
         let mut found = Vec::new();
         for path in post.file_paths() {
-            match self.attachments.find(self.name, path) {
+            let (folder, inner) = (
+                self.name.trim_end_matches(|c| c != '/'),
+                inner_name(path.as_bytes()),
+            );
+            let places = [format!("{folder}data/{inner}"), format!("{folder}{inner}")];
+            let place = places
+                .into_iter()
+                .find(|it| self.attachments.has(it))
+                .unwrap_or_default();
+            let file = self.attachments.find(&place, file_name(&inner));
+            self.attached.insert(place);
+            match file {
                 Ok(file) => found.push(file),
                 Err(why) => {
                     self.archive.skipped.add_at(why, 1, || path.to_owned());
@@ -338,40 +428,6 @@ impl<'a> MattermostReader<'a> {
         found
     }
 
-    /// Links that do not fit into the post's message go into further ones. Returns whether the post can be imported.
-    fn add_with_files(
-        &mut self,
-        mut post: ImportedPost,
-        mut files: Vec<AttachedFile>,
-    ) -> Result<bool, String> {
-        if files.is_empty() {
-            return self.archive.add_post(post);
-        }
-        // A link always fits into an empty message, because names and the page's address are short.
-        while !files.is_empty() {
-            let message =
-                FileMessage::new(&post.author, post.nonce.as_str()).expect("hex digits suit files");
-            let mut linked = 0;
-            for file in files.iter().take(MESSAGE_FILES_MAX) {
-                let separator = if post.markdown.is_empty() { "" } else { "\n" };
-                let line = format!("{separator}{}", self.attachments.link(&message, file));
-                if post.markdown.chars().chain(line.chars()).count() > TEXT_CHARS_MAX {
-                    break;
-                }
-                post.markdown += &line;
-                linked += 1;
-            }
-            let next = post.continuation(ids::nonce(&["files", post.nonce.as_str()]));
-            if !self.archive.add_post(std::mem::replace(&mut post, next))? {
-                return Ok(false);
-            }
-            for file in files.drain(..linked) {
-                self.attachments.add(&message, file);
-            }
-        }
-        Ok(true)
-    }
-
     fn reactions(&mut self, post: &MattermostPost<'_>) -> Vec<ImportedReaction> {
         let convert = |reaction: &lines::MattermostReaction| ImportedReaction {
             author: self.add_person(&reaction.user),
@@ -379,6 +435,18 @@ impl<'a> MattermostReader<'a> {
         };
         post.reactions.iter().flatten().map(convert).collect()
     }
+}
+
+/// Returns the name of an open channel's room. It has the team too, if several teams have such a channel.
+fn room_name(teams: &HashMap<String, HashSet<String>>, team: &str, name: &str) -> String {
+    match teams[&name.to_lowercase()].len() {
+        1 => name.to_owned(),
+        _ => format!("{team}-{name}"),
+    }
+}
+
+fn file_name(path: &str) -> &str {
+    path.rsplit('/').next().unwrap_or(path)
 }
 
 fn channel_id(team: &str, name: &str) -> Uid {

@@ -1,3 +1,5 @@
+use chat_protocol::control::ImportedPin;
+use chat_protocol::files::FileMessage;
 use serde_json::json;
 
 use super::*;
@@ -228,4 +230,45 @@ fn a_symbolic_link_brings_no_file_of_this_machine() {
     let (mut archive, mut attachments) = (Archive::default(), Attachments::new(10, String::new()));
     read(&[folder.path().to_owned()], &mut archive, &mut attachments).unwrap();
     assert_eq!(archive.skipped.counts[&Skipped::MissingFiles], 1);
+}
+
+#[test]
+fn a_file_beside_the_posts_is_neither_missing_nor_surplus() {
+    let files = [
+        ("import.jsonl", export_with("", &["20200305/a.txt"])),
+        ("20200305/a.txt", "a".to_owned()),
+    ];
+    let history = import_files(&files).unwrap();
+    assert_eq!(attachment_counts(&history), [1]);
+    assert_eq!(history.skipped.lines(), [""; 0]);
+}
+
+#[test]
+fn profiles_moderators_archived_channels_and_real_pins_come() {
+    let mut leads = channel("eng", "leads", "P");
+    leads["channel"]["deleted_at"] = json!(7);
+    let teams = json!([{"name": "eng", "channels": [{"name": "leads", "roles": "channel_user channel_admin"}]}]);
+    let ann = json!({"username": "ann", "first_name": "Ann", "last_name": "Ash", "email": "a@example.org", "teams": teams});
+    let gus = json!({"username": "gus", "roles": "system_guest", "delete_at": 9, "teams": teams});
+    let mut pinned = post("eng", "leads", "plan");
+    pinned["post"]["is_pinned"] = json!(true);
+    pinned["post"]["reactions"] = json!([{"user": "gus", "emoji_name": "pushpin"}]);
+    let history = import(&[leads, json!({"user": ann}), json!({"user": gus}), pinned]).unwrap();
+
+    let profile = |name: &str| {
+        history
+            .profiles
+            .iter()
+            .find(|it| it.name.as_str() == name)
+            .unwrap()
+    };
+    let (ann, gus, listing) = (profile("ann"), profile("gus"), &history.listings[0]);
+    assert_eq!(ann.full_name.as_deref(), Some("Ann Ash"));
+    assert!(ann.email.is_some() && !ann.guest && gus.guest && gus.inactive);
+    assert!(listing.archived && listing.moderators == [ann.uid.clone()].into());
+    assert!(matches!(events(&history)[0].pin, ImportedPin::By(..)));
+    assert_eq!(
+        transcript(&history)[1],
+        "&leads[ann,gus] gus reacts: :pushpin:"
+    );
 }

@@ -1,14 +1,17 @@
-//! The names of the people and the open channels of all exports, by Slack's ids.
+//! The people and the names of the open channels of all exports, by Slack's ids.
 
 use std::collections::HashMap;
 
 use chat_markup::slack_markup::Names;
 use chat_protocol::{RoomKey, Uid};
 use serde::Deserialize;
+use serde_json::Value;
 
 use super::LISTS;
-use crate::cli::admin::import::archive::Archive;
+use crate::cli::admin::import::archive::{Archive, Profile};
 use crate::cli::admin::import::ids;
+
+const SLACKBOT: &str = "USLACKBOT";
 
 #[derive(Default)]
 pub(super) struct Directory {
@@ -20,43 +23,46 @@ pub(super) struct Directory {
 struct SlackUser {
     id: String,
     name: Option<String>,
-}
-
-/// The fields by which a message names an author whom the list of users lacks, such as one from another workspace.
-#[derive(Deserialize)]
-struct Author {
-    user: Option<String>,
-    user_profile: Option<Profile>,
-    bot_profile: Option<Profile>,
-}
-
-#[derive(Deserialize)]
-struct Profile {
-    name: Option<String>,
-    display_name: Option<String>,
-    real_name: Option<String>,
+    /// Tools that write exports differ in the types of the other fields.
+    #[serde(flatten)]
+    other: Value,
 }
 
 impl Directory {
     /// Adds an entry of the list of users.
     pub(super) fn add_listed(&mut self, json: &str, archive: &mut Archive) -> Result<(), String> {
-        let user: SlackUser = LISTS.parse(json)?;
-        self.add_named(user.id, user.name.as_deref(), archive)
+        let SlackUser { id, name, other } = LISTS.parse(json)?;
+        let has = |flags: &[&str]| flags.iter().any(|flag| other[flag] == true);
+        let own = &other["profile"];
+        let full_names = [&own["real_name"], &other["real_name"], &own["display_name"]];
+        let mut full_names = full_names.into_iter().filter_map(Value::as_str);
+        let profile = Profile {
+            full_name: full_names
+                .find(|it| !it.trim().is_empty())
+                .unwrap_or_default(),
+            email: own["email"].as_str().unwrap_or_default(),
+            guest: has(&["is_restricted", "is_ultra_restricted", "is_stranger"]),
+            inactive: id == SLACKBOT || has(&["deleted", "is_bot", "is_stranger"]),
+        };
+        let uid = self.add_named(&id, name.as_deref().unwrap_or(&id), archive)?;
+        archive.add_profile(&uid, &profile);
+        Ok(())
     }
 
-    /// Adds the author of a message, if the message has a name for an unknown one.
-    pub(super) fn add_guest(&mut self, json: &str, archive: &mut Archive) -> Result<(), String> {
-        // A damaged message is reported when it is read as a whole.
-        if json.contains("_profile")
-            && let Ok(author) = LISTS.parse::<Author>(json)
-            && let Some(id) = author.user.filter(|id| !self.users.contains_key(id))
-            && let Some(profile) = author.user_profile.or(author.bot_profile)
-        {
-            let names = [profile.name, profile.display_name, profile.real_name];
-            if let Some(name) = names.iter().flatten().find(|name| !name.is_empty()) {
-                return self.add_named(id, Some(name), archive);
-            }
-        }
+    /// Adds an author whom only messages name, such as one from another workspace.
+    pub(super) fn add_stranger(
+        &mut self,
+        id: &str,
+        name: &str,
+        archive: &mut Archive,
+    ) -> Result<(), String> {
+        let uid = self.add_named(id, name, archive)?;
+        let profile = Profile {
+            guest: true,
+            inactive: true,
+            ..Profile::default()
+        };
+        archive.add_profile(&uid, &profile);
         Ok(())
     }
 
@@ -64,15 +70,11 @@ impl Directory {
         self.channels.insert(id.to_owned(), room.to_string());
     }
 
-    fn add_named(
-        &mut self,
-        id: String,
-        name: Option<&str>,
-        archive: &mut Archive,
-    ) -> Result<(), String> {
-        let uid = archive.add_person(user_uid(&id), name.unwrap_or(&id));
-        self.users.insert(id, archive.name_of(&uid).to_string());
-        archive.check_limits()
+    fn add_named(&mut self, id: &str, name: &str, archive: &mut Archive) -> Result<Uid, String> {
+        let uid = archive.add_person(user_uid(id), name);
+        self.users
+            .insert(id.to_owned(), archive.name_of(&uid).to_string());
+        archive.check_limits().map(|()| uid)
     }
 }
 
@@ -88,7 +90,7 @@ impl Names for Directory {
 
 /// Adds a user, who keeps the name that the directory has found, if there is one.
 pub(super) fn add_user(archive: &mut Archive, id: &str) -> Uid {
-    let name = if id == "USLACKBOT" { "slackbot" } else { id };
+    let name = if id == SLACKBOT { "slackbot" } else { id };
     archive.add_person(user_uid(id), name)
 }
 

@@ -1,16 +1,17 @@
 //! Reads the listings of a Slack export. The listings alone decide who may read a folder's messages.
 
-use std::collections::HashMap;
+use std::collections::{BTreeMap, HashMap};
 
 use chat_markup::slack_markup::mrkdwn;
+use chat_protocol::fact::imports::ImportedAccess;
 use chat_protocol::{RoomKey, Ts, Uid};
 use serde::Deserialize;
 use serde_json::Value;
 use unicode_normalization::UnicodeNormalization;
 
-use super::directory::{Directory, add_user};
-use super::message::time;
-use crate::cli::admin::import::archive::Archive;
+use super::directory::{Directory, add_user, user_uid};
+use super::message::{items, time};
+use crate::cli::admin::import::archive::{Archive, Listing};
 use crate::cli::admin::import::files::code_pages;
 use crate::cli::admin::import::ids;
 
@@ -29,10 +30,12 @@ pub(super) struct Workspace {
     topics: Vec<(RoomKey, String, Option<Ts>)>,
 }
 
-#[derive(PartialEq)]
+#[derive(Clone)]
 pub(super) struct ChannelRoom {
     pub id: String,
     pub room: RoomKey,
+    /// The times of the pinned messages, each with the user who has pinned it.
+    pub pins: BTreeMap<Ts, Option<String>>,
 }
 
 #[derive(Clone, Copy, PartialEq)]
@@ -51,6 +54,12 @@ pub(super) struct SlackChannel {
     is_private: Option<bool>,
     is_im: Option<bool>,
     is_mpim: Option<bool>,
+    #[serde(default)]
+    is_archived: Value,
+    #[serde(default)]
+    creator: Value,
+    #[serde(default)]
+    pins: Value,
     #[serde(default)]
     topic: Value,
     #[serde(default)]
@@ -87,10 +96,11 @@ impl Workspace {
         &mut self,
         entry: &SlackChannel,
         access: SlackAccess,
+        as_of: Ts,
         directory: &mut Directory,
         archive: &mut Archive,
     ) {
-        let room = entry.add_room(access, archive);
+        let room = entry.add_room(access, as_of, archive);
         if let Some(room) = &room {
             if access == SlackAccess::Open {
                 directory.add_channel(&entry.id, room);
@@ -102,17 +112,21 @@ impl Workspace {
                 self.topics.push((room.clone(), text.to_owned(), ts));
             }
         }
+        let pin = |pin: &Value| Some((time(&pin["id"])?, pin["user"].as_str().map(str::to_owned)));
         let channel = room.map(|room| ChannelRoom {
             id: entry.id.clone(),
             room,
+            pins: items(&entry.pins).iter().filter_map(pin).collect(),
         });
-        let folder: String = entry.folder().nfc().collect();
-        let is_contradicted = self
-            .folders
-            .get(&folder)
-            .is_some_and(|earlier| *earlier != channel);
-        self.folders
-            .insert(folder, channel.filter(|_| !is_contradicted));
+        let identity =
+            |it: &Option<ChannelRoom>| it.as_ref().map(|it| (it.id.clone(), it.room.clone()));
+        // Some tools name each folder by its channel's id.
+        for folder in [entry.folder().nfc().collect(), entry.id.clone()] {
+            let earlier = self.folders.get(&folder);
+            let is_contradicted = earlier.is_some_and(|it| identity(it) != identity(&channel));
+            self.folders
+                .insert(folder, channel.clone().filter(|_| !is_contradicted));
+        }
     }
 }
 
@@ -135,24 +149,42 @@ impl SlackChannel {
     }
 
     /// Returns `None` if the entry contradicts its listing, or is a conversation without members.
-    fn add_room(&self, access: SlackAccess, archive: &mut Archive) -> Option<RoomKey> {
+    fn add_room(&self, access: SlackAccess, as_of: Ts, archive: &mut Archive) -> Option<RoomKey> {
         let id = ids::uid(&["slack", "channel", &self.id]);
-        match access {
+        // A member of an open channel whom the list of users lacks is nobody who could be claimed.
+        let members = match access {
             SlackAccess::Open => {
-                let is_private = [self.is_private, self.is_im, self.is_mpim].contains(&Some(true));
-                (!is_private).then(|| archive.add_open_room(id, self.folder()))
+                let all = self.members.iter().flatten().map(|it| user_uid(it));
+                all.filter(|uid| archive.has_person(uid)).collect()
+            }
+            SlackAccess::Private | SlackAccess::Conversation => self.add_members(archive),
+        };
+        let listing = Listing {
+            members: self
+                .members
+                .as_ref()
+                .map(|_| members.iter().cloned().collect()),
+            moderators: self.creator.as_str().map(user_uid).into_iter().collect(),
+            archived: self.is_archived == true,
+            as_of,
+        };
+        match access {
+            SlackAccess::Open
+                if [self.is_private, self.is_im, self.is_mpim].contains(&Some(true)) =>
+            {
+                None
+            }
+            SlackAccess::Open => {
+                let room = archive.add_open_room(id.clone(), self.folder());
+                archive.list_open_room(&id, self.folder(), listing);
+                Some(room)
             }
             SlackAccess::Private => {
                 let room = archive.add_private_room(id, self.folder());
-                for member in self.add_members(archive) {
-                    archive.add_member(&room, &member);
-                }
+                archive.list_private_room(&room, ImportedAccess::Private, listing);
                 Some(room.key())
             }
-            SlackAccess::Conversation => {
-                let members = self.add_members(archive);
-                archive.add_conversation(id, &members)
-            }
+            SlackAccess::Conversation => archive.add_conversation(id, &members, as_of),
         }
     }
 

@@ -1,16 +1,21 @@
 //! Turns one message of a Slack export into a post. Its fields have changed over the years, so none has to be there.
 
+use std::collections::HashMap;
 use std::path::PathBuf;
 
+use chat_markup::compose::Styled;
 use chat_markup::slack_markup::{mrkdwn, slack_message};
 use chat_protocol::text::act;
 use chat_protocol::{Nonce, Ts, Uid};
 use serde_json::Value;
 
 use super::directory::{Directory, add_user, user_uid};
+use super::download::Failure;
 use super::listing::ChannelRoom;
-use crate::cli::admin::import::archive::{Archive, ImportedPost};
-use crate::cli::admin::import::history::{ImportedReaction, Parent};
+use super::shared_file::{SharedFile, without_tokens};
+use crate::cli::admin::import::archive::{Archive, ImportedPost, push_file_name};
+use crate::cli::admin::import::attachments::{AttachedFile, Attachments};
+use crate::cli::admin::import::history::{ImportedReaction, Parent, Pin};
 use crate::cli::admin::import::skipped::Skipped;
 use crate::cli::admin::import::{files, ids, names};
 
@@ -47,6 +52,8 @@ pub(super) struct MessageReader<'a> {
     pub directory: &'a Directory,
     pub channel: &'a ChannelRoom,
     pub archive: &'a mut Archive,
+    pub attachments: &'a mut Attachments,
+    pub failures: &'a HashMap<String, Option<Failure>>,
     pub path: PathBuf,
 }
 
@@ -72,19 +79,35 @@ impl MessageReader<'_> {
             });
             return Ok(());
         };
-        skipped.add(Skipped::Pins, items(&message["pinned_to"]).len().min(1));
+        let (author, mut markdown) = (self.author(&message), self.markdown(&mut message));
+        let files = self.find_files(&message, &mut markdown);
         let post = ImportedPost {
             room: self.channel.room.clone(),
-            author: self.author(&message),
+            pin: self.pin(&message, ts, &author),
+            author,
             nonce: self.nonce(ts),
             former_id: None,
             ts,
-            markdown: self.markdown(&mut message),
+            markdown: without_tokens(&markdown),
             reply_to: self.thread_root(&message, ts),
             edited: time(&message["edited"]["ts"]),
             reactions: self.reactions(&message["reactions"]),
         };
-        self.archive.add_post(post).map(drop)
+        self.attachments
+            .add_post(self.archive, post, files)
+            .map(drop)
+    }
+
+    /// The message or the channel's listing has the pin. If neither says whose it is, it is the author's.
+    fn pin(&mut self, message: &Value, ts: Ts, author: &Uid) -> Pin {
+        let listed = self.channel.pins.get(&ts);
+        if listed.is_none() && items(&message["pinned_to"]).is_empty() {
+            return Pin::No;
+        }
+        let by = message["pinned_info"]["pinned_by"]
+            .as_str()
+            .or(listed.and_then(Option::as_deref));
+        Pin::By(by.map_or_else(|| author.clone(), |user| add_user(self.archive, user)))
     }
 
     /// A message's time is its id within its channel.
@@ -125,18 +148,52 @@ impl MessageReader<'_> {
         if message["subtype"] == "me_message" && !markdown.is_empty() {
             markdown = act(&markdown);
         }
+        markdown
+    }
+
+    /// Returns the files that can come, and appends the addresses or the names of the others to the text.
+    fn find_files(&mut self, message: &Value, markdown: &mut String) -> Vec<AttachedFile> {
+        let (mut files, mut is_named, mut found) = (items(&message["files"]), false, Vec::new());
         // Until 2018 a message had one `file`, which its text names.
-        let mut files = items(&message["files"]);
-        if files.is_empty() && message["file"].is_object() {
-            match has_text {
-                true => self.archive.skipped.add(Skipped::Attachments, 1),
-                false => files = std::slice::from_ref(&message["file"]),
+        if files.is_empty() && message["file"].is_object() && !is_comment(message) {
+            files = std::slice::from_ref(&message["file"]);
+            is_named = message["text"].as_str().is_some_and(|it| !it.is_empty());
+        }
+        for file in files.iter().map(SharedFile::new) {
+            if let Some(address) = &file.external {
+                let link = Styled::plain(&file.name).linked(&without_tokens(address));
+                *markdown += if markdown.is_empty() { "" } else { "\n" };
+                *markdown += &link.into_markdown();
+                continue;
+            }
+            match self.attachments.find(&file.id, &file.name) {
+                Ok(attached) => found.push(attached),
+                Err(why) => {
+                    self.count_missing(&file, why);
+                    if !is_named {
+                        push_file_name(markdown, &file.name);
+                    }
+                }
             }
         }
-        let names = files
-            .iter()
-            .map(|file| file["name"].as_str().unwrap_or("unavailable"));
-        self.archive.with_file_names(markdown, names)
+        found
+    }
+
+    fn count_missing(&mut self, file: &SharedFile, why: Skipped) {
+        let (skipped, name) = (&mut self.archive.skipped, || file.name.clone());
+        match self.failures.get(&file.id) {
+            Some(None) => {}
+            Some(Some(Failure::TooLarge)) => skipped.add_at(Skipped::LargeFiles, 1, name),
+            Some(Some(Failure::Gone)) => skipped.add_at(Skipped::GoneFiles, 1, name),
+            Some(Some(Failure::Refused(why) | Failure::Passing(why, _))) => {
+                skipped.add_at(Skipped::FailedDownloads, 1, || {
+                    format!("{}: {why}", file.name)
+                });
+            }
+            None if why == Skipped::LargeFiles => skipped.add_at(why, 1, name),
+            None if file.download.is_some() => skipped.add(Skipped::LinkedFiles, 1),
+            None => skipped.add(Skipped::Attachments, 1),
+        }
     }
 
     fn thread_root(&self, message: &Value, ts: Ts) -> Option<Parent> {
@@ -179,7 +236,7 @@ pub(super) fn time(value: &Value) -> Option<Ts> {
     format!("{seconds}{fraction:0<6.6}").parse().ok().map(Ts)
 }
 
-fn items(list: &Value) -> &[Value] {
+pub(super) fn items(list: &Value) -> &[Value] {
     list.as_array().map_or(&[], Vec::as_slice)
 }
 

@@ -2,23 +2,34 @@
 //! file a day. An Enterprise export has all this again for each workspace, in `teams/NAME/`.
 
 mod directory;
+mod download;
 mod listing;
 mod message;
+mod shared_file;
+mod survey;
 #[cfg(test)]
 mod tests;
 
-use std::collections::{BTreeMap, BTreeSet};
+use std::cmp::Reverse;
+use std::collections::{BTreeMap, BTreeSet, HashMap};
 use std::path::PathBuf;
 
 use jiff::civil::Date;
 
 use self::directory::Directory;
+pub(super) use self::download::Downloader;
+use self::download::Failure;
 use self::listing::{LISTINGS, Workspace};
 use self::message::MessageReader;
+use self::shared_file::SharedFile;
+use self::survey::Survey;
 use super::archive::Archive;
+use super::attachments::Attachments;
 use super::files::{self, Bundle, BundledFile, JsonFormat, MIB, ReadError};
 use super::limits;
 use super::skipped::Skipped;
+use crate::cli::admin::files::count;
+use crate::cli::process::exit_error::{ExitError, failure, print_output};
 
 const USER_FILES: [&str; 2] = ["users.json", "org_users.json"];
 
@@ -50,50 +61,144 @@ struct Export {
     listings: Vec<BundledFile>,
     /// Files such as `ops/2024-03-01.json`, by their folder.
     days: BTreeMap<String, Vec<BundledFile>>,
+    survey: Survey,
 }
 
-/// Reads all exports together, because a message can name people and channels that only another export knows.
-pub(super) fn read(paths: &[PathBuf], archive: &mut Archive) -> Result<(), ReadError> {
-    let mut exports = Vec::new();
-    for path in paths {
-        let earlier = exports.len();
-        files::for_each_bundle(path, &mut |bundle| {
-            exports.push(Export::sort_files(bundle, archive));
-            Ok(())
-        })?;
-        if exports[earlier..].iter().all(|it| it.users.is_empty()) {
-            let problem =
-                "has no users.json: name the ZIP file of Slack's export, or its unpacked folder";
-            return Err(ReadError::new(path, problem));
+/// All exports are read together, because a message can name people and channels that only another export knows.
+pub(super) struct Exports {
+    /// The newest first, so that its names count.
+    exports: Vec<Export>,
+    /// By the ids of the files. A dry run has `None` for those that it would download.
+    failures: HashMap<String, Option<Failure>>,
+}
+
+impl Exports {
+    /// Reads the exports a first time, and the files that they have.
+    pub(super) fn open(
+        paths: &[PathBuf],
+        archive: &mut Archive,
+        attachments: &mut Attachments,
+    ) -> Result<Exports, ReadError> {
+        let mut exports = Vec::new();
+        for path in paths {
+            let earlier = exports.len();
+            files::for_each_bundle(path, &mut |bundle| {
+                exports.push(Export::sort_files(bundle, archive));
+                Ok(())
+            })?;
+            if exports[earlier..].iter().all(|it| it.users.is_empty()) {
+                let problem = "has no users.json: name the ZIP file of Slack's export, or its unpacked folder";
+                return Err(ReadError::new(path, problem));
+            }
         }
-    }
-    let (mut directory, mut messages) = (Directory::default(), 0);
-    for export in &mut exports {
-        for file in &export.users {
-            let users = export.bundle.text(file)?;
-            users.for_each_object(LISTS, |json, _| directory.add_listed(json, archive))?;
+        let mut messages = 0;
+        for export in &mut exports {
+            export.survey(&mut messages)?;
         }
-    }
-    for export in &mut exports {
-        for day in export.days.values().flatten() {
-            export
-                .bundle
-                .text(day)?
-                .for_each_object(MESSAGES, |json, _| {
-                    messages += 1;
-                    limits::MESSAGES.check(messages)?;
-                    directory.add_guest(json, archive)
-                })?;
+        exports.sort_by_key(|export| Reverse(export.survey.as_of));
+        for at in 0..exports.len() {
+            let mut wanted = Vec::new();
+            for file in exports[at].bundle.attached() {
+                let is_shared =
+                    |id: &&str| exports.iter().any(|it| it.survey.files.contains_key(*id));
+                match files::slack_file_id(&file.name).filter(is_shared) {
+                    Some(id) if attachments.has(id) => {}
+                    Some(id) => wanted.push((id.to_owned(), file)),
+                    None => {
+                        let place = || exports[at].bundle.path_of(&file.name).display().to_string();
+                        archive.skipped.add_at(Skipped::OtherFiles, 1, place);
+                    }
+                }
+            }
+            attachments.measure(&mut exports[at].bundle, at, wanted)?;
         }
+        let failures = HashMap::new();
+        Ok(Exports { exports, failures })
     }
-    let mut listed = Vec::new();
-    for export in &mut exports {
-        listed.push(export.read_listings(&mut directory, archive)?);
+
+    /// Fetches the files that neither the exports nor the folder of downloads have.
+    pub(super) async fn download(
+        &mut self,
+        downloader: &Downloader,
+        attachments: &mut Attachments,
+        dry_run: bool,
+    ) -> Result<(), ExitError> {
+        // An entry of a newer export replaces that of an older one, whose token may have ended.
+        let all = self.exports.iter().rev().flat_map(|it| &it.survey.files);
+        let mut wanted: BTreeMap<&String, &SharedFile> =
+            all.filter(|(_, it)| it.download.is_some()).collect();
+        wanted.retain(|id, _| !attachments.has(id));
+        let missing = wanted
+            .values()
+            .copied()
+            .filter(|it| !downloader.path_of(it).exists());
+        let fits = |file: &&SharedFile| file.size.unwrap_or(0).max(1) <= attachments.bytes_max;
+        let (missing, large): (Vec<&SharedFile>, Vec<_>) = missing.partition(fits);
+        self.failures.extend(
+            large
+                .iter()
+                .map(|it| (it.id.clone(), Some(Failure::TooLarge))),
+        );
+        if dry_run {
+            let bytes = missing
+                .iter()
+                .filter_map(|it| it.size)
+                .fold(0, u64::saturating_add);
+            print_output(&format!(
+                "Will be downloaded: {}\n",
+                count(missing.len(), bytes)
+            ))?;
+            self.failures
+                .extend(missing.iter().map(|it| (it.id.clone(), None)));
+        } else {
+            let failures = downloader
+                .fetch_all(&missing, attachments.bytes_max)
+                .await?;
+            self.failures
+                .extend(failures.into_iter().map(|(id, why)| (id, Some(why))));
+        }
+        for (id, file) in wanted
+            .iter()
+            .filter(|(id, _)| !self.failures.contains_key(**id))
+        {
+            attachments
+                .measure_downloaded(id, downloader.path_of(file))
+                .map_err(failure)?;
+        }
+        Ok(())
     }
-    for (export, workspaces) in exports.iter_mut().zip(&listed) {
-        export.read_days(workspaces, &directory, archive)?;
+
+    pub(super) fn read(
+        mut self,
+        archive: &mut Archive,
+        attachments: &mut Attachments,
+    ) -> Result<(), ReadError> {
+        let mut directory = Directory::default();
+        for export in &mut self.exports {
+            for file in &export.users {
+                let users = export.bundle.text(file)?;
+                users.for_each_object(LISTS, |json, _| directory.add_listed(json, archive))?;
+            }
+        }
+        for export in &self.exports {
+            for (id, name) in &export.survey.authors {
+                let added = directory.add_stranger(id, name, archive);
+                added.map_err(|problem| ReadError::new(&export.bundle.path_of(""), problem))?;
+            }
+        }
+        let mut listed = Vec::new();
+        for export in &mut self.exports {
+            listed.push(export.read_listings(&mut directory, archive)?);
+        }
+        for (export, workspaces) in self.exports.iter_mut().zip(&listed) {
+            export.read_days(workspaces, &directory, archive, attachments, &self.failures)?;
+        }
+        archive.mark_unlisted_people();
+        self.exports
+            .into_iter()
+            .for_each(|it| attachments.keep(it.bundle));
+        Ok(())
     }
-    Ok(())
 }
 
 impl Export {
@@ -104,6 +209,7 @@ impl Export {
             users: Vec::new(),
             listings: Vec::new(),
             days: BTreeMap::new(),
+            survey: Survey::default(),
         };
         for file in export.bundle.files() {
             let (folder, name) = split_path(&file.name);
@@ -126,6 +232,25 @@ impl Export {
         export
     }
 
+    fn survey(&mut self, messages: &mut usize) -> Result<(), ReadError> {
+        for file in &self.users {
+            self.bundle.text(file)?.for_each_object(LISTS, |json, _| {
+                self.survey.add_user(json);
+                Ok(())
+            })?;
+        }
+        for day in self.days.values().flatten() {
+            self.bundle
+                .text(day)?
+                .for_each_object(MESSAGES, |json, _| {
+                    *messages += 1;
+                    limits::MESSAGES.check(*messages)?;
+                    self.survey.add_message(json)
+                })?;
+        }
+        Ok(())
+    }
+
     /// Returns the workspaces, by their folders.
     fn read_listings(
         &mut self,
@@ -138,7 +263,13 @@ impl Export {
             let workspace = workspaces.entry(root.to_owned()).or_default();
             for (_, access) in LISTINGS.iter().filter(|(listing, _)| *listing == name) {
                 self.bundle.text(file)?.for_each_object(LISTS, |json, _| {
-                    workspace.add_entry(&LISTS.parse(json)?, *access, directory, archive);
+                    workspace.add_entry(
+                        &LISTS.parse(json)?,
+                        *access,
+                        self.survey.as_of,
+                        directory,
+                        archive,
+                    );
                     archive.check_limits()
                 })?;
             }
@@ -151,6 +282,8 @@ impl Export {
         workspaces: &BTreeMap<String, Workspace>,
         directory: &Directory,
         archive: &mut Archive,
+        attachments: &mut Attachments,
+        failures: &HashMap<String, Option<Failure>>,
     ) -> Result<(), ReadError> {
         for workspace in workspaces.values() {
             workspace.set_topics(directory, archive);
@@ -173,6 +306,8 @@ impl Export {
                     directory,
                     channel,
                     archive,
+                    attachments,
+                    failures,
                     path: self.bundle.path_of(&day.name),
                 };
                 let messages = self.bundle.text(day)?;

@@ -23,7 +23,9 @@ fn import(files: &[(&str, Value)]) -> Result<ImportedHistory, ReadError> {
 
 fn import_files(files: &[(&str, impl AsRef<[u8]>)]) -> Result<ImportedHistory, ReadError> {
     let (folder, mut archive) = (folder_with(files), Archive::default());
-    read(&[folder.path().to_owned()], &mut archive)?;
+    let mut attachments = Attachments::new(10, "https://chat.example/".to_owned());
+    let exports = Exports::open(&[folder.path().to_owned()], &mut archive, &mut attachments)?;
+    exports.read(&mut archive, &mut attachments)?;
     Ok(archive.into_history().unwrap())
 }
 
@@ -287,4 +289,63 @@ fn a_garbled_folder_comes_unless_its_channel_has_another_one() {
 fn a_message_has_the_id_that_version_0_2_0_gave_it() {
     let history = import(&[("ops/2024-03-01.json", day_with("hi", "1.0"))]).unwrap();
     assert_eq!(first_id(&history), "xs7vym2h7dxs.8bddcca1056bd2d7085fc399");
+}
+
+#[test]
+fn files_come_from_both_layouts_and_a_document_keeps_its_address_without_a_token() {
+    let files = json!([
+        {"id": "F1", "name": "plan.zip"},
+        {"id": "F2", "name": "a-b.log"},
+        {"id": "F3", "name": "Budget", "mode": "external", "url_private": "https://docs.example/b?t=xoxe-1"},
+        {"id": "F4", "name": "far.pdf", "url_private_download": "https://files.slack.com/far.pdf?t=xoxe-1"},
+        {"id": "F5", "name": "film.mp4"},
+    ]);
+    let history = import(&[
+        (
+            "C1/2024-03-01.json",
+            json!([{"user": "U1", "ts": "1.0", "text": "see", "files": files}]),
+        ),
+        ("__uploads/F1/plan.zip", json!(1)),
+        ("C1/attachments/F2-a-b.log", json!(2)),
+        ("attachments/F5-film.mp4", json!("eleven bytes")),
+    ])
+    .unwrap();
+    let text = &transcript(&history)[0];
+    let start = "ops ann: see\n[Budget](https://docs.example/b)\nfile: `far.pdf`\nfile: `film.mp4`\n[plan.zip](";
+    assert!(
+        text.starts_with(start) && text.contains("\n[a-b.log]("),
+        "{text}"
+    );
+    let skipped = [(Skipped::LargeFiles, 1), (Skipped::LinkedFiles, 1)];
+    assert_eq!(history.skipped.counts, skipped.into());
+}
+
+#[test]
+fn of_two_exports_in_one_run_the_newer_says_who_is_in_a_channel() {
+    let export = |name: &str, members: Value, ts: &str| {
+        zip(&[
+            (
+                "users.json",
+                json!([{"id": "U1", "name": "ann"}, {"id": "U2", "name": "bob"}]).to_string(),
+            ),
+            (
+                "groups.json",
+                json!([{"id": "G1", "name": name, "members": members}]).to_string(),
+            ),
+            ("G1/2024-03-01.json", day_with(ts, ts).to_string()),
+        ])
+    };
+    let (trial, last) = (
+        export("old", json!(["U1", "U2"]), "1.0"),
+        export("new", json!(["U1"]), "2.0"),
+    );
+    for files in [
+        [("a.zip", &trial), ("b.zip", &last)],
+        [("a.zip", &last), ("b.zip", &trial)],
+    ] {
+        assert_eq!(
+            transcript(&import_files(&files).unwrap()),
+            ["&new[ann] ann: 1.0", "&new[ann] ann: 2.0"]
+        );
+    }
 }

@@ -1,6 +1,7 @@
 //! Tests that applying one fact after the other gives the same accounts as calculating them from all facts.
 
 use chat_protocol::fact::extensions::{ExtensionChange, UndoneImport, UsedCode};
+use chat_protocol::fact::imports::{ImportedAccess, ImportedRoom};
 use chat_protocol::fact::targets::{PushKey, Target, TargetAddress};
 use chat_protocol::fact::{ImportedPerson, TokenId};
 use chat_protocol::notify::TargetText;
@@ -111,6 +112,7 @@ fn change_of_chat() -> impl Strategy<Value = Change> {
         1 => (user(), name())
             .prop_map(|(uid, name)| Change::Imported { person: ImportedPerson { uid, name, rooms: Vec::new() } }),
         1 => user().prop_map(undone_import),
+        1 => (private_room(), user(), user()).prop_map(imported_conversation),
     ]
 }
 
@@ -151,6 +153,21 @@ fn change_of_room_access() -> impl Strategy<Value = Change> {
         (any_room(), names()).prop_map(|(room, name)| renamed(room, name).remove(0)),
         other.prop_map(ExtensionChange::into_change),
     ]
+}
+
+fn imported_conversation((room, one, other): (RoomName, Uid, Uid)) -> Change {
+    let listed = ImportedRoom {
+        id: room.to_string(),
+        name: room.clone(),
+        room,
+        access: ImportedAccess::Conversation,
+        as_of: Ts(0),
+        is_own: true,
+        moderators: Vec::new(),
+        joined: vec![one, uid("kim")],
+        left: vec![other],
+    };
+    ExtensionChange::ImportedRoom(Box::new(listed)).into_change()
 }
 
 fn target((uid, id, device): (Uid, Uid, Option<Ts>)) -> Change {

@@ -1,11 +1,11 @@
 //! Finds out who a person is who signs on for the first time. A name or a mail address never decides that, because many
-//! providers let people choose them.
+//! providers let people choose them. Only the operator can let a verified address claim an imported person.
 
 use std::net::IpAddr;
 
 use chat_protocol::bridge::asks::{SignOn, SignOnAnswer, SignOnChoice};
 use chat_protocol::cluster_secret::Secret;
-use chat_protocol::fact::PasswordHash;
+use chat_protocol::fact::{ImportedPerson, PasswordHash};
 use chat_protocol::password::Password;
 use chat_protocol::{ErrorCode, NameProposal, Refusal, SecretKeys, Ts, Uid, UserName};
 
@@ -38,8 +38,15 @@ pub(super) enum Claim {
 }
 
 /// Returns the name that the page offers to an unknown person.
-pub(super) fn proposal(shared: &Shared, request: &SignOn) -> SignOnAnswer {
-    let (uid, name) = (uid_of_new(shared, request), proposed_name(&request.name));
+pub(super) fn proposal(
+    shared: &Shared,
+    request: &SignOn,
+    imported: Option<&ImportedPerson>,
+) -> SignOnAnswer {
+    let (uid, name) = match imported {
+        Some(person) => (person.uid.clone(), Some(person.name.clone())),
+        None => (uid_of_new(shared, request), proposed_name(&request.name)),
+    };
     let is_taken = |name| shared.check_name_free(&uid, name).is_err();
     SignOnAnswer::New {
         taken: name.as_ref().is_some_and(is_taken),
@@ -47,7 +54,7 @@ pub(super) fn proposal(shared: &Shared, request: &SignOn) -> SignOnAnswer {
     }
 }
 
-/// Checks the person's choice.
+/// Checks the person's choice. A new member becomes the `imported` person.
 ///
 /// # Errors
 /// `bad_name`, `name_taken`, `bad_password`, `bad_token`, `forbidden`, `rate_limited`.
@@ -56,6 +63,7 @@ pub(super) async fn verify(
     request: &SignOn,
     choice: &SignOnChoice,
     exchange: &CodeExchange,
+    imported: Option<&ImportedPerson>,
 ) -> Result<Claim, Refusal> {
     let from = request.address;
     let (uid, name) = match choice {
@@ -67,7 +75,10 @@ pub(super) async fn verify(
             return Ok(Claim::Member { uid, password_at });
         }
         SignOnChoice::Guest { token } => guest_of(shared, token)?,
-        SignOnChoice::Name { name } => (uid_of_new(shared, request), UserName::parse(name)?),
+        SignOnChoice::Name { name } => {
+            let uid = imported.map_or_else(|| uid_of_new(shared, request), |it| it.uid.clone());
+            (uid, UserName::parse(name)?)
+        }
     };
     shared.check_name_free(&uid, &name)?;
     let hash = random_password(shared, from).await?;

@@ -16,7 +16,7 @@ use chat_protocol::soft::DeviceRecord;
 use chat_protocol::text::device_name;
 use chat_protocol::{ErrorCode, Refusal, Ts, Uid};
 
-use super::second_factor;
+use super::{imported_people, second_factor};
 use crate::session::CodeExchange;
 pub(crate) use links::{move_issuer, sign_on_links, unlink};
 
@@ -50,6 +50,10 @@ pub(crate) async fn sign_on(
         ..request.clone()
     };
     let person_hash = claims::person_hash(&shared.config.secret, &request.issuer, &request.subject);
+    let imported = match &request.email {
+        Some(address) => imported_people::person_with_address(shared, address).await,
+        None => None,
+    };
     let claim = match (linked_member(shared, request)?, &request.choice) {
         (Some(uid), _) => Claim::Linked(uid),
         (None, Some(choice)) => {
@@ -59,19 +63,29 @@ pub(crate) async fn sign_on(
                 } => CodeExchange::with(code.clone(), None),
                 _ => CodeExchange::default(),
             };
-            match claims::verify(shared, request, choice, &exchange).await {
+            match claims::verify(shared, request, choice, &exchange, imported.as_ref()).await {
                 Err(refusal) if exchange.take_question().is_some() => {
                     return Ok(SignOnAnswer::CodeNeeded(refusal.message));
                 }
                 claim => claim?,
             }
         }
-        (None, None) => return Ok(claims::proposal(shared, request)),
+        (None, None) => return Ok(claims::proposal(shared, request, imported.as_ref())),
     };
     if request.external == Some(true) {
         shared.prepare_external().await?;
     }
+    let imported = imported.map(|person| person.uid);
+    if let Claim::NewMember { uid, .. } = &claim
+        && imported.as_ref() == Some(uid)
+    {
+        imported_people::prepare_sign_on(shared, uid).await?;
+    }
     let uid = store(shared, request, &person_hash, &claim).await?;
+    if let Some(person) = imported.filter(|person| *person != uid) {
+        imported_people::hand_over(shared, &person, &uid, "sign-on with the person's address")
+            .await?;
+    }
     links::remove_lapsed(shared, &request.issuer).await;
     issue_token(shared, request, &uid).map(SignOnAnswer::Token)
 }

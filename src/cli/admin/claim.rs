@@ -1,0 +1,367 @@
+//! `chat claim`: lists the imported people, and hands one or all of them to their owners.
+
+use std::io::IsTerminal;
+
+use chat_protocol::account_text;
+use chat_protocol::accounts::{AccountAnswer, TicketInfo, UserRef};
+use chat_protocol::control::{ClaimObstacles, ControlAnswer, ControlRequest, ImportedPersonInfo};
+use chat_protocol::text::clean;
+use serde::Serialize;
+
+use super::control_client::ControlClient;
+use super::manage_people::{local_time, print_lines};
+use crate::cli::args::{ClaimArgs, ClaimOptions};
+use crate::cli::process::exit_error::{ExitError, failure, print_notice, print_output};
+
+/// One code is handed over at once. The links for a team wait for people who are on leave.
+const CODE_DAYS: u32 = 1;
+const LINK_DAYS: u32 = 14;
+
+const COLUMNS: [&str; 7] = [
+    "name",
+    "full name",
+    "e-mail",
+    "link",
+    "code",
+    "valid until",
+    "note",
+];
+
+/// A row of the table of links.
+#[derive(Serialize)]
+struct Handover {
+    #[serde(flatten)]
+    person: ImportedPersonInfo,
+    ticket: Option<TicketInfo>,
+    is_mailed: bool,
+    note: String,
+}
+
+pub(crate) async fn run(args: &ClaimArgs, options: &ClaimOptions) -> Result<(), ExitError> {
+    let mut node = ControlClient::connect(args.shell.data.as_ref()).await?;
+    let request = match &args.name {
+        None if options.links || options.mail || options.joined => {
+            return hand_over_all(&mut node, options, args.shell.json).await;
+        }
+        None => ControlRequest::ImportedPeople,
+        Some(name) if options.undo => ControlRequest::UndoClaim {
+            person: name.to_string(),
+        },
+        Some(name) => {
+            for warning in warnings(&mut node, name, args.by.as_ref()).await? {
+                match args.shell.json {
+                    true => print_notice("chat", &warning),
+                    false => print_lines(&[format!("warning: {warning}")])?,
+                }
+            }
+            claim_request(name, args.by.as_ref(), options.days.unwrap_or(CODE_DAYS))
+        }
+    };
+    let answer = node.ask(&request).await?;
+    match args.shell.json {
+        true => print_json(&answer),
+        false => print_lines(&lines(answer)),
+    }
+}
+
+async fn warnings(
+    node: &mut ControlClient,
+    name: &UserRef,
+    by: Option<&UserRef>,
+) -> Result<Vec<String>, ExitError> {
+    let is_named = |person: &ImportedPersonInfo| match name {
+        UserRef::Name(name) => person.name.key() == name.key(),
+        UserRef::Uid(uid) => person.uid == *uid,
+    };
+    let mut named = people(node).await?.into_iter().filter(is_named);
+    let (Some(person), None) = (
+        named.next().filter(|it| it.claimed_by.is_none()),
+        named.next(),
+    ) else {
+        return Ok(Vec::new());
+    };
+    let mut warnings = Vec::new();
+    if let Some(by) = by.filter(|_| person.guest) {
+        warnings.push(format!(
+            "{name} was a guest, and {by} keeps their rights here; chat external {by} --add ROOM limits them"
+        ));
+    } else if person.guest
+        && let Some(why) = obstacles(node).await?.external
+    {
+        warnings.push(format!(
+            "{name} was a guest, but this code makes a full member: {why}"
+        ));
+    }
+    if by.is_none() {
+        warnings.extend(joined_note(&person).or_else(|| name_note(&person)));
+    }
+    Ok(warnings)
+}
+
+async fn hand_over_all(
+    node: &mut ControlClient,
+    options: &ClaimOptions,
+    json: bool,
+) -> Result<(), ExitError> {
+    let obstacles = obstacles(node).await?;
+    if let Some(why) = obstacles.mail.as_ref().filter(|_| options.mail) {
+        return Err(failure(why));
+    }
+    let mut expected = people(node).await?;
+    if expected.is_empty() {
+        return Err(failure(NOBODY));
+    }
+    expected.retain(|it| it.claimed_by.is_none() && !it.inactive);
+    let (mut rows, mut has_failed) = (Vec::new(), false);
+    for person in &expected {
+        let mut namesakes = expected.iter().filter(|it| it.namesake == person.namesake);
+        let owner = person
+            .namesake
+            .clone()
+            .filter(|_| options.joined && namesakes.nth(1).is_none());
+        let mut row = Handover {
+            person: person.clone(),
+            ticket: None,
+            is_mailed: false,
+            note: String::new(),
+        };
+        let uid = UserRef::Uid(person.uid.clone());
+        if let Some(owner) = owner {
+            node.ask(&claim_request(
+                &uid,
+                Some(&UserRef::Name(owner.clone())),
+                CODE_DAYS,
+            ))
+            .await?;
+            let rights = if person.guest {
+                "; was a guest, and keeps their rights here"
+            } else {
+                ""
+            };
+            (row.note, row.person.claimed_by) = (format!("handed to {owner}{rights}"), Some(owner));
+        } else if let Some(note) = joined_note(person) {
+            row.note = note;
+        } else if !options.links && !options.mail {
+            continue;
+        } else if let Some(why) = obstacles.external.as_ref().filter(|_| person.guest) {
+            row.note = format!("no link, because this guest would be a full member: {why}");
+        } else {
+            has_failed |= !row.make_link(node, options).await?;
+        }
+        rows.push(row);
+    }
+    match json {
+        true => print_json(&serde_json::json!({ "people": rows }))?,
+        false if options.links || options.mail => drop(print_output(&table(&rows))?),
+        false if rows.is_empty() => {
+            print_lines(&["no member has the name of an unclaimed person".to_owned()])?
+        }
+        false => print_lines(&Vec::from_iter(
+            rows.iter()
+                .map(|it| format!("{}: {}", it.person.name, it.note)),
+        ))?,
+    }
+    match has_failed {
+        true => Err(failure(
+            "not all mails were sent; the table has the reasons, and those links",
+        )),
+        false => Ok(()),
+    }
+}
+
+impl Handover {
+    /// Returns false if the mail has failed.
+    async fn make_link(
+        &mut self,
+        node: &mut ControlClient,
+        options: &ClaimOptions,
+    ) -> Result<bool, ExitError> {
+        let uid = UserRef::Uid(self.person.uid.clone());
+        let request = claim_request(&uid, None, options.days.unwrap_or(LINK_DAYS));
+        let ControlAnswer::Ticket { ticket } = node.ask(&request).await? else {
+            return Err(other_answer());
+        };
+        let (mut notes, mut has_failed) = (Vec::new(), false);
+        match self.person.email.clone().filter(|_| options.mail) {
+            Some(to) => match node
+                .ask(&ControlRequest::MailClaim {
+                    to,
+                    ticket: ticket.clone(),
+                })
+                .await
+            {
+                Ok(_) => self.is_mailed = true,
+                Err(ExitError::Failed(why)) => {
+                    notes.push(format!("not mailed: {why}"));
+                    has_failed = true;
+                }
+                Err(error) => return Err(error),
+            },
+            None if options.mail => notes.push("not mailed: the export has no address".to_owned()),
+            None => {}
+        }
+        notes.extend(self.is_mailed.then(|| "mailed".to_owned()));
+        notes.extend(
+            self.person
+                .guest
+                .then(|| "becomes an external member".to_owned()),
+        );
+        notes.extend(name_note(&self.person));
+        // The operator has no use for a link that its owner has.
+        self.ticket = Some(ticket).filter(|_| !self.is_mailed || options.links);
+        self.note = notes.join(", ");
+        Ok(!has_failed)
+    }
+}
+
+fn joined_note(person: &ImportedPersonInfo) -> Option<String> {
+    let (name, member) = (&person.name, person.namesake.as_ref()?);
+    Some(format!(
+        "{name} may have joined as {member}: then use chat claim {name} --by {member}, because a code makes a second account"
+    ))
+}
+
+fn name_note(person: &ImportedPersonInfo) -> Option<String> {
+    let name = &person.name;
+    person.is_name_taken.then(|| {
+        format!("another member is called {name}, so the new account's name gets a number")
+    })
+}
+
+/// Returns the rows as CSV. Excel needs the byte order mark to read UTF-8.
+fn table(rows: &[Handover]) -> String {
+    let mut text = COLUMNS.join(",") + "\n";
+    for Handover {
+        person,
+        ticket,
+        note,
+        ..
+    } in rows
+    {
+        let ticket = ticket.as_ref();
+        let cells = [
+            Some(person.name.to_string()),
+            person.full_name.clone(),
+            person.email.clone(),
+            ticket.and_then(|it| it.url.clone()),
+            ticket.and_then(|it| it.ticket.clone()),
+            ticket.map(|it| local_time(it.expires)),
+            Some(note.clone()),
+        ];
+        text += &(cells.map(|it| cell(&it.unwrap_or_default())).join(",") + "\n");
+    }
+    match text.is_ascii() || std::io::stdout().is_terminal() {
+        true => text,
+        false => format!("\u{feff}{text}"),
+    }
+}
+
+/// Keeps a spreadsheet from reading the text as a formula. In some languages it also begins a cell after each semicolon.
+fn cell(text: &str) -> String {
+    let as_text = |part: &str| {
+        let start = part.trim_start_matches(|c: char| c.is_whitespace() || c == '"');
+        let is_formula = start.starts_with(['=', '+', '-', '@', '＝', '＋', '－', '＠']);
+        format!("{}{part}", if is_formula { "'" } else { "" })
+    };
+    let text = Vec::from_iter(clean(text, false).split(';').map(as_text)).join(";");
+    match text.contains([',', ';', '"']) {
+        true => format!("\"{}\"", text.replace('"', "\"\"")),
+        false => text,
+    }
+}
+
+const NOBODY: &str = "nobody was imported; see chat import --help";
+
+fn lines(answer: ControlAnswer) -> Vec<String> {
+    match answer {
+        ControlAnswer::ImportedPeople { people } if people.is_empty() => vec![NOBODY.to_owned()],
+        ControlAnswer::ImportedPeople { people } => people.iter().map(person_line).collect(),
+        ControlAnswer::Ticket { ticket } => {
+            account_text::lines(&AccountAnswer::Ticket(ticket), local_time)
+        }
+        ControlAnswer::ClaimUndone { owner: None, .. } => {
+            vec!["nobody had used the codes, which have ended".to_owned()]
+        }
+        ControlAnswer::ClaimUndone {
+            owner: Some(owner),
+            by_code,
+        } => vec![match by_code {
+            true => format!(
+                "nobody can sign in as {owner} until a new claim; what was written under that name stays"
+            ),
+            false => format!("{owner} has lost the person's messages, conversations and rooms"),
+        }],
+        _ => vec!["done".to_owned()],
+    }
+}
+
+fn person_line(person: &ImportedPersonInfo) -> String {
+    let state = match (&person.claimed_by, &person.namesake) {
+        (Some(owner), _) => format!("claimed by {owner}"),
+        (None, Some(member)) => format!("not claimed, may have joined as {member}"),
+        (None, None) if person.has_code => "not claimed, has a code".to_owned(),
+        (None, None) => "not claimed".to_owned(),
+    };
+    let (name, imported) = (person.name.as_str(), local_time(person.imported_at));
+    let details = [
+        person.full_name.clone(),
+        person.email.as_ref().map(|it| format!("<{it}>")),
+        person.guest.then(|| "(guest)".to_owned()),
+        person.inactive.then(|| "(inactive)".to_owned()),
+    ];
+    let details = Vec::from_iter(details.into_iter().flatten()).join(" ");
+    let line = format!(
+        "{name:<20} ={}  imported {imported}  {state:<24}  {details}",
+        person.uid
+    );
+    line.trim_end().to_owned()
+}
+
+fn claim_request(person: &UserRef, by: Option<&UserRef>, days: u32) -> ControlRequest {
+    ControlRequest::Claim {
+        person: person.to_string(),
+        by: by.map(ToString::to_string),
+        days: Some(days),
+    }
+}
+
+async fn people(node: &mut ControlClient) -> Result<Vec<ImportedPersonInfo>, ExitError> {
+    match node.ask(&ControlRequest::ImportedPeople).await? {
+        ControlAnswer::ImportedPeople { people } => Ok(people),
+        _ => Err(other_answer()),
+    }
+}
+
+async fn obstacles(node: &mut ControlClient) -> Result<ClaimObstacles, ExitError> {
+    match node.ask(&ControlRequest::ClaimObstacles).await? {
+        ControlAnswer::ClaimObstacles(obstacles) => Ok(obstacles),
+        _ => Err(other_answer()),
+    }
+}
+
+fn print_json(value: &impl Serialize) -> Result<(), ExitError> {
+    print_output(&(serde_json::to_string(value).map_err(failure)? + "\n")).map(drop)
+}
+
+fn other_answer() -> ExitError {
+    failure("the node has another version: restart it with this one")
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn no_cell_is_a_formula_or_ends_its_row() {
+        for (text, written) in [
+            ("Noor Haddad", "Noor Haddad"),
+            ("=1+1", "'=1+1"),
+            (" @SUM(A1)", "'@SUM(A1)"),
+            ("Doe, \"J\"", "\"Doe, \"\"J\"\"\""),
+            ("a;-2", "\"a;'-2\""),
+        ] {
+            assert_eq!(cell(text).replace("' ", "'"), written);
+        }
+        assert!(!cell("a\r\n=b\t").contains(['\r', '\n', '\t']));
+    }
+}

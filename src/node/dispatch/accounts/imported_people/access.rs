@@ -1,0 +1,362 @@
+//! Makes a holder's roles agree with the newest lists of the imports, as far as people have not decided them.
+
+use std::collections::{BTreeSet, HashSet};
+use std::sync::Arc;
+
+use chat_protocol::fact::extensions::ExtensionChange;
+use chat_protocol::fact::imports::{BY_IMPORT, ImportedAccess};
+use chat_protocol::fact::{Author, Change, Rank, RoomRole};
+use chat_protocol::register::{Register, Switch};
+use chat_protocol::soft::SoftRow;
+use chat_protocol::{Refusal, RoomKey, RoomName, RoomNameExt, Uid};
+
+use super::decided_here::{DecidedHere, Decider};
+use crate::accounts::facts::{Accounts, ImportedPeople};
+use crate::dispatch::team::conversations;
+use crate::online::people::People;
+use crate::shared::Shared;
+
+/// Maximum changes in one fact, so that the fact fits into a frame between nodes.
+const CHANGES_PER_FACT: usize = 400;
+
+/// The lists by which rooms are given out. In a dry run, they have what the run would store.
+pub(super) struct Lists {
+    pub imported: Arc<ImportedPeople>,
+    pub decided: DecidedHere,
+    pub allows_externals: bool,
+    pub dry_run: bool,
+}
+
+pub(super) struct Holder {
+    pub uid: Uid,
+    /// The people whose rooms the user gets.
+    pub people: Vec<Uid>,
+    /// False while nobody has claimed the person or has a code. Such a person gets a role only as a room's moderator, or
+    /// with the others of a conversation.
+    pub has_arrived: bool,
+    /// A person whom the user has claimed by mistake.
+    pub gives_back: Option<Uid>,
+}
+
+/// A room in which an import lists one of a holder's people.
+pub(super) struct Place {
+    /// For a group message, this is the conversation.
+    pub room: RoomName,
+    pub label: RoomName,
+    pub access: ImportedAccess,
+    /// The holders of a private room's moderators, or of all people of a conversation.
+    pub people: BTreeSet<Uid>,
+}
+
+/// The lines for the summary of an import.
+#[derive(Default)]
+pub(super) struct Outcome {
+    pub removals: Vec<String>,
+    pub notes: Vec<String>,
+}
+
+struct Plan<'a> {
+    people: &'a People,
+    accounts: &'a Accounts,
+    lists: &'a Lists,
+    holder: &'a Holder,
+    changes: Vec<Change>,
+    rows: Vec<SoftRow>,
+    /// The rooms and the labels that `changes` give to users.
+    given: HashSet<(Uid, RoomName)>,
+    labels: HashSet<(Uid, RoomName)>,
+    becomes_external: bool,
+    outcome: Outcome,
+}
+
+impl Lists {
+    pub(super) async fn read(shared: &Shared) -> Lists {
+        let imported = shared.accounts.look(|it| Arc::clone(&it.imported));
+        // The check asks the other nodes, so a chat without guests does without it.
+        let is_guest = |uid| imported.profile(uid).is_some_and(|it| it.guest);
+        let has_guests = imported.iter().any(|person| is_guest(&person.uid));
+        Lists {
+            allows_externals: has_guests && shared.check_external_possible().await.is_ok(),
+            decided: DecidedHere::read(shared),
+            imported,
+            dry_run: false,
+        }
+    }
+
+    pub(super) fn places(&self, accounts: &Accounts, holder: &Holder) -> Vec<Place> {
+        let holders = |people: &mut dyn Iterator<Item = &Uid>| {
+            let holder = |uid| self.imported.holder(uid, accounts.former_users()).clone();
+            people.map(holder).collect()
+        };
+        let is_in = |members: &BTreeSet<Uid>| holder.people.iter().any(|it| members.contains(it));
+        let listed = self.imported.rooms().filter(|it| is_in(&it.members));
+        let listed = listed.map(|it| Place {
+            room: self.imported.shown_room(&it.state.room).clone(),
+            label: it.state.name.clone(),
+            access: it.state.access,
+            people: match it.state.access {
+                ImportedAccess::Conversation => holders(&mut it.members.iter()),
+                _ => holders(&mut it.state.moderators.iter()),
+            },
+        });
+        // Our own exports have no lists, and versions up to 0.3.0 recorded none.
+        let people = holder.people.iter().filter_map(|it| self.imported.get(it));
+        let unlisted = people.flat_map(|person| &person.rooms);
+        let unlisted = unlisted.filter(|(room, _)| self.imported.room(room.as_str()).is_none());
+        let unlisted = unlisted.map(|(room, label)| Place {
+            room: room.clone(),
+            label: label.clone(),
+            access: ImportedAccess::Private,
+            people: BTreeSet::new(),
+        });
+        let mut seen = HashSet::new();
+        let all = listed.chain(unlisted);
+        all.filter(|place| seen.insert(place.room.clone()))
+            .collect()
+    }
+
+    pub(super) fn is_listed_as_open(&self, room: &RoomName) -> bool {
+        self.imported.rooms().any(|it| it.state.room == *room)
+    }
+}
+
+impl Holder {
+    pub(super) fn of(shared: &Shared, uid: &Uid) -> Holder {
+        Holder {
+            uid: uid.clone(),
+            people: shared.accounts.look(|it| it.with_claimed(uid)),
+            has_arrived: true,
+            gives_back: None,
+        }
+    }
+}
+
+pub(super) async fn settle(
+    shared: &Shared,
+    lists: &Lists,
+    holder: &Holder,
+) -> Result<Outcome, Refusal> {
+    let (changes, rows, becomes_external, outcome) = {
+        let people = shared.people();
+        shared.accounts.look(|accounts| {
+            let mut plan = Plan {
+                people: &people,
+                accounts,
+                lists,
+                holder,
+                changes: Vec::new(),
+                rows: Vec::new(),
+                given: HashSet::new(),
+                labels: HashSet::new(),
+                becomes_external: false,
+                outcome: Outcome::default(),
+            };
+            plan.make();
+            (plan.changes, plan.rows, plan.becomes_external, plan.outcome)
+        })
+    };
+    if lists.dry_run {
+        return Ok(outcome);
+    }
+    if becomes_external {
+        shared.prepare_external().await?;
+    }
+    if !rows.is_empty() {
+        shared.store_rows(rows).await?;
+    }
+    for changes in changes.chunks(CHANGES_PER_FACT) {
+        shared
+            .decide(Author::Machine, BY_IMPORT, changes.to_vec())
+            .await?;
+    }
+    Ok(outcome)
+}
+
+impl Plan<'_> {
+    fn make(&mut self) {
+        let (accounts, holder) = (self.accounts, self.holder);
+        let places = self.lists.places(accounts, holder);
+        let rooms = HashSet::from_iter(places.iter().map(|place| &place.room));
+        self.leave_private_rooms(&rooms);
+        if accounts.erased.contains(&holder.uid) {
+            return;
+        }
+        self.settle_external(&places, &rooms);
+        for place in &places {
+            let is_member = accounts.may_see(&place.room, &holder.uid);
+            match place.access {
+                ImportedAccess::Private if holder.has_arrived || is_member => {
+                    place.people.iter().for_each(|it| self.enter(place, it));
+                    self.enter(place, &holder.uid);
+                }
+                ImportedAccess::Conversation if holder.has_arrived => self.converse(place),
+                _ => {}
+            }
+        }
+    }
+
+    fn leave_private_rooms(&mut self, listed: &HashSet<&RoomName>) {
+        let (accounts, imported, uid) = (self.accounts, &self.lists.imported, &self.holder.uid);
+        let given_back = self
+            .holder
+            .gives_back
+            .as_ref()
+            .and_then(|it| imported.get(it));
+        for room in accounts.rooms.rooms_of(uid) {
+            let was_given_back =
+                given_back.is_some_and(|it| it.rooms.iter().any(|it| it.0 == *room));
+            let is_member = accounts
+                .rooms
+                .get(room)
+                .is_some_and(|it| it.member(uid).is_some());
+            let label = accounts.rooms.label_of(room, uid);
+            let Some(label) = label.filter(|_| is_member && !room.is_of_conversation()) else {
+                continue;
+            };
+            if listed.contains(room) || !(was_given_back || imported.room(room.as_str()).is_some())
+            {
+                continue;
+            }
+            match self.lists.decided.decider(room, uid) {
+                Some(Decider::Import) => {}
+                Some(Decider::Both) if was_given_back => {}
+                Some(Decider::Both) => {
+                    let name = self.name_of(uid);
+                    let note = format!(
+                        "{name} has left &{label}, but stays in it: somebody has set that role here"
+                    );
+                    self.outcome.notes.push(note);
+                    continue;
+                }
+                Some(Decider::People) | None => continue,
+            }
+            self.push_role(room, uid, RoomRole::None, label.clone());
+            if self.holder.has_arrived && !imported.is_shown_elsewhere(room) {
+                let removal = format!("{} from &{label}", self.name_of(uid));
+                self.outcome.removals.push(removal);
+            }
+        }
+    }
+
+    fn enter(&mut self, place: &Place, uid: &Uid) {
+        let (accounts, room) = (self.accounts, &place.room);
+        let is_guest = accounts.is_external(uid) || self.is_imported_guest(uid);
+        let role = match place.people.contains(uid) && !is_guest {
+            true => RoomRole::Manager,
+            false => RoomRole::Member,
+        };
+        let private = accounts.rooms.get(room);
+        let is_settled = private.and_then(|it| it.member(uid)).is_some_and(|member| {
+            // Without a moderator from the list, the longest member is one, whatever their role.
+            member.has_manager_role == (role == RoomRole::Manager) || place.people.is_empty()
+        });
+        if !is_settled && self.lists.decided.is_open_to_imports(room, uid) {
+            let wanted = private.and_then(|it| it.name()).unwrap_or(&place.label);
+            self.give_role(room, uid, role, wanted);
+        }
+    }
+
+    /// All people enter a conversation together. It is closed for them until they land in it, or somebody writes.
+    fn converse(&mut self, place: &Place) {
+        let (room, closed) = (&place.room, Switch::default().turned(true).turned(false));
+        for uid in &place.people {
+            if self.accounts.rooms.label_of(room, uid).is_none() {
+                let others = place.people.iter().filter(|other| *other != uid);
+                let wanted = conversations::label(others.map(|it| self.name_of(it)));
+                self.give_role(room, uid, RoomRole::Member, &wanted);
+                let key = RoomKey::Room(room.clone());
+                self.rows.extend([
+                    SoftRow::Room { room: room.clone() },
+                    Register::own_room(uid.clone(), key.clone()).row(closed),
+                    Register::own_room_by_import(uid, key).row(closed),
+                ]);
+            }
+        }
+    }
+
+    /// An account that existed before its claim keeps its status.
+    fn settle_external(&mut self, places: &[Place], listed: &HashSet<&RoomName>) {
+        let (accounts, lists, holder) = (self.accounts, self.lists, self.holder);
+        let (uid, external) = (&holder.uid, accounts.external(&holder.uid));
+        let is_guest = holder.people.contains(uid) && self.is_imported_guest(uid);
+        if !lists.decided.status.contains(uid) {
+            if let Some(external) = external.filter(|_| !is_guest) {
+                return self.changes.extend(external.ending(uid));
+            }
+            self.becomes_external = external.is_none()
+                && is_guest
+                && holder.has_arrived
+                && lists.allows_externals
+                && accounts.rank(uid) <= Rank::Member;
+        }
+        if self.becomes_external {
+            let (uid, on, until) = (uid.clone(), true, None);
+            self.changes
+                .push(ExtensionChange::External { uid, on, until }.into_change());
+            if !accounts.is_guest(&holder.uid) {
+                let name = self.name_of(&holder.uid);
+                let removal = format!("{name}, a guest, from all open rooms but their channels");
+                self.outcome.removals.push(removal);
+            }
+        } else if external.is_none() {
+            return;
+        }
+        let seen = external.map(|it| it.rooms.clone()).unwrap_or_default();
+        let open = places.iter().filter(|it| it.access == ImportedAccess::Open);
+        let new = open.map(|it| &it.room).filter(|room| !seen.contains(room));
+        let new = new.filter(|room| !accounts.rooms.is_private(room));
+        let lost = seen
+            .iter()
+            .filter(|room| !listed.contains(room) && lists.is_listed_as_open(room));
+        for (room, on) in new.map(|it| (it, true)).chain(lost.map(|it| (it, false))) {
+            if lists.decided.is_open_to_imports(room, uid) {
+                let (uid, room) = (uid.clone(), room.clone());
+                if !on && holder.has_arrived {
+                    let shown = accounts.room_names.name_of(&room);
+                    self.outcome
+                        .removals
+                        .push(format!("{} from {shown}", self.name_of(&uid)));
+                }
+                self.changes
+                    .push(ExtensionChange::ExternalRoom { uid, room, on }.into_change());
+            }
+        }
+    }
+
+    fn give_role(&mut self, room: &RoomName, uid: &Uid, role: RoomRole, wanted: &RoomName) {
+        if !self.given.insert((uid.clone(), room.clone())) {
+            return;
+        }
+        let rooms = &self.accounts.rooms;
+        let label = rooms.label_of(room, uid).cloned().unwrap_or_else(|| {
+            let numbered = (2..).map(|number| wanted.numbered(number));
+            let mut labels = std::iter::once(wanted.clone()).chain(numbered);
+            let free = labels.find(|label| {
+                rooms.free_label(label, uid) == *label
+                    && self.labels.insert((uid.clone(), label.clone()))
+            });
+            free.unwrap_or_else(|| wanted.clone())
+        });
+        self.push_role(room, uid, role, label);
+    }
+
+    fn push_role(&mut self, room: &RoomName, uid: &Uid, role: RoomRole, label: RoomName) {
+        let (room, uid) = (room.clone(), uid.clone());
+        self.changes.push(Change::RoomRole {
+            room,
+            uid,
+            role,
+            label,
+        });
+    }
+
+    fn is_imported_guest(&self, uid: &Uid) -> bool {
+        self.lists.imported.profile(uid).is_some_and(|it| it.guest)
+    }
+
+    fn name_of(&self, uid: &Uid) -> String {
+        let imported = || self.lists.imported.get(uid).map(|it| &it.name);
+        let name = self.people.name(uid).or_else(imported);
+        name.map_or_else(|| format!("={uid}"), ToString::to_string)
+    }
+}

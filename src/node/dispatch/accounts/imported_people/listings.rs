@@ -1,0 +1,372 @@
+//! Records the channels of an export with their members, and archives or renames their rooms.
+
+use std::collections::{BTreeSet, HashMap, HashSet};
+
+use chat_protocol::control::{FoundRoom, RoomListing};
+use chat_protocol::fact::extensions::ExtensionChange;
+use chat_protocol::fact::imports::{BY_IMPORT, ImportedAccess, ImportedRoom};
+use chat_protocol::fact::{Author, Change};
+use chat_protocol::limits::CONVERSATION_PEOPLE_MAX;
+use chat_protocol::{FIRST_ROOM, Origin, Refusal, RoomKey, RoomName, Uid};
+
+use super::access::Lists;
+use super::decided_here::DecidedHere;
+use super::overview::people_with_code;
+use super::run::{ImportedLists, has_arrived};
+use crate::dispatch::accounts::{Actor, room_states};
+use crate::shared::Shared;
+use crate::store::Writers;
+
+/// Maximum members in one fact, so that the fact fits into a frame between nodes. A room counts as [`ROOM_WEIGHT`] more.
+const MEMBERS_PER_FACT: usize = 4000;
+const ROOM_WEIGHT: usize = 40;
+
+/// The rooms of one request.
+struct Batch<'a> {
+    shared: &'a Shared,
+    run: &'a mut ImportedLists,
+    lists: Lists,
+    with_code: HashSet<Uid>,
+    /// The members and the label of each private room that has no list yet.
+    unlisted: HashMap<RoomName, (BTreeSet<Uid>, RoomName)>,
+    decisions: Vec<Change>,
+}
+
+/// Returns for each open channel the room in which it was imported before, and the room to which its name leads.
+pub(crate) fn find_rooms(shared: &Shared, channels: &[(String, RoomName)]) -> Vec<FoundRoom> {
+    shared.accounts.look(|accounts| {
+        let found = |(id, name): &(String, RoomName)| {
+            let earlier = accounts.imported.room(id).map(|it| it.state.room.clone());
+            let named = accounts.room_names.log_name(name).clone();
+            let shown = accounts
+                .room_names
+                .name_of(earlier.as_ref().unwrap_or(&named))
+                .clone();
+            FoundRoom {
+                earlier,
+                named,
+                shown,
+            }
+        };
+        channels.iter().map(found).collect()
+    })
+}
+
+/// Returns the changes that bring those of the rooms into use again that only imports have archived.
+pub(crate) fn archived_by_imports(shared: &Shared, rooms: &[RoomName]) -> Vec<Change> {
+    let decided = DecidedHere::read(shared);
+    let rooms = rooms
+        .iter()
+        .filter(|it| shared.is_archived(it) && !decided.archived.contains(it));
+    let change = |room: &RoomName| ExtensionChange::RoomArchived {
+        room: room.clone(),
+        on: false,
+    };
+    rooms
+        .map(change)
+        .map(ExtensionChange::into_change)
+        .collect()
+}
+
+impl ImportedLists {
+    pub(crate) async fn add_rooms(
+        &mut self,
+        shared: &Shared,
+        listings: Vec<RoomListing>,
+        log: &Origin,
+        dry_run: bool,
+    ) -> Result<(), Refusal> {
+        let lists = Lists {
+            dry_run,
+            ..Lists::read(shared).await
+        };
+        let mut unlisted = HashMap::<_, (BTreeSet<Uid>, RoomName)>::new();
+        for person in lists.imported.iter() {
+            for (room, label) in &person.rooms {
+                let entry = unlisted.entry(room.clone());
+                let (members, _) = entry.or_insert_with(|| (BTreeSet::new(), label.clone()));
+                members.insert(person.uid.clone());
+            }
+        }
+        let (with_code, decisions) = (people_with_code(shared), Vec::new());
+        let mut batch = Batch {
+            shared,
+            run: self,
+            lists,
+            with_code,
+            unlisted,
+            decisions,
+        };
+        let (mut changes, mut weight) = (Vec::new(), 0);
+        for listing in listings {
+            for part in batch.add(listing).await? {
+                weight += ROOM_WEIGHT + part.joined.len() + part.left.len();
+                changes.push(ExtensionChange::ImportedRoom(Box::new(part)).into_change());
+                if weight >= MEMBERS_PER_FACT {
+                    batch.store(log, std::mem::take(&mut changes)).await?;
+                    weight = 0;
+                }
+            }
+        }
+        batch.store(log, changes).await
+    }
+}
+
+impl Batch<'_> {
+    /// Returns the changes of the room's list.
+    async fn add(&mut self, listing: RoomListing) -> Result<Vec<ImportedRoom>, Refusal> {
+        let known = self.lists.imported.room(&listing.id).cloned();
+        let unlisted = self
+            .unlisted
+            .remove(&listing.room)
+            .filter(|_| known.is_none());
+        if !listing.has_messages && known.is_none() && unlisted.is_none() {
+            return Ok(Vec::new());
+        }
+        if known
+            .as_ref()
+            .is_some_and(|it| it.state.as_of > listing.as_of)
+        {
+            if !std::mem::replace(&mut self.run.is_outdated, true) {
+                let note = "a newer export was imported before, whose members, names and pins stay";
+                self.run.report.notes.push(note.to_owned());
+            }
+            return Ok(Vec::new());
+        }
+        let recorded = known
+            .as_ref()
+            .map(|it| it.members.clone())
+            .unwrap_or_default();
+        let (before, label) = unlisted.unwrap_or_else(|| (recorded.clone(), listing.name.clone()));
+        let members = listing.members.clone().unwrap_or_else(|| before.clone());
+        let is_own = match &known {
+            Some(known) => known.state.is_own,
+            None if listing.access != ImportedAccess::Open => true,
+            None => match self.writers(&listing.room).await? {
+                Writers::Nobody => !self.shared.room_exists(&listing.room).await?,
+                writers => writers == Writers::Imports,
+            },
+        };
+        let mut state = ImportedRoom {
+            id: listing.id.clone(),
+            room: listing.room.clone(),
+            name: known.as_ref().map_or(label, |it| it.state.name.clone()),
+            access: self
+                .access(
+                    &listing,
+                    members.len(),
+                    known.as_ref().map(|it| it.state.access),
+                )
+                .await,
+            as_of: listing.as_of,
+            is_own,
+            moderators: listing
+                .moderators
+                .iter()
+                .filter(|it| members.contains(*it))
+                .cloned()
+                .collect(),
+            joined: Vec::new(),
+            left: Vec::new(),
+        };
+        if listing.access != ImportedAccess::Conversation {
+            self.rename(&mut state, &listing.name).await?;
+            self.archive(&state, listing.archived).await?;
+        }
+        self.list_removals(&state, before.difference(&members));
+        if known.is_some_and(|it| it.state == state) && recorded == members {
+            return Ok(Vec::new());
+        }
+        let joined = Vec::from_iter(members.difference(&recorded).cloned());
+        let left = Vec::from_iter(recorded.difference(&members).cloned());
+        Ok(split(state, &joined, &left))
+    }
+
+    async fn access(
+        &mut self,
+        listing: &RoomListing,
+        members: usize,
+        before: Option<ImportedAccess>,
+    ) -> ImportedAccess {
+        if listing.access != ImportedAccess::Conversation {
+            return listing.access;
+        }
+        let (decided, room) = (&self.lists.decided, &listing.room);
+        let has_changed = [&decided.rooms, &decided.renamed, &decided.archived]
+            .iter()
+            .any(|it| it.contains(room));
+        let is_conversation = match before {
+            Some(ImportedAccess::Conversation) => true,
+            _ if has_changed => {
+                let note = format!(
+                    "the group message &{} stays a private room, which people have changed here",
+                    listing.name
+                );
+                self.run.report.notes.push(note);
+                false
+            }
+            _ => members <= CONVERSATION_PEOPLE_MAX && self.may_need_upgrade().await,
+        };
+        self.run.report.conversations += usize::from(is_conversation && listing.has_messages);
+        match is_conversation {
+            true => ImportedAccess::Conversation,
+            false => ImportedAccess::Private,
+        }
+    }
+
+    async fn rename(&mut self, state: &mut ImportedRoom, name: &RoomName) -> Result<(), Refusal> {
+        let (shared, room, private) = (
+            self.shared,
+            &state.room,
+            state.access != ImportedAccess::Open,
+        );
+        let from = if private {
+            state.name.clone()
+        } else {
+            shared.open_name(room)
+        };
+        // The first member of a private room gets the name from the list.
+        let is_unused = private && shared.accounts.look(|it| it.rooms.get(room).is_none());
+        if from == *name
+            || is_unused
+            || !self.is_sole(state)
+            || self.lists.decided.renamed.contains(room)
+        {
+            state.name = name.clone();
+            return Ok(());
+        }
+        let names = shared
+            .accounts
+            .look(|it| Vec::from_iter(it.room_names.all_names(room).into_iter().cloned()));
+        let is_free = private
+            || names.contains(name)
+            || room_states::check_name_free(shared, &Actor::at_machine(), room, name, names.len())
+                .await
+                .is_ok();
+        if !is_free || (!private && shared.is_private(room)) {
+            let note =
+                format!("the channel {name} is in the room {from}, because its name is not free");
+            self.run.report.notes.push(note);
+        } else if self.may_need_upgrade().await {
+            let sign = if private { "&" } else { "#" };
+            self.run
+                .report
+                .renamed
+                .push((format!("{sign}{from}"), format!("{sign}{name}")));
+            let renamed = ExtensionChange::RoomRenamed {
+                room: room.clone(),
+                name: name.clone(),
+                private,
+            };
+            self.decisions.push(renamed.into_change());
+            state.name = name.clone();
+        }
+        Ok(())
+    }
+
+    async fn archive(&mut self, state: &ImportedRoom, on: bool) -> Result<(), Refusal> {
+        let (shared, room) = (self.shared, &state.room);
+        if shared.is_archived(room) == on || self.lists.decided.archived.contains(room) {
+            return Ok(());
+        }
+        let is_in_use = on
+            && (!self.is_sole(state)
+                || self.writers(room).await? == Writers::People
+                || shared.landing_rooms().contains(room)
+                || !room_states::webhooks_of(shared, room).is_empty());
+        if is_in_use {
+            let note = format!(
+                "{} is archived in the export, but stays in use here",
+                state.name
+            );
+            self.run.report.notes.push(note);
+        } else if self.may_need_upgrade().await {
+            self.run.report.archived += usize::from(on);
+            self.decisions.push(
+                ExtensionChange::RoomArchived {
+                    room: room.clone(),
+                    on,
+                }
+                .into_change(),
+            );
+        }
+        Ok(())
+    }
+
+    /// Lists the unclaimed people who have left. For the others, their roles and lists show what they lose.
+    fn list_removals<'a>(&mut self, state: &ImportedRoom, left: impl Iterator<Item = &'a Uid>) {
+        let sign = if state.access == ImportedAccess::Open {
+            ""
+        } else {
+            "&"
+        };
+        for uid in left {
+            let holder = self.shared.people().names.holder(uid).clone();
+            if state.access == ImportedAccess::Conversation
+                || !has_arrived(self.shared, &self.lists, &self.with_code, &holder)
+            {
+                let name = self.shared.named_user(&holder).name;
+                self.run
+                    .report
+                    .removals
+                    .push(format!("{name} from {sign}{}", state.name));
+            }
+        }
+    }
+
+    /// Returns whether the room is there for this channel alone.
+    fn is_sole(&self, state: &ImportedRoom) -> bool {
+        let mut others = self
+            .lists
+            .imported
+            .rooms()
+            .filter(|it| it.state.id != state.id);
+        state.is_own
+            && state.room.as_str() != FIRST_ROOM
+            && others.all(|it| it.state.room != state.room)
+    }
+
+    async fn writers(&self, room: &RoomName) -> Result<Writers, Refusal> {
+        let room = RoomKey::Room(room.clone());
+        Ok(self
+            .shared
+            .store
+            .read(move |reader| reader.writers(&room))
+            .await?)
+    }
+
+    async fn may_need_upgrade(&mut self) -> bool {
+        self.run
+            .may_need_upgrade(self.shared, self.lists.dry_run)
+            .await
+    }
+
+    /// The decisions come first, so that the next run completes one that was interrupted.
+    async fn store(&mut self, log: &Origin, lists: Vec<Change>) -> Result<(), Refusal> {
+        let (decisions, dry_run) = (std::mem::take(&mut self.decisions), self.lists.dry_run);
+        for changes in decisions
+            .chunks(MEMBERS_PER_FACT / ROOM_WEIGHT)
+            .filter(|_| !dry_run)
+        {
+            self.shared
+                .decide(Author::Machine, BY_IMPORT, changes.to_vec())
+                .await?;
+        }
+        self.run.store(self.shared, log, lists, dry_run).await
+    }
+}
+
+/// Returns at least one change, and as many as the members need.
+fn split(state: ImportedRoom, joined: &[Uid], left: &[Uid]) -> Vec<ImportedRoom> {
+    let (mut joined, mut left) = (
+        joined.chunks(MEMBERS_PER_FACT),
+        left.chunks(MEMBERS_PER_FACT),
+    );
+    let count = joined.len().max(left.len()).max(1);
+    let part = |_| ImportedRoom {
+        joined: joined.next().unwrap_or_default().to_vec(),
+        left: left.next().unwrap_or_default().to_vec(),
+        ..state.clone()
+    };
+    (0..count).map(part).collect()
+}

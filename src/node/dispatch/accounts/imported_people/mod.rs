@@ -1,0 +1,25 @@
+//! Records the people and rooms of another chat, and lets the operator hand each person to their owner.
+//!
+//! An imported person has a user id, but nobody can sign in with it. The owner either chooses a password for this id, or
+//! has an account already, which then becomes the imported person's successor. Either way, that user is the person's
+//! *holder*; an unclaimed person is their own.
+//!
+//! - [`run`] and [`listings`] record what an export says.
+//! - [`claims`] hands people over and takes them back, and [`overview`] lists them.
+//! - [`access`] gives a holder the roles that follow, and [`landing`] the rooms in their list.
+//! - [`decided_here`] finds the decisions of people, which all these leave alone.
+
+mod access;
+mod claims;
+mod decided_here;
+mod landing;
+mod listings;
+mod overview;
+mod run;
+
+pub(crate) use self::claims::{claim, undo_claim};
+pub(super) use self::claims::{hand_over, prepare_sign_on};
+pub(crate) use self::listings::{archived_by_imports, find_rooms};
+pub(super) use self::overview::person_with_address;
+pub(crate) use self::overview::{imported_people, people_with_code};
+pub(crate) use self::run::ImportedLists;

@@ -1,0 +1,242 @@
+//! The part of one run of `chat import` that is about people and rooms.
+
+use std::collections::{BTreeSet, HashSet};
+use std::sync::Arc;
+use std::time::{Duration, Instant};
+
+use chat_protocol::control::{ImportCounts, ImportReport};
+use chat_protocol::fact::extensions::ExtensionChange;
+use chat_protocol::fact::imports::ImportedProfile;
+use chat_protocol::fact::{Author, Change, ImportedPerson};
+use chat_protocol::version::FOR_ROOM_ACCESS;
+use chat_protocol::{Origin, Refusal, RoomNameExt, Uid};
+
+use super::access::{self, Holder, Lists};
+use super::landing;
+use super::overview::{owner, people_with_code};
+use crate::shared::Shared;
+
+/// Maximum people in one fact, so that the fact fits into a frame between nodes.
+const PEOPLE_PER_FACT: usize = 100;
+
+/// How long one request settles people. The control socket gives up on a request that takes a minute.
+const STEP: Duration = Duration::from_secs(5);
+
+#[derive(Default)]
+pub(crate) struct ImportedLists {
+    pub report: ImportReport,
+    /// Whether the chat has imported a newer export, whose members, profiles and pins stay.
+    pub is_outdated: bool,
+    /// The changes that a dry run would have stored.
+    unstored: Vec<Change>,
+    /// The holders that the present round has still to settle.
+    waiting: Option<BTreeSet<Uid>>,
+    /// Whether all nodes and bridges are new enough; `None` until the run needs that.
+    is_upgraded: Option<bool>,
+}
+
+impl ImportedLists {
+    /// Records the people who are new, and the new private rooms of those who are known.
+    pub(crate) async fn add_people(
+        &mut self,
+        shared: &Shared,
+        people: Vec<ImportedPerson>,
+        log: &Origin,
+        dry_run: bool,
+    ) -> Result<ImportCounts, Refusal> {
+        shared.check_facts_possible()?;
+        let (mut counts, mut changes) = (ImportCounts::default(), Vec::new());
+        let imported = shared.accounts.look(|it| Arc::clone(&it.imported));
+        for mut person in people {
+            if let Some((room, _)) = person
+                .rooms
+                .iter()
+                .find(|(room, _)| !room.is_of_private_room())
+            {
+                return Err(Refusal::field("rooms", format!("has the open room {room}")));
+            }
+            let is_known = shared.people().name(&person.uid).is_some();
+            match imported.get(&person.uid) {
+                // This is a user of this chat, whose own export is being imported.
+                None if is_known => person.rooms.clear(),
+                None => {}
+                Some(earlier) => person
+                    .rooms
+                    .retain(|(room, _)| earlier.rooms.iter().all(|(known, _)| known != room)),
+            }
+            counts.known += usize::from(is_known);
+            counts.new += usize::from(!is_known);
+            if !is_known || !person.rooms.is_empty() {
+                changes.push(Change::Imported { person });
+            }
+        }
+        for changes in changes.chunks(PEOPLE_PER_FACT) {
+            self.store(shared, log, changes.to_vec(), dry_run).await?;
+        }
+        Ok(counts)
+    }
+
+    /// Records the profiles that have changed. Call it after the rooms, which show whether the export is outdated.
+    pub(crate) async fn add_profiles(
+        &mut self,
+        shared: &Shared,
+        mut profiles: Vec<ImportedProfile>,
+        log: &Origin,
+        dry_run: bool,
+    ) -> Result<(), Refusal> {
+        let with_code = people_with_code(shared);
+        shared.accounts.look(|accounts| {
+            profiles.retain(|new| {
+                let known = accounts.imported.profile(&new.uid);
+                let is_news = known.is_none_or(|known| known != new && !self.is_outdated);
+                let can_get_in =
+                    with_code.contains(&new.uid) || owner(accounts, &new.uid).is_some();
+                if is_news && new.inactive && can_get_in && known.is_some_and(|it| !it.inactive) {
+                    let note = format!(
+                        "{} is deactivated in the export, but has an account or a link here",
+                        new.name
+                    );
+                    self.report.notes.push(note);
+                }
+                is_news && !accounts.erased.contains(&new.uid)
+            });
+        });
+        for profiles in profiles.chunks(PEOPLE_PER_FACT) {
+            let changes = profiles
+                .iter()
+                .cloned()
+                .map(ExtensionChange::ImportedProfile);
+            let changes = changes.map(ExtensionChange::into_change).collect();
+            self.store(shared, log, changes, dry_run).await?;
+        }
+        Ok(())
+    }
+
+    /// Settles some holders, and returns whether all are done. The roles are settled before the messages come, so that
+    /// nobody reads what was written after they had left. The lists of rooms follow, because they depend on the messages.
+    pub(crate) async fn settle(
+        &mut self,
+        shared: &Shared,
+        has_messages: bool,
+        dry_run: bool,
+    ) -> Result<bool, Refusal> {
+        let (began, lists) = (Instant::now(), self.lists(shared, dry_run).await);
+        let former = shared.accounts.look(|it| Arc::clone(it.former_users()));
+        let mut waiting = self.waiting.take().unwrap_or_else(|| {
+            let people = lists.imported.iter();
+            people
+                .map(|it| lists.imported.holder(&it.uid, &former).clone())
+                .collect()
+        });
+        let with_code = people_with_code(shared);
+        while let Some(uid) = waiting.pop_first() {
+            let mut holder = Holder::of(shared, &uid);
+            holder.has_arrived = has_arrived(shared, &lists, &with_code, &uid);
+            let has_roles = || {
+                shared
+                    .accounts
+                    .look(|it| it.rooms.rooms_of(&uid).next().is_some() || it.is_external(&uid))
+            };
+            let outcome = match has_messages {
+                false if holder.has_arrived || has_roles() => {
+                    access::settle(shared, &lists, &holder).await?
+                }
+                true if holder.has_arrived => landing::land(shared, &lists, &holder).await?,
+                _ => continue,
+            };
+            self.report.removals.extend(outcome.removals);
+            self.report.notes.extend(outcome.notes);
+            if began.elapsed() > STEP {
+                self.waiting = Some(waiting);
+                return Ok(false);
+            }
+        }
+        if has_messages {
+            self.warn_of_guests(shared, &lists).await;
+        }
+        Ok(true)
+    }
+
+    /// The fact names the run's `log` as its reason, by which an undo finds its people.
+    pub(super) async fn store(
+        &mut self,
+        shared: &Shared,
+        log: &Origin,
+        changes: Vec<Change>,
+        dry_run: bool,
+    ) -> Result<(), Refusal> {
+        match dry_run {
+            true => self.unstored.extend(changes),
+            false if changes.is_empty() => {}
+            false => drop(
+                shared
+                    .decide(Author::Machine, log.as_str(), changes)
+                    .await?,
+            ),
+        }
+        Ok(())
+    }
+
+    /// Returns whether the run may store what version 0.3.0 would get wrong, and then keeps older programs out.
+    pub(super) async fn may_need_upgrade(&mut self, shared: &Shared, dry_run: bool) -> bool {
+        if let Some(is_upgraded) = self.is_upgraded {
+            return is_upgraded;
+        }
+        let (feature, version) = (
+            "importing conversations, archived or renamed channels",
+            FOR_ROOM_ACCESS.version,
+        );
+        let was_required = shared.accounts.gate.required() >= version;
+        let checked = match dry_run {
+            true => shared.check_versions(FOR_ROOM_ACCESS, feature).await,
+            false => shared.require_versions(FOR_ROOM_ACCESS, feature).await,
+        };
+        self.report.notes.extend(match &checked {
+            Ok(()) if was_required => None,
+            Ok(()) => Some(format!("after {feature}, all nodes and bridges need {version} for good")),
+            Err(refusal) => Some(format!(
+                "group messages stay private rooms, and no room is archived or renamed, until you import again: {}",
+                refusal.message
+            )),
+        });
+        *self.is_upgraded.insert(checked.is_ok())
+    }
+
+    async fn lists(&self, shared: &Shared, dry_run: bool) -> Lists {
+        let mut lists = Lists::read(shared).await;
+        if dry_run {
+            let former = shared.accounts.look(|it| Arc::clone(it.former_users()));
+            lists.imported = Arc::new(lists.imported.with(&self.unstored, &former));
+            lists.allows_externals = shared.check_external_possible().await.is_ok();
+            lists.dry_run = true;
+        }
+        lists
+    }
+
+    async fn warn_of_guests(&mut self, shared: &Shared, lists: &Lists) {
+        let profiles = lists
+            .imported
+            .iter()
+            .filter_map(|it| lists.imported.profile(&it.uid));
+        let guests = profiles.filter(|it| it.guest && !it.inactive).count();
+        if guests > 0
+            && let Err(refusal) = shared.check_external_possible().await
+        {
+            self.report.notes.push(format!(
+                "guests ({guests}) would be full members, so chat claim --links leaves them out: {}",
+                refusal.message
+            ));
+        }
+    }
+}
+
+pub(super) fn has_arrived(
+    shared: &Shared,
+    lists: &Lists,
+    with_code: &HashSet<Uid>,
+    holder: &Uid,
+) -> bool {
+    lists.imported.get(holder).is_none()
+        || with_code.contains(holder)
+        || !shared.accounts.look(|it| it.is_guest(holder))
+}

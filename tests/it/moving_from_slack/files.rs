@@ -1,0 +1,167 @@
+//! Files come from the export, or from a server on loopback.
+
+use std::sync::{Arc, Mutex};
+
+use tokio::io::{AsyncBufReadExt, AsyncWriteExt, BufReader};
+use tokio::net::TcpListener;
+
+use super::*;
+use crate::cli_import::{assert_contains, run_of};
+use crate::files::stored_in;
+
+/// Serves files until the test ends. Returns its address, and the heads of the requests.
+async fn serve() -> (String, Arc<Mutex<Vec<String>>>) {
+    let listener = TcpListener::bind("127.0.0.1:0").await.unwrap();
+    let (address, heads) = (
+        listener.local_addr().unwrap(),
+        Arc::<Mutex<Vec<String>>>::default(),
+    );
+    let seen = Arc::clone(&heads);
+    tokio::spawn(async move {
+        while let Ok((stream, _)) = listener.accept().await {
+            let (mut stream, mut head) = (BufReader::new(stream), String::new());
+            while !head.ends_with("\r\n\r\n") && stream.read_line(&mut head).await.unwrap() > 0 {}
+            // The operator allows only the address of this listener, and not its neighbour on loopback.
+            let away = format!(
+                "302 Found\r\nLocation: http://127.0.0.2:{}/whole\r\n\r\n",
+                address.port()
+            );
+            let answer = match head.split([' ', '?']).nth(1).unwrap() {
+                "/moved" => "302 Found\r\nLocation: /whole?t=xoxe-2\r\nContent-Length: 0\r\n\r\n",
+                "/whole" => "200 OK\r\nContent-Length: 5\r\n\r\nwhole",
+                "/breaks" if head.contains("bytes=4-") => {
+                    "206 Partial Content\r\nContent-Range: bytes 4-7/8\r\nContent-Length: 4\r\n\r\nrest"
+                }
+                "/breaks" => "200 OK\r\nContent-Length: 8\r\n\r\nhalf",
+                "/page" => "200 OK\r\nContent-Type: text/html\r\nContent-Length: 7\r\n\r\nsign in",
+                "/away" => &away,
+                _ => "404 Not Found\r\nContent-Length: 0\r\n\r\n",
+            };
+            seen.lock().unwrap().push(head.to_lowercase());
+            let answer = format!(
+                "HTTP/1.1 {}",
+                answer.replacen("\r\n", "\r\nConnection: close\r\n", 1)
+            );
+            let _ = stream.write_all(answer.as_bytes()).await;
+        }
+    });
+    (format!("http://{address}"), heads)
+}
+
+fn export(server: &str, names: &[&str]) -> Export {
+    let post = |name: &&str| {
+        let file = json!({"id": format!("F{name}"), "name": format!("{name}.txt"), "url_private_download": format!("{server}/{name}?t=xoxe-1")});
+        json!({"user": "A", "text": "see", "files": [file]})
+    };
+    Export::new().with(
+        "channels",
+        json!({"id": "C1", "name": "ops"}),
+        names.iter().map(post).collect(),
+    )
+}
+
+fn stored(chat: &Move) -> Vec<String> {
+    let files = stored_in(data(&chat.node)).into_iter();
+    let mut contents = Vec::from_iter(files.filter_map(|path| fs::read_to_string(path).ok()));
+    contents.sort();
+    contents
+}
+
+#[tokio::test]
+async fn downloads_resume_get_no_token_and_complete_the_messages_of_an_earlier_run() {
+    let (chat, (server, heads)) = (Move::start().await, serve().await);
+    let export = export(&server, &["moved", "breaks", "gone"]);
+    assert_contains(
+        &chat.import(&export, &[]).await,
+        &["--download DIR fetches them): 3"],
+    );
+    let (folder, token) = (chat.space.path("downloads"), chat.space.path("token"));
+    fs::write(&token, "xoxb-3\n").unwrap();
+    let options = [
+        "--download",
+        path_str(&folder),
+        "--allow",
+        "127.0.0.1",
+        "--slack-token-file",
+        path_str(&token),
+    ];
+    assert_contains(
+        &chat
+            .import(&export, &[&options[..], &["--dry-run"]].concat())
+            .await,
+        &["Will be downloaded: 3 files"],
+    );
+    assert!(heads.lock().unwrap().is_empty());
+
+    let summary = chat.import(&export, &options).await;
+    assert_contains(
+        &summary,
+        &[
+            "get their files: 2",
+            "no longer has (their names come): 1 (gone.txt)",
+        ],
+    );
+    assert_eq!(stored(&chat), ["halfrest", "whole"]);
+    let said = said(&mut chat.node.user("kim").await, "ops").await;
+    assert!(
+        said[0].starts_with("see\n[moved.txt](") && said[2] == "see\nfile: `gone.txt`",
+        "{said:?}"
+    );
+    let asked = std::mem::take(&mut *heads.lock().unwrap()).concat();
+    assert!(![asked, said.concat(), summary].concat().contains("xox"));
+
+    chat.import(&export, &options).await;
+    chat.import(&export, &[]).await;
+    assert_eq!(
+        heads.lock().unwrap().len(),
+        1,
+        "only the missing file is asked for again"
+    );
+    assert_eq!(stored(&chat), ["halfrest", "whole"]);
+}
+
+#[tokio::test]
+async fn an_address_that_is_not_allowed_and_a_sign_in_page_bring_no_file() {
+    let (chat, (server, heads)) = (Move::start().await, serve().await);
+    let (export, folder) = (
+        export(&server, &["away", "page"]).write(&chat.space),
+        chat.space.path("downloads"),
+    );
+    let import = [
+        "import",
+        "slack",
+        path_str(&export),
+        "--download",
+        path_str(&folder),
+    ];
+    let refused = chat.try_run(&import).await;
+    assert_contains(
+        &format!("{refused:?}"),
+        &["code: Some(1)", "add --allow 127.0.0.1", "messages: 2 new"],
+    );
+    assert!(heads.lock().unwrap().is_empty());
+
+    let refused = chat
+        .try_run(&[&import[..], &["--allow", "127.0.0.1"]].concat())
+        .await;
+    assert_contains(
+        &format!("{refused:?}"),
+        &[
+            "away.txt: 127.0.0.2 is private",
+            "page.txt: the server sends a page",
+        ],
+    );
+    assert_eq!(stored(&chat), [""; 0]);
+}
+
+#[tokio::test]
+async fn the_files_of_an_export_come_again_after_an_undo() {
+    let (chat, mut export) = (Move::start().await, export("", &["plan"]));
+    export.0["__uploads/Fplan/plan.txt"] = json!("the plan");
+    let trial = chat.import(&export, &[]).await;
+    chat.run(&["import", "--undo", run_of(&trial)]).await;
+    assert_contains(&chat.import(&export, &[]).await, &["stored: 1 file"]);
+    let message = open(&mut chat.node.user("kim").await, "ops").await["messages"][0].clone();
+    let folder = format!("files/{}/", message["id"].as_str().unwrap());
+    assert_contains(message["text"].as_str().unwrap(), &[&folder]);
+}

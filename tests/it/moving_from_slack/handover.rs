@@ -1,0 +1,94 @@
+//! One command hands everybody over.
+
+use super::*;
+use crate::cli_import::assert_contains;
+
+fn export() -> Export {
+    Export::new()
+        .with(
+            "channels",
+            json!({"id": "C1", "name": "ops", "members": ["A", "B", "G"]}),
+            json!([["B", "@aash hello"]]),
+        )
+        .with(
+            "dms",
+            json!({"id": "D1", "members": ["A", "C"]}),
+            json!([["C", "psst"]]),
+        )
+}
+
+fn row<'a>(table: &'a str, name: &str) -> &'a str {
+    table
+        .lines()
+        .find(|line| line.starts_with(name))
+        .expect(table)
+}
+
+#[tokio::test]
+async fn the_table_has_a_link_for_each_active_person_and_their_first_screen_has_nothing_unread() {
+    let chat = Move::invite_only().await;
+    chat.import(&export(), &[]).await;
+    let table = chat.run(&["claim", "--links"]).await;
+    assert_eq!(table.lines().count(), 5, "{table}");
+    assert!(
+        row(&table, "carl").starts_with("carl,\"'=Carl, Jr.\",carl@example.org,"),
+        "{table}"
+    );
+    assert_contains(row(&table, "gus"), &["becomes an external member"]);
+
+    let mut ann = chat
+        .redeem(row(&table, "aash").split(',').nth(4).unwrap())
+        .await;
+    assert_eq!(sidebar(&mut ann).await, ["@carl", "ops"]);
+    let unread = accepted(&mut ann, json!({"type": "unread"})).await;
+    assert!(
+        unread["rooms"]
+            .as_array()
+            .unwrap()
+            .iter()
+            .all(|it| it["count"] == 0),
+        "{unread}"
+    );
+    assert_contains(
+        &chat.run(&["claim"]).await,
+        &[
+            "claimed by aash",
+            "has a code",
+            "Bob Berg <bberg@example.org>",
+            "(inactive)",
+        ],
+    );
+
+    chat.run(&["claim", "bberg", "--undo"]).await;
+    let code = row(&table, "bberg").split(',').nth(4).unwrap();
+    let refused = sign_in(
+        &mut chat.node.connect().await,
+        json!({"ticket": code, "password": PASSWORD}),
+    )
+    .await;
+    assert_eq!(refused["code"], "bad_token");
+}
+
+#[tokio::test]
+async fn the_operator_is_warned_of_a_second_account_and_of_a_guest_in_an_open_chat() {
+    let chat = Move::start().await;
+    chat.member("carl").await;
+    assert_contains(
+        &chat.import(&export(), &[]).await,
+        &["guests (1) would be full members"],
+    );
+    let table = chat.run(&["claim", "--links"]).await;
+    assert_contains(row(&table, "gus"), &[",,,,", "would be a full member"]);
+    assert_contains(row(&table, "carl"), &[",,,,", "may have joined as carl"]);
+    assert_contains(
+        &chat.run(&["claim", "gus"]).await,
+        &["warning: gus was a guest"],
+    );
+    assert_contains(
+        &chat.run(&["claim", "carl"]).await,
+        &["warning: carl may have joined"],
+    );
+    chat.try_run(&["claim", "--mail"])
+        .await
+        .assert_error(1, &["--smtp"]);
+}

@@ -1,0 +1,244 @@
+//! A claimed person and their owner are one, and a claim can be undone.
+
+use super::*;
+use crate::cli_import::{assert_contains, search};
+use crate::cluster::{history, linked_pair, wait_until};
+
+fn export() -> Export {
+    let liked = json!({"user": "A", "text": "my old number", "reactions": [{"name": "eyes", "users": ["A", "B"]}]});
+    Export::new()
+        .with(
+            "channels",
+            json!({"id": "C1", "name": "ops", "members": ["A", "B"]}),
+            json!([liked, ["A", "typo"]]),
+        )
+        .with(
+            "groups",
+            json!({"id": "G1", "name": "leads", "creator": "A", "members": ["A", "C"]}),
+            json!([["A", "salaries"]]),
+        )
+        .with(
+            "dms",
+            json!({"id": "D1", "members": ["A", "B"]}),
+            json!([["A", "question"], ["B", "answer"]]),
+        )
+        .with(
+            "mpims",
+            json!({"id": "M1", "name": "mpdm", "members": ["A", "B", "C"]}),
+            json!([["C", "lunch?"]]),
+        )
+}
+
+#[tokio::test]
+async fn people_who_joined_before_the_import_have_one_history_with_each_other() {
+    let chat = Move::start().await;
+    let (mut ann, mut bob, _carl) = (
+        chat.member("ann").await,
+        chat.member("bob").await,
+        chat.member("carl").await,
+    );
+    let three = conversation(&mut ann, &["bob", "carl"]).await;
+    ann.join(&three).await;
+    ann.say(&three, "here now").await;
+    ann.say("@bob", "new question").await;
+    chat.import(&export(), &[]).await;
+    chat.run(&["claim", "aash", "--by", "ann"]).await;
+    chat.run(&["claim", "bberg", "--by", "bob"]).await;
+    assert_contains(
+        &chat.run(&["claim", "--joined"]).await,
+        &["carl: handed to carl"],
+    );
+
+    assert_eq!(
+        sidebar(&mut ann).await,
+        ["&leads", "@bob", "bob+carl", "ops"]
+    );
+    assert_eq!(sidebar(&mut bob).await, ["@ann", "ann+carl", "ops"]);
+    for (client, other) in [(&mut ann, "@bob"), (&mut bob, "@ann")] {
+        assert_eq!(
+            said(client, other).await,
+            ["question", "answer", "new question"]
+        );
+    }
+    assert_eq!(said(&mut ann, &three).await, ["lunch?", "here now"]);
+    let old = open(&mut bob, "ops").await["messages"][0].clone();
+    assert_eq!(
+        (&old["from"], &old["uid"]),
+        (&json!("ann"), &json!(ann.uid()))
+    );
+    assert_eq!(old["reactions"], json!({"👀": ["ann", "bob"]}));
+    assert_eq!(search(&mut bob, "from:ann number").await, ["my old number"]);
+    accepted(
+        &mut bob,
+        json!({"type": "react", "room": "ops", "id": old["id"], "emoji": "👀", "on": false}),
+    )
+    .await;
+    assert_eq!(
+        open(&mut ann, "ops").await["messages"][0]["reactions"],
+        json!({"👀": ["ann"]})
+    );
+    let directory = accepted(&mut bob, json!({"type": "directory"}))
+        .await
+        .to_string();
+    assert!(
+        directory.contains("Ann Ash") && !directory.contains("aash"),
+        "{directory}"
+    );
+}
+
+#[tokio::test]
+async fn all_nodes_show_a_claimers_edits_and_a_later_import_leaves_them() {
+    let (space, (one, two)) = (Workspace::new(), linked_pair().await);
+    let data = &one.node.shared().config.data;
+    let (mut ann, mut far) = (
+        one.user_in("ann", "ops").await,
+        two.user_in("far", "ops").await,
+    );
+    let import = async |export: Export| {
+        chat(
+            &space,
+            data,
+            &["import", "slack", path_str(&export.write(&space))],
+        )
+        .await
+        .assert_success()
+    };
+    import(export()).await;
+    chat(&space, data, &["claim", "aash", "--by", "ann"])
+        .await
+        .assert_success();
+    let old = history(&mut ann, "ops").await;
+    accepted(
+        &mut ann,
+        json!({"type": "edit", "room": "ops", "id": old[0]["id"], "text": "my new number"}),
+    )
+    .await;
+    accepted(
+        &mut ann,
+        json!({"type": "delete", "room": "ops", "id": old[1]["id"]}),
+    )
+    .await;
+    wait_until("the other node has both changes", async || {
+        let seen = history(&mut far, "ops").await;
+        seen.len() == 2 && seen[0]["text"] == "my new number" && seen[1]["deleted"] == true
+    })
+    .await;
+    let edit = json!({"type": "edit", "room": "ops", "id": old[0]["id"], "text": "mine"});
+    assert_eq!(far.error_code(edit).await, "forbidden");
+
+    let edited = json!({"user": "A", "text": "from Slack", "edited": {"ts": "1700000005.000000"}});
+    let later = export().with(
+        "channels",
+        json!({"id": "C1", "name": "ops"}),
+        json!([edited]),
+    );
+    assert_contains(&import(later).await, &["people have replaced here: 1"]);
+    assert_eq!(history(&mut ann, "ops").await[0]["text"], "my new number");
+}
+
+#[tokio::test]
+async fn a_conversation_goes_on_when_its_last_person_is_claimed_for_an_account() {
+    let chat = Move::start().await;
+    chat.import(&export(), &[]).await;
+    let (mut ann, mut bob) = (chat.claim("aash").await, chat.claim("bberg").await);
+    chat.run(&["claim", "carl"]).await;
+    let before = conversation(&mut ann, &["bberg", "carl"]).await;
+    ann.join(&before).await;
+    ann.say(&before, "where is Carl?").await;
+    let mut carlos = chat.member("carlos").await;
+    chat.run(&["claim", "carl", "--by", "carlos"]).await;
+
+    assert_eq!(sidebar(&mut bob).await, ["@aash", "aash+carlos", "ops"]);
+    let after = conversation(&mut carlos, &["aash", "bberg"]).await;
+    let page = open(&mut carlos, &after).await;
+    assert_eq!(texts(&page), ["lunch?", "where is Carl?"]);
+    let seen = conversation(&mut bob, &["aash", "carlos"]).await;
+    bob.join(&seen).await;
+    accepted(
+        &mut carlos,
+        json!({"type": "edit", "room": after, "id": page["messages"][0]["id"], "text": "dinner?"}),
+    )
+    .await;
+    let update = bob.next("message_update").await;
+    assert_eq!(
+        (&update["room"], &update["text"]),
+        (&json!(seen), &json!("dinner?"))
+    );
+}
+
+#[tokio::test]
+async fn a_mistaken_claim_for_an_account_is_undone_with_all_that_it_opened() {
+    let chat = Move::start().await;
+    chat.import(&export(), &[]).await;
+    let (mut intern, mut bob) = (chat.member("intern").await, chat.claim("bberg").await);
+    chat.run(&["claim", "aash", "--by", "intern"]).await;
+    assert_eq!(
+        sidebar(&mut intern).await,
+        ["&leads", "@bberg", "bberg+carl", "ops"]
+    );
+
+    chat.run(&["claim", "aash", "--undo"]).await;
+    assert_eq!(sidebar(&mut intern).await, [""; 0]);
+    for word in ["salaries", "question", "lunch"] {
+        assert_eq!(search(&mut bob, "question").await, ["question"]);
+        let found = accepted(&mut intern, json!({"type": "find", "query": word})).await;
+        assert_eq!(texts(&found), [""; 0], "{word}");
+    }
+    let mut ann = chat.claim("aash").await;
+    assert_eq!(
+        sidebar(&mut ann).await,
+        ["&leads", "@bberg", "bberg+carl", "ops"]
+    );
+    assert_eq!(sidebar(&mut bob).await, ["@aash", "aash+carl", "ops"]);
+    assert_contains(
+        &chat.run(&["audit"]).await,
+        &[
+            "took the imported aash back from intern",
+            "aash claimed the imported aash",
+            "imported history",
+        ],
+    );
+}
+
+#[tokio::test]
+async fn a_code_that_the_wrong_person_has_used_is_undone_and_the_right_one_gets_in() {
+    let chat = Move::start().await;
+    chat.import(&export(), &[]).await;
+    let token = chat.claim("aash").await.session["token"].clone();
+    chat.run(&["claim", "aash", "--undo"]).await;
+    for way_in in [
+        json!({"token": token}),
+        json!({"name": "aash", "password": PASSWORD}),
+    ] {
+        let answer = sign_in(&mut chat.node.connect().await, way_in).await;
+        assert_eq!(answer["type"], "error", "{answer}");
+    }
+
+    let mut ann = chat.member("ann").await;
+    chat.run(&["claim", "aash", "--by", "ann"]).await;
+    assert_eq!(said(&mut ann, "&leads").await, ["salaries"]);
+}
+
+#[tokio::test]
+async fn erasing_and_undoing_leave_no_address_and_no_full_name() {
+    let chat = Move::start().await;
+    let summary = chat.import(&export(), &[]).await;
+    let has = |text: &str| {
+        let facts = chat
+            .node
+            .node
+            .shared()
+            .accounts
+            .facts_before(chat::protocol::Ts(i64::MAX));
+        format!("{facts:?}").contains(text)
+    };
+    chat.member("ann").await;
+    chat.run(&["claim", "aash", "--by", "ann"]).await;
+    chat.run(&["erase", "ann"]).await;
+    chat.import(&export(), &[]).await;
+    assert!(!has("aash@example.org") && !has("Ann Ash") && has("bberg@example.org"));
+
+    chat.run(&["import", "--undo", crate::cli_import::run_of(&summary)])
+        .await;
+    assert!(!has("gus@example.org") && !has("Gus Guest"));
+}
