@@ -2,7 +2,7 @@
 // their rooms, and replaces a subscription that the browser has lost. It stores no messages.
 
 /** The build replaces this line: see `listFilesInWorker` in vite.config.ts. */
-const BUILD = {"hash":"fce47c35bd1e076c","script":"assets/index-Bw-69Id7.js","assets":["assets/ClosedLinks-hLysoUE_.js","assets/CodeForm-z1JWXHXg.js","assets/Dialogs-Rg08F56a.js","assets/EmojiPicker-CQLeToX5.js","assets/ListPanels-D_mCaxZS.js","assets/NewPersonForm-BM8NGtwz.js","assets/SearchPanel-ChkoM3I_.js","assets/SetupSteps-CBQ8sPiN.js","assets/ShortcutsHelp-D4HdH6Ki.js","assets/Switcher-CxJ6pd7R.js","assets/codeHighlight-DIQW8qjk.js","assets/commandHelp-C-SA6YO2.js","assets/emoji-D3odcB5V.js","assets/index-Bw-69Id7.js","assets/index-CjA_za4x.css","assets/qrCode-uTFMRd6U.js","assets/rolldown-runtime-XKyaHtl9.js"]};
+const BUILD = {"hash":"a504785d55139b33","script":"assets/index-0qF2xsrz.js","assets":["assets/ClosedLinks-BX7VLCl_.js","assets/CodeForm-BBwI1_lP.js","assets/Dialogs-BERZ-nLo.js","assets/EmojiPicker-8xB-3s1P.js","assets/ListPanels-EBDb_lcD.js","assets/NewPersonForm-B1QONhL4.js","assets/SearchPanel-CLSQF9md.js","assets/SetupSteps-BkaQ2e71.js","assets/ShortcutsHelp-CleVDEle.js","assets/Switcher-BwdvMwGt.js","assets/codeHighlight-DIQW8qjk.js","assets/commandHelp-C-SA6YO2.js","assets/emoji-hsgM594E.js","assets/index-0qF2xsrz.js","assets/index-CjA_za4x.css","assets/qrCode-uTFMRd6U.js","assets/rolldown-runtime-XKyaHtl9.js"]};
 
 /** The page's address. A proxy may serve the chat below a path, beside other chats that share the browser's caches. */
 const PAGE = new URL("./", location.href);

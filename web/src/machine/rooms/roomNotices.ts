@@ -89,24 +89,27 @@ export function followRoom(context: UpdateContext, from: string, to: string): vo
 export function onNoSuchRoom(context: UpdateContext, name: string): void {
   const { state } = context;
   const wasShown = name === state.current;
-  const isUnasked = name === DEFAULT_ROOM && !(wasShown && isExternal(state));
-  loseRoom(context, name, isUnasked ? "" : `You are not in ${signedName(name)}.`);
-  state.roomStates.needsFirst ||= wasShown && !isPrivate(name);
+  const room = findRoom(state, name);
+  // The user may be typing, and the rest of the text must not go to another room.
+  const wasInUse = room?.phase === "open" || Boolean(room?.draft.text);
+  const isUnasked = name === DEFAULT_ROOM && !wasInUse && !(wasShown && isExternal(state));
+  loseRoom(context, name, `You are not in ${signedName(name)}.`, isUnasked);
+  state.roomStates.needsFirst ||= wasShown && !wasInUse && !isPrivate(name);
   showFirstOwnRoom(context);
 }
 
 /**
  * Removes a room to which the user has lost access, with all its data, and shows `why` in a toast. The user's unsent
- * texts for the room move to a list from which the user can copy them.
+ * texts for the room move to a list from which the user can copy them. With `isQuiet`, only such texts cause the toast.
  */
-export function loseRoom(context: UpdateContext, name: string, why: string): void {
+export function loseRoom(context: UpdateContext, name: string, why: string, isQuiet = false): void {
   const { state } = context;
   const unsent = state.outbox.filter((entry) => entry.room === name);
   const texts = unsent.flatMap(({ body }) => ("text" in body ? body.text : []));
   const draftKeys = [name, ...[...state.drafts.keys()].filter((key) => key.startsWith(`${name} `))];
   texts.push(...draftKeys.map((key) => state.drafts.get(key) ?? ""), editedText(findRoom(state, name)));
   const kept = texts.filter((text) => text.trim() !== "").map((text) => `${name} ${text}`);
-  if (why !== "")
+  if (!isQuiet || kept.length > 0)
     context.showToast(kept.length > 0 ? `${why} What you had not sent there is kept.` : why, "warn");
   // The set removes duplicates, because another tab may have saved the same texts already.
   if (kept.length > 0) saveList(context, "unsent", [...new Set([...state.lists.unsent, ...kept])]);

@@ -5,6 +5,7 @@ import { isArchived, presentName } from "../model/roomStates";
 import { onTabChange } from "../session/tabSync";
 import { ORIGIN, wireMessage } from "../testClient";
 import { entry, only, TestNode } from "../testNode";
+import { onNoSuchRoom } from "./roomNotices";
 import { openRoom } from "./rooms";
 import { lookForRoom } from "./unknownRooms";
 
@@ -81,6 +82,20 @@ test("an external member begins in their room, without a word about the lobby", 
   expect([node.client.state.current, node.roomNames()]).toEqual(["design", ["design"]]);
   expect(node.client.state.toasts).toEqual([]);
 });
+
+test.each(["desgin", "lobby"])(
+  "no other room takes the place of %s if it is lost during an outage",
+  (room) => {
+    const node = new TestNode();
+    node.counts = [entry("ops")];
+    node.start({ rooms: [room, "ops"], current: room });
+    const { client } = node;
+    client.run(changeDraft, "half a secret");
+    client.run(onNoSuchRoom, room);
+    expect([client.state.current, client.state.lists.unsent]).toEqual(["", [`${room} half a secret`]]);
+    expect(client.state.toasts).toMatchObject([{ text: expect.stringContaining("is kept") }]);
+  },
+);
 
 test.each([
   ["/rename #desgin design", { kind: "rename_room", room: "desgin", name: "design" }],
