@@ -92,3 +92,15 @@ async fn the_operator_is_warned_of_a_second_account_and_of_a_guest_in_an_open_ch
         .await
         .assert_error(1, &["--smtp"]);
 }
+
+#[tokio::test]
+async fn somebody_who_had_a_link_in_an_undone_trial_comes_again() {
+    let chat = Move::start().await;
+    let trial = chat.import(&export(), &[]).await;
+    chat.run(&["claim", "carl"]).await;
+    chat.run(&["claim", "carl", "--undo"]).await;
+    chat.run(&["import", "--undo", crate::cli_import::run_of(&trial)])
+        .await;
+    assert_contains(&chat.import(&export(), &[]).await, &["people: 5 new"]);
+    assert_eq!(sidebar(&mut chat.claim("carl").await).await.len(), 1);
+}

@@ -32,6 +32,8 @@ struct Imports {
     earlier: HashMap<RoomName, Vec<RoomName>>,
     /// The people whose claim was undone once.
     disputed: HashSet<Uid>,
+    /// The people whom an undo has removed. The node may still know their names.
+    forgotten: HashSet<Uid>,
     /// The logs of the undone imports, in the order of the decisions.
     undone: Vec<Origin>,
 }
@@ -84,6 +86,11 @@ impl ImportedPeople {
     pub(crate) fn names_of(&self, uid: &Uid) -> impl Iterator<Item = &UserName> {
         let former = self.0.former_names.get(uid).into_iter().flatten();
         self.get(uid).map(|it| &it.name).into_iter().chain(former)
+    }
+
+    /// Returns whether an import has brought the person, even if it was undone.
+    pub(crate) fn has_had(&self, uid: &Uid) -> bool {
+        self.0.people.contains_key(uid) || self.0.forgotten.contains(uid)
     }
 
     pub(crate) fn is_disputed(&self, uid: &Uid) -> bool {
@@ -169,6 +176,7 @@ impl ImportedPeople {
             self.0.profiles.remove(uid);
             self.0.former_names.remove(uid);
         }
+        self.0.forgotten.extend(people);
         let rooms = HashSet::<_>::from_iter(rooms);
         for person in self.0.people.values_mut() {
             person.rooms.retain(|(room, _)| !rooms.contains(room));

@@ -85,7 +85,7 @@ impl Names {
 
     /// Returns whether the user is an imported person with whom nobody signs in.
     pub(crate) fn is_only_imported(&self, uid: &Uid) -> bool {
-        self.imported.get(uid).is_some() && !self.members.contains_key(uid)
+        self.imported.has_had(uid) && !self.members.contains_key(uid)
     }
 
     pub(super) fn find_owners(&mut self) {

@@ -182,8 +182,9 @@ export function toggleReaction(context: UpdateContext, id: string, emoji: string
 
 /**
  * Returns whether the user has written the message. A message's id starts with the author's uid, which stays the same
- * when the author's name changes.
+ * when the author's name changes. An imported message keeps its id too, but has the uid of the user who has claimed it.
  */
 export function isSentBy(message: Message, user: State["me"]): boolean {
-  return user !== null && message.id.startsWith(`${user.uid}.`);
+  if (user === null) return false;
+  return message.id.startsWith(`${user.uid}.`) || (message.uid === user.uid && message.origin.startsWith("import:"));
 }

@@ -55,7 +55,10 @@ impl ImportedLists {
             {
                 return Err(Refusal::field("rooms", format!("has the open room {room}")));
             }
-            let is_known = shared.people().name(&person.uid).is_some();
+            let is_known = match imported.has_had(&person.uid) {
+                true => imported.get(&person.uid).is_some(),
+                false => shared.people().name(&person.uid).is_some(),
+            };
             match imported.get(&person.uid) {
                 // This is a user of this chat, whose own export is being imported.
                 None if is_known => person.rooms.clear(),
