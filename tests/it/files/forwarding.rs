@@ -2,8 +2,9 @@
 
 use serde_json::{Value, json};
 
-use super::{Chat, address_in, bearer, curl};
-use crate::people_support::room_with;
+use super::{Chat, address_in, bearer, bearer_of, curl};
+use crate::moderation::{at_shell, promote};
+use crate::people_support::{PASSWORD, accepted, room_with};
 use crate::support::Client;
 
 /// Returns a user who has sent a file to her private room `&leads`, the message's id, and the file's address.
@@ -68,4 +69,51 @@ async fn a_sender_learns_whether_a_room_can_open_a_link() {
             "{url}"
         );
     }
+}
+
+#[tokio::test]
+async fn a_copy_counts_towards_the_quota() {
+    let chat = Chat::start(&["--files-per-day", "100KiB"]);
+    let target = copy_target(&chat.post("a.txt", &[b'a'; 60 << 10]));
+    let ann = bearer(&chat.user("ann").await);
+    assert_eq!(chat.put(&target, b"", &["-H", &ann]).status, 429);
+}
+
+#[tokio::test]
+async fn an_app_copies_only_what_it_reads_and_asks_only_about_its_rooms() {
+    let chat = Chat::start(&[]);
+    let file = chat.post("a.txt", b"a");
+    let app = async |name: &str, read: bool| {
+        let app = json!({"type": "app", "name": name, "rooms": ["ops"], "read": read});
+        bearer_of(&at_shell(&chat.data(), app).await)
+    };
+    let (reader, writer) = (app("reader", true).await, app("writer", false).await);
+    let copied = chat.put(&copy_target(&file), b"", &["-H", &writer]);
+    assert_eq!(copied.status, 404);
+    let ask = |room: &str| curl(&["-I", &format!("{file}?readers={room}"), "-H", &reader]).status;
+    assert_eq!(["ops", "lobby"].map(ask), [204, 403]);
+}
+
+#[tokio::test]
+async fn an_external_member_counts_as_a_reader_until_their_removal() {
+    let chat = Chat::start(&[]);
+    let file = chat.post("a.txt", b"a");
+    let mut olga = chat.user("olga").await;
+    promote(&chat.data(), &mut olga, "olga", "owner").await;
+    let node = chat.node.address().parse().unwrap();
+    let (mut olga, mut cleo) = (Client::connect(node).await, Client::connect(node).await);
+    olga.user_join(json!({"name": "olga", "password": PASSWORD}))
+        .await;
+    accepted(&mut olga, json!({"type": "access", "access": "closed"})).await;
+    olga.join("design").await;
+    olga.say("design", "welcome").await;
+    let invite = json!({"type": "invite_external", "rooms": ["design"]});
+    let ticket = &accepted(&mut olga, invite).await["ticket"]["ticket"];
+    cleo.user_join(json!({"ticket": ticket, "name": "cleo", "password": PASSWORD}))
+        .await;
+    let url = format!("{file}?readers=design");
+    let ask = |who: &Client| curl(&["-I", &url, "-H", &bearer(who)]).status;
+    assert_eq!([ask(&olga), ask(&cleo)], [403, 404]);
+    accepted(&mut olga, json!({"type": "remove", "user": "cleo"})).await;
+    assert_eq!(ask(&olga), 204);
 }
