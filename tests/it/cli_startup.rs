@@ -42,7 +42,7 @@ fn every_program_reports_the_line_and_key_of_a_wrong_setting() {
     let file = space.path("broken.toml");
     std::fs::write(
         &file,
-        "[node]\nrate = 5\nlisten = 9001\n[web]\nlisten = []\n[tui]\nx = 1\n",
+        "[node]\nrate = 5\nlisten = true\n[web]\nlisten = []\n[tui]\nx = 1\n",
     )
     .unwrap();
     let config = ["--config", path_str(&file)];

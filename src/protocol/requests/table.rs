@@ -46,14 +46,16 @@ requests! {
         "access"      Account(A::CloseRoom { room, .. })  => Person, Other, Names(room), Forward;
         "access"      Account(A::Access { .. })           => Person, Other, NoRoom, Forward;
         "tickets"     Account(A::Tickets { .. })          => Person, Other, NoRoom, Forward;
+        "nick"        Account(A::Nick { user: Some(_), .. })
+                                                          => Internal, Other, NoRoom, Forward;
         "nick"        Account(A::Nick { .. })             => Person, Other, NoRoom, Forward;
         "devices"     Account(A::Devices)                 => Person, Other, NoRoom, Forward;
         "sign_out"    Account(A::SignOut { .. })          => Person, Other, NoRoom, Forward;
         "former_user" Account(A::FormerUser { .. })       => Person, Other, NoRoom, Forward;
         "app"         Account(A::App { .. })              => Internal, Other, NoRoom, Forward;
         "people"      Account(A::People)                  => Person, Other, NoRoom, Forward;
-        "rank"        Account(A::Rank { .. })             => Person, Other, NoRoom, Forward;
-        "remove"      Account(A::Remove { .. })           => Person, Other, NoRoom, Forward;
+        "rank"        Account(A::Rank { .. })             => Internal, Other, NoRoom, Forward;
+        "remove"      Account(A::Remove { .. })           => Internal, Other, NoRoom, Forward;
         "mute"        Account(A::Mute { .. })             => Internal, Other, NoRoom, Forward;
         "forget"      Account(A::Forget { .. })           => Person, Other, NoRoom, Forward;
         "retention"   Account(A::Retention { .. })        => Internal, Other, NoRoom, Forward;
@@ -199,7 +201,7 @@ requests! {
         /// Bans a person as `remove` does, and tells all that has ended with it.
         "ban" Ban { user: UserRef, why: Option<String> } => Person, Other, NoRoom, Forward;
         /// Gives somebody another name as `nick` does, and says whether the former one stays theirs for 90 days.
-        "rename" Rename { user: UserRef, name: String, keep_former: bool } => Person, Other, NoRoom, Forward;
+        "rename" Rename { user: UserRef, name: String, keep_former: bool } => Internal, Other, NoRoom, Forward;
         /// Lists all that acts as the user beside their devices, in pages.
         "ways_in" WaysIn { after: Option<String> } => Person, Other, NoRoom, Forward;
         /// Ends one entry of `ways_in`. Without `id`, ends all of them and all other devices, after a new password.

@@ -28,6 +28,7 @@ async fn an_archived_room_is_out_of_the_lists_and_comes_back_with_its_members() 
         json!({"type": "react", "id": id, "emoji": "🎉", "on": true}),
         json!({"type": "topic", "topic": "more"}),
         json!({"type": "unpin", "id": id}),
+        json!({"type": "urgent", "id": id}),
         json!({"type": "remove_room"}),
     ] {
         write["room"] = json!("launch");

@@ -203,6 +203,8 @@ async fn an_external_member_learns_nothing_of_people_outside_their_rooms() {
         json!({"type": "unread", "room": "@PLACE"}),
         json!({"type": "conversation", "users": ["bob", "PLACE"]}),
         json!({"type": "picture", "user": "PLACE"}),
+        json!({"type": "rank", "user": "PLACE", "rank": "member"}),
+        json!({"type": "nick", "user": "PLACE", "name": "x"}),
         json!({"type": "notify", "ignore": ["PLACE"]}),
         json!({"type": "add_member", "room": "design", "user": "PLACE"}),
         json!({"type": "member", "room": "design", "user": "PLACE"}),
@@ -387,6 +389,70 @@ async fn a_member_who_becomes_external_loses_the_other_rooms_also_for_their_apps
             |frame: &Value| frame["type"] == "expelled" || frame["text"] == "the salaries";
         assert_eq!(client.next_where("news", is_news).await["type"], "expelled");
     }
+}
+
+#[tokio::test]
+async fn somebody_who_is_out_of_their_last_room_has_no_way_back_by_a_conversation_or_their_link() {
+    let mut team = Team::start().await;
+    let invite = json!({"type": "invite_external", "rooms": ["design"], "uses": 3});
+    let ticket = &accepted(&mut team.olga, invite).await["ticket"]["ticket"];
+    let as_new = |name: &str| json!({"ticket": ticket, "name": name, "password": PASSWORD});
+    let mut dan = team.node.connect().await;
+    dan.user_join(as_new("dan")).await;
+    let begin = json!({"type": "conversation", "users": ["olga", "bob"]});
+    let conversation = accepted(&mut dan, begin).await["room"]
+        .as_str()
+        .unwrap()
+        .to_owned();
+    dan.join(&conversation).await;
+    accepted(
+        &mut team.olga,
+        json!({"type": "set_external", "user": "dan", "remove": ["design"]}),
+    )
+    .await;
+
+    assert_eq!(people(&mut dan).await, ["dan*"]);
+    let send = json!({"type": "send", "room": conversation, "text": "hello"});
+    assert_refused(&dan.request(send).await, "forbidden", "shares no room");
+    assert_eq!(
+        sign_in(&mut team.node.connect().await, as_new("dan2")).await["code"],
+        "bad_token"
+    );
+}
+
+#[tokio::test]
+async fn an_invitation_does_not_lead_into_a_room_that_has_become_private() {
+    let mut team = Team::start().await;
+    let invite = json!({"type": "invite_external", "rooms": ["finance"]});
+    let ticket = &accepted(&mut team.olga, invite).await["ticket"]["ticket"];
+    accepted(
+        &mut team.olga,
+        json!({"type": "access", "room": "finance", "access": "closed", "keep": ["fred"]}),
+    )
+    .await;
+    let as_dan = json!({"ticket": ticket, "name": "dan", "password": PASSWORD});
+    assert_eq!(
+        sign_in(&mut team.node.connect().await, as_dan).await["code"],
+        "bad_token"
+    );
+}
+
+#[tokio::test]
+async fn a_moderator_who_becomes_external_hands_the_room_on() {
+    let mut team = Team::start().await;
+    room_with(&mut team.fred, &["bob"]).await;
+    accepted(
+        &mut team.olga,
+        json!({"type": "set_external", "user": "fred"}),
+    )
+    .await;
+    let who = accepted(&mut team.fred, json!({"type": "who", "room": LEADS})).await;
+    let moderators = who["members"]
+        .as_array()
+        .unwrap()
+        .iter()
+        .filter(|it| it["manager"] == true);
+    assert_eq!(Vec::from_iter(moderators.map(|it| &it["name"])), ["bob"]);
 }
 
 #[tokio::test]

@@ -176,8 +176,23 @@ impl Accounts {
     fn is_valid(&self, id: &TicketId, ticket: &Ticket, now: Ts) -> bool {
         self.is_unspent(id, ticket, now)
             && self.may_still(ticket)
+            && ticket
+                .external_terms()
+                .is_none_or(|terms| self.terms_hold(ticket, &terms))
             && self.secrets.can_recognise(&ticket.made)
             && (!id.is_of_owner_link() || self.awaits_owner(&ticket.made.fact))
+    }
+
+    /// Returns whether an invitation for external members may still lead into its rooms. It may not once one of them has
+    /// become private, its maker no longer moderates a private one, or one of its users is out of one and could come back.
+    fn terms_hold(&self, ticket: &Ticket, terms: &ExternalTerms) -> bool {
+        terms.rooms.iter().all(|room| {
+            let is_allowed = self.rooms.get(room).is_none_or(|private| {
+                terms.private.contains(room)
+                    && ticket.by.as_ref().is_none_or(|by| private.is_manager(by))
+            });
+            is_allowed && ticket.uses.iter().all(|(uid, _)| self.may_see(room, uid))
+        })
     }
 
     /// Returns whether the creator of the ticket would still be allowed to create it now.
@@ -190,12 +205,7 @@ impl Accounts {
         !self.is_stopped(way, by)
             && match &ticket.purpose {
                 TicketPurpose::Device { uid } => uid == by,
-                TicketPurpose::Invite { .. } => {
-                    let mut rooms = ticket.external_terms().into_iter().flat_map(|it| it.rooms);
-                    rank >= Rank::Administrator
-                        && rooms
-                            .all(|room| self.rooms.get(&room).is_none_or(|it| it.is_manager(by)))
-                }
+                TicketPurpose::Invite { .. } => rank >= Rank::Administrator,
                 TicketPurpose::Password { uid } => {
                     rank >= Rank::Administrator && rank > self.rank(uid)
                 }

@@ -9,7 +9,7 @@ use chat_protocol::limits::INVITATION_ROOMS_MAX;
 use chat_protocol::requests::{
     EndedInvitations, ExtensionBody, ExternalInvitation, ExternalMember, ExternalSet,
 };
-use chat_protocol::{ErrorCode, Refusal, RoomName, RoomNameExt, RoomRef, Ts, Uid, UserName};
+use chat_protocol::{ErrorCode, Refusal, RoomName, RoomRef, Ts, Uid, UserName};
 
 use super::moderation::wait_for_confirmations;
 use super::ways_in::removal_endings;
@@ -41,6 +41,11 @@ pub(in crate::dispatch) async fn invite(
         .iter()
         .map(|room| room_states::state(shared, actor, room).room)
         .collect();
+    let private = rooms
+        .iter()
+        .filter(|room| shared.is_private(room))
+        .cloned()
+        .collect();
     let invitation = NewTicket::Invite {
         rooms: Vec::new(),
         days,
@@ -50,7 +55,11 @@ pub(in crate::dispatch) async fn invite(
         shared,
         actor,
         invitation,
-        Some(ExternalTerms { rooms, until }),
+        Some(ExternalTerms {
+            rooms,
+            private,
+            until,
+        }),
     )
     .await?;
     Ok(ExtensionBody::ExternalInvitation(Box::new(
@@ -175,8 +184,15 @@ pub(in crate::dispatch) fn check_internal(shared: &Shared, uid: &Uid) -> Result<
     }
 }
 
-/// Checks that lifting a ban would last.
-pub(super) fn check_not_over(shared: &Shared, uid: &Uid, name: &UserName) -> Result<(), Refusal> {
+/// Checks that the user's ban can be lifted, as far as they are external.
+pub(super) async fn check_may_return(
+    shared: &Shared,
+    uid: &Uid,
+    name: &UserName,
+) -> Result<(), Refusal> {
+    if shared.is_external(uid) {
+        shared.check_external_possible().await?;
+    }
     match shared.accounts.look(|it| it.external(uid)?.until) {
         Some(until) if until <= shared.now() => Err(forbidden(format!(
             "the end date of {name} has passed: set another one, as with chat external {name} --until DATE"
@@ -273,7 +289,6 @@ fn describe(shared: &Shared, actor: &Actor, uid: &Uid) -> Option<ExternalMember>
     })?;
     let name = |room: &RoomName| match actor.uid() {
         Some(own) => shared.visible_channel(room, own)?.room_label(),
-        None if room.is_of_conversation() => None,
         None => Some(room_states::state(shared, actor, room).room),
     };
     Some(ExternalMember {

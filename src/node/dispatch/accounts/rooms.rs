@@ -88,7 +88,8 @@ pub(in crate::dispatch) async fn set_member(
         }
         if matches!(shared.find_room(room, own)?, RoomKey::Room(name) if !shared.is_private(&name))
         {
-            let (add, remove) = std::slice::from_ref(room).split_at(usize::from(on));
+            let (this, none) = (std::slice::from_ref(room), &[][..]);
+            let (add, remove) = if on { (this, none) } else { (none, this) };
             external_members::set(shared, &Actor::of(context), user, None, add, remove).await?;
             return Ok(AccountOutcome::Done);
         }

@@ -69,7 +69,7 @@ fn people_to_page(
     shared
         .accounts
         .look(|it| check_sender(it, uid, shared.now()))?;
-    shared.check_not_muted(uid, None)?;
+    shared.check_may_write(uid, room)?;
     let mut people = match shared.conversation_people(room, uid) {
         Some(others) => others.into_iter().map(|other| other.uid).collect(),
         None => Vec::from_iter(

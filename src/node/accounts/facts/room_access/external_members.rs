@@ -4,8 +4,8 @@
 use std::collections::{BTreeMap, BTreeSet};
 
 use chat_protocol::fact::extensions::{ExtensionChange, ExternalTerms};
-use chat_protocol::fact::{Change, Fact};
-use chat_protocol::{ChangeExt, FactExt, RoomName, Ts, Uid};
+use chat_protocol::fact::{Change, Fact, RoomRole};
+use chat_protocol::{ChangeExt, FactExt, RoomName, RoomNameExt, Ts, Uid};
 
 use crate::accounts::facts::accounts::Accounts;
 use crate::accounts::facts::decide::{Decision, Decisions, latest};
@@ -94,11 +94,22 @@ impl Accounts {
         self.externals.iter()
     }
 
-    /// Returns the changes that make somebody external. The invitations that they know end as by a ban, because they could
+    /// Returns the changes that make somebody external, and no moderator. The invitations that they know end as by a ban, because they could
     /// come back by one as a full member.
     pub(crate) fn making_external(&self, uid: &Uid, until: Option<Ts>, now: Ts) -> Vec<Change> {
         let mut changes = self.endings(Occasion::Ban, uid, None, now);
         changes.retain(|change| matches!(change, Change::TicketRevoked { .. }));
+        let demotion = |room: &RoomName| {
+            self.rooms.get(room).filter(|it| it.is_manager(uid))?;
+            let (label, role) = (self.rooms.label_of(room, uid)?.clone(), RoomRole::Member);
+            Some(Change::RoomRole {
+                room: room.clone(),
+                uid: uid.clone(),
+                role,
+                label,
+            })
+        };
+        changes.extend(self.rooms.rooms_of(uid).filter_map(demotion));
         changes.push(
             ExtensionChange::External {
                 uid: uid.clone(),
@@ -110,7 +121,7 @@ impl Accounts {
         changes
     }
 
-    /// Returns the open and private rooms that an external member may see.
+    /// Returns the open and private rooms that an external member may see, without conversations.
     pub(crate) fn rooms_of_external<'a>(
         &'a self,
         uid: &'a Uid,
@@ -120,7 +131,7 @@ impl Accounts {
         open.chain(
             self.rooms
                 .rooms_of(uid)
-                .filter(|room| self.rooms.may_see(room, uid)),
+                .filter(|room| self.rooms.may_see(room, uid) && !room.is_of_conversation()),
         )
     }
 }

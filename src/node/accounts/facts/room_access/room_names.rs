@@ -2,7 +2,7 @@
 //!
 //! The log keeps the name under which a room was created. A rename adds a name, and every name that a room has had still
 //! leads to it. A name never leads to two rooms: if nodes have given it out twice, one room gets a substitute such as
-//! `design-4821`.
+//! `design-4821937`.
 
 use std::collections::{HashMap, HashSet};
 
@@ -92,7 +92,8 @@ impl RoomNames {
     fn give(&mut self, room: RoomName, name: RoomName, ts: Ts) {
         if name != room && self.holder(&name).is_none() {
             self.rooms.insert(name.clone(), room.clone());
-            // A node that did not know of the rename may have created a room of that name, which must stay in reach.
+            // A node that did not know of the rename may have created a room whose name in the log is `name`. The facts
+            // cannot tell, so that room always gets a substitute, for all of its time. If it does not exist, nothing lists it.
             let substitute = self.substitute(&name, &name);
             self.rooms.insert(substitute.clone(), name.clone());
             self.names.insert(name.clone(), vec![(Ts(0), substitute)]);
@@ -100,11 +101,11 @@ impl RoomNames {
         self.names.entry(room).or_default().push((ts, name));
     }
 
-    /// The number has four digits, because the facts do not tell whether somebody has created `design-2`.
+    /// The number has seven digits, because the facts do not tell whether somebody has created `retro-2` or `retro-2026`.
     fn substitute(&self, name: &RoomName, room: &RoomName) -> RoomName {
         let hash = blake3::hash(room.as_str().as_bytes());
-        let first =
-            1000 + u32::from(u16::from_le_bytes([hash.as_bytes()[0], hash.as_bytes()[1]])) % 9000;
+        let bytes = hash.as_bytes().first_chunk().copied().unwrap_or_default();
+        let first = 1_000_000 + u32::from_le_bytes(bytes) % 9_000_000;
         let mut names = (first..).map(|number| name.numbered(number));
         let free = names.find(|it| self.holder(it).is_none_or(|holder| holder == room));
         free.unwrap_or_else(|| name.clone())

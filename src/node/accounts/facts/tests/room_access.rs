@@ -135,6 +135,20 @@ fn a_label_that_two_private_rooms_got_during_a_cut_leads_to_neither() {
 }
 
 #[test]
+fn somebody_who_has_left_gets_a_later_name_only_when_they_are_back() {
+    let mut cluster = with_room(2);
+    cluster.own(0, "anna", role("r", "bob", RoomRole::None, "leads"));
+    cluster.own(0, "anna", renamed(room("r"), "layoffs"));
+    let free = cluster
+        .healed()
+        .rooms
+        .free_label(&open("layoffs"), &uid("bob"));
+    assert_eq!(free.as_str(), "layoffs");
+    cluster.own(0, "anna", role("r", "bob", RoomRole::Member, "leads"));
+    assert_eq!(label(cluster.healed(), "r", "bob"), "layoffs");
+}
+
+#[test]
 fn only_a_moderator_renames_a_private_room() {
     let mut cluster = with_room(2);
     cluster.own(0, "bob", renamed(room("r"), "mine"));
