@@ -2,7 +2,7 @@
 // their rooms, and replaces a subscription that the browser has lost. It stores no messages.
 
 /** The build replaces this line: see `listFilesInWorker` in vite.config.ts. */
-const BUILD = {"hash":"a504785d55139b33","script":"assets/index-0qF2xsrz.js","assets":["assets/ClosedLinks-BX7VLCl_.js","assets/CodeForm-BBwI1_lP.js","assets/Dialogs-BERZ-nLo.js","assets/EmojiPicker-8xB-3s1P.js","assets/ListPanels-EBDb_lcD.js","assets/NewPersonForm-B1QONhL4.js","assets/SearchPanel-CLSQF9md.js","assets/SetupSteps-BkaQ2e71.js","assets/ShortcutsHelp-CleVDEle.js","assets/Switcher-BwdvMwGt.js","assets/codeHighlight-DIQW8qjk.js","assets/commandHelp-C-SA6YO2.js","assets/emoji-hsgM594E.js","assets/index-0qF2xsrz.js","assets/index-CjA_za4x.css","assets/qrCode-uTFMRd6U.js","assets/rolldown-runtime-XKyaHtl9.js"]};
+const BUILD = {"hash":"d01f48bce672031b","script":"assets/index-Ds1uQQrN.js","assets":["assets/ClosedLinks-DS9wQtxp.js","assets/CodeForm-xKv5YfxM.js","assets/Dialogs-CrI-IdYs.js","assets/EmojiPicker-BD2vnW2s.js","assets/ListPanels-BHob8AAX.js","assets/NewPersonForm-ef5lGlA5.js","assets/SearchPanel-CDmQYYv1.js","assets/SetupSteps-DsR2VjD1.js","assets/ShortcutsHelp-CVzRhUzR.js","assets/Switcher-CHZzM28h.js","assets/codeHighlight-DIQW8qjk.js","assets/commandHelp-C-SA6YO2.js","assets/emoji-DJOF728r.js","assets/index-CjA_za4x.css","assets/index-Ds1uQQrN.js","assets/qrCode-uTFMRd6U.js","assets/rolldown-runtime-XKyaHtl9.js"]};
 
 /** The page's address. A proxy may serve the chat below a path, beside other chats that share the browser's caches. */
 const PAGE = new URL("./", location.href);
