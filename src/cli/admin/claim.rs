@@ -161,6 +161,12 @@ async fn hand_over_all(
                 .map(|it| format!("{}: {}", it.person.name, it.note)),
         ))?,
     }
+    if rows
+        .iter()
+        .any(|it| it.ticket.as_ref().is_some_and(|it| it.url.is_none()))
+    {
+        print_notice("chat", NO_ADDRESS);
+    }
     match has_failed {
         true => Err(failure(
             "not all mails were sent; the table has the reasons, and those links",
@@ -207,6 +213,11 @@ impl Handover {
                 .then(|| "becomes an external member".to_owned()),
         );
         notes.extend(name_note(&self.person));
+        notes.extend(
+            self.person
+                .has_code
+                .then(|| "an earlier link works too, until one is used".to_owned()),
+        );
         // The operator has no use for a link that its owner has.
         self.ticket = Some(ticket).filter(|_| !self.is_mailed || options.links);
         self.note = notes.join(", ");
@@ -269,6 +280,9 @@ fn cell(text: &str) -> String {
         false => text,
     }
 }
+
+const NO_ADDRESS: &str = "the table has codes, but no links, because no bridge has a public address (--https or --public-url); \
+     a link is ADDRESS-OF-THE-PAGE/#code=CODE";
 
 const NOBODY: &str = "nobody was imported; see chat import --help";
 

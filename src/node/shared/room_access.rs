@@ -336,7 +336,11 @@ impl Shared {
 
     /// Returns the view of a room that is not a direct conversation.
     pub(crate) fn named_view(&self, label: String) -> RoomView {
-        RoomView::named(label).with_owners(self.people().names.owners())
+        // Each published message comes by here, and should not wait for the people's lock in a chat without imports.
+        match self.accounts.look(|it| it.imported.iter().next().is_some()) {
+            true => RoomView::named(label).with_owners(self.people().names.owners()),
+            false => RoomView::named(label),
+        }
     }
 
     /// Returns the view of the room (its name and message authors) for the readers of the channel `key`.

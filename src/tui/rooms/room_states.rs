@@ -46,6 +46,9 @@ fn set_archived(state: &mut State, name: &str, is_archived: bool) {
     if is_archived && !was_archived && at != state.active && room.is_entered() {
         let text = format!("{} is archived: /room archived lists it", room.title());
         state.flash_news(text);
+    } else if was_archived && !is_archived && at == state.active {
+        let text = format!("{} is in use again", room.title());
+        state.flash_news(text);
     }
 }
 

@@ -39,7 +39,9 @@ async fn the_table_has_a_link_for_each_active_person_and_their_first_screen_has_
     let mut ann = chat
         .redeem(row(&table, "aash").split(',').nth(4).unwrap())
         .await;
+    assert_eq!(ann.session["rooms"], json!(["ops"]));
     assert_eq!(sidebar(&mut ann).await, ["@carl", "ops"]);
+    accepted(&mut ann, json!({"type": "conversation", "users": ["carl"]})).await;
     let unread = accepted(&mut ann, json!({"type": "unread"})).await;
     assert!(
         unread["rooms"]
@@ -103,4 +105,62 @@ async fn somebody_who_had_a_link_in_an_undone_trial_comes_again() {
         .await;
     assert_contains(&chat.import(&export(), &[]).await, &["people: 5 new"]);
     assert_eq!(sidebar(&mut chat.claim("carl").await).await.len(), 1);
+}
+
+#[tokio::test]
+async fn neither_a_later_export_nor_a_password_reset_makes_a_guest_a_full_member() {
+    let chat = Move::invite_only().await;
+    let mut export = export();
+    chat.import(&export, &[]).await;
+    let id = row(&chat.run(&["claim"]).await, "gus")
+        .split_whitespace()
+        .nth(1)
+        .unwrap()
+        .to_owned();
+    chat.try_run(&["reset-password", &id])
+        .await
+        .assert_error(1, &["chat claim"]);
+    let mut gus = chat.claim("gus").await;
+    export.0["users.json"][3]["is_restricted"] = json!(false);
+    assert_contains(
+        &chat.import(&export, &[]).await,
+        &["gus is no guest in this export"],
+    );
+    assert_eq!(open(&mut gus, "lobby").await["code"], "no_such_room");
+}
+
+#[tokio::test]
+async fn a_changed_address_is_reported_and_goes_with_its_import() {
+    let chat = Move::start().await;
+    chat.import(&export(), &[]).await;
+    let mut wrong = export().with(
+        "channels",
+        json!({"id": "C2", "name": "more", "members": ["A"]}),
+        json!([["A", "hi"]]),
+    );
+    wrong.0["users.json"][1]["profile"]["email"] = json!("other@example.net");
+    let summary = chat.import(&wrong, &[]).await;
+    assert_contains(
+        &summary,
+        &["bberg has another e-mail address", "other@example.net"],
+    );
+    chat.run(&["import", "--undo", crate::cli_import::run_of(&summary)])
+        .await;
+    assert_contains(&chat.run(&["claim"]).await, &["<bberg@example.org>"]);
+    chat.run(&["erase", "bberg"]).await;
+    assert!(!chat.run(&["claim"]).await.contains("bberg@"));
+}
+
+#[tokio::test]
+async fn an_account_that_has_a_second_person_is_not_handed_on_with_them() {
+    let chat = Move::start().await;
+    chat.import(&export(), &[]).await;
+    chat.claim("bberg").await;
+    chat.run(&["claim", "carl", "--by", "bberg"]).await;
+    chat.try_run(&["claim", "bberg", "--undo"])
+        .await
+        .assert_error(1, &["chat claim carl --undo"]);
+    for name in ["carl", "bberg"] {
+        chat.run(&["claim", name, "--undo"]).await;
+    }
 }

@@ -22,6 +22,8 @@ pub struct ImportedPeople(Imports);
 struct Imports {
     people: BTreeMap<Uid, ImportedPerson>,
     profiles: HashMap<Uid, ImportedProfile>,
+    /// The addresses that later runs have replaced, each with that run's log and the person. An undo brings them back.
+    former_addresses: Vec<(String, Uid, Option<String>)>,
     /// The names that people had in earlier exports.
     former_names: HashMap<Uid, Vec<UserName>>,
     /// By their ids.
@@ -133,7 +135,7 @@ impl ImportedPeople {
                 .or_insert_with(|| person.clone());
         }
         match change.extension() {
-            Some(ExtensionChange::ImportedProfile(profile)) => self.set_profile(profile),
+            Some(ExtensionChange::ImportedProfile(profile)) => self.set_profile(profile, why),
             Some(ExtensionChange::ImportedRoom(room)) => self.list(*room, why),
             Some(ExtensionChange::ImportUndone(undone)) => self.undo(undone),
             Some(ExtensionChange::ClaimUndone { uid, .. }) => drop(self.0.disputed.insert(uid)),
@@ -141,7 +143,7 @@ impl ImportedPeople {
         }
     }
 
-    fn set_profile(&mut self, profile: ImportedProfile) {
+    fn set_profile(&mut self, profile: ImportedProfile, log: &str) {
         let Some(person) = self.0.people.get_mut(&profile.uid) else {
             return;
         };
@@ -149,7 +151,13 @@ impl ImportedPeople {
             let former = self.0.former_names.entry(profile.uid.clone()).or_default();
             former.push(std::mem::replace(&mut person.name, profile.name.clone()));
         }
-        self.0.profiles.insert(profile.uid.clone(), profile);
+        let (uid, email) = (profile.uid.clone(), profile.email.clone());
+        let before = self.0.profiles.insert(uid.clone(), profile);
+        if let Some(before) = before.filter(|it| it.email != email) {
+            self.0
+                .former_addresses
+                .push((log.to_owned(), uid, before.email));
+        }
     }
 
     fn list(&mut self, mut state: ImportedRoom, log: &str) {
@@ -175,6 +183,16 @@ impl ImportedPeople {
             self.0.people.remove(uid);
             self.0.profiles.remove(uid);
             self.0.former_names.remove(uid);
+        }
+        self.0
+            .former_addresses
+            .retain(|(_, uid, _)| !people.contains(uid));
+        for (_, uid, email) in self
+            .0
+            .former_addresses
+            .extract_if(.., |(of, ..)| of == log.as_str())
+        {
+            self.0.profiles.entry(uid).and_modify(|it| it.email = email);
         }
         self.0.forgotten.extend(people);
         let rooms = HashSet::<_>::from_iter(rooms);

@@ -5,6 +5,7 @@ use chat_protocol::fact::{Change, Rank};
 use chat_protocol::requests::{EndedInvitations, Erased, ExtensionBody};
 use chat_protocol::{ChangeErasure, ErrorCode, Refusal, Uid};
 
+use super::imported_people::find_imported;
 use super::moderation::wait_for_confirmations;
 use super::ways_in::removal_endings;
 use super::{Actor, find_person, forbidden};
@@ -19,7 +20,10 @@ pub(in crate::dispatch) async fn erase(
     is_confirmed: bool,
 ) -> Result<ExtensionBody, Refusal> {
     actor.require(Rank::Owner, "erase people")?;
-    let (uid, name) = find_person(shared, user)?;
+    // The name of an imported person leads nowhere until they are claimed.
+    let imported = || find_person(shared, &UserRef::Uid(find_imported(shared, user)?.uid));
+    let (uid, name) =
+        find_person(shared, user).or_else(|unknown| imported().map_err(|_| unknown))?;
     let (rank, former) = shared.accounts.look(|accounts| {
         let former = accounts.former_users().former(&uid, |_| false);
         (

@@ -16,6 +16,7 @@ use chat_protocol::{
 
 use super::devices::make_room_for_device;
 use super::former_user::returns_as_guest;
+use super::imported_people::first_channel;
 use super::moderation::{check_not_removed, end_access, wait_for_confirmations};
 use super::password::when_queue_has_room;
 use super::ways_in::tell_of_team_link;
@@ -88,6 +89,18 @@ pub(super) async fn make_with_terms(
             let rank = shared.accounts.look(|accounts| accounts.rank(&uid));
             actor.require_above(rank, name.as_str())?;
             check_not_removed(shared, &uid, &name)?;
+            let is_unclaimed = |it: &Accounts| {
+                it.is_guest(&uid)
+                    && it
+                        .imported
+                        .profile(&uid)
+                        .is_some_and(|it| it.guest || actor.user.is_some())
+            };
+            if shared.accounts.look(is_unclaimed) {
+                return Err(forbidden(format!(
+                    "{name} was imported, and has no account yet: the operator hands it over with chat claim"
+                )));
+            }
             (TicketPurpose::Password { uid }, DAY_US, 1, CLICKED_CHARS)
         }
     };
@@ -306,7 +319,8 @@ pub(in crate::dispatch) async fn redeem(
     let mut rooms = match &ticket.purpose {
         TicketPurpose::Invite { .. } if external.is_some() => Vec::new(),
         TicketPurpose::Invite { rooms } => first_rooms(shared, rooms),
-        TicketPurpose::Device { .. } | TicketPurpose::Password { .. } => Vec::new(),
+        TicketPurpose::Password { uid } => Vec::from_iter(first_channel(shared, uid)),
+        TicketPurpose::Device { .. } => Vec::new(),
     };
     let is_reset = matches!(ticket.purpose, TicketPurpose::Password { .. });
     let (uid, name, mut changes) = match ticket.purpose {

@@ -42,7 +42,15 @@ pub(in crate::dispatch) async fn open(
             .private_members(&RoomName::of_conversation(&people))
             .len()
             == people.len();
-    for user in users.iter().filter(|_| !exists) {
+    // The owner of an imported person reads a direct message after claiming that person.
+    let is_imported = |uid: &Uid| {
+        uid != own
+            && shared
+                .accounts
+                .look(|it| it.imported.get(uid).is_some() && !it.is_removed(uid))
+    };
+    let waits = people.len() == 2 && people.iter().any(is_imported);
+    for user in users.iter().filter(|_| !exists && !waits) {
         find_recipient(shared, user)?;
     }
     let room = match people.len() {

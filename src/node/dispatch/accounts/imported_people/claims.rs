@@ -135,6 +135,14 @@ pub(crate) async fn undo_claim(
             format!("{owner_name} is an owner: end that first, with chat owner {owner_name} --off");
         return Err(forbidden(message));
     }
+    let other = shared
+        .accounts
+        .look(|it| Some(it.imported.get(it.with_claimed(&uid).get(1)?)?.name.clone()));
+    if let Some(other) = other.filter(|_| by_code) {
+        return Err(forbidden(format!(
+            "{owner_name} also has the history of {other}, which would go to the next owner: first use chat claim {other} --undo"
+        )));
+    }
     let undone = ExtensionChange::ClaimUndone {
         uid: uid.clone(),
         owner: owner.clone(),
@@ -321,7 +329,10 @@ fn account_endings(accounts: &Accounts, uid: &Uid, now: Ts) -> Vec<Change> {
     changes
 }
 
-fn find_imported(shared: &Shared, wanted: &UserRef) -> Result<ImportedPerson, Refusal> {
+pub(in crate::dispatch::accounts) fn find_imported(
+    shared: &Shared,
+    wanted: &UserRef,
+) -> Result<ImportedPerson, Refusal> {
     let mut found: Vec<ImportedPerson> = shared.accounts.look(|accounts| {
         let matches = |person: &&ImportedPerson| match wanted {
             UserRef::Name(name) => person.name.key() == name.key(),

@@ -8,7 +8,7 @@ use chat_protocol::fact::imports::ImportedAccess;
 use chat_protocol::limits::SESSION_ROOMS_MAX;
 use chat_protocol::register::{Register, Switch};
 use chat_protocol::soft::SoftRow;
-use chat_protocol::{FIRST_ROOM, Refusal, RoomKey, RoomName, Ts, Uid};
+use chat_protocol::{FIRST_ROOM, Refusal, RoomKey, RoomName, RoomRef, Ts, Uid};
 
 use super::access::{Holder, Lists, Outcome};
 use crate::shared::Shared;
@@ -87,6 +87,22 @@ pub(super) async fn land(
         shared.show_unread_changed(uid, None);
     }
     Ok(outcome)
+}
+
+/// Returns the largest open channel of an unclaimed person. Their first screen shows it, because the lobby is empty.
+pub(in crate::dispatch::accounts) fn first_channel(shared: &Shared, uid: &Uid) -> Option<RoomRef> {
+    let room = shared.accounts.look(|accounts| {
+        let all = accounts.imported.rooms().filter(|_| accounts.is_guest(uid));
+        let own = all.filter(|it| {
+            let room = &it.state.room;
+            it.state.access == ImportedAccess::Open
+                && it.members.contains(uid)
+                && accounts.may_see(room, uid)
+                && !accounts.room_names.is_archived(room)
+        });
+        Some(own.max_by_key(|it| it.members.len())?.state.room.clone())
+    })?;
+    shared.room_ref(&room, uid)
 }
 
 /// Returns the rooms in which imports list the user or have listed them, and the number of rooms in the user's list.

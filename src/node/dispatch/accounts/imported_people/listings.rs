@@ -174,6 +174,9 @@ impl Batch<'_> {
             self.archive(&state, listing.archived).await?;
         }
         self.list_removals(&state, before.difference(&members));
+        if known.is_some() && state.access == ImportedAccess::Private {
+            self.list_additions(&state, members.difference(&recorded));
+        }
         if known.is_some_and(|it| it.state == state) && recorded == members {
             return Ok(Vec::new());
         }
@@ -311,6 +314,23 @@ impl Batch<'_> {
                     .removals
                     .push(format!("{name} from {sign}{}", state.name));
             }
+        }
+    }
+
+    /// Names the people who get the earlier history of a private room.
+    fn list_additions<'a>(&mut self, state: &ImportedRoom, joined: impl Iterator<Item = &'a Uid>) {
+        let name = |uid: &Uid| {
+            self.lists
+                .imported
+                .get(uid)
+                .map_or_else(|| format!("={uid}"), |it| it.name.to_string())
+        };
+        let names = Vec::from_iter(joined.map(name));
+        if !names.is_empty() {
+            self.run
+                .report
+                .notes
+                .push(format!("new in &{}: {}", state.name, names.join(", ")));
         }
     }
 

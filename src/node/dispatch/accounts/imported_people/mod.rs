@@ -18,7 +18,8 @@ mod overview;
 mod run;
 
 pub(crate) use self::claims::{claim, undo_claim};
-pub(super) use self::claims::{hand_over, prepare_sign_on};
+pub(super) use self::claims::{find_imported, hand_over, prepare_sign_on};
+pub(super) use self::landing::first_channel;
 pub(crate) use self::listings::{archived_by_imports, find_rooms};
 pub(super) use self::overview::person_with_address;
 pub(crate) use self::overview::{imported_people, people_with_code};

@@ -14,6 +14,7 @@ use chat_protocol::{Origin, Refusal, RoomNameExt, Uid};
 use super::access::{self, Holder, Lists};
 use super::landing;
 use super::overview::{owner, people_with_code};
+use crate::accounts::facts::Accounts;
 use crate::shared::Shared;
 
 /// Maximum people in one fact, so that the fact fits into a frame between nodes.
@@ -89,8 +90,13 @@ impl ImportedLists {
     ) -> Result<(), Refusal> {
         let with_code = people_with_code(shared);
         shared.accounts.look(|accounts| {
-            profiles.retain(|new| {
+            profiles.retain_mut(|new| {
                 let known = accounts.imported.profile(&new.uid);
+                if let Some(known) = known.filter(|_| !self.is_outdated) {
+                    self.report.notes.extend(compare(known, new, accounts));
+                    // An export may be older, and does not say that a deactivated person was a guest.
+                    new.guest |= known.guest;
+                }
                 let is_news = known.is_none_or(|known| known != new && !self.is_outdated);
                 let can_get_in =
                     with_code.contains(&new.uid) || owner(accounts, &new.uid).is_some();
@@ -231,6 +237,28 @@ impl ImportedLists {
             ));
         }
     }
+}
+
+/// Returns the differences between two profiles that decide who gets the person, and with which rights.
+fn compare(known: &ImportedProfile, new: &ImportedProfile, accounts: &Accounts) -> Vec<String> {
+    let (name, is_claimed) = (&new.name, owner(accounts, &new.uid).is_some());
+    let mut notes = Vec::new();
+    if known.guest && !new.guest && !new.inactive && (!is_claimed || accounts.is_external(&new.uid))
+    {
+        notes.push(format!(
+            "{name} is no guest in this export, but stays one here until chat external {name} --off"
+        ));
+    }
+    if let Some(email) = new
+        .email
+        .as_ref()
+        .filter(|_| new.email != known.email && !is_claimed)
+    {
+        notes.push(format!(
+            "{name} has another e-mail address, which can claim them: {email}"
+        ));
+    }
+    notes
 }
 
 pub(super) fn has_arrived(
