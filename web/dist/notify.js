@@ -2,7 +2,7 @@
 // their rooms, and replaces a subscription that the browser has lost. It stores no messages.
 
 /** The build replaces this line: see `listFilesInWorker` in vite.config.ts. */
-const BUILD = {"hash":"d01f48bce672031b","script":"assets/index-Ds1uQQrN.js","assets":["assets/ClosedLinks-DS9wQtxp.js","assets/CodeForm-xKv5YfxM.js","assets/Dialogs-CrI-IdYs.js","assets/EmojiPicker-BD2vnW2s.js","assets/ListPanels-BHob8AAX.js","assets/NewPersonForm-ef5lGlA5.js","assets/SearchPanel-CDmQYYv1.js","assets/SetupSteps-DsR2VjD1.js","assets/ShortcutsHelp-CVzRhUzR.js","assets/Switcher-CHZzM28h.js","assets/codeHighlight-DIQW8qjk.js","assets/commandHelp-C-SA6YO2.js","assets/emoji-DJOF728r.js","assets/index-CjA_za4x.css","assets/index-Ds1uQQrN.js","assets/qrCode-uTFMRd6U.js","assets/rolldown-runtime-XKyaHtl9.js"]};
+const BUILD = {"hash":"c9c9a2adb4d96214","script":"assets/index-C-7xp9iU.js","assets":["assets/ClosedLinks-BotCvb2L.js","assets/CodeForm-XM-nAhSK.js","assets/Dialogs-DgHxiV2T.js","assets/EmojiPicker-D3U2LeYl.js","assets/ListPanels-eogIERcS.js","assets/NewPersonForm-Dv2gvUfI.js","assets/SearchPanel-Xokfpak9.js","assets/SetupSteps-BUuPB0eU.js","assets/ShortcutsHelp-DU70fQiE.js","assets/Switcher-DKdhdIvW.js","assets/codeHighlight-DIQW8qjk.js","assets/commandHelp-C-SA6YO2.js","assets/emoji-Dz--4weQ.js","assets/index-C-7xp9iU.js","assets/index-CjA_za4x.css","assets/qrCode-uTFMRd6U.js","assets/rolldown-runtime-XKyaHtl9.js"]};
 
 /** The page's address. A proxy may serve the chat below a path, beside other chats that share the browser's caches. */
 const PAGE = new URL("./", location.href);

@@ -167,6 +167,7 @@ impl Shared {
         }
         self.announce_members(facts);
         self.announce_people(facts);
+        self.announce_claims(facts);
         self.announce_retention(facts);
         self.announce_sign_ons(facts);
         self.announce_team(facts);

@@ -190,6 +190,20 @@ impl Shared {
         self.announce_apps(may_see_new_apps);
     }
 
+    /// Makes clients ask for their conversations again after a claim, by which one may get another name.
+    pub(super) fn announce_claims(&self, facts: &[Arc<Fact>]) {
+        let mut changes = facts.iter().flat_map(|fact| &fact.changes);
+        let is_claim = |change: &Change| {
+            matches!(change, Change::Name { uid, .. } | Change::Successor { uid, .. }
+                if self.accounts.look(|it| it.imported.get(uid).is_some()))
+        };
+        if changes.any(is_claim) {
+            for uid in self.watchers.all() {
+                self.show_unread_changed(&uid, None);
+            }
+        }
+    }
+
     fn announce_apps(&self, users: BTreeSet<&Uid>) {
         for uid in users.into_iter().filter(|uid| self.watchers.contains(uid)) {
             let apps = self.accounts.look(|accounts| accounts.apps_seen_by(uid));

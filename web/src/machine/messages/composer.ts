@@ -186,5 +186,8 @@ export function toggleReaction(context: UpdateContext, id: string, emoji: string
  */
 export function isSentBy(message: Message, user: State["me"]): boolean {
   if (user === null) return false;
-  return message.id.startsWith(`${user.uid}.`) || (message.uid === user.uid && message.origin.startsWith("import:"));
+  return (
+    message.id.startsWith(`${user.uid}.`) ||
+    (message.uid === user.uid && message.origin.startsWith("import:"))
+  );
 }

@@ -362,7 +362,7 @@ export function signedName(room: string): string {
  */
 export function titleOf(room: Room): string {
   if (isGroup(room)) return room.people.map(({ name }) => name).join(", ");
-  if (room.formerName !== null) return `${room.formerName} (former)`;
+  if (room.formerName !== null && room.name.startsWith("@=")) return `${room.formerName} (former)`;
   return isDirect(room.name) ? room.name.slice(1) : room.name;
 }
 
