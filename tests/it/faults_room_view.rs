@@ -179,3 +179,15 @@ fn an_older_edit_that_arrives_late_does_not_replace_the_newer_text() {
         .check_final_view(&[message], &mut reading.found);
     assert_eq!((stale, reading.violation_kinds()), (0, vec![]));
 }
+
+#[test]
+fn a_message_that_came_while_pages_were_missing_may_come_once_more_from_the_next_node() {
+    let mut reading = TestReader::start();
+    reading.merge(&[], json!({"n1-a": 1}), true);
+    reading.live(message_frame("a.9", 90, "n1-a", 9));
+    reading.merge(&[], json!({"n1-a": 8}), false);
+    reading.live(message_frame("a.9", 90, "n1-a", 9));
+    assert_eq!(reading.violation_kinds(), [""; 0]);
+    reading.live(message_frame("a.9", 90, "n1-a", 9));
+    assert_eq!(reading.violation_kinds(), ["repeated"]);
+}

@@ -198,7 +198,11 @@ impl RoomView {
         let held = covers(&self.held, &place.origin, place.seq);
         if let Some(known) = self.known.get(&shown.id) {
             let in_page = covers(&self.paged, &place.origin, place.seq);
-            if known.message.position == place && !held {
+            // The next node cannot know of an early event. `apply_live` finds one that the same node repeats.
+            let early = self
+                .early_events
+                .contains(&(place.origin.clone(), place.seq));
+            if known.message.position == place && !held && !early {
                 let what = format!("in {}: {} at {place}, live", self.room, shown.id);
                 found.push(Violation::new("repeated", what));
             }
