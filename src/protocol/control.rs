@@ -228,7 +228,7 @@ pub enum ImportedPin {
     By(Uid, UserName),
 }
 
-/// What an export says about a channel or a group message. [`ImportedRoom`](super::fact::imports::ImportedRoom) explains the
+/// A channel or a group message of an export. [`ImportedRoom`](super::fact::imports::ImportedRoom) explains the
 /// fields that it has too.
 #[derive(Clone, Debug, PartialEq, Serialize, Deserialize)]
 pub struct RoomListing {
@@ -256,7 +256,7 @@ pub struct FoundRoom {
     pub shown: RoomName,
 }
 
-/// What a run has done beyond adding people and messages, or would do.
+/// The changes of an import or its dry run, apart from added people and messages.
 #[derive(Clone, Debug, Default, PartialEq, Serialize, Deserialize)]
 pub struct ImportReport {
     pub conversations: usize,

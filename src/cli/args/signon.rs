@@ -64,7 +64,7 @@ pub(crate) struct SignOnArgs {
     /// Who is an administrator; repeatable [default: sign-on changes no rank]
     #[arg(long, value_name = "CLAIM=VALUE", help_heading = HEADING)]
     signon_admin: Vec<Rule>,
-    /// Who gets in as an external member, and sees only the rooms to which they are added; repeatable
+    /// A rule that admits external members, who see only the rooms to which they are added; repeatable
     #[arg(long, value_name = "CLAIM=VALUE", help_heading = HEADING)]
     signon_external: Vec<Rule>,
     /// Let a verified e-mail address claim the imported person who has it
