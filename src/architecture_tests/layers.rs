@@ -17,7 +17,7 @@ const LAYERS: &[(&str, &str)] = &[
     ("node::monitoring", "busy_rooms linked_bridges metrics"),
     (
         "node::jobs",
-        "erasing files retention import forwarding notifying calls publish housekeeping unused_rooms room_changes external_members health",
+        "supervision erasing files retention import forwarding notifying calls publish housekeeping unused_rooms room_changes external_members health",
     ),
     (
         "node::transport",

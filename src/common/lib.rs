@@ -1,6 +1,8 @@
 //! The helpers for the network and for files that nodes, bridges and clients share.
 
 pub mod authorities;
+pub mod backoff;
+pub mod crashes;
 mod deprecated_aliases;
 pub mod dial;
 pub mod host;

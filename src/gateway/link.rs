@@ -1,5 +1,5 @@
 //! The link to a node: finds a reachable node, proves that the web bridge knows the cluster's secret, transfers the
-//! frames of all browsers, and fails over to another node when the linked node is lost.
+//! frames of all browsers, and fails over to another node when the linked node is lost or unfit.
 //!
 //! A killed node resets the connection, which the web bridge notices at once. A silent node counts as lost after five
 //! seconds.
@@ -41,6 +41,9 @@ const RETRY_DELAY_MAX: Duration = Duration::from_secs(1);
 
 /// How often the web bridge checks for requests that have waited too long for a node.
 const TICK: Duration = Duration::from_millis(250);
+
+/// Another node must be fitter for this long before the bridge moves. Equally slow nodes stall within less time.
+const FITTER_FOR: Duration = Duration::from_secs(2);
 
 /// Maximum number of bytes of one read from the node.
 const READ_BYTES: usize = 64 * 1024;
@@ -96,7 +99,7 @@ async fn keep_linked(gateway: &Gateway, secret: &Secret) {
     let mut delay = RETRY_DELAY_MIN;
     // The last logged reason why there is no link, so that the web bridge does not log the same reason again.
     let mut told = None;
-    // A link to a node that answers a question which the linked node does not know.
+    // A link to a node that is fitter, or answers a question which the linked node does not know.
     let mut next = None;
     loop {
         let addresses = gateway.nodes.starting_after(lost.as_deref());
@@ -119,6 +122,8 @@ async fn keep_linked(gateway: &Gateway, secret: &Secret) {
         tracing::info!(node, address, "linked to a node");
         switchboard.lock().link_up(Instant::now(), open.terms);
         switchboard.lock().asks.set_known(Some(open.asks));
+        let fitness = gateway.nodes.fitness(&address).unwrap_or_default();
+        switchboard.lock().set_fitness(fitness);
         switchboard.link.send_replace(LinkState::Up {
             node,
             address: address.clone(),
@@ -127,8 +132,9 @@ async fn keep_linked(gateway: &Gateway, secret: &Secret) {
         let ended = tokio::select! {
             ended = read(switchboard, open.reader) => ended,
             ended = write(switchboard, open.writer, open.announcements) => ended,
-            () = switchboard.change_node.notified() => {
-                Err(io::Error::other("it cannot write to its disk, and another node can"))
+            found = fitter_node(gateway, secret, &address) => {
+                next = Some(found);
+                Ok(())
             }
             found = node_for_asks(gateway, secret, &address, &open.node) => {
                 next = Some(found);
@@ -141,6 +147,35 @@ async fn keep_linked(gateway: &Gateway, secret: &Secret) {
             tracing::warn!(%error, address, "the link to the node is lost");
         }
         lost = Some(address);
+    }
+}
+
+/// Passes the linked node's fitness on to the sessions, and returns a link to a node that is fitter.
+async fn fitter_node(gateway: &Gateway, secret: &Secret, linked: &str) -> (String, OpenLink) {
+    let mut best_at = Instant::now();
+    loop {
+        tokio::time::sleep(TICK).await;
+        let Some(fitness) = gateway.nodes.fitness(linked) else {
+            best_at = Instant::now();
+            continue;
+        };
+        let fitter = gateway.nodes.fitter_than(fitness);
+        if !fitter.is_empty() {
+            // The sessions are not told yet, because they need not move if the bridge does.
+            if best_at.elapsed() < FITTER_FOR {
+                continue;
+            }
+            if let Ok(found) = first_reachable(gateway, &fitter, secret).await {
+                tracing::warn!(
+                    address = linked,
+                    ?fitness,
+                    "the node is unfit; failing over"
+                );
+                return found;
+            }
+        }
+        best_at = Instant::now();
+        gateway.switchboard.lock().set_fitness(fitness);
     }
 }
 

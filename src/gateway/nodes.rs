@@ -1,11 +1,16 @@
 //! The cluster's nodes: those from the configuration, and others that the linked node reports. One configured address
 //! is therefore enough for the web bridge to fail over when the linked node is lost.
 
+use std::cmp::Reverse;
+use std::collections::HashMap;
 use std::net::SocketAddr;
+use std::sync::Mutex;
 use std::time::Duration;
 
 use chat_client::query;
 use chat_common::dial::is_loopback;
+use chat_common::lock::lock;
+use chat_protocol::health::Fitness;
 use chat_protocol::stats::Stats;
 use tokio::sync::watch;
 use tokio::time::{sleep, timeout};
@@ -29,6 +34,8 @@ pub struct Nodes {
     configured: Vec<String>,
     discovered: watch::Sender<Vec<String>>,
     cluster: watch::Sender<Vec<String>>,
+    /// By address, for the nodes that have answered their last probe.
+    fitness: Mutex<HashMap<String, Fitness>>,
 }
 
 impl Nodes {
@@ -38,6 +45,7 @@ impl Nodes {
             configured: named.to_vec(),
             discovered: watch::Sender::new(Vec::new()),
             cluster: watch::Sender::new(Vec::new()),
+            fitness: Mutex::default(),
         };
         nodes.set_discovered(others);
         nodes
@@ -50,12 +58,33 @@ impl Nodes {
     }
 
     /// Returns all addresses, starting with the one after `lost`, because the lost node is probably still down.
+    /// Nodes that are known to be unfit come last.
     pub fn starting_after(&self, lost: Option<&str>) -> Vec<String> {
         let mut all = self.all();
         let at = all
             .iter()
             .position(|address| Some(address.as_str()) == lost);
         all.rotate_left(at.map_or(0, |at| at + 1));
+        all.sort_by_cached_key(|address| Reverse(self.fitness(address).unwrap_or_default()));
+        all
+    }
+
+    /// Takes the result of a probe; `None` if the node has not answered.
+    pub fn set_fitness(&self, address: &str, fitness: Option<Fitness>) {
+        let all = self.all();
+        let mut known = lock(&self.fitness);
+        known.retain(|other, _| other != address && all.contains(other));
+        known.extend(fitness.map(|it| (address.to_owned(), it)));
+    }
+
+    pub fn fitness(&self, address: &str) -> Option<Fitness> {
+        lock(&self.fitness).get(address).copied()
+    }
+
+    /// Returns the addresses of the nodes that are fitter, the fittest first.
+    pub fn fitter_than(&self, fitness: Fitness) -> Vec<String> {
+        let mut all = self.starting_after(None);
+        all.retain(|address| self.fitness(address) > Some(fitness));
         all
     }
 

@@ -23,6 +23,7 @@ use super::clock::NodeClock;
 use super::config::Config;
 use super::files::FileSettings;
 use super::health::HealthOptions;
+use super::jobs::supervision::start_job;
 use super::jobs::{
     calls, erasing, external_members, files, forwarding, health, housekeeping, notifying, publish,
     retention, room_changes, unused_rooms,
@@ -120,6 +121,7 @@ pub(super) async fn start(
     shared.prepare_team(features.team);
     shared.passwords.prepare(features.password_min);
     shared.files.prepare(features.files).await;
+    shared.measure_disk().await;
     shared.notifier.prepare(features.notify, opened.preferences);
     shared
         .health
@@ -130,7 +132,7 @@ pub(super) async fn start(
     let peer = shared.replicator().address();
     shared.hub.delivery.use_current_runtime();
     start_publishing(&shared, opened.commits, &tasks);
-    start_upkeep(&shared, &tasks);
+    start_upkeep(&shared);
     let problems = forwarding::Problems::default();
     tasks.spawn_boxed(forwarding::run(Arc::clone(&shared), problems.clone()));
     let catching_up = Arc::clone(&shared);
@@ -171,16 +173,16 @@ pub(super) async fn start(
 }
 
 /// Starts the jobs that look after health, rooms, old messages and files.
-fn start_upkeep(shared: &Arc<Shared>, tasks: &TaskTracker) {
+fn start_upkeep(shared: &Arc<Shared>) {
     // The engine has to outlast it, so it is among the short tasks, which end first.
     shared.tasks.spawn_boxed(health::run(Arc::clone(shared)));
-    tasks.spawn_boxed(housekeeping::run(Arc::clone(shared)));
-    tasks.spawn_boxed(unused_rooms::run(Arc::clone(shared)));
-    tasks.spawn_boxed(room_changes::run(Arc::clone(shared)));
-    tasks.spawn_boxed(external_members::run(Arc::clone(shared)));
-    tasks.spawn_boxed(retention::run(Arc::clone(shared)));
-    tasks.spawn_boxed(erasing::run(Arc::clone(shared)));
-    tasks.spawn_boxed(files::run(Arc::clone(shared)));
+    start_job(shared, "housekeeping", housekeeping::run);
+    start_job(shared, "unused rooms", unused_rooms::run);
+    start_job(shared, "room changes", room_changes::run);
+    start_job(shared, "external members", external_members::run);
+    start_job(shared, "retention", retention::run);
+    start_job(shared, "erasing", erasing::run);
+    start_job(shared, "files", files::run);
 }
 
 /// Starts the publishing task, and the jobs to which it passes the messages.

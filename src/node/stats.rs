@@ -93,7 +93,7 @@ async fn figures(shared: &Shared, node: Option<&str>) -> Vec<NodeFigures> {
 /// Returns the detailed statistics of this node.
 pub fn own_figures(shared: &Shared) -> NodeFigures {
     let metrics = &shared.metrics;
-    let store = shared.store.figures();
+    let store = shared.store.counts();
     // The lock on `People` must be released at the end of the block below, because the later calls to the replicator
     // may take it too.
     let busy = metrics.busy_rooms.top(TOP_ROOMS);
@@ -130,7 +130,7 @@ pub fn own_figures(shared: &Shared) -> NodeFigures {
         slow_readers: count(metrics.slow_readers.get()),
         memory_bytes,
         cpu_ms,
-        store_bytes: store.file_bytes + store.wal_bytes,
+        store_bytes: shared.health.disk_usage().store_bytes,
         events: store.events,
         peers: shared.replicator().peers(),
         links_refused: metrics.peer_port.links.get(),

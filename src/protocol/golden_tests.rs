@@ -96,6 +96,7 @@ fn every_client_frame_has_a_golden_line_that_survives_decoding_and_encoding() {
             } = request.rule();
             let for_anybody = [
                 "keep_alive",
+                "fitness",
                 "node_state",
                 "team",
                 "alarm_counts",

@@ -1,4 +1,5 @@
-//! `GET /health`: the state of each node, and the kinds of the alarms. The web bridge probes each node every second on a separate connection.
+//! `GET /health`: the state of each node, and the kinds of the alarms. `GET /ready`: whether this bridge can get a
+//! message stored. The web bridge probes each node every second on a separate connection.
 
 use std::sync::{Arc, Mutex};
 use std::time::Duration;
@@ -10,7 +11,8 @@ use chat_common::dial;
 use chat_common::lock::lock;
 use chat_gateway::switchboard::LinkState;
 use chat_protocol::ServerFrame;
-use chat_protocol::health::{AlarmCount, AlarmLevel};
+use chat_protocol::health::{AlarmCount, AlarmLevel, Fitness};
+use chat_protocol::requests::{AnyFrame, ExtensionBody};
 use chat_protocol::stats::NodeInfo;
 use futures_util::future::join_all;
 use serde::Serialize;
@@ -83,6 +85,8 @@ struct Probe {
     stream: BufReader<TcpStream>,
     node: String,
     connected_at: Instant,
+    /// `None` if the node is too old to tell.
+    fitness: Option<Fitness>,
 }
 
 impl Health {
@@ -134,6 +138,7 @@ impl Health {
 struct ProbeResult {
     node: String,
     rtt: Duration,
+    fitness: Fitness,
     stores: Option<bool>,
 }
 
@@ -165,6 +170,17 @@ pub async fn health(State(app): State<Arc<App>>) -> Response<Body> {
     json_response(http, body)
 }
 
+/// Handles `GET /ready`. A node that is cut off or slow still stores, and may be the best one that is left.
+pub async fn ready(State(app): State<Arc<App>>) -> Response<Body> {
+    let fitness = app.gateway.switchboard.lock().fitness();
+    let status = match fitness.is_ready() {
+        true => StatusCode::OK,
+        false => StatusCode::SERVICE_UNAVAILABLE,
+    };
+    let body = serde_json::json!({ "ready": fitness.is_ready(), "fitness": fitness });
+    json_response(status, body.to_string())
+}
+
 /// Probes each node, and starts over whenever the list of nodes changes. Never returns.
 pub async fn probe_all(app: Arc<App>) {
     let mut discovered = app.gateway.nodes.subscribe_discovered();
@@ -184,26 +200,13 @@ async fn probe_loop(app: &App, address: &str) {
     loop {
         let began = Instant::now();
         let asking = timeout(PROBE_TIMEOUT, probe_once(address, connected.take()));
-        match asking.await {
-            Ok(Some((probe, answer))) => {
-                app.health.record(address, Some(&answer));
-                if answer.stores == Some(false) {
-                    leave_failing_node(app, address);
-                }
-                connected = Some(probe).filter(|p| p.connected_at.elapsed() < CONNECTION_AGE_MAX);
-            }
-            Ok(None) | Err(_) => app.health.record(address, None),
-        }
+        let (probe, answer) = asking.await.ok().flatten().unzip();
+        app.health.record(address, answer.as_ref());
+        app.gateway
+            .nodes
+            .set_fitness(address, answer.map(|it| it.fitness));
+        connected = probe.filter(|it| it.connected_at.elapsed() < CONNECTION_AGE_MAX);
         tokio::time::sleep_until(began + PROBE_EVERY).await;
-    }
-}
-
-/// Handles a node at `address` that cannot write to its disk. Users on such a node get no new messages. So if the web
-/// bridge is linked to it and another node is healthy, the web bridge switches nodes.
-fn leave_failing_node(app: &App, address: &str) {
-    let linked = matches!(&*app.gateway.switchboard.link.borrow(), LinkState::Up { address: to, .. } if to == address);
-    if linked && app.health.nodes().iter().any(NodeHealth::is_healthy) {
-        app.gateway.switchboard.change_node.notify_waiters();
     }
 }
 
@@ -227,25 +230,44 @@ impl Probe {
             stream: BufReader::with_capacity(1024, stream),
             node: String::new(),
             connected_at: Instant::now(),
+            fitness: None,
         };
         match ServerFrame::decode(&probe.line().await?) {
             Ok(ServerFrame::Connect(connect)) => probe.node = connect.node,
             _ => return None,
         }
+        probe
+            .stream
+            .write_all(b"{\"type\":\"fitness\"}\n")
+            .await
+            .ok()?;
         Some(probe)
     }
 
     async fn round_trip(&mut self) -> Option<ProbeResult> {
         let began = Instant::now();
         self.stream.write_all(b"{\"type\":\"ping\"}\n").await.ok()?;
-        match ServerFrame::decode(&self.line().await?) {
-            Ok(ServerFrame::Pong(pong)) => Some(ProbeResult {
-                node: self.node.clone(),
-                rtt: began.elapsed(),
-                stores: pong.stores,
+        let stores = loop {
+            match AnyFrame::decode(&self.line().await?) {
+                Ok(AnyFrame::Released(ServerFrame::Pong(pong))) => break pong.stores,
+                Ok(AnyFrame::Extension(frame)) => {
+                    if let ExtensionBody::Fitness { state } = frame.body {
+                        self.fitness = Some(state);
+                    }
+                }
+                // An older node rejects `fitness`.
+                _ => {}
+            }
+        };
+        Some(ProbeResult {
+            node: self.node.clone(),
+            rtt: began.elapsed(),
+            fitness: self.fitness.unwrap_or(match stores {
+                Some(false) => Fitness::CannotStore,
+                _ => Fitness::Fit,
             }),
-            _ => None,
-        }
+            stores,
+        })
     }
 
     async fn line(&mut self) -> Option<String> {

@@ -64,6 +64,7 @@ pub fn router(app: Arc<App>) -> Router {
         .route("/files/{*path}", any(files::handle))
         .route("/bridge", get(addresses::describe))
         .route("/health", get(health::health))
+        .route("/ready", get(health::ready))
         .route("/metrics", get(metrics::metrics))
         .route("/ssh-key", get(ssh_host_key))
         .merge(signon::routes::routes())
@@ -78,6 +79,7 @@ pub fn router(app: Arc<App>) -> Router {
 pub fn metrics_router(app: Arc<App>) -> Router {
     Router::new()
         .route("/health", get(health::health))
+        .route("/ready", get(health::ready))
         .route("/metrics", get(metrics::cluster_metrics))
         .with_state(app)
 }

@@ -12,6 +12,7 @@ use std::time::{Duration, Instant};
 
 use chat_protocol::bridge::{Handle, LINK_SESSIONS_MAX, SessionId, ToNode};
 use chat_protocol::decode::before_user_join;
+use chat_protocol::health::Fitness;
 use chat_protocol::requests::{AnyRequest, Rate, Relay};
 use chat_protocol::server::{CloseReason, ErrorFrame, Pong};
 use chat_protocol::{
@@ -20,6 +21,7 @@ use chat_protocol::{
 
 use super::RequestError;
 use super::cluster_stats::StatsRequests;
+use super::fitness::fitness_frame;
 use super::frame_edit::{self, add_field};
 use super::node_lines::is_private;
 use super::open_asks::OpenAsks;
@@ -30,6 +32,9 @@ use crate::browser_name::BrowserName;
 /// How long a request waits for a node before the web bridge answers `unavailable`. Failing over to another node takes
 /// less than a second, and the restart of a crashed node a little more.
 pub const REQUEST_TIMEOUT: Duration = Duration::from_secs(4);
+
+/// Clients learn after this time that the bridge has no node. A failover takes less.
+const NO_NODE_AFTER: Duration = Duration::from_secs(2);
 
 /// How often a client that has sent `keep_alive` gets a `pong`. Clients send a `ping` after three seconds of silence.
 pub const PONG_EVERY: Duration = Duration::from_secs(2);
@@ -50,6 +55,7 @@ pub struct Core {
     /// The rooms by their handles, the numbers that the node uses for them on the current link.
     pub(super) handles: HashMap<Handle, LinkedRoom>,
     link: NodeLink,
+    pub(super) fitness: Fitness,
     /// Whether the web bridge may mark browsers' sessions as secure on the current link. The node accepts passwords
     /// only from secure sessions.
     accepts_secure: bool,
@@ -129,6 +135,7 @@ impl Core {
             rooms: HashMap::new(),
             handles: HashMap::new(),
             link: NodeLink::Down { since: now },
+            fitness: Fitness::NoNode,
             accepts_secure: false,
             clock,
             pongs_sent_at: now,
@@ -216,10 +223,16 @@ impl Core {
             }
         };
         let rule = request.rule();
-        if rule.relay == Relay::KeepAlive {
-            session.wants_pongs = true;
+        session.wants_pongs |= rule.relay == Relay::KeepAlive;
+        session.wants_fitness |= rule.relay == Relay::Fitness;
+        let own_answer = match rule.relay {
+            Relay::KeepAlive => Some(pong_frame(re, (self.clock)())),
+            Relay::Fitness => Some(fitness_frame(re, self.fitness)),
+            _ => None,
+        };
+        if let Some(answer) = own_answer {
             self.counts.frames += 1;
-            deliver_answer(session, reply, pong_frame(re, (self.clock)()));
+            deliver_answer(session, reply, answer);
             return Ok(());
         }
         let nonce = (rule.rate == Rate::Write).then_some(nonce);
@@ -318,6 +331,9 @@ impl Core {
         let NodeLink::Down { since } = self.link else {
             return;
         };
+        if now.duration_since(since) >= NO_NODE_AFTER {
+            self.set_fitness(Fitness::NoNode);
+        }
         if now.duration_since(since) < REQUEST_TIMEOUT {
             return;
         }

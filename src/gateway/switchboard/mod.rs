@@ -5,6 +5,7 @@
 
 mod cluster_stats;
 pub mod core;
+mod fitness;
 mod frame_edit;
 mod greeting;
 mod node_lines;
@@ -50,8 +51,6 @@ pub struct Switchboard {
     /// Notified when there is output for the node.
     pub output_ready: Notify,
     pub link: watch::Sender<LinkState>,
-    /// Notified when the linked node cannot write to its disk, and another node can.
-    pub change_node: Notify,
     /// Notified when the web bridge has a new question, which may need another node.
     pub asked: Notify,
 }
@@ -102,7 +101,6 @@ impl Switchboard {
             core: Mutex::new(Core::new(Instant::now(), now)),
             output_ready: Notify::new(),
             link: watch::Sender::new(LinkState::Down),
-            change_node: Notify::new(),
             asked: Notify::new(),
         }
     }

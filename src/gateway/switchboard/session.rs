@@ -41,6 +41,8 @@ pub struct RelayedSession {
     pub away: bool,
     /// Whether the client has sent `keep_alive`.
     pub wants_pongs: bool,
+    /// Whether the client has asked for `fitness`.
+    pub wants_fitness: bool,
     /// The session's subscription to periodic `stats` answers from the node.
     pub stats: Option<Box<StatsSubscription>>,
 }
@@ -118,6 +120,7 @@ impl RelayedSession {
             in_flight: VecDeque::new(),
             away: false,
             wants_pongs: false,
+            wants_fitness: false,
             stats: None,
         }
     }

@@ -381,6 +381,9 @@ pub(super) fn handle(
         session.wants_pongs = true;
         return PendingReply::Released(node_status::pong(session.shared(), re));
     }
+    if matches!(request, ExtensionRequest::Fitness {}) {
+        return node_status::fitness(session, re);
+    }
     let is_person = session
         .user()
         .is_some_and(|user| user.rights == Rights::Everything);

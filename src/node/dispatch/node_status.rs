@@ -1,17 +1,19 @@
-//! `ping` and `stats`: requests about the node itself.
+//! `ping`, `fitness` and `stats`: requests about the node itself.
 
 use std::net::{IpAddr, SocketAddr};
 use std::sync::Arc;
 use std::time::Duration;
 
 use chat_common::dial::{advertised_address, dialable_address};
+use chat_protocol::requests::{ExtensionBody, ExtensionFrame};
 use chat_protocol::server::Pong;
 use chat_protocol::stats::{NodeInfo, Stats};
 use chat_protocol::{Re, ServerFrame};
 
-use crate::session::{Answer, Effect, Handling, NodeSession, StatsEvery};
+use crate::session::{Answer, Effect, Handling, NodeSession, PendingReply, Reply, StatsEvery};
 use crate::shared::Shared;
 use crate::stats::{for_anyone, in_full};
+use crate::store::DiskState;
 
 /// The minimum interval between periodic `stats` frames, in milliseconds. A shorter requested interval is raised to
 /// this value.
@@ -23,8 +25,24 @@ pub(super) fn pong(shared: &Shared, re: Option<Re>) -> Handling {
 
 pub(crate) fn pong_frame(shared: &Shared, re: Option<Re>) -> ServerFrame {
     let time = shared.now();
-    let stores = shared.store.is_failing().then_some(false);
+    let is_stalled = matches!(
+        shared.store.disk_state(),
+        DiskState::Stalled | DiskState::Hung
+    );
+    let stores = (shared.store.is_failing() || is_stalled).then_some(false);
     ServerFrame::Pong(Pong { re, time, stores })
+}
+
+pub(super) fn fitness(session: &mut NodeSession, re: Option<Re>) -> PendingReply {
+    let shared = Arc::clone(session.shared());
+    session.told_fitness = Some(shared.health.fitness());
+    // The state is read when the answer is written, because a notice may overtake it.
+    PendingReply::Extension(Box::pin(async move {
+        let body = ExtensionBody::Fitness {
+            state: shared.health.fitness(),
+        };
+        Reply::Extension(Box::new(ExtensionFrame { body, re }))
+    }))
 }
 
 /// Sends one `stats` frame, and repeats it if the client requests that. A request with `"every":0` gets one frame and

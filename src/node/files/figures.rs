@@ -7,14 +7,14 @@ use chat_protocol::extra_figures::ExtraFigures;
 use super::Files;
 
 impl Files {
-    /// Leaves the figures of notifications and bridges empty.
+    /// Leaves the free space, and the figures of notifications and bridges empty.
     pub(crate) fn figures(&self) -> ExtraFigures {
         ExtraFigures {
             node: self.node.clone(),
             files: self.stored_files.load(Relaxed),
             bytes: self.stored_bytes.load(Relaxed),
             wanted: self.wanted.count(),
-            free_bytes: self.free_bytes(),
+            free_bytes: 0,
             notifications: Default::default(),
             entrances: Vec::new(),
         }

@@ -32,8 +32,8 @@ impl Files {
     }
 
     /// Returns an alarm if the largest upload no longer fits. That also warns before messages do not.
-    pub(crate) fn alarm(&self) -> Option<Alarm> {
-        let (free, settings) = (self.free_bytes(), self.settings());
+    pub(crate) fn alarm(&self, free: u64) -> Option<Alarm> {
+        let settings = self.settings();
         (free <= settings.keep_free.saturating_add(settings.max)).then(|| {
             let (free, kept) = (ByteSize(free), ByteSize(settings.keep_free));
             let text = format!(
@@ -44,7 +44,7 @@ impl Files {
     }
 
     /// A file system that does not tell its free space counts as large.
-    pub(super) fn free_bytes(&self) -> u64 {
+    pub(crate) fn free_bytes(&self) -> u64 {
         self.folder.free_bytes().unwrap_or(u64::MAX)
     }
 }

@@ -2,8 +2,9 @@
 //! does that each second, saves, and tells the owners.
 //!
 //! Reading order: `roster` (which nodes and bridges count), `peers` (the other nodes' reports), `journal` (since when
-//! alarms last), `notices` (what the owners were told), `load`. All but `peers` are pure.
+//! alarms last), `notices` (what the owners were told), `disk`, `load`. All but `peers` are pure.
 
+mod disk;
 mod journal;
 mod load;
 mod notices;
@@ -11,16 +12,18 @@ mod options;
 mod peers;
 mod roster;
 
+use std::collections::BTreeMap;
 use std::path::Path;
 use std::sync::{Arc, Mutex, OnceLock};
 
 use chat_common::lock::lock;
 use chat_common::private_file;
 use chat_protocol::Ts;
-use chat_protocol::health::{Alarm, Health, NodeReport};
+use chat_protocol::health::{Alarm, Fitness, Health, NodeReport};
 use serde::{Deserialize, Serialize};
-use tokio::sync::Notify;
+use tokio::sync::{Notify, watch};
 
+pub(crate) use self::disk::DiskUsage;
 use self::journal::Journal;
 pub(crate) use self::journal::Onsets;
 use self::load::LoadHistory;
@@ -50,6 +53,14 @@ pub(crate) struct HealthWatch {
     pub latest: Mutex<Arc<Health>>,
     /// Makes the job judge, and tell the other nodes, before its next tick.
     pub changed: Notify,
+    pub fitness: watch::Sender<Fitness>,
+    /// Makes the node try its disk before the next regular probe.
+    pub probe_wanted: Notify,
+    pub disk: Mutex<DiskUsage>,
+    /// Locked while a measurement of the disk runs.
+    pub measuring: Arc<tokio::sync::Mutex<()>>,
+    /// The alarms that jobs have found at their last look, by the job's name.
+    found: Mutex<BTreeMap<&'static str, Vec<Alarm>>>,
     engines: Mutex<Vec<AlarmSource>>,
     jobs: Mutex<Vec<AlarmSource>>,
 }
@@ -113,6 +124,19 @@ impl HealthWatch {
         lock(&self.jobs).push(Box::new(alarms));
     }
 
+    /// Replaces the alarms of a job that looks for them regularly.
+    pub(crate) fn set_alarms(&self, job: &'static str, alarms: impl IntoIterator<Item = Alarm>) {
+        lock(&self.found).insert(job, Vec::from_iter(alarms));
+    }
+
+    pub(crate) fn fitness(&self) -> Fitness {
+        *self.fitness.borrow()
+    }
+
+    pub(crate) fn disk_usage(&self) -> DiskUsage {
+        *lock(&self.disk)
+    }
+
     /// Returns `None` with an engine that is not built in.
     pub(crate) fn engine_alarms(&self) -> Option<Vec<Alarm>> {
         let engines = lock(&self.engines);
@@ -126,8 +150,12 @@ impl HealthWatch {
     }
 
     pub(crate) fn job_alarms(&self) -> Vec<Alarm> {
+        let found = Vec::from_iter(lock(&self.found).values().flatten().cloned());
         let jobs = lock(&self.jobs);
-        jobs.iter().flat_map(|alarms| alarms()).collect()
+        jobs.iter()
+            .flat_map(|alarms| alarms())
+            .chain(found)
+            .collect()
     }
 
     /// Returns the record as text, if it has changed since the last call.

@@ -76,8 +76,15 @@ impl Notices {
             is_due |= passed_us >= needed_us + wait_us;
             passed_us >= needed_us / 2
         };
+        // A node that is cut off knows nothing about the others, and must not call them down.
+        let is_cut_off = alarms.keys().any(|(kind, _)| *kind == AlarmKind::Isolated);
         for (key, alarm) in &alarms {
-            if !self.is_open(key) && takes(self.episodes[key].lasted_us, self.minute_us) {
+            let is_guess =
+                is_cut_off && matches!(key.0, AlarmKind::NodeDown | AlarmKind::BridgeDown);
+            if !is_guess
+                && !self.is_open(key)
+                && takes(self.episodes[key].lasted_us, self.minute_us)
+            {
                 notice
                     .begun
                     .push(((*alarm).clone(), self.beginning(alarm, now)));

@@ -98,6 +98,7 @@ impl PeerReports {
                 NodeFrame::AskReport { .. }
                 | NodeFrame::Receipts { .. }
                 | NodeFrame::AskLoad { .. }
+                | NodeFrame::ProbeDisk {}
                 | NodeFrame::AskFigures {} => drop(self.requests.try_send((from, frame))),
             }
         });
@@ -119,6 +120,16 @@ impl PeerReports {
     /// Returns the last report of each linked node that sends any.
     pub(crate) fn last(&self) -> Vec<NodeReport> {
         self.answers_to(0)
+    }
+
+    /// Like [`PeerReports::last`], but copies only what `pick` returns.
+    pub(crate) fn pick<T>(&self, pick: impl FnMut(&NodeReport) -> T) -> Vec<T> {
+        let state = self.state.borrow();
+        let reports = state
+            .peers
+            .values()
+            .filter_map(|peer| Some(&peer.report.as_ref()?.1));
+        reports.map(pick).collect()
     }
 
     /// Asks all linked nodes, and returns the reports that arrive in time.

@@ -13,4 +13,5 @@ pub(super) mod notifying;
 pub(crate) mod publish;
 pub(super) mod retention;
 pub(super) mod room_changes;
+pub(super) mod supervision;
 pub(super) mod unused_rooms;

@@ -12,13 +12,6 @@ const COMPARE_EVERY: Duration = Duration::from_secs(2);
 
 /// Announces changes until the node stops.
 pub async fn run(shared: Arc<Shared>) {
-    shared
-        .stop
-        .run_until_cancelled(announce_changes(&shared))
-        .await;
-}
-
-async fn announce_changes(shared: &Shared) {
     let (mut known, mut compared_at) = (None, None);
     loop {
         let store = &shared.store;

@@ -23,6 +23,7 @@ pub use answer_queue::{AnswerQueue, IN_FLIGHT_MAX};
 pub(crate) use answer_queue::{PendingReply, Reply};
 use chat_common::lock::lock;
 use chat_protocol::accounts::AccountAnswer;
+use chat_protocol::health::Fitness;
 use chat_protocol::limits::SESSION_ROOMS_MAX;
 use chat_protocol::presence::LeaveReason;
 use chat_protocol::soft::DeviceRecord;
@@ -65,6 +66,8 @@ pub struct NodeSession {
     keeps_no_token: bool,
     /// Whether the client has sent `keep_alive`.
     pub(crate) wants_pongs: bool,
+    /// The node's fitness as the client knows it; `None` unless the client has asked.
+    pub(crate) told_fitness: Option<Fitness>,
     /// Whether the session may enter private rooms. Older web bridges do not support them.
     knows_private_rooms: bool,
     /// The client's description of its program and its machine. The list of the user's devices shows this text.
@@ -130,6 +133,7 @@ impl NodeSession {
             text_mode: false,
             keeps_no_token: false,
             wants_pongs: false,
+            told_fitness: None,
             knows_private_rooms: true,
             device_name: Box::default(),
             accounts_checked: 0,

@@ -1,21 +1,24 @@
 //! Gathers this node's alarms and the other nodes' reports, and has them judged.
 
-use std::sync::LazyLock;
+use std::collections::BTreeMap;
+use std::sync::{Arc, LazyLock};
 use std::time::Duration;
 
+use chat_common::crashes;
 use chat_common::host::host_name;
 use chat_common::lock::lock;
 use chat_protocol::Ts;
 use chat_protocol::extra_figures::ExtraFigures;
 use chat_protocol::health::{
-    Absence, Alarm, AlarmKind, Health, Member, NodeReport, Presence, RecentLoad, judge, released,
+    Absence, Alarm, AlarmKind, Health, Member, NodeReport, Presence, RecentLoad, Role, judge,
+    released,
 };
 use chat_protocol::limits::SINCE_ORIGINS_MAX;
 use chat_protocol::stats::NodeInfo;
 use tokio::time::timeout;
 
 use super::{SERVER, Shared};
-use crate::health::{ReleasedPeers, Sighting};
+use crate::health::{DiskUsage, ReleasedPeers, Sighting};
 use crate::store::backup;
 
 /// The node raises an alarm if a client has to name more than this many origins. The value is half the maximum number
@@ -23,8 +26,8 @@ use crate::store::backup;
 /// restored from a backup.
 const ORIGINS_ALARM: usize = SINCE_ORIGINS_MAX / 2;
 
-/// The node raises an alarm if more requests than this wait for the store.
-const STORE_QUEUE_ALARM: usize = 4_000;
+/// A report waits this long for a fresh measurement of the disk, and then uses the last one.
+const MEASURING_WAIT_MAX: Duration = Duration::from_millis(200);
 
 /// How long an engine that is not built in may take to fetch figures.
 const FIGURES_WAIT_MAX: Duration = Duration::from_secs(5);
@@ -35,11 +38,7 @@ impl Shared {
     /// Returns the troubles that this node itself has found, without the warnings about its load.
     pub(crate) fn own_alarms(&self) -> Vec<Alarm> {
         let mut alarms = self.engine_alarms();
-        let store = self.store.figures();
-        if store.queue > STORE_QUEUE_ALARM {
-            let text = format!("{} requests wait for the store", store.queue);
-            alarms.push(Alarm::new(AlarmKind::StoreBehind, text));
-        }
+        let disk = self.health.disk_usage();
         let origins = self.since_entries();
         if origins > ORIGINS_ALARM {
             let text = format!(
@@ -51,7 +50,7 @@ impl Shared {
         let clock = self.clock.alarm();
         alarms.extend(clock.map(|text| Alarm::new(AlarmKind::Clock, text)));
         alarms.extend(self.catch_up.alarm());
-        alarms.extend(self.files.alarm());
+        alarms.extend(self.files.alarm(disk.free_bytes));
         let too_old = self.accounts.gate.alarms();
         // A node that is too old ends its handshakes as one with another secret does.
         alarms.retain(|alarm| too_old.is_empty() || alarm.kind != AlarmKind::OtherSecret);
@@ -59,13 +58,32 @@ impl Shared {
         self.sweep_target_problems();
         alarms.extend(self.notifier.health.alarms(self.now()));
         alarms.extend(self.health.job_alarms());
+        alarms.extend(crashes::alarm());
         if let Some(damage) = self.store.damage_alarm() {
             alarms.push(Alarm::new(AlarmKind::LogDamaged, damage));
-        } else if store.failing {
-            let text = "the store cannot write: is the disk full?";
-            alarms.push(Alarm::new(AlarmKind::CannotStore, text));
+        } else {
+            alarms.extend(disk.alarm(self.store.disk_state()));
         }
         alarms
+    }
+
+    /// Measures the disk on another thread. A hung disk blocks only one such thread.
+    pub(crate) async fn measure_disk(&self) {
+        let measuring = Arc::clone(&self.health.measuring).lock_owned().await;
+        let (store, files) = (self.store.clone(), Arc::clone(&self.files));
+        let data = self.config.data.clone();
+        let measured = tokio::task::spawn_blocking(move || {
+            let (_measuring, store) = (measuring, store.figures());
+            DiskUsage {
+                free_bytes: files.free_bytes(),
+                total_bytes: files.disk_bytes(),
+                store_bytes: store.file_bytes + store.wal_bytes,
+                last_backup: backup::last_time(&data),
+            }
+        });
+        if let Ok(usage) = measured.await {
+            *lock(&self.health.disk) = usage;
+        }
     }
 
     pub(super) fn engine_alarms(&self) -> Vec<Alarm> {
@@ -86,6 +104,11 @@ impl Shared {
         let mut alarms = Vec::from_iter(alarms.into_iter().map(|it| it.at(&self.config.name)));
         lock(&self.health.own_onsets).stamp(&mut alarms, now);
         let linked = self.replicator().nodes().into_iter().filter(|node| node.up);
+        let summaries = self
+            .health
+            .peers
+            .pick(|it| (it.node.name.clone(), it.summary()));
+        let disk = self.health.disk_usage();
         let mut report = NodeReport {
             node: Member {
                 name: self.config.name.clone(),
@@ -103,12 +126,14 @@ impl Shared {
             },
             server: SERVER.to_owned(),
             alarms,
+            fitness: Some(self.health.fitness()),
+            peers: BTreeMap::from_iter(summaries),
             linked: linked.map(|node| node.name).collect(),
             bridges: self.metrics.bridges.reports(),
             old_bridges: self.metrics.bridges.without_version(),
             figures: Some(self.extra_figures()),
-            disk_bytes: self.files.disk_bytes(),
-            last_backup: backup::last_time(&self.config.data),
+            disk_bytes: disk.total_bytes,
+            last_backup: disk.last_backup,
             has_former_secret: self.config.secret.former().is_some(),
             ..NodeReport::default()
         };
@@ -124,6 +149,7 @@ impl Shared {
         ExtraFigures {
             notifications: self.notifier.health.figures(),
             entrances: self.metrics.bridges.entrances(),
+            free_bytes: self.health.disk_usage().free_bytes,
             ..self.files.figures()
         }
     }
@@ -184,10 +210,8 @@ impl Shared {
         }
         let is_linked = |name: &str| nodes.iter().any(|node| node.up && node.name == name);
         reports.retain(|it| it.node.name == self.config.name || is_linked(&it.node.name));
-        let sighting = Sighting {
-            hides_bridges: released.has_bridge,
-            ..self.sighting(&nodes, &reports, now)
-        };
+        let mut sighting = self.sighting(&nodes, &reports, now);
+        sighting.hides_bridges |= released.has_bridge;
         let mut record = lock(&self.health.record);
         let gone = record.roster.observe(&sighting, now);
         // Nodes of two versions would not agree whether an alarm of an unknown kind is over.
@@ -210,7 +234,10 @@ impl Shared {
 
     /// Like [`Shared::judge_health`], with the present numbers in the texts.
     pub(crate) async fn fresh_health(&self) -> Health {
-        self.fresh_reports().await;
+        let _ = tokio::join!(
+            self.fresh_reports(),
+            timeout(MEASURING_WAIT_MAX, self.measure_disk())
+        );
         self.judge_health()
     }
 
@@ -254,17 +281,7 @@ impl Shared {
         }
         let lost = nodes.iter().filter(|node| !node.up);
         sighting.crashed = lost.map(|node| node.name.clone()).collect();
-        for report in reports {
-            for name in &report.linked {
-                if sighting.up.iter().all(|up| up.name != *name) {
-                    let name = name.clone();
-                    sighting.up.push(Member {
-                        name,
-                        ..Member::default()
-                    });
-                }
-            }
-        }
+        add_hearsay(&mut sighting, reports);
         let stop = Absence {
             since: now,
             is_planned: true,
@@ -290,5 +307,32 @@ impl Shared {
             sighting.forgotten.extend(report.forgotten.iter().cloned());
         }
         sighting
+    }
+}
+
+/// Adds the nodes that only other nodes reach, with their bridges.
+fn add_hearsay(sighting: &mut Sighting, reports: &[NodeReport]) {
+    let member = |role, name: &String| Member {
+        role,
+        name: name.clone(),
+        ..Member::default()
+    };
+    for report in reports {
+        for name in report.linked.iter().filter(|it| **it != sighting.own.name) {
+            if sighting
+                .up
+                .iter()
+                .any(|up| up.role == Role::Node && up.name == *name)
+            {
+                continue;
+            }
+            sighting.up.push(member(Role::Node, name));
+            match report.peers.get(name) {
+                Some(peer) => sighting
+                    .up
+                    .extend(peer.bridges.iter().map(|it| member(Role::Bridge, it))),
+                None => sighting.hides_bridges = true,
+            }
+        }
     }
 }

@@ -93,6 +93,7 @@ pub use writing::commit::BeforeCommit as Early;
 pub use writing::commit::{
     Commits, Committed, Ingested, NewEvent, Outcome, UpdateKind, WriteReceipt,
 };
+pub(crate) use writing::disk_watch::DiskState;
 pub use writing::expiry::Expired;
 use writing::log::Log;
 use writing::writer::{self, COMMITS_WAITING_MAX, QUEUE_MAX, SharedState, WriteRequest, Writer};
@@ -173,6 +174,7 @@ impl Store {
             day_index: Arc::default(),
             soft_rev: watch::Sender::new(log.soft_rev as u64),
             counters: stats::Counters::new(&path),
+            disk: Mutex::default(),
             events: AtomicU64::new(events),
             last_written: AtomicI64::new(log.last_written().0),
         });
@@ -454,6 +456,15 @@ impl Store {
         self.shared.counters.is_failing()
     }
 
+    pub(crate) fn disk_state(&self) -> DiskState {
+        lock(&self.shared.disk).state(Instant::now())
+    }
+
+    /// Makes a small write, so that [`Store::disk_state`] is also true of an idle store.
+    pub(crate) async fn probe_disk(&self) {
+        let _ = self.send_request(WriteRequest::Probe).await;
+    }
+
     /// Returns an alarm if a read or a write has met damage in the log.
     pub(crate) fn damage_alarm(&self) -> Option<String> {
         let met_by_writer = || self.shared.counters.damage.alarm();
@@ -461,6 +472,11 @@ impl Store {
     }
 
     pub fn figures(&self) -> Figures {
+        self.shared.counters.with_file_sizes(self.counts())
+    }
+
+    /// Like [`Store::figures`] without the sizes of the files, so it needs no disk.
+    pub(crate) fn counts(&self) -> Figures {
         let waiting = self.requests.max_capacity() - self.requests.capacity();
         let events = self.shared.events.load(Ordering::Relaxed);
         self.shared.counters.snapshot(waiting, events)

@@ -84,10 +84,18 @@ impl Counters {
         state.counts.failing
     }
 
-    pub(super) fn snapshot(&self, queue: usize, events: u64) -> Figures {
+    pub(super) fn with_file_sizes(&self, figures: Figures) -> Figures {
         let bytes = |path: &Path| std::fs::metadata(path).map_or(0, |metadata| metadata.len());
         let mut wal = self.path.clone().into_os_string();
         wal.push("-wal");
+        Figures {
+            file_bytes: bytes(&self.path),
+            wal_bytes: bytes(Path::new(&wal)),
+            ..figures
+        }
+    }
+
+    pub(super) fn snapshot(&self, queue: usize, events: u64) -> Figures {
         let mut state = lock(&self.state);
         let commits = state.latencies.quantiles();
         Figures {
@@ -95,8 +103,6 @@ impl Counters {
             commit_us_p99: commits.p99,
             events,
             queue,
-            file_bytes: bytes(&self.path),
-            wal_bytes: bytes(Path::new(&wal)),
             ..state.counts
         }
     }

@@ -47,9 +47,12 @@ pub enum AlarmLevel {
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Serialize, Deserialize)]
 #[serde(rename_all = "snake_case")]
 pub enum AlarmKind {
+    Isolated,
     NodeDown,
     BridgeDown,
     CannotStore,
+    StoreStalled,
+    JobCrashed,
     LogDamaged,
     DecisionDamaged,
     /// The node lets nobody in. This kind and the next two say which data it has started with.
@@ -69,12 +72,14 @@ pub enum AlarmKind {
     LogRolledBack,
     TooManyOrigins,
     Clock,
+    /// Only nodes up to version 0.4.0 raise it.
     StoreBehind,
     DiskLow,
     BackupFailed,
     CertificateExpired,
     CertificateNotRenewed,
     SignOnFails,
+    NobodyPaged,
     NotificationsFail,
     WebhookStopped,
     LinkUsedTwice,
@@ -191,6 +196,10 @@ impl AlarmKind {
     pub fn title(self) -> &'static str {
         use AlarmKind as K;
         match self {
+            K::Isolated => "node cut off",
+            K::StoreStalled => "disk stalled",
+            K::JobCrashed => "background job crashed",
+            K::NobodyPaged => "nobody was paged",
             K::NodeDown => "node down",
             K::BridgeDown => "bridge down",
             K::CannotStore => "node cannot store",
@@ -261,6 +270,22 @@ impl AlarmKind {
             K::WaitsAsNew | K::WaitsAsRestored | K::WaitsAfterRestart | K::ServesBackup => {
                 "start the other nodes\n\
                  chat forget-node all     # on its machine, if they are gone for good"
+            }
+            K::StoreStalled => {
+                "dmesg | tail     # on that machine, shows errors of the disk\n\
+                 check the storage behind it, and whether a snapshot has frozen the file system"
+            }
+            K::JobCrashed => {
+                "journalctl -u chat-node -u chat-web     # on that machine, has the details for a bug report\n\
+                 systemctl restart chat-node chat-web     # ends the alarm"
+            }
+            K::NobodyPaged => {
+                "chat group     # shows who is on call\n\
+                 ask them to run /notify test"
+            }
+            K::Isolated => {
+                "chat doctor     # on that machine, finds the cause\n\
+                 chat forget-node NAME     # for each node that is gone for good"
             }
             K::NodeDown | K::NoLink => "chat doctor     # on that machine, finds the cause",
             K::NatsRefuses | K::NatsUnreachable | K::NoSecondCopy | K::OneEngineOnly => {

@@ -27,6 +27,10 @@ pub enum NodeFrame {
     Load { id: u64, samples: Vec<LoadSample> },
     #[serde(rename = "node_load_ask")]
     AskLoad { id: u64 },
+    /// The sender's disk is slow, and the receiver should try its own now. If all disks are slow, all nodes then
+    /// stall together, and nobody moves in vain.
+    #[serde(rename = "node_probe_disk")]
+    ProbeDisk {},
     /// What one of a member's clients has received; see the request `receipts`.
     #[serde(rename = "node_receipts")]
     Receipts {

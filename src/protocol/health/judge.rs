@@ -3,6 +3,7 @@
 use std::collections::BTreeSet;
 
 use super::alarm::{Alarm, AlarmKind};
+use super::fitness::Fitness;
 use super::report::{BridgeReport, Member, NodeReport, Role};
 use super::verdict::{BridgeStatus, Health, NodeStatus, Presence, lasted};
 use crate::Ts;
@@ -32,6 +33,7 @@ pub fn judge(members: &[(Member, Presence)], reports: &[NodeReport], now: Ts) ->
         alarms.extend(links_never_made(report, &nodes_up, now));
         alarms.extend(report.bridges.iter().flat_map(|it| it.alarms.clone()));
     }
+    alarms.extend(isolation(members, &nodes_up));
     alarms.extend(single_bridge(members));
     alarms.sort_by_key(|alarm| (alarm.level, alarm.kind));
     // Each node reports a trouble of the whole chat, but a link has two ends.
@@ -72,12 +74,30 @@ fn down_alarm(member: &Member, all: &[(Member, Presence)], now: Ts) -> Alarm {
     let is_with_node = all.iter().any(is_its_node);
     let fix = format!(
         "systemctl restart {service}     # on {machine}, once that runs\n\
+         chat doctor     # there, if it runs but is cut off\n\
          chat forget-node {name}     # on another machine, if it is gone for good"
     );
     let fix = if is_with_node { String::new() } else { fix };
     let text = format!("{what}down for {}{how}", lasted(since, now));
     let alarm = Alarm::new(kind, text).with_fix(fix).at(name);
     Alarm { since, ..alarm }
+}
+
+/// Nodes without a majority cannot tell whether the others are dead, or they themselves are cut off. For a single lost
+/// node, its own alarm says enough.
+fn isolation(members: &[(Member, Presence)], nodes_up: &[&Member]) -> Option<Alarm> {
+    let lost = members
+        .iter()
+        .filter(|(it, state)| it.role == Role::Node && *state == Presence::Down);
+    let lost = Vec::from_iter(lost.map(|(node, _)| node.name.as_str()));
+    let (first, reached) = nodes_up.split_first()?;
+    if lost.len() < 2 || Fitness::of_reach(reached.len(), lost.len()) == Fitness::Fit {
+        return None;
+    }
+    let lost = lost.join(", ");
+    let text =
+        format!("it cannot reach {lost}: either its network has failed, or they are all down");
+    Some(Alarm::new(AlarmKind::Isolated, text).at(&first.name))
 }
 
 /// A node cannot report that it lacks a link to a node of which it has never heard.
@@ -214,6 +234,20 @@ mod tests {
             lines(&with(Presence::Up), &reports),
             ["a: no link", "b: no link"]
         );
+    }
+
+    #[test]
+    fn a_node_that_has_lost_most_others_says_first_that_it_may_be_cut_off() {
+        let members = [
+            node("a", Presence::Up),
+            node("b", Presence::Down),
+            node("c", Presence::Down),
+        ];
+        assert_eq!(
+            lines(&members, &[])[0],
+            "a: it cannot reach b, c: either its network has failed, or they are all down"
+        );
+        assert_eq!(lines(&members[..2], &[]), ["b: down for 12 s"]);
     }
 
     #[test]

@@ -5,6 +5,7 @@
 //! owners show that list. [`released`] reads the sentences of nodes that send no reports.
 
 mod alarm;
+mod fitness;
 mod frame;
 mod judge;
 mod limits;
@@ -14,6 +15,7 @@ pub mod units;
 mod verdict;
 
 pub use self::alarm::{Alarm, AlarmCount, AlarmKey, AlarmKind, AlarmLevel};
+pub use self::fitness::Fitness;
 pub use self::frame::NodeFrame;
 pub use self::judge::judge;
 pub use self::limits::{
@@ -22,6 +24,6 @@ pub use self::limits::{
 };
 pub use self::report::{
     Absence, BridgeReport, CertificateOrder, Challenge, ClusterView, Forgotten, LoadSample, Member,
-    NodeReport, Role, ToldAlarm,
+    NodeReport, PeerSummary, Role, ToldAlarm,
 };
 pub use self::verdict::{BridgeStatus, Health, HealthEvent, NodeStatus, Presence};

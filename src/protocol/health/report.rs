@@ -1,8 +1,11 @@
 //! What nodes and bridges report about themselves. All fields have defaults, so that versions can differ.
 
+use std::collections::BTreeMap;
+
 use serde::{Deserialize, Serialize};
 
 use super::alarm::{Alarm, AlarmCount, AlarmKey};
+use super::fitness::Fitness;
 use crate::Ts;
 use crate::extra_figures::ExtraFigures;
 use crate::stats::NodeFigures;
@@ -13,8 +16,12 @@ pub struct NodeReport {
     pub node: Member,
     pub server: String,
     pub alarms: Vec<Alarm>,
+    /// Nodes up to version 0.4.0 do not tell it.
+    pub fitness: Option<Fitness>,
     /// The nodes to which it has a link.
     pub linked: Vec<String>,
+    /// What those nodes report, for a node that reaches them only through this one.
+    pub peers: BTreeMap<String, PeerSummary>,
     pub bridges: Vec<BridgeReport>,
     /// The addresses of the linked bridges that are too old to say their version.
     pub old_bridges: Vec<String>,
@@ -27,6 +34,14 @@ pub struct NodeReport {
     pub last_backup: Option<Ts>,
     /// Whether it runs with `--former-secret-file`.
     pub has_former_secret: bool,
+}
+
+#[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
+#[serde(default)]
+pub struct PeerSummary {
+    pub fitness: Option<Fitness>,
+    /// The names of its bridges.
+    pub bridges: Vec<String>,
 }
 
 #[derive(Clone, Debug, Default, PartialEq, Serialize, Deserialize)]
@@ -152,6 +167,16 @@ pub struct LoadSample {
     pub refused: u64,
     pub throttled: u64,
     pub faults: u64,
+}
+
+impl NodeReport {
+    pub fn summary(&self) -> PeerSummary {
+        let running = self.bridges.iter().filter(|it| !it.is_stopping);
+        PeerSummary {
+            fitness: self.fitness,
+            bridges: running.map(|it| it.bridge.name.clone()).collect(),
+        }
+    }
 }
 
 impl LoadSample {

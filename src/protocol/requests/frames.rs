@@ -13,7 +13,7 @@ use super::{
 use crate::accounts::{Access, DeviceInfo, PersonInfo, UnconfirmedNode};
 use crate::audit::AuditRecord;
 use crate::extra_figures::ExtraFigures;
-use crate::health::{AlarmCount, AlarmKind, Health, LoadSample};
+use crate::health::{AlarmCount, AlarmKind, Fitness, Health, LoadSample};
 use crate::limits::SERVER_LINE_BYTES_MAX;
 use crate::notify::NotifySettings;
 use crate::server::{MemberInfo, Message, RoomInfo};
@@ -81,6 +81,8 @@ pub enum ExtensionBody {
         #[cfg_attr(test, ts(skip))]
         rate: Option<u32>,
     },
+    /// Answers `fitness`, and follows each change.
+    Fitness { state: Fitness },
     /// Answers `erase`.
     Erased(Erased),
     /// The messages that were written before this time have expired.

@@ -116,6 +116,8 @@ pub enum Relay {
     Ping,
     /// The gateway answers at once, and the node never sees the request.
     KeepAlive,
+    /// The gateway answers at once, with the fitness of its node.
+    Fitness,
     Quit,
 }
 

@@ -72,6 +72,8 @@ requests! {
         "list_devices" ListDevices { after: Option<String> } => Person, Other, NoRoom, Forward;
         /// Asks the server to send `pong` by itself, so that the client needs no `ping`, which waits for earlier requests.
         "keep_alive" KeepAlive {} => Anybody, Other, NoRoom, Relay::KeepAlive;
+        /// Asks how fit the server is, now and after each change.
+        "fitness" Fitness {} => Anybody, Other, NoRoom, Relay::Fitness;
         /// Asks whether the node waits for the other nodes' decisions, and which nodes are behind.
         "node_state" NodeState {} => Anybody, Other, NoRoom, Forward;
         /// Removes a person, and erases their messages, reactions and devices. Without `confirm`, only counts them.

@@ -70,7 +70,8 @@ pub async fn describe(
         let message = "this bridge reaches no node";
         return Err(HttpError::new(ErrorCode::Unavailable, message));
     }
-    let mut answer = json!({});
+    let fitness = app.gateway.switchboard.lock().fitness();
+    let mut answer = json!({ "fitness": fitness });
     // The origin is never taken from the request, or a stranger could get the proof for any name here.
     let origin = app
         .cluster

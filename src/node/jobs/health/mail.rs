@@ -1,9 +1,8 @@
 //! Tries the mail server regularly. Otherwise its alarm would end in every quiet hour, and with every restart.
 
-use std::sync::{Arc, Mutex};
+use std::sync::Arc;
 use std::time::Duration;
 
-use chat_common::lock::lock;
 use chat_protocol::health::{Alarm, AlarmKind};
 use tokio::time::sleep;
 
@@ -15,16 +14,10 @@ const STEP_LIMIT: Duration = Duration::from_secs(30);
 /// Minutes between two tries. A wrong password is tried no more often, because that may lock the account.
 const TRY_EVERY_MINUTES: u32 = 60;
 
-/// Never returns.
-pub(super) async fn watch(shared: &Shared) {
+pub(super) async fn watch(shared: Arc<Shared>) {
     let Some(options) = shared.mail_options() else {
-        return std::future::pending().await;
+        return;
     };
-    let found: Arc<Mutex<Option<Alarm>>> = Arc::default();
-    let read = Arc::clone(&found);
-    shared
-        .health
-        .add_job(move || Vec::from_iter(lock(&read).clone()));
     let (minute, host) = (shared.health.options().minute, options.server.host());
     sleep(minute / 2).await;
     loop {
@@ -32,13 +25,14 @@ pub(super) async fn watch(shared: &Shared) {
         let is_passing = failure
             .as_ref()
             .is_some_and(|(_, is_permanent)| !is_permanent);
-        *lock(&found) = failure.map(|(why, _)| {
+        let alarm = failure.map(|(why, _)| {
             let text = format!("the mail server {host} cannot be used: {why}");
             let fix = "check --smtp and its password, then: systemctl restart chat-node";
             Alarm::new(AlarmKind::NotificationsFail, text)
                 .about(host)
                 .with_fix(fix)
         });
+        shared.health.set_alarms("mail", alarm);
         sleep(if is_passing {
             minute / 2
         } else {

@@ -1,7 +1,8 @@
 //! Judges the chat's health each second, sends this node's report to the others, and saves what must outlast a restart.
-//! `owners` posts the messages about alarms, and `reminders` those to single members. `ways_in` finds alarms in the
+//! `fitness` judges this node. `owners` posts the messages about alarms, and `reminders` those to single members. `ways_in` finds alarms in the
 //! accounts, and `mail` tries the mail server.
 
+mod fitness;
 mod mail;
 mod owners;
 mod reminders;
@@ -15,6 +16,7 @@ use chat_protocol::Ts;
 use chat_protocol::health::{NodeFrame, NodeReport};
 use tokio::time::{MissedTickBehavior, interval, sleep};
 
+use super::supervision::start_job;
 use crate::health::HealthWatch;
 use crate::shared::Shared;
 use crate::stats;
@@ -55,6 +57,10 @@ pub async fn answer_peers(shared: Arc<Shared>) {
                 lock(&shared.receipts).replace(uid, client, rooms);
                 continue;
             }
+            NodeFrame::ProbeDisk {} => {
+                shared.health.probe_wanted.notify_one();
+                continue;
+            }
             NodeFrame::Report { .. } | NodeFrame::Load { .. } | NodeFrame::Figures(_) => continue,
         };
         peers.send(from, &answer);
@@ -64,19 +70,20 @@ pub async fn answer_peers(shared: Arc<Shared>) {
 /// Watches until the node stops.
 pub async fn run(shared: Arc<Shared>) {
     inherit_nodes(&shared);
+    start_job(&shared, "health", watch);
+    start_job(&shared, "fitness", fitness::judge);
+    start_job(&shared, "disk probes", fitness::probe_disk);
+    start_job(&shared, "disk usage", fitness::measure_disk);
+    start_job(&shared, "health of older nodes", follow_released_nodes);
+    start_job(&shared, "account alarms", ways_in::watch);
+    start_job(&shared, "account reminders", reminders::send);
+    start_job(&shared, "mail check", mail::watch);
+    start_job(&shared, "alarm messages", owners::tell);
     let mut unsaved = None;
-    let watching = async {
-        tokio::join!(
-            watch(&shared),
-            keep_saved(&shared, &mut unsaved),
-            follow_released_nodes(&shared),
-            ways_in::watch(&shared),
-            reminders::send(&shared),
-            mail::watch(&shared),
-            owners::tell(&shared),
-        )
-    };
-    shared.stop.run_until_cancelled(watching).await;
+    shared
+        .stop
+        .run_until_cancelled(keep_saved(&shared, &mut unsaved))
+        .await;
     // A bridge may just have said goodbye.
     send_report(&shared, shared.own_report());
     save(&shared, &mut unsaved).await;
@@ -98,7 +105,7 @@ fn inherit_nodes(shared: &Shared) {
     }
 }
 
-async fn watch(shared: &Shared) {
+async fn watch(shared: Arc<Shared>) {
     let (watch, mut ticks) = (&shared.health, interval(TICK));
     ticks.set_missed_tick_behavior(MissedTickBehavior::Delay);
     let (mut sent, mut sent_at) = (NodeReport::default(), Instant::now());
@@ -106,7 +113,7 @@ async fn watch(shared: &Shared) {
         tokio::select! {
             () = watch.changed.notified() => {}
             _ = ticks.tick() => {
-                let figures = stats::own_figures(shared);
+                let figures = stats::own_figures(&shared);
                 lock(&watch.load).add(&figures, shared.now());
             }
         }
@@ -122,7 +129,7 @@ async fn watch(shared: &Shared) {
         let essence = without_numbers(report.clone());
         if essence != sent || sent_at.elapsed() >= REPEAT_AFTER {
             (sent, sent_at) = (essence, Instant::now());
-            send_report(shared, report);
+            send_report(&shared, report);
         }
     }
 }
@@ -176,7 +183,7 @@ async fn save(shared: &Shared, unsaved: &mut Option<String>) {
 }
 
 /// Nodes that send no reports have to be asked.
-async fn follow_released_nodes(shared: &Shared) {
+async fn follow_released_nodes(shared: Arc<Shared>) {
     loop {
         sleep(shared.health.options().minute / 12).await;
         shared.ask_released().await;

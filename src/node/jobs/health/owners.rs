@@ -1,5 +1,7 @@
 //! Tells the owners of alarms, by ordinary messages that the app `alarms` sends. They notify as any others do.
 
+use std::sync::Arc;
+
 use chat_common::lock::lock;
 use chat_markup::compose::{Document, Styled};
 use chat_protocol::fact::Rank;
@@ -21,7 +23,7 @@ const LISTED_MAX: usize = 8;
 const MENTIONED_MAX: usize = 10;
 
 /// Never returns.
-pub(super) async fn tell(shared: &Shared) {
+pub(super) async fn tell(shared: Arc<Shared>) {
     if shared.health.options().room == AlarmRoom::Off {
         return std::future::pending().await;
     }
@@ -33,7 +35,7 @@ pub(super) async fn tell(shared: &Shared) {
         let turn = turn(&shared.config.name, &health);
         let notice = lock(&shared.health.record).notices.due(&health, turn);
         let Some(notice) = notice else { continue };
-        match post(shared, &notice, &health).await {
+        match post(&shared, &notice, &health).await {
             Ok(false) => {}
             Ok(true) => {
                 has_warned = false;

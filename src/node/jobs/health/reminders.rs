@@ -2,6 +2,7 @@
 //! factor that they have to set up, and of an external member's end date.
 
 use std::collections::HashMap;
+use std::sync::Arc;
 
 use chat_common::lock::lock;
 use chat_protocol::{Ts, TsExt, Uid};
@@ -27,7 +28,7 @@ struct Reminder {
 }
 
 /// Never returns.
-pub(super) async fn send(shared: &Shared) {
+pub(super) async fn send(shared: Arc<Shared>) {
     shared.accounts.current().await;
     let mut sent: HashMap<Uid, String> = HashMap::new();
     loop {

@@ -2,9 +2,8 @@
 //! sign-on is at another issuer than the bridges'.
 
 use std::collections::{BTreeMap, BTreeSet};
-use std::sync::{Arc, Mutex};
+use std::sync::Arc;
 
-use chat_common::lock::lock;
 use chat_protocol::TicketIdExt;
 use chat_protocol::fact::TicketId;
 use chat_protocol::health::{Alarm, AlarmKind};
@@ -17,10 +16,7 @@ use crate::shared::Shared;
 const ALARMS_MAX: usize = 10;
 
 /// Never returns.
-pub(super) async fn watch(shared: &Shared) {
-    let found: Arc<Mutex<Vec<Alarm>>> = Arc::default();
-    let read = Arc::clone(&found);
-    shared.health.add_job(move || lock(&read).clone());
+pub(super) async fn watch(shared: Arc<Shared>) {
     shared.accounts.current().await;
     let mut judged = None;
     loop {
@@ -35,7 +31,7 @@ pub(super) async fn watch(shared: &Shared) {
                 alarms.extend(issuers.iter().flat_map(|it| other_issuers(accounts, it)));
                 alarms
             });
-            *lock(&found) = alarms;
+            shared.health.set_alarms("accounts", alarms);
         }
         tokio::time::sleep(super::TICK).await;
     }

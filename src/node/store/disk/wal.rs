@@ -13,6 +13,7 @@ use std::sync::{Arc, Mutex, TryLockError};
 use std::thread::JoinHandle;
 use std::time::{Duration, Instant};
 
+use chat_common::crashes::CrashGuard;
 use chat_common::lock::lock;
 use rusqlite::Connection;
 use rustix::fs::{FallocateFlags, fallocate};
@@ -189,6 +190,7 @@ impl Checkpointer {
         let thread = std::thread::Builder::new()
             .name("store-wal".to_owned())
             .spawn(move || {
+                let _guard = CrashGuard("checkpoints");
                 while woken.recv().is_ok() {
                     let _copying = lock(&held);
                     if let Err(error) = checkpoint(&conn, "PASSIVE") {

@@ -30,6 +30,7 @@ use std::sync::{Arc, Condvar, Mutex, PoisonError};
 use std::thread::JoinHandle;
 use std::time::{Duration, Instant};
 
+use chat_common::crashes::CrashGuard;
 use chat_common::lock::lock;
 use chat_protocol::server::Message;
 use chat_protocol::{RoomKey, Uid, VersionVector};
@@ -148,7 +149,10 @@ impl SearchService {
         let running = Arc::clone(&state);
         let thread = std::thread::Builder::new()
             .name("store-search".to_owned())
-            .spawn(move || running.run())
+            .spawn(move || {
+                let _guard = CrashGuard("the search index");
+                running.run();
+            })
             .map_err(|error| StoreError::NoSearch(format!("no thread: {error}")))?;
         Ok(SearchService {
             state,

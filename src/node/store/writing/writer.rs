@@ -6,6 +6,7 @@ use std::sync::atomic::{AtomicBool, AtomicI64, AtomicU64, Ordering};
 use std::sync::{Arc, Mutex, OnceLock};
 use std::time::Instant;
 
+use chat_common::crashes::CrashGuard;
 use chat_common::lock::lock;
 use chat_protocol::fact::Fact;
 use chat_protocol::soft::SoftRow;
@@ -13,6 +14,7 @@ use chat_protocol::{Event, Origin, RoomKey, Ts, VersionVector};
 use tokio::sync::{Notify, mpsc, oneshot, watch};
 
 use super::commit::{BeforeCommit, Committed, Ingested, NewEvent, WriteReceipt};
+use super::disk_watch::DiskWatch;
 use super::expiry::Expired;
 use super::log::{Appended, Log};
 use crate::store::day_index::DayIndex;
@@ -56,6 +58,8 @@ pub(crate) enum WriteRequest {
     UndoImport(Origin, ReplySender<Expired>),
     Erase(Box<Findings>, ReplySender<()>),
     Wipe(WipeStep, ReplySender<bool>),
+    /// Writes one page, to find out whether the disk works.
+    Probe(ReplySender<()>),
     /// Runs after the commit, outside of any transaction.
     ClearWal(WalStep, ReplySender<Option<u64>>),
     /// Ends the writer's thread, which answers after it has closed the log.
@@ -78,9 +82,10 @@ impl WriteRequest {
             | WriteRequest::Erase(..)
             | WriteRequest::Wipe(..)
             | WriteRequest::ClearWal(..) => BATCH_EVENTS_MAX,
-            WriteRequest::Submit(..) | WriteRequest::BeginNewOrigin(_) | WriteRequest::Close(_) => {
-                1
-            }
+            WriteRequest::Submit(..)
+            | WriteRequest::Probe(_)
+            | WriteRequest::BeginNewOrigin(_)
+            | WriteRequest::Close(_) => 1,
             #[cfg(test)]
             WriteRequest::LimitPages(..) => 1,
         }
@@ -103,6 +108,7 @@ pub(crate) struct SharedState {
     pub(crate) origin: Mutex<Origin>,
     pub(crate) soft_rev: watch::Sender<u64>,
     pub(crate) counters: Counters,
+    pub(crate) disk: Mutex<DiskWatch>,
     /// Number of events in the log.
     pub(crate) events: AtomicU64,
     /// The time in microseconds of the last event that this node wrote under its current origin, or 0 if there is no
@@ -141,6 +147,7 @@ struct Batch {
 impl Writer {
     /// Runs until the store is closed or all its handles are dropped.
     pub(crate) fn run(mut self) {
+        let _guard = CrashGuard("the database's writer");
         let mut closed = None;
         while closed.is_none() {
             let Some(first) = self.requests.blocking_recv() else {
@@ -168,6 +175,7 @@ impl Writer {
     }
 
     pub(super) fn run_transaction(&mut self, first: WriteRequest) -> Option<oneshot::Sender<()>> {
+        lock(&self.shared.disk).begin(Instant::now());
         let mut batch = Batch {
             error: self.log.begin().err(),
             ..Batch::default()
@@ -193,7 +201,10 @@ impl Writer {
         match &outcome {
             Ok(()) => self.send_commits(batch.events, &batch.received),
             Err(error) => {
-                tracing::error!(%error, "the store could not write; nothing was acknowledged");
+                // A node probes a failing disk every second.
+                if !batch.received.is_empty() || !self.shared.counters.is_failing() {
+                    tracing::error!(%error, "the store could not write; nothing was acknowledged");
+                }
                 self.log.roll_back();
                 self.shared.counters.record_failure();
                 self.shared.counters.damage.note(error);
@@ -213,6 +224,7 @@ impl Writer {
         if let Some((step, reply)) = batch.clear_wal {
             let _ = reply.send(self.clear_wal(step));
         }
+        lock(&self.shared.disk).end(outcome.is_err(), Instant::now());
         batch.close
     }
 
@@ -342,6 +354,7 @@ impl Writer {
                 batch.is_wipe = matches!(step, WipeStep::Clean(_));
                 batch.run(reply, |_| log.wipe(step).map(Ok));
             }
+            WriteRequest::Probe(reply) => batch.run(reply, |_| probe(log).map(Ok)),
             WriteRequest::ClearWal(step, reply) => batch.clear_wal = Some((step, reply)),
             WriteRequest::Close(reply) => batch.close = Some(reply),
             #[cfg(test)]
@@ -425,6 +438,12 @@ fn erase(
         let _ = submit(log, event, Instant::now(), events)?;
     }
     log.erase(&found)
+}
+
+/// SQLite writes nothing if a row stays as it is, so the value alternates.
+fn probe(log: &Log) -> Result<(), StoreError> {
+    let key = "probe";
+    erasing::set_meta_number(&log.conn, key, 1 - erasing::meta_number(&log.conn, key)?)
 }
 
 fn committed_event((event, outcome): Appended, local: bool, received_at: Instant) -> Committed {

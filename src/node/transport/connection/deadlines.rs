@@ -11,7 +11,8 @@ use crate::dispatch;
 use crate::session::Answer;
 
 /// How often a client that has sent `keep_alive` gets a `pong` while it waits for a count. Clients allow three seconds
-/// of silence. A write gets no such help, so that a client soon leaves a node whose disk hangs.
+/// of silence. A write gets that help only if the client has asked for `fitness`: other clients notice a hung disk by
+/// the silence.
 const BUSY_PONG_EVERY: Duration = Duration::from_secs(1);
 
 /// The time by which a client must have logged in with `user_join`.
@@ -42,7 +43,11 @@ impl Connection {
         self.update_text_mode_deadlines();
         let hello = self.join_deadline.as_ref().map(|hello| hello.at);
         let stats = self.repeated_stats.as_ref().map(|every| every.1);
-        if self.session.wants_pongs && self.responses.runs_extension() && self.has_capacity() {
+        let is_busy = match self.session.told_fitness {
+            Some(_) => !self.responses.is_empty(),
+            None => self.responses.runs_extension(),
+        };
+        if self.session.wants_pongs && is_busy && self.has_capacity() {
             self.pong_at
                 .get_or_insert_with(|| Instant::now() + BUSY_PONG_EVERY);
         }

@@ -88,7 +88,7 @@ impl Connection {
         }
     }
 
-    fn send_reply(&mut self, reply: Reply) {
+    pub(super) fn send_reply(&mut self, reply: Reply) {
         match reply {
             Reply::Released(answer) => self.send_response(answer),
             Reply::Explained(frame, answer) => {

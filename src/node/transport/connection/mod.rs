@@ -15,6 +15,7 @@ mod client_lines;
 mod closing;
 mod deadlines;
 mod delivery;
+mod fitness;
 mod input;
 mod run_loop;
 

@@ -148,6 +148,7 @@ impl Connection {
                 return Round::End;
             }
         }
+        self.tell_fitness();
         self.process_lines();
         let drained = self.fill_output();
         self.flush();
@@ -230,10 +231,12 @@ impl Connection {
         self.phase == ConnectionPhase::Open && self.output.is_empty() && self.replay.is_none()
     }
 
-    /// Returns whether the node stops or the accounts have changed. [`Connection::step`] must handle both before the
+    /// Returns whether the node stops, or its accounts or fitness have changed. [`Connection::step`] must handle that before the
     /// client gets another frame.
     fn must_check_session(&self) -> bool {
-        self.shared.is_stopping() || self.session.has_unchecked_accounts()
+        self.shared.is_stopping()
+            || self.session.has_unchecked_accounts()
+            || self.untold_fitness().is_some()
     }
 
     /// Calls `fill_output` and `flush` whenever a channel has new frames, until the client sends something or the rest
@@ -291,6 +294,7 @@ impl Connection {
             // branch wakes that connection.
             () = self.shared.stop.cancelled(), if (!self.session.hears_of_stop() || !room) && !self.shared.is_stopping() => Wakeup::Stop,
             () = self.session.accounts_changed(), if self.session.waits_for_accounts() => Wakeup::Accounts,
+            () = super::fitness::changed(&self.shared, self.session.told_fitness), if self.session.told_fitness.is_some() => Wakeup::OtherWork,
             () = time => Wakeup::Deadline,
         }
     }

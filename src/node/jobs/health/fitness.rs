@@ -1,0 +1,82 @@
+//! Judges whether this node is fit, and tells its clients and the other nodes of each change. Only the probes touch
+//! the disk, and nothing waits for them.
+
+use std::sync::Arc;
+use std::time::{Duration, Instant};
+
+use chat_common::lock::lock;
+use chat_protocol::health::{Fitness, NodeFrame, Presence};
+use tokio::time::{sleep, timeout};
+
+use crate::shared::Shared;
+use crate::store::DiskState;
+
+const JUDGE_EVERY: Duration = Duration::from_millis(250);
+
+/// A trouble with the other nodes counts after this time. A broken connection is made again sooner.
+const PATIENCE: Duration = Duration::from_secs(2);
+
+/// The time between two probes of a disk that works, and of a disk in trouble.
+const PROBE_EVERY: Duration = Duration::from_secs(5);
+const PROBE_AGAIN_AFTER: Duration = Duration::from_secs(1);
+
+pub(super) async fn judge(shared: Arc<Shared>) {
+    let (mut in_touch_at, mut disk_before) = (Instant::now(), DiskState::Well);
+    loop {
+        let disk = shared.store.disk_state();
+        if std::mem::replace(&mut disk_before, disk) == DiskState::Well && disk != DiskState::Well {
+            shared.health.probe_wanted.notify_one();
+            shared.health.peers.send_to_all(&NodeFrame::ProbeDisk {});
+        }
+        let mut fitness = match disk {
+            DiskState::Well | DiskState::Waiting => Fitness::Fit,
+            DiskState::Stalled => Fitness::Stalled,
+            DiskState::Hung | DiskState::Failing => Fitness::CannotStore,
+        };
+        match in_cluster(&shared) {
+            Fitness::Fit => in_touch_at = Instant::now(),
+            trouble if in_touch_at.elapsed() >= PATIENCE => fitness = fitness.min(trouble),
+            _ => {}
+        }
+        if fitness != shared.health.fitness() {
+            shared.health.fitness.send_replace(fitness);
+            shared.health.changed.notify_one();
+            shared.hub.wake_all();
+            tracing::info!(?fitness, "the node's fitness has changed");
+        }
+        sleep(JUDGE_EVERY).await;
+    }
+}
+
+/// A node that was shut down normally serves nobody, so it is not missed while it has time to come back.
+fn in_cluster(shared: &Shared) -> Fitness {
+    if shared
+        .catch_up
+        .alarm()
+        .is_some_and(|it| it.kind.is_waiting())
+    {
+        return Fitness::CannotStore;
+    }
+    let health = lock(&shared.health.latest).clone();
+    let count = |state| health.nodes.iter().filter(|it| it.state == state).count();
+    let reached = count(Presence::Up).saturating_sub(1);
+    Fitness::of_reach(reached, count(Presence::Down) + count(Presence::Awaited))
+}
+
+pub(super) async fn probe_disk(shared: Arc<Shared>) {
+    loop {
+        let pause = match shared.store.disk_state() {
+            DiskState::Well => PROBE_EVERY,
+            _ => PROBE_AGAIN_AFTER,
+        };
+        let _ = timeout(pause, shared.health.probe_wanted.notified()).await;
+        shared.store.probe_disk().await;
+    }
+}
+
+pub(super) async fn measure_disk(shared: Arc<Shared>) {
+    loop {
+        sleep(super::TICK).await;
+        shared.measure_disk().await;
+    }
+}
