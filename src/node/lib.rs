@@ -32,6 +32,7 @@ pub mod notify;
 pub mod online;
 pub mod replicator;
 pub mod rooms;
+mod rota;
 pub mod session;
 pub mod shared;
 mod start;

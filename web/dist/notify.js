@@ -2,7 +2,7 @@
 // their rooms, and replaces a subscription that the browser has lost. It stores no messages.
 
 /** The build replaces this line: see `listFilesInWorker` in vite.config.ts. */
-const BUILD = {"hash":"cc3add3b5ffdedd3","script":"assets/index-D2v5ebzQ.js","assets":["assets/ClosedLinks-C9ozti5S.js","assets/CodeForm-D6wukBBY.js","assets/Dialogs-CtX12bmf.js","assets/EmojiPicker-B95GLb3n.js","assets/ListPanels-C1XhEQQK.js","assets/NewPersonForm-_LxruP83.js","assets/SearchPanel-BP5j-n5O.js","assets/SetupSteps-BAjl-mu3.js","assets/ShortcutsHelp-VDmgElEA.js","assets/Switcher-Ch5vcsBd.js","assets/codeHighlight-DIQW8qjk.js","assets/commandHelp-B-Cx05Oz.js","assets/emoji-YR9zRHwr.js","assets/index-CjA_za4x.css","assets/index-D2v5ebzQ.js","assets/qrCode-uTFMRd6U.js","assets/rolldown-runtime-XKyaHtl9.js"]};
+const BUILD = {"hash":"c694f24b697bce0c","script":"assets/index-D200r-5m.js","assets":["assets/ClosedLinks-3CRjYWwS.js","assets/CodeForm-CDiNwa8i.js","assets/Dialogs-yyGrBKPU.js","assets/EmojiPicker-DIu_2fUr.js","assets/ListPanels-exgXhILy.js","assets/NewPersonForm-CxbdvwVX.js","assets/SearchPanel-CSJztJ16.js","assets/SetupSteps-Cihdu9cJ.js","assets/ShortcutsHelp-CzhzvdqB.js","assets/Switcher-jOJimdHO.js","assets/codeHighlight-DIQW8qjk.js","assets/commandHelp-BItpZCJD.js","assets/emoji-DhrFJ5oV.js","assets/index-CjA_za4x.css","assets/index-D200r-5m.js","assets/qrCode-uTFMRd6U.js","assets/rolldown-runtime-XKyaHtl9.js"]};
 
 /** The page's address. A proxy may serve the chat below a path, beside other chats that share the browser's caches. */
 const PAGE = new URL("./", location.href);

@@ -1,6 +1,8 @@
 //! Urgent messages and groups, as commands of `*chat` and as notices.
 
-use chat_protocol::requests::{AnyFrame, ExtensionBody, ExtensionRequest, Urgency, UrgentMessage};
+use chat_protocol::requests::{
+    AnyFrame, ExtensionBody, ExtensionRequest, UrgentAlert, UrgentMessage,
+};
 use chat_protocol::{ClientFrame, Refusal, ServerFrame, Text};
 
 use super::Translator;
@@ -32,7 +34,7 @@ impl Translator {
     }
 
     pub(super) fn acknowledge(&mut self, _: &str) -> Result<(), Refusal> {
-        self.ask_extension(ExtensionRequest::Acknowledge { id: None }, "");
+        self.ask_extension(self.printed_urgent.acknowledge()?, "");
         Ok(())
     }
 
@@ -48,31 +50,38 @@ impl Translator {
                 if let Ok(AnyFrame::Extension(frame)) = answer
                     && let ExtensionBody::UrgentMessages { messages } = &frame.body
                 {
+                    this.printed_urgent = Default::default();
                     this.show_urgent(messages);
                 }
             },
         );
     }
 
-    /// Shows those that name the user. They come as from a person, so that the client alerts.
+    /// Shows those that wait for the user. An IRC client alerts at a private message, but not at a notice.
     pub(super) fn show_urgent(&mut self, messages: &[UrgentMessage]) {
-        for message in messages {
-            if message.state == Urgency::Open
-                && message.people.iter().any(|person| self.is_me(&person.uid))
-            {
-                self.service_message(
-                    "PRIVMSG",
-                    &format!("{} (/msg {SERVICE} ack acknowledges it)", message.line()),
-                );
-            }
+        let mut printed = std::mem::take(&mut self.printed_urgent);
+        for (message, alert) in printed.update(messages, |uid| self.is_me(uid)) {
+            let command = if alert == UrgentAlert::Notify {
+                "PRIVMSG"
+            } else {
+                "NOTICE"
+            };
+            self.service_message(
+                command,
+                &format!("{} (/msg {SERVICE} ack acknowledges it)", message.line()),
+            );
         }
+        self.printed_urgent = printed;
     }
 
     /// Shows the node's answer, or its refusal behind `failure`.
     fn ask_extension(&mut self, request: ExtensionRequest, failure: &'static str) {
         self.ask_any(request.into(), move |this, answer| match answer {
             Ok(AnyFrame::Extension(frame)) => {
-                this.service_reply(&frame.body.lines(|ts| this.time_text(ts)).join("\n"))
+                this.service_reply(&frame.body.lines(|ts| this.time_text(ts)).join("\n"));
+                if let ExtensionBody::UrgentMessages { messages } = &frame.body {
+                    this.show_urgent(messages);
+                }
             }
             Ok(AnyFrame::Released(_)) => {}
             Err(refusal) => this.service_reply(&format!("{failure}{}", refusal.message)),

@@ -38,6 +38,7 @@ use std::sync::atomic::AtomicBool;
 use std::time::Instant;
 
 use chat_protocol::fact::Rank;
+use chat_protocol::requests::PrintedUrgent;
 use chat_protocol::{MessageId, RoomRef, Ts, Uid};
 
 use self::keep_alive::KeepAlive;
@@ -131,6 +132,7 @@ pub struct Translator {
     requests: Requests,
     quits: Option<Box<Quits>>,
     keep_alive: KeepAlive,
+    printed_urgent: PrintedUrgent,
     out: Output,
     is_closed: bool,
 }
@@ -187,6 +189,7 @@ impl Translator {
             are_rooms_stale: false,
             requests: Requests::default(),
             quits: None,
+            printed_urgent: PrintedUrgent::default(),
             keep_alive: KeepAlive::new(now.instant),
             out: Output::default(),
             is_closed: false,

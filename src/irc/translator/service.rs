@@ -36,7 +36,7 @@ const COMMANDS: &[Row] = &[
     Row("history ROOM|NICK [NUMBER|more]", Translator::read_back, "shows the newest messages again, or older ones"),
     Row("search WORDS", Translator::search, "finds messages; from:NICK, in:ROOM and before:DATE narrow it"),
     Row("urgent ROOM|NICK TEXT", Translator::send_urgent, "notifies those whom it names until one acknowledges it"),
-    Row("ack", Translator::acknowledge, "acknowledges the urgent messages that name you"),
+    Row("ack", Translator::acknowledge, "acknowledges the urgent message that was shown last"),
     Row("group [NAME NICK…|NAME off]", Translator::group, "lists the groups such as @oncall; administrators set one"),
     Row("silence NICK MINUTES [ROOM] [REASON]", Translator::silence, "lets somebody only read; 0 minutes end it"),
     Row("ban NICK [REASON]", Translator::ban, "removes somebody from the chat"),

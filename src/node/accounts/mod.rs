@@ -15,5 +15,6 @@ use std::sync::LazyLock;
 use chat_protocol::Uid;
 
 /// The app that sends alarms and reminders. No other user has this id, because theirs have 12 characters or more.
-pub(crate) static ALARMS_APP: LazyLock<Uid> =
-    LazyLock::new(|| Uid::parse("alarms").expect("a constant of the right form"));
+pub(crate) static ALARMS_APP: LazyLock<Uid> = LazyLock::new(|| {
+    Uid::parse(chat_protocol::health::ALARMS_APP_UID).expect("a constant of the right form")
+});

@@ -133,6 +133,7 @@ async fn answer_about_attention(
             muted,
             bare_names,
             urgent_when_quiet,
+            alarms_when_quiet,
         } => {
             let flags = [(RoomFlag::Favourite, favourite), (RoomFlag::Muted, muted)];
             preferences::change(
@@ -142,6 +143,7 @@ async fn answer_about_attention(
                     flags,
                     bare_names,
                     urgent_when_quiet,
+                    alarms_when_quiet,
                 },
             )
             .await

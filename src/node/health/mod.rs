@@ -27,8 +27,8 @@ pub(crate) use self::disk::DiskUsage;
 use self::journal::Journal;
 pub(crate) use self::journal::Onsets;
 use self::load::LoadHistory;
+pub(crate) use self::notices::Notice;
 use self::notices::Notices;
-pub(crate) use self::notices::{Notice, Turn};
 pub use self::options::{AlarmRoom, HealthOptions};
 pub(crate) use self::peers::{PeerReports, ReportLink};
 use self::roster::Roster;
@@ -81,6 +81,10 @@ pub(crate) struct Record {
     pub roster: Roster,
     pub notices: Notices,
     pub journal: Journal,
+    /// True until a normal shutdown. A node that finds it set has crashed.
+    is_running: bool,
+    #[serde(skip)]
+    pub has_crashed: bool,
     /// True if there was no file, as after an upgrade.
     #[serde(skip)]
     pub is_new: bool,
@@ -99,6 +103,7 @@ impl HealthWatch {
             is_new: true,
             ..Record::default()
         });
+        record.has_crashed = std::mem::replace(&mut record.is_running, true);
         record.roster.begin(now, options.minute_us());
         record.notices.begin(now, options.minute_us());
         *lock(&self.record) = record;
@@ -168,6 +173,13 @@ impl HealthWatch {
         ];
         let text = || serde_json::to_string(&*record).expect("plain data always becomes JSON");
         changes.contains(&true).then(text)
+    }
+
+    /// Returns the record as text, for the last save before a normal shutdown.
+    pub(crate) fn close_record(&self) -> String {
+        let mut record = lock(&self.record);
+        record.is_running = false;
+        serde_json::to_string(&*record).expect("plain data always becomes JSON")
     }
 
     pub(crate) fn save(data: &Path, text: &str) -> std::io::Result<()> {

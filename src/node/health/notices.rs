@@ -4,6 +4,7 @@
 //! others only if it fails to.
 
 use std::collections::BTreeMap;
+use std::time::Duration;
 
 use chat_protocol::Ts;
 use chat_protocol::health::{Alarm, AlarmKey, AlarmKind, AlarmLevel, Health, Presence, ToldAlarm};
@@ -21,10 +22,6 @@ const PAUSE_MINUTES: i64 = 2;
 
 /// Maximum troubles that are remembered.
 const TOLD_MAX: usize = 128;
-
-/// This node's place among those that can tell, from 0.
-#[derive(Clone, Copy)]
-pub(crate) struct Turn(pub usize);
 
 /// One message to the owners.
 #[derive(Debug, Default)]
@@ -60,15 +57,16 @@ impl Notices {
         (self.looked_at, self.minute_us) = (now, minute_us);
     }
 
-    /// Call this every second. Returns the message that is due, which [`Notices::merge`] then records.
-    pub(crate) fn due(&mut self, health: &Health, turn: Turn) -> Option<Notice> {
+    /// Call this every second. Returns the message that is due, which [`Notices::merge`] then records. `delay` is
+    /// the time until this node's turn, if it has one.
+    pub(crate) fn due(&mut self, health: &Health, delay: Option<Duration>) -> Option<Notice> {
         let now = health.time;
         let mut alarms: BTreeMap<AlarmKey, &Alarm> = BTreeMap::new();
         for alarm in health.alarms.iter().filter(|alarm| is_for_owners(alarm)) {
             alarms.entry(alarm.key()).or_insert(alarm);
         }
         self.follow(&alarms, health);
-        let wait_us = self.minute_us / 4 * turn.0 as i64;
+        let wait_us = delay?.as_micros() as i64;
         // The share of its wait that each has behind it. One message takes along all that are half way there, such as
         // the node and the bridge of one machine.
         let (mut notice, mut is_due) = (Notice::default(), false);
@@ -126,6 +124,13 @@ impl Notices {
 
     pub(crate) fn told(&self) -> Vec<ToldAlarm> {
         self.told.clone()
+    }
+
+    /// Returns whether the owners know of this trouble, or have heard of its end since that time.
+    pub(crate) fn has_told(&self, key: &AlarmKey, since: Ts) -> bool {
+        self.told
+            .iter()
+            .any(|it| it.key == *key && (!it.is_over || it.told_at >= since))
     }
 
     pub(super) fn take_changed(&mut self) -> bool {

@@ -99,6 +99,7 @@ impl PeerReports {
                 | NodeFrame::Receipts { .. }
                 | NodeFrame::AskLoad { .. }
                 | NodeFrame::ProbeDisk {}
+                | NodeFrame::Paging(_)
                 | NodeFrame::AskFigures {} => drop(self.requests.try_send((from, frame))),
             }
         });

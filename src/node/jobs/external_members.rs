@@ -4,26 +4,22 @@ use std::collections::{BTreeSet, HashMap};
 use std::sync::Arc;
 use std::time::Duration;
 
+use chat_protocol::Uid;
 use chat_protocol::fact::Change;
 use chat_protocol::fact::extensions::ExtensionChange;
-use chat_protocol::{Ts, Uid};
 
 use crate::accounts::facts::Occasion;
 use crate::shared::Shared;
 
 const CHECK_EVERY: Duration = Duration::from_secs(2);
 
-/// A node waits this long for each node whose name comes before its own, so that the audit log has the end only once.
-const TURN_US: i64 = 5_000_000;
+/// The nodes take turns of this length, so that the audit log has the end only once.
+const TURN: Duration = Duration::from_secs(5);
 
 /// The reason that the audit log gives.
 const WHY: &str = "the end date has come";
 
 pub async fn run(shared: Arc<Shared>) {
-    shared.stop.run_until_cancelled(watch(&shared)).await;
-}
-
-async fn watch(shared: &Shared) {
     let (mut known, mut read_at) = (HashMap::new(), None);
     loop {
         let state = Some((
@@ -32,11 +28,11 @@ async fn watch(shared: &Shared) {
         ));
         let has_externals = shared.accounts.look(|it| it.externals().next().is_some());
         if has_externals && read_at != state && shared.read_shared_rooms(None).await.is_ok() {
-            introduce_people(shared, &mut known);
+            introduce_people(&shared, &mut known);
             read_at = state;
         }
         if has_externals && shared.accounts.is_current() {
-            end_access(shared).await;
+            end_access(&shared).await;
         }
         tokio::time::sleep(CHECK_EVERY).await;
     }
@@ -67,16 +63,15 @@ fn introduce_people(shared: &Shared, known: &mut HashMap<Uid, BTreeSet<Uid>>) {
 }
 
 async fn end_access(shared: &Shared) {
-    let nodes = shared.replicator().nodes().into_iter();
-    let earlier = nodes
-        .filter(|it| it.up && it.name < shared.config.name)
-        .count();
+    let rota = shared.rota();
     let (now, revision) = (shared.now(), shared.accounts.revision());
-    let due = Ts(now.0 - earlier as i64 * TURN_US);
     let changes = shared.accounts.look(|accounts| {
         let mut all = accounts.externals();
         let (uid, external) = all.find(|(uid, it)| {
-            !accounts.is_banned(uid) && it.until.is_some_and(|until| until <= due)
+            !accounts.is_banned(uid)
+                && it
+                    .until
+                    .is_some_and(|until| rota.has_turn(until, TURN, now))
         })?;
         // The repeated decision marks the removal as one that a later end date lifts.
         let (until, on, removed) = (external.until, true, true);

@@ -1,7 +1,7 @@
 //! Notifications for people who are not looking: Web Push, ntfy and e-mail. `jobs::notifying` connects these parts with
 //! the log.
 //!
-//! Reading order: `audience` and `preferences` (whom a message notifies), `schedule` and `turns` (which node sends, and when),
+//! Reading order: `audience` and `preferences` (whom a message notifies), `schedule` and `pager` (which node sends, and when),
 //! `content` (what it says), `delivery` with `web_push`, `ntfy` and `mail` (one attempt), `health` (problems and alarms).
 
 mod audience;
@@ -11,9 +11,10 @@ mod health;
 mod mail;
 mod ntfy;
 mod options;
+mod pager;
 mod preferences;
+mod rejected_pages;
 mod schedule;
-mod turns;
 mod web_push;
 
 use std::collections::HashMap;
@@ -30,9 +31,9 @@ pub(crate) use self::delivery::{Failure, FailureKind, Sending};
 pub use self::mail::MailServer;
 pub(crate) use self::mail::{check_mail_address, check_server, send_now};
 pub use self::options::{MailOptions, NotifyOptions, Waits};
+pub(crate) use self::pager::{Page, Pager, end_of_rounds, round_at};
 pub(crate) use self::preferences::Preferences;
 pub(crate) use self::schedule::{Attempt, MAIL_FRESH_US, Note, QueueKey, Schedule};
-pub(crate) use self::turns::{Turn, end_of_rounds, round_at};
 pub(crate) use self::web_push::{check_subscription, new_push_key};
 
 /// A node's state about notifications.
@@ -41,6 +42,8 @@ pub(crate) struct Notifier {
     options: OnceLock<NotifyOptions>,
     pub preferences: Preferences,
     pub health: Arc<health::Health>,
+    pub pager: Mutex<Pager>,
+    pub rejected_pages: rejected_pages::RejectedPages,
     tokens: web_push::Tokens,
     /// When users have last asked for a test, or given a wrong code.
     tried_at: Mutex<HashMap<Uid, Instant>>,

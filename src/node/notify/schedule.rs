@@ -1,8 +1,7 @@
 //! Decides when this node sends a notification. It does no I/O and reads no clock.
 //!
-//! Every node notes every message for its targets. The nodes that are up take turns, in an order that each calculates for
-//! itself. A node that has sent records that in a register, and the others drop their notes when their turn comes. So no
-//! node needs to know why another one is silent. A lost node delays a notification, and a partition may double it.
+//! Every node notes every message for its targets. The nodes take turns by the [`Rota`]. A node that has sent records
+//! that in a register, and the others drop their notes when their turn comes.
 
 mod attempt;
 #[cfg(test)]
@@ -13,24 +12,20 @@ mod tests;
 use std::collections::{BTreeSet, HashMap};
 use std::time::Duration;
 
+use chat_common::backoff::Backoff;
 use chat_protocol::fact::targets::TargetId;
 use chat_protocol::{MessageId, Origin, RoomKey, Seq, Ts, Uid};
 
 use self::attempt::Outcome;
 pub use self::attempt::{Attempt, MAIL_FRESH_US};
 use super::options::{MAIL_PATIENCE, Waits};
+use crate::rota::{Candidates, Order, Rota, Turns, after};
 
 /// Maximum notes. Beyond it, the oldest tenth is dropped.
 const NOTES_MAX: usize = 100_000;
 
 /// A note for somebody who is online looks this often in a turn whether the person has left.
 const LOOKS_PER_TURN: u32 = 10;
-
-/// Links that come and go delay a note by at most this many turns.
-const UNSETTLED_TURNS_MAX: u32 = 3;
-
-/// The pause after a failure doubles at most this often.
-const DOUBLINGS_MAX: u32 = 5;
 
 /// The notes of one queue go out together.
 #[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord, Hash)]
@@ -56,11 +51,7 @@ pub struct Note {
 
 pub struct Schedule {
     waits: Waits,
-    own_name: String,
-    /// The other nodes that are up.
-    others: BTreeSet<String>,
-    /// No turn begins before this time.
-    settled: Ts,
+    rota: Rota,
     queues: HashMap<QueueKey, Queue>,
     /// Has each queue once, unless an attempt has its notes.
     wakeups: BTreeSet<(Ts, QueueKey)>,
@@ -80,7 +71,8 @@ struct Queue {
     not_before: Ts,
     /// This node's turns before this time are over.
     missed_before: Ts,
-    failures: u32,
+    /// `None` unless the last attempt has failed.
+    backoff: Option<Backoff>,
 }
 
 #[derive(Clone)]
@@ -91,12 +83,10 @@ struct Entry {
 }
 
 impl Schedule {
-    pub fn new(own_name: String, waits: Waits, now: Ts) -> Schedule {
+    pub fn new(own_name: &str, waits: Waits, now: Ts) -> Schedule {
         Schedule {
             waits,
-            own_name,
-            others: BTreeSet::new(),
-            settled: after(now, waits.settle),
+            rota: Rota::new(own_name, waits.settle, now),
             queues: HashMap::new(),
             wakeups: BTreeSet::new(),
             notes: 0,
@@ -113,17 +103,10 @@ impl Schedule {
         self.wakeups.first().map(|(at, _)| *at)
     }
 
-    /// Takes the names of the other nodes that are up. After a change all turns begin anew, because two nodes would
-    /// send at once if one counted by the old order and one by the new.
-    pub fn set_others(&mut self, others: BTreeSet<String>, now: Ts) {
-        if others == self.others {
+    pub fn observe(&mut self, nodes: Candidates, now: Ts) {
+        if !self.rota.observe(nodes, now) {
             return;
         }
-        let settled = match others.is_subset(&self.others) {
-            true => now,
-            false => after(now, self.waits.settle),
-        };
-        (self.settled, self.others) = (self.settled.max(settled), others);
         let wakeups = std::mem::take(&mut self.wakeups).into_iter();
         self.wakeups = wakeups.map(|(_, key)| (now, key)).collect();
     }
@@ -172,10 +155,9 @@ impl Schedule {
                 }
             };
             queue.ready = ready.ok();
-            let at = ready.map(|ready| self.own_turn(&key, &queue, ready));
-            match at {
-                Ok(at) if at <= now => attempts.push(self.attempt(&key, &queue)),
-                Ok(at) | Err(at) => _ = self.wakeups.insert((at, key.clone())),
+            match ready.and_then(|ready| self.own_turn(&key, &queue, ready, now)) {
+                Ok(turns) => attempts.push(self.attempt(&key, &queue, turns)),
+                Err(at) => _ = self.wakeups.insert((at, key.clone())),
             }
             self.queues.insert(key, queue);
         }
@@ -194,14 +176,14 @@ impl Schedule {
         queue.ready = queue.ready.filter(|_| queue.oldest() == oldest);
         queue.not_before = queue.not_before.max(attempt.not_before);
         queue.missed_before = match attempt.outcome {
-            Outcome::Failed => after(now, attempt.pause),
+            Outcome::Failed(pause) => after(now, pause),
             // In the first half of its turn, a request still ends before the next node's begins.
             _ => Ts(now.0 - turn.as_micros() as i64 / 2),
         };
-        queue.failures = match attempt.outcome {
-            Outcome::Failed | Outcome::Held => queue.failures + 1,
-            Outcome::Postponed if queue.oldest() == oldest => queue.failures,
-            Outcome::Postponed | Outcome::Ended => 0,
+        queue.backoff = match attempt.outcome {
+            Outcome::Failed(_) | Outcome::Held => Some(attempt.backoff),
+            Outcome::Postponed if queue.oldest() == oldest => queue.backoff,
+            Outcome::Postponed | Outcome::Ended => None,
         };
         match queue.entries.is_empty() {
             true => _ = self.queues.remove(&attempt.key),
@@ -227,27 +209,19 @@ impl Schedule {
         }
     }
 
-    fn own_turn(&self, key: &QueueKey, queue: &Queue, ready: Ts) -> Ts {
-        let patience = self.waits.turn.max(self.waits.settle) * UNSETTLED_TURNS_MAX;
-        let settled = self.settled.min(after(ready, patience));
-        let first_turn = ready.max(settled).max(queue.not_before);
-        let own_turn = after(first_turn, self.delay(key));
-        if self.others.is_empty() || own_turn >= queue.missed_before {
-            return own_turn.max(queue.missed_before);
+    /// Succeeds if this node's turn has come. The error says when to look again.
+    fn own_turn(&self, key: &QueueKey, queue: &Queue, ready: Ts, now: Ts) -> Result<Turns, Ts> {
+        let turns = self.rota.turns(Order::ForUser(&key.uid), self.turn(key));
+        // Without a turn, the queue sleeps until the nodes change.
+        let turns = turns.ok_or(Ts(i64::MAX))?;
+        let first_turn = self
+            .rota
+            .first_turn(ready, self.waits.turn)
+            .max(queue.not_before);
+        match turns.next(first_turn, queue.missed_before) {
+            at if at <= now => Ok(turns),
+            at => Err(at),
         }
-        // The node keeps its place in a later round, so that it does not send in another node's turn.
-        let round = self.turn(key) * (self.others.len() as u32 + 1);
-        let round_us = (round.as_micros() as u64).max(1);
-        let late_us = queue.missed_before.0.abs_diff(own_turn.0);
-        Ts(own_turn.0 + late_us.next_multiple_of(round_us) as i64)
-    }
-
-    /// Returns the time from the first node's turn to that of this node.
-    fn delay(&self, key: &QueueKey) -> Duration {
-        let place = |node: &str| *blake3::hash(format!("{node} {}", key.uid).as_bytes()).as_bytes();
-        let own = place(&self.own_name);
-        let earlier = self.others.iter().filter(|other| place(other) < own);
-        self.turn(key) * earlier.count() as u32
     }
 
     fn turn(&self, key: &QueueKey) -> Duration {
@@ -257,8 +231,8 @@ impl Schedule {
         }
     }
 
-    fn attempt(&self, key: &QueueKey, queue: &Queue) -> Attempt {
-        let pause = self.waits.retry * 2u32.pow(queue.failures.min(DOUBLINGS_MAX));
+    fn attempt(&self, key: &QueueKey, queue: &Queue, turns: Turns) -> Attempt {
+        let backoff = queue.backoff.unwrap_or(Backoff::new(self.waits.retry));
         let gap = match key.room {
             Some(_) => self.waits.room,
             None => self.waits.mail_gap,
@@ -266,8 +240,8 @@ impl Schedule {
         Attempt::new(
             key.clone(),
             queue.entries.clone(),
-            self.delay(key),
-            pause,
+            turns.delay,
+            backoff,
             gap,
         )
     }
@@ -292,8 +266,4 @@ impl Queue {
     fn oldest(&self) -> Option<u64> {
         self.entries.first().map(|entry| entry.serial)
     }
-}
-
-fn after(time: Ts, wait: Duration) -> Ts {
-    Ts(time.0.saturating_add(wait.as_micros() as i64))
 }

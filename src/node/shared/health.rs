@@ -57,6 +57,7 @@ impl Shared {
         alarms.extend(too_old);
         self.sweep_target_problems();
         alarms.extend(self.notifier.health.alarms(self.now()));
+        alarms.extend(self.notifier.rejected_pages.alarms());
         alarms.extend(self.health.job_alarms());
         alarms.extend(crashes::alarm());
         if let Some(damage) = self.store.damage_alarm() {

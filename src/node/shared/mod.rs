@@ -2,6 +2,7 @@
 //! in an [`Arc`].
 
 pub(super) mod account_changes;
+mod candidates;
 pub(super) mod catching_up;
 mod directory;
 mod erasing;

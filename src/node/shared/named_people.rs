@@ -179,6 +179,7 @@ impl Shared {
             members: members.iter().map(|uid| self.named_user(uid)).collect(),
         });
         ExtensionBody::Groups {
+            warning: None,
             groups: groups.collect(),
         }
     }

@@ -1,6 +1,7 @@
 //! Describes a user's notification settings to clients, and sends one notification to a target.
 
 use std::collections::BTreeSet;
+use std::sync::Arc;
 
 use crate::SharedTeam;
 use chat_protocol::TsExt;
@@ -8,11 +9,12 @@ use chat_protocol::accounts::TicketInfo;
 use chat_protocol::fact::Author;
 use chat_protocol::fact::extensions::ExtensionChange;
 use chat_protocol::fact::targets::{Target, TargetAddress, TargetId};
+use chat_protocol::health::is_alarm_message;
 use chat_protocol::notify::{NotifySettings, TargetInfo};
 use chat_protocol::register::{Preference, RoomFlag};
 use chat_protocol::requests::{ExtensionBody, IgnoredUser, UserPreferences};
 use chat_protocol::soft::SoftRow;
-use chat_protocol::{ErrorCode, Refusal, Ts, Uid};
+use chat_protocol::{ErrorCode, MessageId, Refusal, Ts, Uid};
 use jiff::tz::TimeZone;
 
 use super::Shared;
@@ -88,6 +90,18 @@ impl Shared {
         quiet_until.max(self.paused_until(uid))
     }
 
+    /// Returns whether the message is an alarm, and the user wants those also in quiet hours and pauses.
+    pub(crate) fn passes_quiet_hours(&self, id: &MessageId, uid: &Uid) -> bool {
+        is_alarm_message(id) && self.accounts.look(|it| it.settings(uid).alarms_when_quiet)
+    }
+
+    /// Leaves out the mail addresses that wait for their code.
+    pub(crate) fn confirmed_targets(&self, uid: &Uid) -> Vec<(TargetId, Arc<Target>)> {
+        let mut targets = self.accounts.look(|it| it.targets(uid));
+        targets.retain(|(_, it)| it.address.awaited_code().is_none());
+        targets
+    }
+
     /// Sends the user's sessions their settings.
     pub(crate) fn announce_notify_settings(&self, uid: &Uid) {
         if self.watchers.contains(uid) {
@@ -110,6 +124,7 @@ impl Shared {
             muted: rooms(RoomFlag::Muted),
             bare_names: !settings.needs_at_sign,
             urgent_when_quiet: !settings.forbids_urgent_when_quiet,
+            alarms_when_quiet: settings.alarms_when_quiet.then_some(true),
         }
     }
 

@@ -74,7 +74,7 @@ impl Shared {
             ExtensionBody::Directory { people, .. } => {
                 people.retain(|it| self.may_know(uid, &it.uid))
             }
-            ExtensionBody::Groups { groups } => groups.retain_mut(|group| {
+            ExtensionBody::Groups { groups, .. } => groups.retain_mut(|group| {
                 group.members.retain(|it| self.may_know(uid, &it.uid));
                 !group.members.is_empty()
             }),

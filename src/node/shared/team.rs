@@ -197,6 +197,7 @@ impl Shared {
                     uid: uid.clone(),
                     bare_names: Some(false),
                     urgent_when_quiet: None,
+                    alarms_when_quiet: None,
                 });
         settings.map(ExtensionChange::into_change).collect()
     }

@@ -2,17 +2,18 @@
 
 use std::sync::Arc;
 
+use chat_common::lock::lock;
 use chat_markup::excerpt;
-use chat_protocol::requests::{ACKNOWLEDGED, Urgency, UrgentMessage};
+use chat_protocol::requests::{ACKNOWLEDGED, Urgency, UrgentAlert, UrgentMessage};
 use chat_protocol::server::Message;
 use chat_protocol::{Ts, Uid};
 
 use super::Shared;
 use crate::accounts::facts::Urgent;
-use crate::notify::{Turn, round_at};
+use crate::notify::round_at;
 use crate::store::{Reader, StoreError};
 
-const DAY_US: i64 = 86_400_000_000;
+pub(crate) const DAY_US: i64 = 86_400_000_000;
 
 #[derive(Clone)]
 pub(crate) struct UrgentState {
@@ -58,11 +59,16 @@ impl Shared {
             .reacted_by(&urgent.id, ACKNOWLEDGED)?
             .into_iter()
             .map(|(uid, _)| uid);
-        let acknowledged_by = acknowledged.find(|uid| urgent.people.contains(uid));
+        let stored = acknowledged.find(|uid| urgent.people.contains(uid));
+        let heard = lock(&self.notifier.pager).news(&urgent.id);
+        if stored.is_some() {
+            lock(&self.notifier.pager).acknowledgement_is_stored(&urgent.id);
+        }
+        let acknowledged_by = stored.or(heard.acknowledged_by);
         let round = round_at(urgent.since, self.notifier.options().waits, self.now());
         let state = match round {
             _ if acknowledged_by.is_some() => Urgency::Acknowledged,
-            _ if urgent.is_resolved || message.deleted => Urgency::Resolved,
+            _ if urgent.is_resolved || heard.is_resolved || message.deleted => Urgency::Resolved,
             Some(_) => Urgency::Open,
             None => Urgency::Unanswered,
         };
@@ -92,18 +98,31 @@ impl Shared {
             since: it.urgent.since,
             state: it.state,
             round: it.round,
+            alert: Some(self.urgent_alert(it, uid)),
             acknowledged_by: it.acknowledged_by.as_ref().map(|uid| self.named_user(uid)),
         })
     }
 
-    /// Returns this node's turn among those that are up.
-    pub(crate) fn own_turn(&self) -> Turn {
-        let nodes = self.replicator().nodes().into_iter();
-        Turn {
-            place: nodes
-                .filter(|node| node.up && node.name < self.config.name)
-                .count() as u32,
-            waits: self.notifier.options().waits,
+    /// Decides how the message alerts the user, in all clients and on all devices.
+    pub(crate) fn urgent_alert(&self, it: &UrgentState, uid: &Uid) -> UrgentAlert {
+        if it.state != Urgency::Open
+            || !it.urgent.people.contains(uid)
+            || !self.can_be_called(uid, &it.urgent.room)
+        {
+            return UrgentAlert::None;
+        }
+        let settings = self.accounts.look(|it| it.settings(uid));
+        if settings
+            .ignore
+            .iter()
+            .flatten()
+            .any(|ignored| ignored.uid == it.message.uid)
+        {
+            UrgentAlert::None
+        } else if settings.forbids_urgent_when_quiet && self.undisturbed_until(uid).is_some() {
+            UrgentAlert::Show
+        } else {
+            UrgentAlert::Notify
         }
     }
 }

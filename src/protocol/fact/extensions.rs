@@ -168,6 +168,8 @@ pub enum ExtensionChange {
         bare_names: Option<bool>,
         #[serde(default, skip_serializing_if = "Option::is_none")]
         urgent_when_quiet: Option<bool>,
+        #[serde(default, skip_serializing_if = "Option::is_none")]
+        alarms_when_quiet: Option<bool>,
     },
     /// `data` is a JPEG in base64; `None` removes the picture.
     Picture {
@@ -314,8 +316,9 @@ impl ExtensionChange {
             ExtensionChange::CallSettings {
                 bare_names,
                 urgent_when_quiet,
+                alarms_when_quiet,
                 ..
-            } => (*bare_names, *urgent_when_quiet) = (None, None),
+            } => (*bare_names, *urgent_when_quiet, *alarms_when_quiet) = (None, None, None),
             ExtensionChange::SignOn(it) => (it.subject, it.person_hash) = (String::new(), None),
             ExtensionChange::SshKey { key, .. } => *key = None,
             ExtensionChange::ImportedProfile(it) => (it.full_name, it.email) = (None, None),

@@ -79,6 +79,7 @@ pub enum AlarmKind {
     CertificateExpired,
     CertificateNotRenewed,
     SignOnFails,
+    GroupEmpty,
     NobodyPaged,
     NotificationsFail,
     WebhookStopped,
@@ -199,6 +200,7 @@ impl AlarmKind {
             K::Isolated => "node cut off",
             K::StoreStalled => "disk stalled",
             K::JobCrashed => "background job crashed",
+            K::GroupEmpty => "group is empty",
             K::NobodyPaged => "nobody was paged",
             K::NodeDown => "node down",
             K::BridgeDown => "bridge down",
@@ -279,7 +281,7 @@ impl AlarmKind {
                 "journalctl -u chat-node -u chat-web     # on that machine, has the details for a bug report\n\
                  systemctl restart chat-node chat-web     # ends the alarm"
             }
-            K::NobodyPaged => {
+            K::NobodyPaged | K::GroupEmpty => {
                 "chat group     # shows who is on call\n\
                  ask them to run /notify test"
             }

@@ -5,9 +5,10 @@ use bytes::Bytes;
 use serde::{Deserialize, Serialize};
 
 use super::report::{LoadSample, NodeReport};
-use crate::Uid;
 use crate::extra_figures::ExtraFigures;
+use crate::fact::targets::TargetId;
 use crate::requests::RoomReceipts;
+use crate::{MessageId, Ts, Uid};
 
 /// The name of each variant on the wire begins with one of these.
 const STARTS: [&[u8]; 2] = [br#"{"node_"#, br#"{"file_figures"#];
@@ -31,6 +32,8 @@ pub enum NodeFrame {
     /// stall together, and nobody moves in vain.
     #[serde(rename = "node_probe_disk")]
     ProbeDisk {},
+    #[serde(rename = "node_paging")]
+    Paging(PagingNews),
     /// What one of a member's clients has received; see the request `receipts`.
     #[serde(rename = "node_receipts")]
     Receipts {
@@ -43,6 +46,34 @@ pub enum NodeFrame {
     Figures(ExtraFigures),
     #[serde(rename = "file_figures_ask")]
     AskFigures {},
+}
+
+/// What a node knows of an urgent message. The databases carry the same, but not to or from a node whose disk fails.
+#[derive(Clone, Debug, PartialEq, Serialize, Deserialize)]
+pub struct PagingNews {
+    pub id: MessageId,
+    pub acknowledged_by: Option<Uid>,
+    pub is_resolved: bool,
+    pub paged: Vec<(TargetId, PagedTarget)>,
+}
+
+#[derive(Clone, Copy, Debug, Default, PartialEq, Serialize, Deserialize)]
+pub struct PagedTarget {
+    /// The number of the last round that it has got, from 1.
+    pub rounds: u32,
+    /// No node pages it about this message before that time.
+    pub not_before: Ts,
+}
+
+impl PagingNews {
+    pub fn about(id: &MessageId) -> PagingNews {
+        PagingNews {
+            id: id.clone(),
+            acknowledged_by: None,
+            is_resolved: false,
+            paged: Vec::new(),
+        }
+    }
 }
 
 impl NodeFrame {

@@ -9,6 +9,7 @@ mod fitness;
 mod frame;
 mod judge;
 mod limits;
+mod message;
 pub mod released;
 mod report;
 pub mod units;
@@ -16,12 +17,13 @@ mod verdict;
 
 pub use self::alarm::{Alarm, AlarmCount, AlarmKey, AlarmKind, AlarmLevel};
 pub use self::fitness::Fitness;
-pub use self::frame::NodeFrame;
+pub use self::frame::{NodeFrame, PagedTarget, PagingNews};
 pub use self::judge::judge;
 pub use self::limits::{
     CERTIFICATE_WARNING_S, COMMIT_P99_WARNING_US, CPU_WARNING, DELIVERY_P99_WARNING_US,
     LAG_WARNING, RecentLoad, STORE_QUEUE_WARNING, certificate_alarm, exceeded_limits,
 };
+pub use self::message::{ALARM_NONCE_PREFIX, ALARMS_APP_UID, is_alarm_message};
 pub use self::report::{
     Absence, BridgeReport, CertificateOrder, Challenge, ClusterView, Forgotten, LoadSample, Member,
     NodeReport, PeerSummary, Role, ToldAlarm,

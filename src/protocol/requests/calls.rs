@@ -4,13 +4,16 @@ use serde::{Deserialize, Serialize};
 
 use super::{ExtensionRequest, NamedUser};
 use crate::accounts::UserRef;
-use crate::{MessageId, Refusal, Ts};
+use crate::{ErrorCode, MessageId, Refusal, Ts, Uid};
 
 /// The reaction by which a person whom an urgent message names acknowledges it.
 pub const ACKNOWLEDGED: &str = "✅";
 
 /// The reaction that shows older clients that a message is urgent. It does not make one so.
 pub const URGENT_SIGN: &str = "🚨";
+
+/// An urgent message is sent this often at most.
+pub const URGENT_ROUNDS: u32 = 12;
 
 /// A thread as one user has it.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
@@ -70,6 +73,64 @@ pub struct UrgentMessage {
     pub round: u32,
     #[serde(skip_serializing_if = "Option::is_none", default)]
     pub acknowledged_by: Option<NamedUser>,
+    /// Nodes up to version 0.4.0 do not tell it.
+    #[serde(skip_serializing_if = "Option::is_none", default)]
+    pub alert: Option<UrgentAlert>,
+}
+
+/// How a client alerts its user to an urgent message.
+#[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize)]
+#[serde(rename_all = "snake_case")]
+#[cfg_attr(test, derive(ts_rs::TS))]
+pub enum UrgentAlert {
+    /// The message is over or for others, or the user ignores its author.
+    None,
+    /// It waits for the user, who does not want to be disturbed.
+    Show,
+    Notify,
+}
+
+/// The urgent messages that a client without a screen of its own has printed, and that still wait for its user.
+#[derive(Debug, Default)]
+pub struct PrintedUrgent(Vec<UrgentMessage>);
+
+impl PrintedUrgent {
+    /// Takes changed messages, and returns those to print. When the last printed one is over, the one before it is
+    /// printed again, because the user acknowledges that one next.
+    pub fn update(
+        &mut self,
+        changed: &[UrgentMessage],
+        is_me: impl Fn(&Uid) -> bool,
+    ) -> Vec<(UrgentMessage, UrgentAlert)> {
+        let (last, mut printed) = (self.last(), Vec::new());
+        for message in changed {
+            self.0.retain(|known| known.id != message.id);
+            let alert = message.alert_for(&is_me);
+            if alert != UrgentAlert::None {
+                self.0.push(message.clone());
+                printed.push((message.clone(), alert));
+            }
+        }
+        if printed.is_empty() && self.last() != last {
+            printed.extend(self.0.last().map(|next| (next.clone(), UrgentAlert::Show)));
+        }
+        printed
+    }
+
+    fn last(&self) -> Option<MessageId> {
+        self.0.last().map(|message| message.id.clone())
+    }
+
+    /// Returns the request that acknowledges the last printed message.
+    ///
+    /// # Errors
+    /// If there is none.
+    pub fn acknowledge(&self) -> Result<ExtensionRequest, Refusal> {
+        let none = || Refusal::new(ErrorCode::NoSuchMessage, "no urgent message waits for you");
+        Ok(ExtensionRequest::Acknowledge {
+            id: Some(self.last().ok_or_else(none)?),
+        })
+    }
 }
 
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize)]
@@ -117,6 +178,15 @@ impl Group {
 }
 
 impl UrgentMessage {
+    /// Returns the node's decision. At an older node, an open message alerts all whom it names.
+    pub fn alert_for(&self, is_me: impl Fn(&Uid) -> bool) -> UrgentAlert {
+        let is_named = self.people.iter().any(|person| is_me(&person.uid));
+        self.alert.unwrap_or(match self.state {
+            Urgency::Open if is_named => UrgentAlert::Notify,
+            _ => UrgentAlert::None,
+        })
+    }
+
     pub fn line(&self) -> String {
         let state = match (self.state, &self.acknowledged_by) {
             (_, Some(user)) => format!("acknowledged by {}", user.name),

@@ -193,7 +193,12 @@ pub enum ExtensionBody {
     /// The user has read a thread, or has begun or stopped following one.
     ThreadsChanged {},
     /// Answers `groups` and `set_group`, and follows each change.
-    Groups { groups: Vec<Group> },
+    Groups {
+        groups: Vec<Group>,
+        /// Names the banned people whom `set_group` has left out.
+        #[serde(skip_serializing_if = "Option::is_none", default)]
+        warning: Option<String>,
+    },
     /// The user's new message has words with `@` that call nobody. Also answers `uncalled`.
     Uncalled {
         room: String,
@@ -401,10 +406,14 @@ impl ExtensionBody {
             ExtensionBody::Team(team) => team.lines(),
             ExtensionBody::TeamInvitation(invitation) => invitation.lines(None, time),
             ExtensionBody::Erased(erased) => erased.lines(),
-            ExtensionBody::Groups { groups } if groups.is_empty() => {
+            ExtensionBody::Groups { groups, .. } if groups.is_empty() => {
                 vec!["there are no groups".to_owned()]
             }
-            ExtensionBody::Groups { groups } => groups.iter().map(Group::line).collect(),
+            ExtensionBody::Groups { groups, warning } => groups
+                .iter()
+                .map(Group::line)
+                .chain(warning.clone())
+                .collect(),
             ExtensionBody::Uncalled { words, .. } => {
                 words.iter().map(|it| it.text.clone()).collect()
             }

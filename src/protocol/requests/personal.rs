@@ -6,7 +6,7 @@ use crate::Ts;
 use crate::server::Message;
 
 #[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
-#[cfg_attr(test, derive(ts_rs::TS))]
+#[cfg_attr(test, derive(ts_rs::TS), ts(optional_fields))]
 pub struct UserPreferences {
     /// Rooms and conversations.
     pub favourites: Vec<String>,
@@ -16,6 +16,9 @@ pub struct UserPreferences {
     pub bare_names: bool,
     /// Whether urgent messages notify in quiet hours and pauses.
     pub urgent_when_quiet: bool,
+    /// True if the messages about new alarms do so too.
+    #[serde(skip_serializing_if = "Option::is_none", default)]
+    pub alarms_when_quiet: Option<bool>,
 }
 
 #[derive(Clone, Debug, PartialEq, Serialize, Deserialize)]

@@ -170,7 +170,7 @@ requests! {
         /// Asks for the user's preferences, and replaces those that it names. `favourite` and `muted` are of `room`.
         "preferences" Preferences {
             room: Option<RoomRef>, favourite: Option<bool>, muted: Option<bool>, bare_names: Option<bool>,
-            urgent_when_quiet: Option<bool>
+            urgent_when_quiet: Option<bool>, alarms_when_quiet: Option<bool>
         } => Person, Other, NoRoom, Forward;
         /// Saves a message for later, with or without a reminder; with `on` false, removes it from the list.
         "save" Save { id: MessageId, on: Option<bool>, remind_at: Option<Ts> } => Person, Other, NoRoom, Forward;

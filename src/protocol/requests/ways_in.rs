@@ -31,6 +31,10 @@ pub struct Banned {
     /// The person's webhooks that go on. The person knows their addresses, so somebody should replace them.
     pub apps: Vec<String>,
     pub stopped_apps: Vec<String>,
+    /// The groups that notify nobody any more.
+    #[serde(skip_serializing_if = "Vec::is_empty", default)]
+    #[cfg_attr(test, ts(as = "Option<Vec<String>>", optional))]
+    pub emptied_groups: Vec<String>,
     pub nodes: Vec<UnconfirmedNode>,
 }
 
@@ -76,6 +80,11 @@ impl Banned {
             ));
         }
         lines.extend(self.invitations.lines(user));
+        lines.extend(
+            self.emptied_groups
+                .iter()
+                .map(|group| format!("@{group} notifies nobody now: {user} was its last member")),
+        );
         lines
     }
 }

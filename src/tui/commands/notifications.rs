@@ -12,7 +12,7 @@ use crate::people::notify;
 use crate::personal::preferences;
 use crate::text::sanitize::sanitize_text;
 
-const USAGE: &str = "/notify all|mentions|none, words WORD…, names on|off, urgent on|off, ntfy URL [TOKEN], mail ADDRESS, code CODE, \
+const USAGE: &str = "/notify all|mentions|none, words WORD…, names on|off, urgent on|off, alarms on|off, ntfy URL [TOKEN], mail ADDRESS, code CODE, \
     text NUMBER all|open|none, off NUMBER, or test";
 
 /// The longest "do not disturb" that a node accepts: 30 days.
@@ -30,6 +30,9 @@ pub(super) fn notify(state: &mut State, arguments: &str) -> Outcome {
         ["names", setting @ ("on" | "off")] => preferences::set_bare_names(state, setting == "on"),
         ["urgent", setting @ ("on" | "off")] => {
             preferences::set_urgent_when_quiet(state, setting == "on")
+        }
+        ["alarms", setting @ ("on" | "off")] => {
+            preferences::set_alarms_when_quiet(state, setting == "on")
         }
         ["words", ..] => set_words(state, split_word(arguments).1),
         ["ntfy", url] => targets::add_ntfy(state, url, None),

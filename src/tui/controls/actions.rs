@@ -48,7 +48,7 @@ fn perform_feature(state: &mut State, action: FeatureAction) -> Vec<Effect> {
         FeatureAction::MarkUnread => commands::run(state, "unread"),
         FeatureAction::Threads => commands::run(state, "threads"),
         FeatureAction::Follow => message_actions::toggle_follow(state),
-        FeatureAction::AcknowledgeAll => alerts::acknowledge(state, None),
+        FeatureAction::AcknowledgeShown => alerts::acknowledge(state, None),
         FeatureAction::Acknowledge => commands::run(state, "ack").map(|_| selection::leave(state)),
         FeatureAction::SaveForLater => {
             commands::run(state, "save").map(|_| selection::leave(state))

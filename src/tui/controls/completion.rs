@@ -118,8 +118,8 @@ fn find_candidates<'a>(
         Some("replies") => Some(word_candidates(&["fold", "show"], begun)),
         Some("notify") => {
             let words = [
-                "all", "mentions", "none", "words", "names", "urgent", "ntfy", "mail", "code",
-                "text", "off", "test",
+                "all", "mentions", "none", "words", "names", "urgent", "alarms", "ntfy", "mail",
+                "code", "text", "off", "test",
             ];
             Some(word_candidates(&words, begun))
         }
@@ -131,7 +131,7 @@ fn find_candidates<'a>(
             "",
             " ",
         )),
-        _ if matches!(rest, "/notify names" | "/notify urgent") => {
+        _ if matches!(rest, "/notify names" | "/notify urgent" | "/notify alarms") => {
             Some(word_candidates(&["on", "off"], begun))
         }
         Some("dnd") => Some(word_candidates(&["30m", "1h", "8h", "off"], begun)),

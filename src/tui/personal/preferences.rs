@@ -1,6 +1,7 @@
 //! Favourites, muted rooms, and the two settings about calls. Muting also works without a connection and at an older
 //! node, because each change waits on this device until a node has taken it.
 
+use chat_protocol::fact::Rank;
 use chat_protocol::requests::{ExtensionRequest, UserPreferences};
 use chat_protocol::{ErrorCode, RoomRef};
 
@@ -22,18 +23,21 @@ pub enum Change {
     Muted(RoomRef, bool),
     BareNames(bool),
     UrgentWhenQuiet(bool),
+    AlarmsWhenQuiet(bool),
 }
 
 impl Change {
     pub fn request(self) -> ExtensionRequest {
         let (mut room, mut favourite, mut muted, mut bare_names, mut urgent_when_quiet) =
             Default::default();
+        let mut alarms_when_quiet = None;
         match self {
             Change::Nothing => {}
             Change::Favourite(of, on) => (room, favourite) = (Some(of), Some(on)),
             Change::Muted(of, on) => (room, muted) = (Some(of), Some(on)),
             Change::BareNames(on) => bare_names = Some(on),
             Change::UrgentWhenQuiet(on) => urgent_when_quiet = Some(on),
+            Change::AlarmsWhenQuiet(on) => alarms_when_quiet = Some(on),
         }
         ExtensionRequest::Preferences {
             room,
@@ -41,6 +45,7 @@ impl Change {
             muted,
             bare_names,
             urgent_when_quiet,
+            alarms_when_quiet,
         }
     }
 }
@@ -110,7 +115,22 @@ pub fn set_urgent_when_quiet(state: &mut State, on: bool) -> Outcome {
     )
 }
 
-/// Returns the lines of `/notify` about these two settings.
+pub fn set_alarms_when_quiet(state: &mut State, on: bool) -> Outcome {
+    state.request(
+        PersonalRequest::PreferAlarms(on),
+        Change::AlarmsWhenQuiet(on).request(),
+    )
+}
+
+/// A node of version 0.4.0 ignores this setting, and answers as if it had stored it.
+pub fn confirm_alarms(state: &mut State, on: bool, stored: &UserPreferences) {
+    state.show_flash(match stored.alarms_when_quiet.unwrap_or_default() == on {
+        true => alarms_text(on),
+        false => "not changed: this setting needs a node of version 0.5.0",
+    });
+}
+
+/// Returns the lines of `/notify` about these settings.
 pub fn lines(state: &State) -> Vec<String> {
     let preferences = &state.personal.preferences;
     let lines = [
@@ -123,7 +143,13 @@ pub fn lines(state: &State) -> Vec<String> {
             urgent_text(preferences.urgent_when_quiet)
         ),
     ];
-    lines.into_iter().filter(|_| state.has_calls()).collect()
+    let alarms = alarms_text(preferences.alarms_when_quiet.unwrap_or_default());
+    let alarms = (state.rank == Rank::Owner).then(|| format!("{alarms} (/notify alarms on|off)"));
+    lines
+        .into_iter()
+        .chain(alarms)
+        .filter(|_| state.has_calls())
+        .collect()
 }
 
 fn bare_names_text(on: bool) -> &'static str {
@@ -137,6 +163,13 @@ fn urgent_text(on: bool) -> &'static str {
     match on {
         true => "urgent messages notify you in quiet hours and pauses too",
         false => "urgent messages are silent in quiet hours and pauses",
+    }
+}
+
+fn alarms_text(on: bool) -> &'static str {
+    match on {
+        true => "alarms notify you in quiet hours and pauses too",
+        false => "alarms are silent in quiet hours and pauses",
     }
 }
 

@@ -1,5 +1,6 @@
 //! Notifications: the window's title, the bell and desktop notifications.
 
+use chat_protocol::health::is_alarm_message;
 use chat_protocol::notify::NotifyLevel;
 use chat_protocol::server::Message;
 
@@ -32,7 +33,9 @@ pub(crate) fn is_wanted(state: &State, at: usize, message: &Message) -> bool {
 /// Notifies the user of a message, except during "do not disturb" and the quiet hours, or while the user reads the
 /// message's room.
 pub fn ring(state: &mut State, at: usize, message: &Message) -> Vec<Effect> {
-    if visibility::is_reading(state, at) || state.is_silenced_at(message.ts) {
+    let passes =
+        state.personal.preferences.alarms_when_quiet == Some(true) && is_alarm_message(&message.id);
+    if visibility::is_reading(state, at) || (state.is_silenced_at(message.ts) && !passes) {
         return Vec::new();
     }
     let unconfirmed = &mut state.notifications.unconfirmed;

@@ -42,7 +42,7 @@ pub(super) fn notice(state: &mut State, body: Body) -> Vec<Effect> {
             return following::called(state, &thread, &message);
         }
         Body::ThreadsChanged {} => state.calls.are_threads_stale = true,
-        Body::Groups { groups } => state.calls.groups = groups,
+        Body::Groups { groups, .. } => state.calls.groups = groups,
         Body::Uncalled { room, words, .. } => show_uncalled(state, &room, &words),
         Body::UrgentMessages { messages } => return alerts::apply(state, messages),
         Body::Preferences(new) => return preferences::apply(state, new),
@@ -75,9 +75,10 @@ pub(super) fn answer(state: &mut State, asked: CallRequest, body: Body) -> Vec<E
             following::apply(state, &thread);
             thread_list::thread_changed(state, thread);
         }
-        (CallRequest::SetGroup(name), Body::Groups { groups }) => {
+        (CallRequest::SetGroup(name), Body::Groups { groups, warning }) => {
             let group = groups.iter().find(|group| same_name(&group.name, &name));
-            state.show_flash(group.map_or(format!("@{name} is removed"), Group::line));
+            let done = group.map_or(format!("@{name} is removed"), Group::line);
+            state.show_flash(Vec::from_iter(warning.into_iter().chain([done])).join("; "));
             state.calls.groups = groups;
         }
         (CallRequest::UrgentList, Body::UrgentMessages { messages }) => {

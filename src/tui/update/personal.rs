@@ -17,6 +17,7 @@ pub(super) fn answer(state: &mut State, asked: PersonalRequest, body: Body) -> V
         (asked, Body::Preferences(new)) => {
             match asked {
                 PersonalRequest::Prefer(text) => state.show_flash(text),
+                PersonalRequest::PreferAlarms(on) => preferences::confirm_alarms(state, on, &new),
                 PersonalRequest::Mute { room, on } => {
                     preferences::muting_answered(state, &room, on)
                 }
@@ -106,6 +107,7 @@ pub(super) fn failed(
             state.calls.refused_at = Some(state.now)
         }
         PersonalRequest::Prefer(_)
+        | PersonalRequest::PreferAlarms(_)
         | PersonalRequest::ToggleSaved { .. }
         | PersonalRequest::Save(_)
         | PersonalRequest::SetPicture(_) => state.flash_news(why),

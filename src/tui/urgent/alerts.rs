@@ -1,7 +1,7 @@
 //! Keeps the states of urgent messages, alerts the user whom one names, and ends one.
 
 use chat_protocol::MessageId;
-use chat_protocol::requests::{ExtensionRequest, Urgency, UrgentMessage};
+use chat_protocol::requests::{ExtensionRequest, Urgency, UrgentAlert, UrgentMessage};
 
 use crate::model::event::Effect;
 use crate::model::outcome::Outcome;
@@ -23,12 +23,14 @@ pub fn replace(state: &mut State, messages: Vec<UrgentMessage>) -> Vec<Effect> {
 
 /// Applies the messages that have changed, and alerts the user once for each round.
 pub fn apply(state: &mut State, messages: Vec<UrgentMessage>) -> Vec<Effect> {
+    // A pause may be set on this device only.
     let may_alert =
         state.personal.preferences.urgent_when_quiet || !state.is_silenced_at(state.now);
     let mut effects = Vec::new();
     for urgent in messages {
         let known = state.urgent_message(&urgent.id);
         if may_alert
+            && urgent.alert != Some(UrgentAlert::Show)
             && state.is_awaited_by(&urgent)
             && known.is_none_or(|known| known.round < urgent.round)
         {
@@ -60,18 +62,17 @@ pub fn origin(state: &State, urgent: &UrgentMessage) -> String {
     }
 }
 
-/// Acknowledges this message, or else all that wait for the user.
+/// Acknowledges this message, or else the one that is shown above the room.
 pub fn acknowledge(state: &mut State, id: Option<MessageId>) -> Outcome {
     state.check_has_calls()?;
-    if !state
+    let waiting = state
         .awaiting_me()
-        .any(|urgent| id.as_ref().is_none_or(|id| urgent.id == *id))
-    {
-        return Err(match id {
-            Some(_) => "this message does not wait for you".to_owned(),
-            None => "no urgent message waits for you".to_owned(),
-        });
-    }
+        .find(|urgent| id.as_ref().is_none_or(|id| urgent.id == *id));
+    let urgent = waiting.ok_or(match id {
+        Some(_) => "this message does not wait for you",
+        None => "no urgent message waits for you",
+    })?;
+    let id = Some(urgent.id.clone());
     state.request(
         CallRequest::Acknowledge,
         ExtensionRequest::Acknowledge { id },

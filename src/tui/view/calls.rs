@@ -20,10 +20,10 @@ use crate::urgent::alerts;
 pub fn draw_urgent(state: &State, area: Rect, buffer: &mut Buffer) {
     let mut waiting = state.awaiting_me();
     let Some(urgent) = waiting.next() else { return };
-    let key = key_of(state, FeatureAction::AcknowledgeAll).unwrap_or_else(|| "/ack".to_owned());
+    let key = key_of(state, FeatureAction::AcknowledgeShown).unwrap_or_else(|| "/ack".to_owned());
     let hint = match waiting.count() {
         0 => format!(" {key} acknowledges "),
-        more => format!(" +{more} · {key} takes all "),
+        more => format!(" {key} acknowledges · {more} more "),
     };
     let text = format!(" URGENT {}: {}", alerts::origin(state, urgent), urgent.text);
     let text = pad(&text, usize::from(area.width).saturating_sub(width(&hint)));

@@ -7,6 +7,7 @@ use chat_markup::fold_name;
 use chat_protocol::fact::extensions::ExtensionChange;
 use chat_protocol::{ChangeExt, MessageId, RoomKey, Ts, Uid};
 
+use super::Accounts;
 use super::decide::Decisions;
 
 /// The key is the name in the form in which all its spellings are equal.
@@ -71,6 +72,15 @@ impl Groups {
             )
         });
         groups.filter(|(_, times)| !times.is_empty()).collect()
+    }
+}
+
+impl Accounts {
+    /// Returns the groups whose members are all banned, with those members.
+    pub(crate) fn empty_groups(&self) -> impl Iterator<Item = (&str, &[Uid])> {
+        self.groups
+            .all()
+            .filter(|(_, members)| members.iter().all(|uid| self.is_removed(uid)))
     }
 }
 

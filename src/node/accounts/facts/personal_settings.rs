@@ -25,12 +25,13 @@ pub(crate) struct PersonalSettings {
     /// Whether the user's name within a sentence calls them only with `@`.
     pub needs_at_sign: bool,
     pub forbids_urgent_when_quiet: bool,
+    pub alarms_when_quiet: bool,
     /// `None` if the user has never set them, like the next three.
     pub words: Option<Vec<String>>,
     pub ignore: Option<Vec<Ignored>>,
     pub quiet: Option<String>,
     pub zone: Option<String>,
-    /// When one of the last six has changed.
+    /// When one of the last seven has changed.
     pub notify_changed: Ts,
     /// The oldest first. [`Accounts::targets`] leaves out those that have ended with their device.
     targets: Vec<(TargetId, Arc<Target>, Made)>,
@@ -64,8 +65,11 @@ impl PersonalSettings {
                 Some(ExtensionChange::CallSettings {
                     bare_names,
                     urgent_when_quiet,
+                    alarms_when_quiet,
                     ..
                 }) => {
+                    settings.alarms_when_quiet =
+                        alarms_when_quiet.unwrap_or(settings.alarms_when_quiet);
                     settings.needs_at_sign = bare_names.map_or(settings.needs_at_sign, |on| !on);
                     settings.forbids_urgent_when_quiet =
                         urgent_when_quiet.map_or(settings.forbids_urgent_when_quiet, |on| !on);

@@ -226,6 +226,12 @@ pub(in crate::dispatch) async fn remove(
         invitations,
         apps: apps_that(false),
         stopped_apps: apps_that(true),
+        emptied_groups: shared.accounts.look(|accounts| {
+            let own = accounts
+                .empty_groups()
+                .filter(|(_, members)| members.contains(&uid));
+            own.map(|(name, _)| name.to_owned()).collect()
+        }),
         nodes: wait_for_confirmations(shared).await,
     })
 }

@@ -8,6 +8,7 @@ use chat_protocol::requests::ExtensionBody;
 use chat_protocol::{ErrorCode, Refusal, Uid, UserName};
 
 use crate::dispatch::Actor;
+use crate::dispatch::accounts::find_person;
 use crate::dispatch::team::find_recipient;
 use crate::shared::Shared;
 
@@ -29,10 +30,7 @@ pub(in crate::dispatch) async fn set(
             format!("has more than {MEMBERS_MAX} people"),
         ));
     }
-    let mut members = users
-        .iter()
-        .map(|user| find_recipient(shared, user))
-        .collect::<Result<Vec<Uid>, _>>()?;
+    let (mut members, banned) = find_members(shared, users)?;
     members.sort_unstable();
     members.dedup();
     let now = chat_protocol::Ts(i64::MAX);
@@ -51,7 +49,28 @@ pub(in crate::dispatch) async fn set(
         let change = ExtensionChange::Group { name, members }.into_change();
         shared.decide(actor.author(), "", vec![change]).await?;
     }
-    Ok(shared.groups())
+    let mut answer = shared.groups();
+    if let ExtensionBody::Groups { warning, .. } = &mut answer {
+        *warning = (!banned.is_empty())
+            .then(|| format!("left out, because banned: {}", banned.join(", ")));
+    }
+    Ok(answer)
+}
+
+/// Also returns the names of the banned people, whom it leaves out. An on-call schedule that still names one of them must
+/// not keep the others from being on call.
+fn find_members(shared: &Shared, users: &[UserRef]) -> Result<(Vec<Uid>, Vec<String>), Refusal> {
+    let (mut members, mut banned) = (Vec::new(), Vec::new());
+    for user in users {
+        let (uid, name) = find_person(shared, user)?;
+        // A list of only banned people is an error, and does not remove the group.
+        let is_last_one = banned.len() + 1 == users.len();
+        match shared.accounts.look(|it| it.is_banned(&uid)) && !is_last_one {
+            true => banned.push(name.to_string()),
+            false => members.push(find_recipient(shared, user)?),
+        }
+    }
+    Ok((members, banned))
 }
 
 fn check_new(shared: &Shared, name: &str, is_empty: bool, groups: usize) -> Result<(), Refusal> {

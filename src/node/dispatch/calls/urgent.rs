@@ -3,8 +3,12 @@
 
 use std::sync::Arc;
 
+use chat_common::backoff::Backoff;
+use chat_common::lock::lock;
+use chat_common::spawn::SpawnBoxed;
 use chat_protocol::fact::Author;
 use chat_protocol::fact::extensions::ExtensionChange;
+use chat_protocol::health::PagingNews;
 use chat_protocol::requests::{ACKNOWLEDGED, ExtensionBody, URGENT_SIGN, Urgency};
 use chat_protocol::server::Message;
 use chat_protocol::{Body, ErrorCode, MessageId, Refusal, RoomKey, Ts, Uid, UserName};
@@ -14,6 +18,7 @@ use crate::dispatch::accounts::wait_for_confirmations;
 use crate::dispatch::message_links::readable_message;
 use crate::dispatch::writes::new_nonce;
 use crate::dispatch::{RequestContext, RequestError};
+use crate::shared::Shared;
 use crate::shared::urgent::UrgentState;
 use crate::store::NewEvent;
 
@@ -38,7 +43,12 @@ pub(in crate::dispatch) async fn change(
     let alone = shared.redeeming.lock().await;
     let change = match shared.accounts.look(|it| it.urgent.get(&id).cloned()) {
         None if on => {
-            let people = people_to_page(context, &room, &message)?;
+            let people = people_to_page(context, &room, &message).inspect_err(|refusal| {
+                if shared.accounts.look(|it| it.is_app(&message.uid)) {
+                    let rejected = &shared.notifier.rejected_pages;
+                    rejected.add(message.from.clone(), id.clone(), refusal.message.clone());
+                }
+            })?;
             let (id, room) = (id.clone(), room.clone());
             Some(ExtensionChange::Urgent { id, room, people })
         }
@@ -47,6 +57,7 @@ pub(in crate::dispatch) async fn change(
         }
         None | Some(_) => None,
     };
+    shared.notifier.rejected_pages.remove(&id);
     if let Some(change) = change {
         shared.check_facts_possible()?;
         shared
@@ -54,7 +65,7 @@ pub(in crate::dispatch) async fn change(
             .await?;
         drop(alone);
         wait_for_confirmations(shared).await;
-        react(context, &room, &id, URGENT_SIGN, on).await?;
+        react(shared, &context.user.uid, &room, &id, URGENT_SIGN, on).await?;
     }
     let urgent = shared.accounts.look(|it| it.urgent.get(&id).cloned());
     answer(context, Vec::from_iter(urgent)).await
@@ -135,9 +146,59 @@ pub(in crate::dispatch) async fn acknowledge(
         );
     }
     for UrgentState { urgent, .. } in &states {
-        react(context, &urgent.room, &urgent.id, ACKNOWLEDGED, true).await?;
+        // The repeats stop at once, also if the disk hangs.
+        let news = PagingNews {
+            acknowledged_by: Some(context.user.uid.clone()),
+            ..PagingNews::about(&urgent.id)
+        };
+        lock(&context.shared.notifier.pager).hear(news, context.shared.now());
     }
+    let mut outcome = Ok(());
+    for it in &states {
+        outcome = outcome.and(store_acknowledgement(context, it).await);
+    }
+    outcome?;
     answer(context, states.into_iter().map(|it| it.urgent).collect()).await
+}
+
+/// After a failure, the node keeps trying to store the message's first acknowledgement.
+async fn store_acknowledgement(context: &RequestContext, it: &UrgentState) -> Result<(), Refusal> {
+    let (shared, uid, urgent) = (
+        Arc::clone(&context.shared),
+        context.user.uid.clone(),
+        it.urgent.clone(),
+    );
+    let mut refusal = match react(&shared, &uid, &urgent.room, &urgent.id, ACKNOWLEDGED, true).await
+    {
+        Err(refusal) if refusal.code.is_passing() => refusal,
+        result => {
+            lock(&shared.notifier.pager).acknowledgement_is_stored(&urgent.id);
+            return result;
+        }
+    };
+    let retrying = async move {
+        let mut backoff = Backoff::new(shared.notifier.options().waits.retry);
+        while react(&shared, &uid, &urgent.room, &urgent.id, ACKNOWLEDGED, true)
+            .await
+            .is_err_and(|it| it.code.is_passing())
+        {
+            tokio::time::sleep(backoff.fail(None)).await;
+        }
+    };
+    if it.acknowledged_by.is_none() {
+        context.shared.tasks.spawn_boxed(
+            context
+                .shared
+                .stop
+                .clone()
+                .run_until_cancelled_owned(retrying),
+        );
+    }
+    refusal.message = format!(
+        "the repeats have stopped, but the acknowledgement is not saved yet: {}",
+        refusal.message
+    );
+    Err(refusal)
 }
 
 async fn states(
@@ -160,18 +221,18 @@ async fn answer(context: &RequestContext, all: Vec<Urgent>) -> Result<ExtensionB
 }
 
 async fn react(
-    context: &RequestContext,
+    shared: &Shared,
+    uid: &Uid,
     room: &RoomKey,
     id: &MessageId,
     emoji: &str,
     on: bool,
-) -> Result<(), RequestError> {
-    let (shared, uid) = (&context.shared, context.user.uid.clone());
+) -> Result<(), Refusal> {
     let (id, emoji) = (id.clone(), emoji.to_owned());
     let event = NewEvent {
         room: room.clone(),
-        name: UserName::parse(&shared.named_user(&uid).name)?,
-        uid,
+        name: UserName::parse(&shared.named_user(uid).name)?,
+        uid: uid.clone(),
         nonce: new_nonce(),
         body: Body::React { id, emoji, on },
         after: None,

@@ -22,6 +22,7 @@ pub(in crate::dispatch) struct PreferenceChange {
     pub flags: [(RoomFlag, Option<bool>); 2],
     pub bare_names: Option<bool>,
     pub urgent_when_quiet: Option<bool>,
+    pub alarms_when_quiet: Option<bool>,
 }
 
 pub(in crate::dispatch) async fn change(
@@ -49,11 +50,15 @@ pub(in crate::dispatch) async fn change(
     let urgent_when_quiet = change
         .urgent_when_quiet
         .filter(|new| *new != before.urgent_when_quiet);
-    if bare_names.is_some() || urgent_when_quiet.is_some() {
+    let alarms_when_quiet = change
+        .alarms_when_quiet
+        .filter(|new| *new != before.alarms_when_quiet.unwrap_or_default());
+    if bare_names.is_some() || urgent_when_quiet.is_some() || alarms_when_quiet.is_some() {
         let change = ExtensionChange::CallSettings {
             uid: uid.clone(),
             bare_names,
             urgent_when_quiet,
+            alarms_when_quiet,
         };
         decide(context, change, "this setting").await?;
     }

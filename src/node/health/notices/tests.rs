@@ -38,7 +38,7 @@ impl Cluster {
             self.health.time.0 += SECOND;
             let mut told: Vec<ToldAlarm> = Vec::new();
             for (turn, node) in self.nodes.iter_mut().enumerate() {
-                let notice = node.due(&self.health, Turn(turn));
+                let notice = node.due(&self.health, Some(Duration::from_secs(15 * turn as u64)));
                 if let Some(notice) = notice.filter(|_| turn >= self.first_able) {
                     let second = self.health.time.0 / SECOND;
                     self.messages

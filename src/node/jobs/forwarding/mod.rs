@@ -13,6 +13,7 @@ mod worker;
 
 use std::sync::Arc;
 
+use chat_common::spawn::SpawnBoxed;
 use chat_protocol::fact::Forward;
 pub use problems::Problems;
 pub(crate) use requests::{create, end, list};
@@ -45,7 +46,7 @@ async fn follow_facts(shared: &Arc<Shared>, problems: &Problems) {
                 let worker = Worker::new(Arc::clone(shared), name, webhook.clone(), status);
                 shared
                     .tasks
-                    .spawn(stop.clone().run_until_cancelled_owned(worker.run()));
+                    .spawn_boxed(stop.clone().run_until_cancelled_owned(worker.run()));
                 running.push((webhook, stop.drop_guard()));
             }
         }

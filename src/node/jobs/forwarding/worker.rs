@@ -3,6 +3,7 @@
 use std::sync::Arc;
 use std::time::{Duration, Instant};
 
+use chat_common::backoff::Backoff;
 use chat_common::lock::lock;
 use chat_common::outbound::Destination;
 use chat_protocol::RoomName;
@@ -15,12 +16,11 @@ use tokio::time::{sleep, timeout};
 use super::post::{PostError, post};
 use super::problems::WebhookStatus;
 use crate::rooms::{ChannelKey, Subscriptions};
+use crate::rota::Order;
 use crate::shared::Shared;
 use crate::store::{Outcome, Replay, StoreError};
 
-/// The first and the longest pause after a failed attempt. Each pause is twice as long as the one before.
-const RETRY_MIN: Duration = Duration::from_secs(1);
-const RETRY_MAX: Duration = Duration::from_secs(300);
+const BACKOFF: Backoff = Backoff::new(Duration::from_secs(1)).obeying(RETRY_AFTER_MAX);
 
 /// The longest pause that a receiver can ask for, so that a wrong date does not stop the webhook for good.
 const RETRY_AFTER_MAX: Duration = Duration::from_secs(24 * 3600);
@@ -28,13 +28,13 @@ const RETRY_AFTER_MAX: Duration = Duration::from_secs(24 * 3600);
 /// Why a webhook has ended, in the audit log.
 const GONE: &str = "the receiver has answered 410 Gone";
 
-/// Another node takes over when the webhook's node has been unreachable for this long. A restart takes less.
+/// Another node takes over when the webhook's node has been unreachable or unfit for this long. A restart takes less.
 const TAKE_OVER_AFTER: Duration = Duration::from_secs(10);
 
 /// An idle task checks this often whether it is its turn, and records the messages that it has skipped.
 const TURN_INTERVAL: Duration = Duration::from_secs(1);
 
-/// Time that a starting node gives its peers to report what they have delivered in its absence.
+/// Time that the webhook's node gives its peers to report what they have delivered in its absence.
 const PROGRESS_WAIT: Duration = Duration::from_secs(3);
 
 pub struct Worker {
@@ -48,9 +48,9 @@ pub struct Worker {
     saved: VersionVector,
     /// When this task first skipped a message that the saved progress does not cover yet.
     skipped_at: Option<Instant>,
-    /// When the webhook's node was last reachable.
-    node_seen: Instant,
-    retry_pause: Duration,
+    /// When another node last had the webhook, or may have had it.
+    left_to_others_at: Instant,
+    backoff: Backoff,
 }
 
 impl Worker {
@@ -64,8 +64,8 @@ impl Worker {
             done: webhook.since.clone(),
             saved: webhook.since.clone(),
             skipped_at: None,
-            node_seen: Instant::now(),
-            retry_pause: RETRY_MIN,
+            left_to_others_at: shared.started,
+            backoff: BACKOFF,
             shared,
             name,
             webhook,
@@ -79,9 +79,6 @@ impl Worker {
             Ok(destination) => destination,
             Err(error) => return self.report(&error.to_string(), RETRY_AFTER_MAX),
         };
-        if !self.shared.replicator().nodes().is_empty() {
-            sleep(PROGRESS_WAIT.saturating_sub(self.shared.started.elapsed())).await;
-        }
         loop {
             if self.shared.is_private(&self.webhook.room) {
                 return self.report("the room is private now", RETRY_AFTER_MAX);
@@ -95,28 +92,32 @@ impl Worker {
         }
     }
 
-    /// Returns whether this node posts: because the webhook was created here, or because that node has been unreachable
-    /// for a while and this one has the first name of those that are up.
+    /// Returns whether this node posts. The node at which the webhook was created is preferred.
     fn is_my_turn(&mut self, destination: &Destination) -> bool {
-        let own = &self.shared.config.name;
-        if self.webhook.node == *own {
-            return true;
+        let (shared, home) = (&self.shared, &self.webhook.node);
+        let is_home = *home == shared.config.name;
+        let leads = match destination.is_loopback() && !shared.tuning.shares_loopback {
+            true => is_home,
+            false => shared.rota().leads(Order::Preferring(home)),
+        };
+        if !leads {
+            self.left_to_others_at = Instant::now();
         }
-        let mut peers = self.shared.replicator().nodes();
-        peers.retain(|peer| peer.up);
-        if peers.iter().any(|peer| peer.name == self.webhook.node) {
-            self.node_seen = Instant::now();
-        }
-        self.node_seen.elapsed() > TAKE_OVER_AFTER
-            && peers.iter().all(|peer| peer.name >= *own)
-            && (!destination.is_loopback() || self.shared.tuning.shares_loopback)
+        let wait = match is_home {
+            true if shared.replicator().nodes().is_empty() => Duration::ZERO,
+            true => PROGRESS_WAIT,
+            false => TAKE_OVER_AFTER,
+        };
+        leads && self.left_to_others_at.elapsed() >= wait
     }
 
     /// No node takes over a receiver on another machine's loopback. While that node is down, its own alarm says so.
     fn check_orphaned(&self, destination: &Destination) {
         let node = &self.webhook.node;
-        let is_known = lock(&self.shared.health.record).roster.has_node(node);
-        if destination.is_loopback() && !is_known && self.node_seen.elapsed() > TAKE_OVER_AFTER {
+        let is_known = *node == self.shared.config.name
+            || lock(&self.shared.health.record).roster.has_node(node);
+        if destination.is_loopback() && !is_known && self.shared.started.elapsed() > TAKE_OVER_AFTER
+        {
             let problem = format!("only {node} reaches its receiver, and that node is gone");
             self.report(&problem, RETRY_AFTER_MAX);
         } else {
@@ -183,7 +184,7 @@ impl Worker {
                     return Ok(());
                 }
             }
-            self.retry_pause = RETRY_MIN;
+            self.backoff.reset();
             if self.status.clear() {
                 tracing::info!(webhook = %self.name, "messages are posted again");
             }
@@ -249,10 +250,10 @@ impl Worker {
     }
 
     /// Ends the webhook on all nodes, unless the operator has just changed it. The end of the webhook cancels this task.
-    async fn end(&self) {
+    async fn end(&mut self) {
         tracing::warn!(webhook = %self.name, "{GONE}; the webhook ends");
-        let accounts = &self.shared.accounts;
         loop {
+            let accounts = &self.shared.accounts;
             let revision = accounts.revision();
             let is_this = |(_, webhook): &(UserName, Forward)| *webhook == self.webhook;
             if !accounts.look(|accounts| accounts.forwards.iter().any(is_this)) {
@@ -266,18 +267,15 @@ impl Worker {
                 .await
             {
                 let reason = format!("{GONE}, but the webhook cannot end: {}", refusal.message);
-                self.report(&reason, RETRY_MAX);
-                sleep(RETRY_MAX).await;
+                self.pause_after_failure(&reason, None).await;
             }
         }
     }
 
     async fn pause_after_failure(&mut self, reason: &str, asked: Option<Duration>) {
-        let pause = asked.unwrap_or_default();
-        let pause = pause.clamp(self.retry_pause, RETRY_AFTER_MAX);
+        let pause = self.backoff.fail(asked);
         self.report(reason, pause);
         sleep(pause).await;
-        self.retry_pause = (self.retry_pause * 2).min(RETRY_MAX);
     }
 
     /// Records the webhook's problem, and logs it if it has changed. `pause` is the time until the next attempt.

@@ -57,6 +57,10 @@ pub async fn answer_peers(shared: Arc<Shared>) {
                 lock(&shared.receipts).replace(uid, client, rooms);
                 continue;
             }
+            NodeFrame::Paging(news) => {
+                lock(&shared.notifier.pager).hear(news, shared.now());
+                continue;
+            }
             NodeFrame::ProbeDisk {} => {
                 shared.health.probe_wanted.notify_one();
                 continue;
@@ -79,14 +83,11 @@ pub async fn run(shared: Arc<Shared>) {
     start_job(&shared, "account reminders", reminders::send);
     start_job(&shared, "mail check", mail::watch);
     start_job(&shared, "alarm messages", owners::tell);
-    let mut unsaved = None;
-    shared
-        .stop
-        .run_until_cancelled(keep_saved(&shared, &mut unsaved))
-        .await;
+    start_job(&shared, "crash notice", owners::tell_of_crash);
+    shared.stop.run_until_cancelled(keep_saved(&shared)).await;
     // A bridge may just have said goodbye.
     send_report(&shared, shared.own_report());
-    save(&shared, &mut unsaved).await;
+    save(&shared, &mut Some(shared.health.close_record())).await;
 }
 
 fn inherit_nodes(shared: &Shared) {
@@ -152,9 +153,10 @@ fn without_numbers(mut report: NodeReport) -> NodeReport {
     report
 }
 
-async fn keep_saved(shared: &Shared, unsaved: &mut Option<String>) {
+async fn keep_saved(shared: &Shared) {
+    let mut unsaved = None;
     loop {
-        save(shared, unsaved).await;
+        save(shared, &mut unsaved).await;
         sleep(if unsaved.is_some() {
             SAVE_RETRY
         } else {

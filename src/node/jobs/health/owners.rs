@@ -1,18 +1,24 @@
-//! Tells the owners of alarms, by ordinary messages that the app `alarms` sends. They notify as any others do.
+//! Tells the owners of alarms, by ordinary messages that the app `alarms` sends. They notify as any others do. If no
+//! node can store such a message, it goes straight to the owners' devices.
 
 use std::sync::Arc;
+use std::time::{Duration, Instant};
 
+use chat_common::backoff::Backoff;
 use chat_common::lock::lock;
 use chat_markup::compose::{Document, Styled};
 use chat_protocol::fact::Rank;
 use chat_protocol::health::units::duration;
-use chat_protocol::health::{AlarmKind, Health, Presence, ToldAlarm};
+use chat_protocol::health::{ALARM_NONCE_PREFIX, AlarmKind, Health, ToldAlarm};
 use chat_protocol::text::clean;
-use chat_protocol::{Nonce, Refusal, RoomKey, RoomRef, Uid, UserName};
-use tokio::time::sleep;
+use chat_protocol::{ErrorCode, MessageId, Nonce, Refusal, RoomKey, RoomRef, Uid, UserName};
+use futures_util::future::join_all;
+use tokio::time::{sleep, timeout};
 
 use crate::accounts::ALARMS_APP;
-use crate::health::{AlarmRoom, Notice, Turn};
+use crate::health::{AlarmRoom, Notice};
+use crate::notify::{Content, Excerpt};
+use crate::rota::Order;
 use crate::shared::Shared;
 
 /// A message explains this many alarms, and lists this many ends. Both fit into its 4,000 characters.
@@ -22,46 +28,77 @@ const LISTED_MAX: usize = 8;
 /// Maximum owners that a message in a room mentions.
 const MENTIONED_MAX: usize = 10;
 
-/// Never returns.
+/// The disk may begin to hang while a message is on its way.
+const POST_WAIT_MAX: Duration = Duration::from_secs(45);
+
 pub(super) async fn tell(shared: Arc<Shared>) {
-    if shared.health.options().room == AlarmRoom::Off {
-        return std::future::pending().await;
-    }
     shared.accounts.current().await;
-    let mut has_warned = false;
-    loop {
+    let options = shared.health.options();
+    let (mut backoff, mut retry_at) = (Backoff::new(super::TICK), Instant::now());
+    let mut fitness = shared.health.fitness();
+    while options.room != AlarmRoom::Off {
         sleep(super::TICK).await;
+        if std::mem::replace(&mut fitness, shared.health.fitness()) != fitness {
+            retry_at = Instant::now();
+        }
         let health = lock(&shared.health.latest).clone();
-        let turn = turn(&shared.config.name, &health);
-        let notice = lock(&shared.health.record).notices.due(&health, turn);
-        let Some(notice) = notice else { continue };
-        match post(&shared, &notice, &health).await {
+        let turns = shared.rota().turns(Order::ByName, options.minute / 4);
+        let notice = lock(&shared.health.record)
+            .notices
+            .due(&health, turns.map(|it| it.delay));
+        let Some(notice) = notice.filter(|_| retry_at <= Instant::now()) else {
+            continue;
+        };
+        let nonce = |room: &RoomKey| nonce(&notice, room, &health, options.minute_us());
+        match post(&shared, compose(&notice), nonce).await {
             Ok(false) => {}
             Ok(true) => {
-                has_warned = false;
+                backoff.reset();
                 lock(&shared.health.record).notices.merge(notice.told());
                 shared.health.changed.notify_one();
             }
-            Err(refusal) if !std::mem::replace(&mut has_warned, true) => {
+            Err(refusal) => {
                 tracing::warn!(
                     "the owners cannot be told of an alarm yet: {}",
                     refusal.message
                 );
+                retry_at = Instant::now() + backoff.fail(None);
             }
-            Err(_) => {}
         }
     }
 }
 
-/// Nodes without a host are too old to tell.
-pub(super) fn turn(own: &str, health: &Health) -> Turn {
-    let nodes = health.nodes.iter().filter(|node| node.name.as_str() < own);
-    let able = nodes.filter(|node| node.state == Presence::Up && !node.host.is_empty());
-    Turn(able.count())
+/// Tells of a crash that raised no alarm, because the node is alone or was restarted at once.
+pub(super) async fn tell_of_crash(shared: Arc<Shared>) {
+    let (watch, name) = (&shared.health, &shared.config.name);
+    if !lock(&watch.record).has_crashed || watch.options().room == AlarmRoom::Off {
+        return;
+    }
+    shared.accounts.current().await;
+    sleep(watch.options().minute).await;
+    let key = (AlarmKind::NodeDown, name.clone());
+    if lock(&watch.record).notices.has_told(&key, watch.started()) {
+        return;
+    }
+    let text = format!(
+        "The node `{name}` has crashed or lost its power, and is running again. To find the cause, run `journalctl -u chat-node` on its machine."
+    );
+    let nonce =
+        |room: &RoomKey| Nonce::parse(&digest(&format!("{room} {name} {}", watch.started().0)));
+    if let Err(refusal) = post(&shared, text, nonce).await {
+        tracing::warn!(
+            "the owners cannot be told of the crash: {}",
+            refusal.message
+        );
+    }
 }
 
 /// Returns false if the chat has no owner.
-async fn post(shared: &Shared, notice: &Notice, health: &Health) -> Result<bool, Refusal> {
+async fn post(
+    shared: &Shared,
+    text: String,
+    nonce: impl Fn(&RoomKey) -> Result<Nonce, Refusal>,
+) -> Result<bool, Refusal> {
     let owners: Vec<(Uid, UserName)> = shared.accounts.look(|accounts| {
         let owners = accounts
             .users()
@@ -73,10 +110,63 @@ async fn post(shared: &Shared, notice: &Notice, health: &Health) -> Result<bool,
     if owners.is_empty() {
         return Ok(false);
     }
-    let mut text = compose(notice);
+    let unavailable = |message| Refusal::new(ErrorCode::Unavailable, message);
+    if shared.health.fitness().is_ready() {
+        let stored = timeout(POST_WAIT_MAX, store(shared, &owners, text, nonce)).await;
+        return stored
+            .map_err(|_| unavailable("the disk does not answer"))?
+            .map(|()| true);
+    }
+    let mut pushes = Vec::new();
+    for (uid, _) in &owners {
+        let id = MessageId::new(&ALARMS_APP, &nonce(&RoomKey::direct(&ALARMS_APP, uid))?);
+        pushes.push(push_unstored(shared, uid, id, text.clone()));
+    }
+    match join_all(pushes).await.contains(&true) {
+        true => Ok(true),
+        false => Err(unavailable(
+            "the node cannot store, and no owner's device can be notified",
+        )),
+    }
+}
+
+/// Returns whether one of the owner's devices was notified.
+async fn push_unstored(shared: &Shared, owner: &Uid, id: MessageId, text: String) -> bool {
+    if shared.undisturbed_until(owner).is_some() && !shared.passes_quiet_hours(&id, owner) {
+        return false;
+    }
+    let content = Content::Messages(vec![Excerpt {
+        id,
+        author: "alarms".to_owned(),
+        author_uid: ALARMS_APP.clone(),
+        room: RoomKey::direct(&ALARMS_APP, owner),
+        label: "@alarms".to_owned(),
+        is_in_open_room: false,
+        text,
+    }]);
+    let mut targets = shared.confirmed_targets(owner);
+    targets.retain(|(_, it)| shared.notifier.options().offers(it.address.kind()));
+    let attempts = targets.iter().map(|(id, target)| {
+        timeout(
+            POST_WAIT_MAX,
+            shared.send_to_target(owner, (id, target), &content, None),
+        )
+    });
+    join_all(attempts)
+        .await
+        .iter()
+        .any(|sent| matches!(sent, Ok(Ok(_))))
+}
+
+async fn store(
+    shared: &Shared,
+    owners: &[(Uid, UserName)],
+    mut text: String,
+    nonce: impl Fn(&RoomKey) -> Result<Nonce, Refusal>,
+) -> Result<(), Refusal> {
     let mut rooms = Vec::from_iter(owners.iter().map(|it| RoomKey::direct(&ALARMS_APP, &it.0)));
     if let AlarmRoom::Room(wanted) = &shared.health.options().room {
-        match find_room(shared, wanted, &owners).await? {
+        match find_room(shared, wanted, owners).await? {
             Some(room) => {
                 let readers = owners.iter().filter(|(uid, _)| shared.may_see(&room, uid));
                 let mentions = readers
@@ -92,10 +182,10 @@ async fn post(shared: &Shared, notice: &Notice, health: &Health) -> Result<bool,
         }
     }
     for room in rooms {
-        let nonce = nonce(notice, &room, health, shared.health.options().minute_us())?;
+        let nonce = nonce(&room)?;
         shared.post_own_message(room, nonce, &text).await?;
     }
-    Ok(true)
+    Ok(())
 }
 
 async fn find_room(
@@ -166,10 +256,15 @@ fn nonce(
 ) -> Result<Nonce, Refusal> {
     let about = Vec::from_iter(notice.told().map(|it| (&it.key, it.is_over, it.returns)));
     let period = health.time.0 / (10 * minute_us);
-    let hash = blake3::hash(
-        serde_json::json!([about, room.to_string(), period])
-            .to_string()
-            .as_bytes(),
-    );
-    Nonce::parse(&hash.to_hex()[..24])
+    let hash = digest(&serde_json::json!([about, room.to_string(), period]).to_string());
+    let prefix = if notice.begun.is_empty() {
+        ""
+    } else {
+        ALARM_NONCE_PREFIX
+    };
+    Nonce::parse(&format!("{prefix}{hash}"))
+}
+
+fn digest(text: &str) -> String {
+    blake3::hash(text.as_bytes()).to_hex()[..24].to_owned()
 }

@@ -4,12 +4,10 @@
 use std::collections::HashMap;
 use std::sync::Arc;
 
-use chat_common::lock::lock;
 use chat_protocol::{Ts, TsExt, Uid};
 use jiff::tz::TimeZone;
 use tokio::time::sleep;
 
-use super::owners::turn;
 use crate::accounts::facts::Accounts;
 use crate::shared::Shared;
 
@@ -31,12 +29,12 @@ struct Reminder {
 pub(super) async fn send(shared: Arc<Shared>) {
     shared.accounts.current().await;
     let mut sent: HashMap<Uid, String> = HashMap::new();
+    // Since when each member's reminder has been due. A second node's message has the same id, and changes nothing.
+    let mut waiting: HashMap<Uid, Ts> = HashMap::new();
+    let turn = shared.health.options().minute / 4;
     loop {
-        sleep(shared.health.options().minute / 4).await;
-        let (health, now) = (lock(&shared.health.latest).clone(), shared.now());
-        if turn(&shared.config.name, &health).0 > 0 {
-            continue;
-        }
+        sleep(turn).await;
+        let (rota, now, waited) = (shared.rota(), shared.now(), std::mem::take(&mut waiting));
         let due: Vec<(Uid, Reminder)> = shared.accounts.look(|accounts| {
             let users = accounts.users().filter(|(_, account)| !account.removed);
             let due = users.filter_map(|(uid, _)| {
@@ -48,6 +46,11 @@ pub(super) async fn send(shared: Arc<Shared>) {
             due.collect()
         });
         for (uid, Reminder { topic, text }) in due {
+            let since = waited.get(&uid).map_or(now, |since| now.min(*since));
+            if !rota.has_turn(since, turn, now) {
+                waiting.insert(uid, since);
+                continue;
+            }
             match shared.tell_member(&uid, &topic, &text).await {
                 Ok(()) => drop(sent.insert(uid, topic)),
                 Err(error) => tracing::debug!(%uid, %error, "cannot send a reminder yet"),

@@ -1,5 +1,5 @@
-//! Finds the ways in that need the operator: webhooks that have stopped, links that were used twice, and members whose
-//! sign-on is at another issuer than the bridges'.
+//! Finds the ways in that need the operator: webhooks that have stopped, links that were used twice, empty groups,
+//! and members whose sign-on is at another issuer than the bridges'.
 
 use std::collections::{BTreeMap, BTreeSet};
 use std::sync::Arc;
@@ -29,12 +29,28 @@ pub(super) async fn watch(shared: Arc<Shared>) {
                 let mut alarms = stopped_apps(accounts);
                 alarms.extend(overused.map(|(id, ticket)| used_twice(accounts, id, ticket)));
                 alarms.extend(issuers.iter().flat_map(|it| other_issuers(accounts, it)));
+                alarms.extend(
+                    accounts
+                        .empty_groups()
+                        .take(ALARMS_MAX)
+                        .map(|(name, _)| empty_group(name)),
+                );
                 alarms
             });
             shared.health.set_alarms("accounts", alarms);
         }
         tokio::time::sleep(super::TICK).await;
     }
+}
+
+fn empty_group(name: &str) -> Alarm {
+    let text = format!("@{name} notifies nobody, because all its members are banned");
+    let fix = format!(
+        "chat group set {name} PERSON…\nchat group remove {name}     # if it is no longer needed"
+    );
+    Alarm::new(AlarmKind::GroupEmpty, text)
+        .about(name)
+        .with_fix(fix)
 }
 
 fn stopped_apps(accounts: &Accounts) -> Vec<Alarm> {

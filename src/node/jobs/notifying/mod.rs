@@ -16,6 +16,7 @@ use std::sync::Arc;
 use std::sync::atomic::Ordering::Relaxed;
 use std::time::Duration;
 
+use chat_common::crashes::keep_running;
 use chat_common::spawn::SpawnBoxed;
 use chat_protocol::Uid;
 use tokio::sync::mpsc;
@@ -24,6 +25,7 @@ use tokio::time::sleep;
 use self::follower::Follower;
 pub(crate) use self::follower::MessageQueue;
 use self::noting::Noting;
+use super::supervision::start_job;
 use crate::notify::{QuietTime, Schedule};
 use crate::shared::Shared;
 
@@ -42,40 +44,35 @@ const ATTEMPTS_QUEUED_MAX: usize = 1024;
 /// Returns the publishing task's end of the queue, and the task that works until the node stops.
 pub(crate) fn start(shared: Arc<Shared>) -> (MessageQueue, impl Future<Output = ()>) {
     let (queue, follower) = follower::new();
+    start_job(&shared, "quiet hours", announce_quiet_hours);
+    start_job(&shared, "paging", paging::run);
+    start_job(&shared, "reminders", reminding::run);
     let task = async move {
-        let all = async {
-            tokio::join!(
-                notify(&shared, follower),
-                announce_quiet_hours(&shared),
-                paging::run(&shared),
-                reminding::run(&shared)
-            )
-        };
-        shared.stop.run_until_cancelled(all).await;
+        let follower = tokio::sync::Mutex::new(follower);
+        let job = || async { notify(&shared, &mut *follower.lock().await).await };
+        shared
+            .stop
+            .run_until_cancelled(keep_running("notifications", job))
+            .await;
     };
     (queue, task)
 }
 
-async fn notify(shared: &Arc<Shared>, mut follower: Follower) {
+async fn notify(shared: &Arc<Shared>, follower: &mut Follower) {
     let options = shared.notifier.options();
     if options.is_off {
         return;
     }
     // Somebody may have lost a room or a device while this node was down.
     shared.accounts.current().await;
-    let mut schedule = Schedule::new(shared.config.name.clone(), options.waits, shared.now());
+    let mut schedule = Schedule::new(&shared.config.name, options.waits, shared.now());
     let mut noting = Noting::new(Arc::clone(shared));
     let (start_attempt, due) = mpsc::channel(ATTEMPTS_QUEUED_MAX);
     let (report, mut finished) = mpsc::channel(ATTEMPTS_QUEUED_MAX);
     let sending = sending::run_all(Arc::clone(shared), due, report);
     shared.tasks.spawn_boxed(sending);
     loop {
-        let up = shared
-            .replicator()
-            .nodes()
-            .into_iter()
-            .filter(|node| node.up);
-        schedule.set_others(up.map(|node| node.name).collect(), shared.now());
+        schedule.observe(shared.candidates(), shared.now());
         follower.follow(shared, &mut noting, &mut schedule).await;
         while let Ok(attempt) = finished.try_recv() {
             schedule.finish(attempt, shared.now());
@@ -108,7 +105,7 @@ async fn notify(shared: &Arc<Shared>, mut follower: Follower) {
 }
 
 /// Tells the clients when somebody's quiet hours begin. They know the end from that notice.
-async fn announce_quiet_hours(shared: &Shared) {
+async fn announce_quiet_hours(shared: Arc<Shared>) {
     let mut quiet_before = BTreeSet::new();
     loop {
         let all: Vec<_> = shared.accounts.look(|accounts| {

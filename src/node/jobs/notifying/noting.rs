@@ -193,11 +193,12 @@ impl Noting {
                 .unwrap_or_default();
             ts < level.changed_at().max(recipient.settings.notify_changed)
         };
+        let message = MessageId::new(&event.uid, &event.nonce);
+        let is_quiet = is_paused_at(&self.shared, uid, ts) || recipient.is_quiet_at(ts);
         if !is_wanted
             || has_other_settings
             || recipient.ignores(&event.uid, &event.name)
-            || is_paused_at(&self.shared, uid, ts)
-            || recipient.is_quiet_at(ts)
+            || (is_quiet && !self.shared.passes_quiet_hours(&message, uid))
         {
             return Vec::new();
         }
@@ -211,7 +212,7 @@ impl Noting {
             };
             let note = Note {
                 room: room.clone(),
-                id: MessageId::new(&event.uid, &event.nonce),
+                id: message.clone(),
                 origin: event.origin.clone(),
                 seq: event.seq,
                 ts,

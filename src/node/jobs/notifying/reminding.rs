@@ -13,12 +13,12 @@ use crate::shared::Shared;
 use crate::store::Reader;
 
 /// Never returns.
-pub(super) async fn run(shared: &Arc<Shared>) {
+pub(super) async fn run(shared: Arc<Shared>) {
     shared.accounts.current().await;
     let mut next_looks = HashMap::new();
     loop {
         sleep(shared.notifier.options().waits.reminders).await;
-        if let Err(error) = look(shared, &mut next_looks).await {
+        if let Err(error) = look(&shared, &mut next_looks).await {
             tracing::debug!(%error, "cannot send the reminders yet");
         }
     }
@@ -63,7 +63,8 @@ async fn remind_if_due(shared: &Shared, row: &ListedRow) -> Result<Ts, Refusal> 
         let is_whole = marks.choice.changed_at() > row.choice().changed_at() || marks.is_reminded;
         return Ok(if is_whole { NEVER } else { shared.now() });
     };
-    if !shared.own_turn().has_come(due, shared.now()) {
+    let turn = shared.notifier.options().waits.turn;
+    if !shared.rota().has_turn(due, turn, shared.now()) {
         return Ok(due);
     }
     if !shared.accounts.look(|it| it.is_banned(&uid)) {

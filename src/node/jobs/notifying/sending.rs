@@ -6,6 +6,7 @@ use std::sync::atomic::Ordering::Relaxed;
 use std::sync::{Arc, Mutex, Weak};
 use std::time::Duration;
 
+use chat_common::crashes;
 use chat_common::lock::lock;
 use chat_protocol::notify::{NotifyLevel, TargetKind};
 use chat_protocol::register::Register;
@@ -90,8 +91,9 @@ pub(super) async fn run_all(
             Some((attempt, audience)) = due.recv() => running.push(async move {
                 // A panic ends the notifications of one queue, and not those of all.
                 let attempt = AssertUnwindSafe(run(shared, slots, recording, audience, attempt));
-                if let Ok(attempt) = attempt.catch_unwind().await {
-                    drop(report.send(attempt).await);
+                match attempt.catch_unwind().await {
+                    Ok(attempt) => drop(report.send(attempt).await),
+                    Err(_) => crashes::record("sending a notification"),
                 }
             }),
             Some(()) = running.next() => {}
@@ -237,7 +239,9 @@ fn check(
         // If two nodes have accepted the message, it stands at the earlier of its two positions.
         (note.origin, note.seq) = (message.origin.clone(), message.seq);
         messages.insert(note.id.clone(), message);
-        Ok(position.lacks(note) && !is_paused_at(shared, &uid, note.ts))
+        let is_paused =
+            is_paused_at(shared, &uid, note.ts) && !shared.passes_quiet_hours(&note.id, &uid);
+        Ok(position.lacks(note) && !is_paused)
     };
     let checked = attempt.check(now, |register| reader.register(register), is_wanted)?;
     shared

@@ -3,6 +3,7 @@
 use std::collections::BTreeMap;
 use std::time::Duration;
 
+use chat_common::backoff::Backoff;
 use chat_protocol::register::{Register, Sent};
 use chat_protocol::soft::SoftRow;
 use chat_protocol::{RoomKey, Ts, VersionVector};
@@ -15,9 +16,6 @@ const PUSH_FRESH_US: i64 = 3600 * 1_000_000;
 /// The same for mail, which may have to wait for an hour.
 pub const MAIL_FRESH_US: i64 = 2 * PUSH_FRESH_US;
 
-/// The longest pause that a service can ask for, so that a wrong date does not silence a target for days.
-const RETRY_AFTER_MAX: Duration = Duration::from_secs(3600);
-
 #[derive(Clone)]
 pub struct Attempt {
     pub key: QueueKey,
@@ -27,8 +25,8 @@ pub struct Attempt {
     last_serial: u64,
     /// The time from the first node's turn to that of this node.
     delay: Duration,
-    /// The pause after a failure, and the one after a success.
-    pub(super) pause: Duration,
+    pub(super) backoff: Backoff,
+    /// The pause after a success.
     gap: Duration,
     pub(super) not_before: Ts,
     pub(super) outcome: Outcome,
@@ -47,7 +45,8 @@ pub(super) enum Outcome {
     Postponed,
     /// The notes are sent, or will never be.
     Ended,
-    Failed,
+    /// This node pauses for so long.
+    Failed(Duration),
     /// The service has asked for a pause, which all nodes keep.
     Held,
 }
@@ -57,7 +56,7 @@ impl Attempt {
         key: QueueKey,
         entries: Vec<Entry>,
         delay: Duration,
-        pause: Duration,
+        backoff: Backoff,
         gap: Duration,
     ) -> Attempt {
         Attempt {
@@ -65,7 +64,7 @@ impl Attempt {
             last_serial: entries.last().map_or(0, |entry| entry.serial),
             entries,
             delay,
-            pause,
+            backoff,
             gap,
             not_before: Ts(0),
             outcome: Outcome::Postponed,
@@ -138,12 +137,13 @@ impl Attempt {
 
     /// Keeps the notes for another attempt. Returns the row that tells all nodes of the pause that the service asks for.
     pub fn fail(&mut self, now: Ts, retry_after: Option<Duration>) -> Option<SoftRow> {
-        let Some(asked) = retry_after else {
-            self.outcome = Outcome::Failed;
+        let pause = self.backoff.fail(retry_after);
+        if retry_after.is_none() {
+            self.outcome = Outcome::Failed(pause);
             return None;
-        };
+        }
         self.outcome = Outcome::Held;
-        self.not_before = after(now, asked.min(RETRY_AFTER_MAX).max(self.pause));
+        self.not_before = after(now, pause);
         Some(Register::whole_target(&self.key.target).held_row(self.not_before))
     }
 

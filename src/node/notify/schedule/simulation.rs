@@ -12,6 +12,7 @@ use super::*;
 
 pub(super) const SECOND: i64 = 1_000_000;
 const STEP: i64 = SECOND / 4;
+use crate::rota::Candidate;
 
 const USERS: u64 = 8;
 
@@ -125,7 +126,7 @@ impl Cluster {
     }
 
     fn start(&mut self, node: usize) {
-        let schedule = || Schedule::new(format!("n{node}"), Waits::default(), self.now);
+        let schedule = || Schedule::new(&format!("n{node}"), Waits::default(), self.now);
         self.nodes[node].schedule.get_or_insert_with(schedule);
     }
 
@@ -174,7 +175,11 @@ impl Cluster {
             return;
         };
         let up = node.heard_until.iter().filter(|(_, until)| **until > now);
-        schedule.set_others(up.map(|(other, _)| format!("n{other}")).collect(), now);
+        let up = up.map(|(other, _)| *other).chain([at]);
+        schedule.observe(
+            up.map(|it| (format!("n{it}"), Candidate::FIT)).collect(),
+            now,
+        );
         if node.noted.len() < node.log.len() {
             for place in node.log.difference(&node.noted) {
                 let (key, note) = self.messages[*place].clone();

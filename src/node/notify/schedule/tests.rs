@@ -91,7 +91,7 @@ fn a_message_that_cannot_be_pushed_within_an_hour_is_dropped() {
 
 #[test]
 fn one_note_past_the_limit_drops_the_oldest_tenth() {
-    let mut schedule = Schedule::new("n1".to_owned(), Waits::default(), Ts(0));
+    let mut schedule = Schedule::new("n1", Waits::default(), Ts(0));
     let mut add = |seq: usize| {
         let (key, note) = Cluster::note(0, seq as Seq, seq % 7, Ts(0));
         schedule.add(key, note, Ts(0))

@@ -2,7 +2,7 @@
 //! [`TextMode`] itself takes only released requests, and so has none of these.
 
 use chat_protocol::requests::{
-    AnyRequest, ExtensionBody, ExtensionFrame, ExtensionRequest, Urgency, UrgentMessage,
+    AnyRequest, ExtensionBody, ExtensionFrame, ExtensionRequest, UrgentAlert, UrgentMessage,
 };
 use chat_protocol::server::Results;
 use chat_protocol::{ClientFrame, MessageId, Nonce, Re, Refusal, ServerFrame};
@@ -64,8 +64,9 @@ impl TextMode {
         Ok(())
     }
 
-    pub(super) fn acknowledge(&mut self) {
-        self.ask(COMMAND_RE, ExtensionRequest::Acknowledge { id: None });
+    pub(super) fn acknowledge(&mut self) -> Result<(), Refusal> {
+        self.ask(COMMAND_RE, self.printed_urgent.acknowledge()?);
+        Ok(())
     }
 
     pub(super) fn group(&mut self, arguments: &str) -> Result<(), Refusal> {
@@ -96,13 +97,11 @@ impl TextMode {
             {
                 return;
             }
-            ExtensionBody::UrgentMessages { mut messages } if !is_asked => {
-                messages.retain(|message| self.is_called_by(message));
-                if !messages.is_empty() {
-                    out.push(b'\x07');
-                    write_notice(out, "/ack acknowledges all that wait for you:");
+            ExtensionBody::UrgentMessages { messages } => {
+                for message in messages.iter().filter(|_| is_asked) {
+                    write_notice(out, &message.line());
                 }
-                ExtensionBody::UrgentMessages { messages }
+                return self.show_urgent(&messages, out);
             }
             body @ (ExtensionBody::SignOnDue { .. } | ExtensionBody::Uncalled { .. }) => body,
             body if is_asked => body,
@@ -113,9 +112,12 @@ impl TextMode {
         }
     }
 
-    fn is_called_by(&self, message: &UrgentMessage) -> bool {
+    fn show_urgent(&mut self, messages: &[UrgentMessage], out: &mut Vec<u8>) {
         let own = self.user.as_ref().map(|user| &user.uid);
-        message.state == Urgency::Open
-            && message.people.iter().any(|person| Some(&person.uid) == own)
+        for (message, alert) in self.printed_urgent.update(messages, |uid| Some(uid) == own) {
+            out.extend((alert == UrgentAlert::Notify).then_some(b'\x07'));
+            write_notice(out, "/ack acknowledges this message:");
+            write_notice(out, &message.line());
+        }
     }
 }

@@ -175,7 +175,7 @@ fn run_command(
             send_text(mode, rest)?;
             mode.make_urgent()?;
         }
-        "ack" if mode.has_extensions => mode.acknowledge(),
+        "ack" if mode.has_extensions => mode.acknowledge()?,
         "resolve" if mode.has_extensions => mode.resolve()?,
         "group" if mode.has_extensions => mode.group(rest)?,
         "history" => history(mode, rest)?,

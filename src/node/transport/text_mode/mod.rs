@@ -35,6 +35,7 @@ pub use chat_protocol::FIRST_ROOM;
 use chat_protocol::MessageId;
 use chat_protocol::accounts::Access;
 use chat_protocol::names::RoomRef;
+use chat_protocol::requests::PrintedUrgent;
 use chat_protocol::requests::{AnyFrame, TeamInfo};
 use chat_protocol::{ClientFrame, Re, Refusal, Request, ServerFrame, Ts, Uid};
 pub use greeting::HINT;
@@ -76,6 +77,7 @@ pub struct TextMode {
     /// Whether the connection also takes `extension_lines`.
     has_extensions: bool,
     extension_lines: VecDeque<String>,
+    printed_urgent: PrintedUrgent,
     /// The request whose response must arrive before the next line is handled.
     awaited: Option<AwaitedRequest>,
     /// The chat messages that the person has sent and the server has not yet confirmed or refused.
@@ -144,6 +146,7 @@ impl TextMode {
             requests: VecDeque::new(),
             has_extensions: false,
             extension_lines: VecDeque::new(),
+            printed_urgent: PrintedUrgent::default(),
             awaited: None,
             unanswered: UnansweredTexts::default(),
             recent: RecentMessages::default(),

@@ -1,7 +1,7 @@
 //! Whom messages call: the user's names and groups, followed threads, and urgent messages.
 
 use chat_markup::{Calls, fold_name, group_words, signed_names};
-use chat_protocol::requests::{Group, ThreadState, Urgency, UrgentMessage};
+use chat_protocol::requests::{Group, ThreadState, UrgentAlert, UrgentMessage};
 use chat_protocol::server::Message;
 use chat_protocol::{MessageId, Nonce, Ts, Uid};
 
@@ -179,7 +179,9 @@ impl State {
 
     /// Returns whether an urgent message names the user, and is still open.
     pub(crate) fn is_awaited_by(&self, urgent: &UrgentMessage) -> bool {
-        urgent.state == Urgency::Open && urgent.people.iter().any(|person| self.is_me(&person.uid))
+        // The node does not know whom a guest ignores.
+        urgent.alert_for(|uid| self.is_me(uid)) != UrgentAlert::None
+            && !self.ignored.hides(&urgent.id.uid(), &urgent.from)
     }
 
     /// Returns the urgent messages that wait for the user, the oldest first.

@@ -22,6 +22,7 @@ pub(crate) enum PersonalRequest {
     Preferences,
     /// Changes a preference, and then shows this text.
     Prefer(String),
+    PreferAlarms(bool),
     Mute {
         room: String,
         on: bool,

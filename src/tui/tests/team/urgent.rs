@@ -40,6 +40,38 @@ fn an_urgent_message_stays_in_sight_and_alerts_at_each_round_until_it_is_taken()
 }
 
 #[test]
+fn the_key_acknowledges_only_the_shown_message_and_then_the_next_is_shown() {
+    let mut alice = Alice::with_calls(vec![outage()]);
+    let mut hidden = urgent("open", 0);
+    hidden["messages"][0]["id"] = json!(message(2, "bob", "").id);
+    hidden["messages"][0]["text"] = json!("the disk is full");
+    alice.hear(urgent("open", 0));
+    alice.hear(hidden);
+    alice.does_not_see("the disk is full");
+    alice.alt(KeyCode::Char('y'));
+    assert_eq!(
+        alice.request("acknowledge").unwrap()["id"],
+        json!(outage().id)
+    );
+    alice.hear(urgent("acknowledged", 0));
+    alice.sees("the disk is full");
+}
+
+#[test]
+fn the_node_decides_whether_a_message_alerts() {
+    for (alert, bells, is_shown) in [("notify", 1, true), ("show", 0, true), ("none", 0, false)] {
+        let (mut alice, mut frame) = (Alice::with_calls(vec![outage()]), urgent("open", 0));
+        frame["messages"][0]["alert"] = json!(alert);
+        alice.hear(frame);
+        assert_eq!(
+            (alice.bells(), alice.screen().contains("URGENT bob")),
+            (bells, is_shown),
+            "{alert}"
+        );
+    }
+}
+
+#[test]
 fn a_pause_silences_urgent_messages_only_for_those_who_want_that() {
     let mut alice = Alice::with_calls(vec![outage()]);
     alice.submit("/dnd 1h");

@@ -34,6 +34,14 @@ export function quietHours({ alerts }: State): AlertSettings["quiet"] {
   return quiet?.hours ? quiet : undefined;
 }
 
+/** The id of a message about a new alarm begins with this. */
+const ALARM_ID_PREFIX = "alarms.alarm-";
+
+export function silences(state: State, message: { id: string; ts: number }): boolean {
+  const passes = state.calls.alarmsWhenQuiet && message.id.startsWith(ALARM_ID_PREFIX);
+  return !passes && isSilenced(state, message.ts);
+}
+
 /** Returns whether "do not disturb" or the quiet hours cover the time `ts`, in microseconds. */
 export function isSilenced(state: State, ts: number): boolean {
   const quiet = quietHours(state);

@@ -3,7 +3,7 @@ import type { WireMessage } from "../../protocol/frames";
 import { sanitizeLine, sanitizeText } from "../../text/sanitize";
 import { withFileNames } from "../../text/linkLabels";
 import { toOneLine } from "../../text/oneLine";
-import { alertsAt, isSilenced, levelOf } from "./alertRules";
+import { alertsAt, silences, levelOf } from "./alertRules";
 import { callsUser, callsUserLive } from "./mentions";
 import { canBeUnread, isReadingNewest } from "./unread";
 import { advance } from "../model/versionVector";
@@ -55,7 +55,7 @@ export function alertFor(context: UpdateContext, room: Room, message: WireMessag
   const alerts = alertsAt(level, isCall);
   // The sound is also for the other messages of rooms, unless the user has muted them.
   const sounds = state.sound && (alerts || !(isConversation(room) || state.lists.muted.includes(room.name)));
-  if (!(alerts || sounds) || isSilenced(state, message.ts)) return;
+  if (!(alerts || sounds) || silences(state, message)) return;
   if (alerts) noteAlert(context, room, message, isCall);
   if (!isActiveTab(state)) return;
   const isInView = isWatched(state) && room.name === state.current;
@@ -67,7 +67,7 @@ export function alertFor(context: UpdateContext, room: Room, message: WireMessag
 export function alertForReply(context: UpdateContext, room: Room, message: WireMessage): void {
   const { state } = context;
   if (levelOf(state, room.name) !== "mentions" || callsUserLive(state, message)) return;
-  if (!canBeUnread(state, message) || isSilenced(state, message.ts)) return;
+  if (!canBeUnread(state, message) || silences(state, message)) return;
   noteAlert(context, room, message, true);
   if (!isActiveTab(state) || (isWatched(state) && room.name === state.current)) return;
   // In other rooms, every message has its sound already.

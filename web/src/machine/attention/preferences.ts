@@ -54,6 +54,7 @@ export function onPreferences(context: UpdateContext, frame: Frame<"preferences"
   if (frame.re === undefined && calls.bareNames !== frame.bare_names) recount(state, ALL_ROOMS);
   calls.bareNames = frame.bare_names;
   calls.urgentWhenQuiet = frame.urgent_when_quiet;
+  calls.alarmsWhenQuiet = frame.alarms_when_quiet === true;
 }
 
 /** Sends the oldest change that no node has stored. */

@@ -77,3 +77,21 @@ test("the page forgets the urgent messages of a room that the user has lost", ()
   node.client.receive({ type: "expelled", room: "&leads" });
   expect(node.client.state.calls.urgent).toEqual([]);
 });
+
+test.each([
+  ["notify", 1],
+  ["show", 0],
+  ["none", 0],
+] as const)("the node decides whether it alerts: %s", (alert, count) => {
+  const node = new TestNode();
+  node.start({ notify: "on" });
+  expect(alertsOf(node.client, { alert })).toBe(count);
+});
+
+test("/ack acknowledges only the message on the screen", () => {
+  const node = new TestNode();
+  node.urgent = [{ ...URGENT, id: "bob.2", since: URGENT.since + 1 }, URGENT];
+  node.start();
+  node.client.submitText("/ack", "n1");
+  expect(only("acknowledge", node.client.takeSent())).toMatchObject([{ id: URGENT.id }]);
+});

@@ -10,12 +10,16 @@ import { isIgnored } from "./ignoring";
 /** A page that stays open for weeks keeps only so many. */
 const URGENT_KEPT = 500;
 
+/** The node decides that. An older node does not, and no node knows whom a guest ignores. */
 export function awaitsUser(state: State, message: UrgentMessage): boolean {
-  return (
-    message.state === "open" &&
-    message.people.some(({ uid }) => uid === state.me?.uid) &&
-    !isIgnored(state, message.from, authorOf(message))
-  );
+  const isNamed = message.state === "open" && message.people.some(({ uid }) => uid === state.me?.uid);
+  const waits = message.alert === undefined ? isNamed : message.alert !== "none";
+  return waits && !isIgnored(state, message.from, authorOf(message));
+}
+
+/** Returns the urgent messages that wait for the user. The first is the one on the screen. */
+export function waitingUrgent(state: State): UrgentMessage[] {
+  return state.calls.urgent.filter((message) => awaitsUser(state, message)).sort((a, b) => a.since - b.since);
 }
 
 export function authorOf({ id }: UrgentMessage): string {
@@ -44,7 +48,9 @@ export function onUrgentMessages(context: UpdateContext, { messages }: Frame<"ur
 
 function alert(context: UpdateContext, message: UrgentMessage): void {
   const { state } = context;
-  if (!isActiveTab(state) || (!state.calls.urgentWhenQuiet && isSilenced(state, nodeTime(state)))) return;
+  // A pause may be set on this device only.
+  const isPaused = !state.calls.urgentWhenQuiet && isSilenced(state, nodeTime(state));
+  if (!isActiveTab(state) || message.alert === "show" || isPaused) return;
   if (state.sound) context.addEffect({ type: "play_sound" });
   if (state.notify !== "on") return;
   context.addEffect({

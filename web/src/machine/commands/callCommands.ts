@@ -1,5 +1,5 @@
 /** The slash commands for urgent messages and groups. */
-import { authorOf, awaitsUser } from "../attention/urgent";
+import { authorOf, waitingUrgent } from "../attention/urgent";
 import { threadReplyTarget } from "../messages/composer";
 import { goToNewest } from "../messages/history";
 import { addToOutbox } from "../messages/outbox";
@@ -25,9 +25,10 @@ export function urgent(context: UpdateContext, room: Room, text: string, nonce: 
 }
 
 export function acknowledge(context: UpdateContext): ComposerNote | null {
-  const waiting = context.state.calls.urgent.filter((message) => awaitsUser(context.state, message));
-  for (const { id } of waiting) requestWithToast(context, { type: "acknowledge", id }, "Acknowledged.");
-  return waiting.length > 0 ? null : warningNote("No urgent message waits for you.");
+  const [shown] = waitingUrgent(context.state);
+  if (!shown) return warningNote("No urgent message waits for you.");
+  requestWithToast(context, { type: "acknowledge", id: shown.id }, "Acknowledged.");
+  return null;
 }
 
 export function resolve(context: UpdateContext): ComposerNote | null {

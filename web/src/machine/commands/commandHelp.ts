@@ -67,7 +67,7 @@ export const COMMAND_GROUPS: { title: string; commands: CommandHelp[] }[] = [
       ["open", "[LINK]", "go to the message of a link"],
       ["me", "TEXT", "say what you are doing, in italics"],
       ["urgent", "TEXT", "notify those whom it names until one acknowledges it"],
-      ["ack", "", "acknowledge the urgent messages that name you"],
+      ["ack", "", "acknowledge the urgent message that is shown"],
       ["resolve", "", "end your newest open urgent message"],
       ["resend", "", "send failed messages again"],
       ["discard", "", "drop failed messages"],
@@ -86,7 +86,7 @@ export const COMMAND_GROUPS: { title: string; commands: CommandHelp[] }[] = [
       [
         "notify",
         "[all|mentions|none]",
-        "notification settings, or what notifies you in this room; also names and urgent, on or off",
+        "notification settings, or what notifies you in this room; also names, urgent and alarms, on or off",
       ],
       ["dnd", "[1h|off]", "do not disturb: pause notifications on all your devices"],
       ["quiet", "[HH:MM-HH:MM]", "daily hours without notifications"],

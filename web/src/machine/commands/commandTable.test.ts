@@ -60,6 +60,7 @@ describe("in a room with a message of the user and two of bob", () => {
     ["/mute", { type: "preferences", room: "lobby", muted: true }],
     ["/notify names off", { type: "preferences", bare_names: false }],
     ["/notify urgent off", { type: "preferences", urgent_when_quiet: false }],
+    ["/notify alarms on", { type: "preferences", alarms_when_quiet: true }],
     ["/picture off", { type: "set_picture" }],
     ["/away", { type: "away", on: true }],
     ["/msg mia buy milk", { type: "send", room: "@mia", text: "buy milk" }],

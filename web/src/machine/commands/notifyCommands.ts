@@ -5,12 +5,12 @@ import { changeNotifySetting } from "../attention/notifySettings";
 import { findRoom, type ComposerNote, type Room } from "../model/state";
 import type { UpdateContext } from "../model/updateContext";
 import * as changes from "../panels/notifyChanges";
-import { keywordsProblem, setCallPreference } from "../panels/settings";
+import { keywordsProblem, setAlarmsWhenQuiet, setCallPreference } from "../panels/settings";
 import { setOverlay } from "../panels/ui";
 import { infoNote, warningNote, wordsOf } from "./commandParts";
 
 const USAGE =
-  "/notify all|mentions|none, words WORD…, names on|off, urgent on|off, ntfy URL [TOKEN], mail ADDRESS, code CODE, text NUMBER all|open|none, off NUMBER, or test";
+  "/notify all|mentions|none, words WORD…, names on|off, urgent on|off, alarms on|off, ntfy URL [TOKEN], mail ADDRESS, code CODE, text NUMBER all|open|none, off NUMBER, or test";
 const WHICH_TARGET = "Which one? /notify lists them with their numbers.";
 
 export function notify(context: UpdateContext, room: Room, argument: string): ComposerNote | null {
@@ -21,6 +21,7 @@ export function notify(context: UpdateContext, room: Room, argument: string): Co
     return null;
   }
   if (setting === "words") return setKeywords(context, wordsOf(words.join(" ")));
+  if (setting === "alarms") return setAlarms(context, words.join(" "));
   if (setting === "names" || setting === "urgent") return setCalling(context, setting, words.join(" "));
   if ((setting === "all" || setting === "mentions" || setting === "none") && words.length === 0)
     return noteOf(room, "", (report) => changes.setLevel(context, room.name, setting, report));
@@ -76,6 +77,12 @@ function setCalling(context: UpdateContext, setting: "names" | "urgent", word: s
   if (word === "") return infoNote(text);
   if (word !== "on" && word !== "off") return warningNote(`/notify ${setting} on, or off`);
   setCallPreference(context, isNames ? "bare_names" : "urgent_when_quiet", on, text);
+  return null;
+}
+
+function setAlarms(context: UpdateContext, word: string): ComposerNote | null {
+  if (word !== "on" && word !== "off") return warningNote("/notify alarms on, or off");
+  setAlarmsWhenQuiet(context, word === "on");
   return null;
 }
 

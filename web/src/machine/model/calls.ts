@@ -28,6 +28,7 @@ export interface Calls {
   /** Whether the user's name without `@` calls them within a sentence. */
   bareNames: boolean;
   urgentWhenQuiet: boolean;
+  alarmsWhenQuiet: boolean;
   /** When to send the next of `lists.changes`, in milliseconds; null while the node cannot take one. */
   changeDueAt: number | null;
   /** Grows whenever the saved messages change. */
@@ -52,6 +53,7 @@ export function initialCalls(): Calls {
     uncalled: [],
     bareNames: true,
     urgentWhenQuiet: true,
+    alarmsWhenQuiet: false,
     changeDueAt: null,
     savedChanges: 0,
   };

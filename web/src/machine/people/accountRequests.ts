@@ -17,10 +17,11 @@ export function requestAnswer(
   else requestOnce(context, frame, onAnswer);
 }
 
-/** Sends a request, and shows its refusal in a toast, or else `success`. */
+/** Sends a request, and shows its refusal or warning in a toast, or else `success`. */
 export function requestWithToast(context: UpdateContext, frame: ClientFrame, success = ""): void {
   requestAnswer(context, frame, (answer, context) => {
     if (answer.type === "error") context.showToast(answer.message, "warn");
+    else if ("warning" in answer && answer.warning) context.showToast(answer.warning, "warn");
     else if (success !== "") context.showToast(success);
   });
 }

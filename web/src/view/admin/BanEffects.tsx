@@ -16,6 +16,11 @@ export function BanEffects(props: { name: string; ban: Banned }): JSX.Element {
           Apps and webhooks of {props.name} that have stopped: {list(props.ban.stopped_apps)}.
         </p>
       </Show>
+      <Show when={props.ban.emptied_groups}>
+        {(groups) => (
+          <p class="remote">These groups notify nobody now: {list(groups())}. Add somebody under Groups.</p>
+        )}
+      </Show>
       <Show when={props.ban.apps.length > 0}>
         <p class="remote">
           Webhooks that still write: {list(props.ban.apps)}. {props.name} knows their addresses, so replace

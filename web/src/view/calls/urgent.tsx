@@ -1,6 +1,6 @@
 /** Urgent messages: their state below the text, and a bar for the people whom they wait for. */
 import { createMemo, Show, type JSX } from "solid-js";
-import { authorOf, awaitsUser } from "../../machine/attention/urgent";
+import { authorOf, waitingUrgent } from "../../machine/attention/urgent";
 import { placeName } from "../../machine/model/state";
 import { requestWithToast } from "../../machine/people/accountRequests";
 import { jumpToMessage } from "../../machine/rooms/jump";
@@ -41,9 +41,7 @@ export function UrgentLine(props: { urgent: UrgentMessage }): JSX.Element {
 /** Shows the oldest urgent message that waits for the user, whichever room is open. */
 export function UrgentBar(): JSX.Element {
   const { state, run } = useChat();
-  const waiting = createMemo(() =>
-    state.calls.urgent.filter((message) => awaitsUser(state, message)).sort((a, b) => a.since - b.since),
-  );
+  const waiting = createMemo(() => waitingUrgent(state));
   const acknowledge = (id: string) => {
     run(requestWithToast, { type: "acknowledge", id });
     if (waiting().length === 1) run((context) => context.addEffect({ type: "focus_composer" }));

@@ -12,7 +12,7 @@ import { AccountDialog } from "../parts/accountParts";
 import { FIELD, HINT, LINK, Section, SMALL_BUTTON, submitting, useOutcome } from "./parts";
 import { Targets } from "./Targets";
 import { ThisDevice } from "./ThisDevice";
-import { setCallPreference } from "../../machine/panels/settings";
+import { setAlarmsWhenQuiet, setCallPreference } from "../../machine/panels/settings";
 import { Option } from "../parts/Option";
 
 const PAUSES = [
@@ -90,6 +90,15 @@ function Levels(): JSX.Element {
           isOn={state.calls.urgentWhenQuiet}
           toggle={() => run(setCallPreference, "urgent_when_quiet", !state.calls.urgentWhenQuiet)}
         />
+        <Show when={state.rank === "owner"}>
+          <Option
+            id="alarms-when-quiet"
+            label="Alarms at any time"
+            hint="A failed machine notifies you even in quiet hours"
+            isOn={state.calls.alarmsWhenQuiet}
+            toggle={() => run(setAlarmsWhenQuiet, !state.calls.alarmsWhenQuiet)}
+          />
+        </Show>
       </Show>
       <Outcome />
     </Section>

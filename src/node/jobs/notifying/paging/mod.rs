@@ -1,0 +1,152 @@
+//! Follows the urgent messages, and tells clients and other nodes of each change. `rounds` repeats an open message,
+//! and `unanswered` tells its room if nobody has acknowledged it.
+
+mod rounds;
+mod unanswered;
+
+use std::collections::{HashMap, HashSet};
+use std::sync::Arc;
+use std::time::{Duration, Instant};
+
+use chat_common::lock::lock;
+use chat_common::spawn::SpawnBoxed;
+use chat_protocol::health::{NodeFrame, PagingNews};
+use chat_protocol::requests::{ExtensionBody, Urgency};
+use chat_protocol::{MessageId, Ts};
+use tokio::time::sleep;
+
+use crate::accounts::facts::Urgent;
+use crate::notify::end_of_rounds;
+use crate::rota::Rota;
+use crate::shared::Shared;
+use crate::shared::urgent::{DAY_US, UrgentState};
+use crate::store::StoreError;
+
+const LOOK_INTERVAL: Duration = Duration::from_millis(500);
+
+/// If a pause between two looks takes this long, the process has stood still, and may have missed an acknowledgement.
+const FROZEN: Duration = Duration::from_secs(5);
+
+/// Maximum alarms about messages that have paged nobody.
+const ALARMS_MAX: usize = 10;
+
+struct Paging {
+    shared: Arc<Shared>,
+    rota: Rota,
+    revision: Option<u64>,
+    /// The urgent messages of the last day that are not `over`. An unanswered message stays, because an acknowledgement
+    /// may come late, or from a node that was cut off.
+    watched: Vec<Urgent>,
+    over: HashSet<MessageId>,
+    reported: HashSet<MessageId>,
+    /// What the watchers were last told of each.
+    told: HashMap<MessageId, (Urgency, u32)>,
+}
+
+/// Never returns.
+pub(super) async fn run(shared: Arc<Shared>) {
+    shared.accounts.current().await;
+    let waits = shared.notifier.options().waits;
+    let mut paging = Paging {
+        rota: Rota::new(&shared.config.name, waits.settle, shared.now()),
+        shared,
+        revision: None,
+        watched: Vec::new(),
+        over: HashSet::new(),
+        reported: HashSet::new(),
+        told: HashMap::new(),
+    };
+    loop {
+        let began = Instant::now();
+        if let Err(error) = paging.look().await {
+            tracing::debug!(%error, "cannot look at the urgent messages yet");
+        }
+        sleep(LOOK_INTERVAL.min(waits.urgent / 4)).await;
+        if began.elapsed() > FROZEN.max(waits.settle) {
+            paging.rota.wake_up(paging.shared.now());
+        }
+    }
+}
+
+impl Paging {
+    async fn look(&mut self) -> Result<(), StoreError> {
+        let shared = Arc::clone(&self.shared);
+        let (waits, now) = (shared.notifier.options().waits, shared.now());
+        let has_other_nodes = self.rota.observe(shared.candidates(), now);
+        self.update_watched(now);
+        let states = match self.watched.is_empty() {
+            true => Vec::new(),
+            false => {
+                Arc::clone(&shared)
+                    .urgent_states(self.watched.clone())
+                    .await?
+            }
+        };
+        let mut alarms = Vec::new();
+        for it in states {
+            let is_new = self.told.insert(it.urgent.id.clone(), (it.state, it.round))
+                != Some((it.state, it.round));
+            if is_new {
+                tell_watchers(&shared, &it);
+            }
+            let end = end_of_rounds(it.urgent.since, waits);
+            if (is_new || has_other_nodes) && now < end {
+                tell_nodes(&shared, &it);
+            }
+            if it.state == Urgency::Open {
+                alarms.extend(rounds::page(&shared, &self.rota, &it).await?);
+            } else if self.rota.has_turn(end, waits.turn, now) {
+                self.close(it);
+            }
+        }
+        shared
+            .health
+            .set_alarms("paging", alarms.into_iter().take(ALARMS_MAX));
+        Ok(())
+    }
+
+    fn update_watched(&mut self, now: Ts) {
+        let revision = Some(self.shared.accounts.facts_revision());
+        if std::mem::replace(&mut self.revision, revision) != revision {
+            self.watched = self.shared.recent_urgent();
+            let recent: HashSet<&MessageId> = self.watched.iter().map(|it| &it.id).collect();
+            self.over.retain(|id| recent.contains(id));
+            self.reported.retain(|id| recent.contains(id));
+            self.told.retain(|id, _| recent.contains(id));
+        }
+        self.watched.retain(|it| !self.over.contains(&it.id));
+        lock(&self.shared.notifier.pager).forget_before(Ts(now.0 - DAY_US));
+    }
+
+    /// The reply has a task of its own, so that no page waits for the disk.
+    fn close(&mut self, it: UrgentState) {
+        let closed = match it.state {
+            Urgency::Unanswered => &mut self.reported,
+            _ => &mut self.over,
+        };
+        if closed.insert(it.urgent.id.clone()) {
+            let replying = unanswered::reply(Arc::clone(&self.shared), it);
+            self.shared
+                .tasks
+                .spawn_boxed(self.shared.stop.clone().run_until_cancelled_owned(replying));
+        }
+    }
+}
+
+fn tell_watchers(shared: &Shared, it: &UrgentState) {
+    for uid in shared.watchers.all() {
+        if let Some(shown) = shared.show_urgent(it, &uid) {
+            let messages = vec![shown];
+            shared.tell_watchers([&uid], ExtensionBody::UrgentMessages { messages });
+        }
+    }
+}
+
+fn tell_nodes(shared: &Shared, it: &UrgentState) {
+    let news = PagingNews {
+        acknowledged_by: it.acknowledged_by.clone(),
+        is_resolved: it.state == Urgency::Resolved,
+        ..lock(&shared.notifier.pager).news(&it.urgent.id)
+    };
+    shared.health.peers.send_to_all(&NodeFrame::Paging(news));
+}

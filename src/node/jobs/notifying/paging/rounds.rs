@@ -1,0 +1,183 @@
+//! Sends the rounds of an open urgent message that are due, and finds out whether it has reached anybody.
+
+use std::sync::Arc;
+
+use chat_common::lock::lock;
+use chat_common::spawn::SpawnBoxed;
+use chat_protocol::Uid;
+use chat_protocol::fact::targets::{Target, TargetId};
+use chat_protocol::health::{Alarm, AlarmKind, NodeFrame, PagedTarget, PagingNews};
+use chat_protocol::notify::TargetKind;
+use chat_protocol::register::{MessageKey, Register};
+use chat_protocol::requests::UrgentAlert;
+
+use crate::jobs::notifying::noting::is_open;
+use crate::notify::{Content, Excerpt, Page};
+use crate::rota::{Rota, after};
+use crate::shared::Shared;
+use crate::shared::urgent::UrgentState;
+use crate::store::{Reader, StoreError};
+
+/// A message that has reached nobody after so many turns raises an alarm.
+const ALARM_AFTER_TURNS: u32 = 3;
+
+struct Recipient {
+    uid: Uid,
+    target: Arc<Target>,
+    page: Page,
+}
+
+/// Returns an alarm if no service has accepted a page for the message.
+pub(super) async fn page(
+    shared: &Arc<Shared>,
+    rota: &Rota,
+    it: &UrgentState,
+) -> Result<Option<Alarm>, StoreError> {
+    let (recipients, options, pager) = (
+        recipients(shared, it),
+        shared.notifier.options(),
+        &shared.notifier.pager,
+    );
+    let stored = stored_progress(shared, it, &recipients).await?;
+    let (now, waits, has_devices) = (shared.now(), options.waits, !recipients.is_empty());
+    lock(pager).hear(stored, now);
+    for to in recipients
+        .into_iter()
+        .filter(|to| options.offers(to.target.address.kind()))
+    {
+        let Some(round) = lock(pager).begin(&to.page, rota, waits, now) else {
+            continue;
+        };
+        let sending = send(Arc::clone(shared), excerpt(shared, it, &to.uid), to, round);
+        shared
+            .tasks
+            .spawn_boxed(shared.stop.clone().run_until_cancelled_owned(sending));
+    }
+    let is_paged = lock(pager)
+        .news(&it.urgent.id)
+        .paged
+        .iter()
+        .any(|(_, it)| it.rounds > 0);
+    let is_overdue = rota.has_turn(
+        after(it.urgent.since, waits.turn * ALARM_AFTER_TURNS),
+        Default::default(),
+        now,
+    );
+    Ok((!is_paged && is_overdue).then(|| alarm(shared, it, has_devices)))
+}
+
+fn recipients(shared: &Shared, it: &UrgentState) -> Vec<Recipient> {
+    let people = it.urgent.people.iter();
+    let people = people.filter(|uid| shared.urgent_alert(it, uid) == UrgentAlert::Notify);
+    let all = people.flat_map(|uid| {
+        shared
+            .confirmed_targets(uid)
+            .into_iter()
+            .map(|(id, target)| Recipient {
+                uid: uid.clone(),
+                page: Page {
+                    id: it.urgent.id.clone(),
+                    since: it.urgent.since,
+                    target: id,
+                    is_mail: target.address.kind() == TargetKind::Mail,
+                },
+                target,
+            })
+    });
+    all.collect()
+}
+
+async fn stored_progress(
+    shared: &Shared,
+    it: &UrgentState,
+    recipients: &[Recipient],
+) -> Result<PagingNews, StoreError> {
+    let (mut news, room) = (PagingNews::about(&it.urgent.id), it.urgent.room.clone());
+    let targets: Vec<(TargetId, bool)> = recipients
+        .iter()
+        .map(|to| (to.page.target.clone(), to.page.is_mail))
+        .collect();
+    let read = move |reader: &Reader| {
+        for (target, is_mail) in targets {
+            let rounds = reader
+                .register(&Register::paged(
+                    &target,
+                    room.clone(),
+                    &MessageKey::of(&news.id),
+                ))?
+                .0;
+            // For mail, this register has the hour between two ordinary mails, which an urgent one does not wait for.
+            let not_before = match is_mail {
+                true => Default::default(),
+                false => reader
+                    .register(&Register::whole_target(&target))?
+                    .held_until(),
+            };
+            news.paged
+                .push((target, PagedTarget { rounds, not_before }));
+        }
+        Ok(news)
+    };
+    shared.store.read(read).await
+}
+
+async fn send(shared: Arc<Shared>, excerpt: Excerpt, to: Recipient, round: u32) {
+    let (page, room, content) = (&to.page, excerpt.room.clone(), Content::Urgent(excerpt));
+    let sent = shared.send_to_target(&to.uid, (&page.target, &to.target), &content, None);
+    let result = sent.await.map(drop).map_err(|failure| failure.kind);
+    let (waits, now) = (shared.notifier.options().waits, shared.now());
+    let Some(paged) = lock(&shared.notifier.pager).finish((page, round), result, waits, now) else {
+        return;
+    };
+    shared
+        .health
+        .peers
+        .send_to_all(&NodeFrame::Paging(PagingNews {
+            paged: vec![(page.target.clone(), paged)],
+            ..PagingNews::about(&page.id)
+        }));
+    let row = match result {
+        Ok(()) => {
+            Register::paged(&page.target, room, &MessageKey::of(&page.id)).rounds_row(paged.rounds)
+        }
+        Err(_) => Register::whole_target(&page.target).held_row(paged.not_before),
+    };
+    shared.remember_rows(vec![row]).await;
+}
+
+/// Administrators read alarms, so it names nothing of a private room.
+fn alarm(shared: &Shared, it: &UrgentState, has_devices: bool) -> Alarm {
+    let (room, author) = (&it.urgent.room, &it.message.from);
+    let (subject, which) = match is_open(shared, room) {
+        true => (
+            author.as_str(),
+            format!(
+                "of {author} in {}",
+                shared.room_label(room, &it.message.uid)
+            ),
+        ),
+        false => (
+            "a private room",
+            "in a private room or conversation".to_owned(),
+        ),
+    };
+    let why = match has_devices {
+        true => "no push service or mail server has accepted it",
+        false => "the people whom it names have no notification device, or have silenced it",
+    };
+    let text = format!("an urgent message {which} has paged nobody: {why}");
+    Alarm::new(AlarmKind::NobodyPaged, text).about(subject)
+}
+
+fn excerpt(shared: &Shared, it: &UrgentState, uid: &Uid) -> Excerpt {
+    let (message, room) = (it.message.clone(), &it.urgent.room);
+    Excerpt {
+        id: message.id,
+        author: message.from,
+        author_uid: message.uid,
+        label: shared.room_label(room, uid),
+        is_in_open_room: is_open(shared, room),
+        room: room.clone(),
+        text: message.text.unwrap_or_default(),
+    }
+}

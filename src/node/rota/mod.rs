@@ -1,0 +1,185 @@
+//! Decides which node does a job that the chat needs only once, such as a push or an outgoing webhook. It does no I/O
+//! and reads no clock.
+//!
+//! There is no election. Each node puts the nodes that it reaches into the same [`Order`], and they take turns. When its
+//! turn comes, a node does the job unless it has heard that the job is done. So a node that fails only delays a job,
+//! and a partition may double it. A job that has no end belongs to the node that [leads](Rota::leads).
+//!
+//! A node that cannot store does not learn what the others have done, so it has no turn while any of them can.
+
+#[cfg(test)]
+mod tests;
+
+use std::collections::BTreeMap;
+use std::time::Duration;
+
+use chat_protocol::{Ts, Uid};
+
+/// Connections that come and go delay a job by at most this many turns.
+const UNSETTLED_TURNS_MAX: u32 = 3;
+
+/// The nodes that are up, by name, with this node among them.
+pub(crate) type Candidates = BTreeMap<String, Candidate>;
+
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub(crate) struct Candidate {
+    pub stores: bool,
+    /// Nodes up to version 0.4.0 give every node a turn, whether it stores or not.
+    pub ignores_fitness: bool,
+}
+
+/// Version 0.4.0 has the same order for each job, so a job cannot change its order.
+#[derive(Clone, Copy)]
+pub(crate) enum Order<'a> {
+    ByName,
+    /// This node first, and the others by name.
+    Preferring(&'a str),
+    /// Another order for each user, which spreads the work.
+    ForUser(&'a Uid),
+}
+
+/// One job's view of the nodes.
+pub(crate) struct Rota {
+    own: String,
+    nodes: Candidates,
+    /// The time that news needs to arrive after a node's return.
+    settle: Duration,
+    changed_at: Ts,
+    /// No turn begins before this time.
+    settled: Ts,
+    /// When this node has started, or has last missed news.
+    awake_since: Ts,
+}
+
+/// This node's turns for one piece of work.
+#[derive(Clone, Copy)]
+pub(crate) struct Turns {
+    /// The time from the first node's turn to that of this node.
+    pub delay: Duration,
+    /// The time until all nodes have had a turn; `None` if this node is alone.
+    cycle: Option<Duration>,
+}
+
+impl Candidate {
+    pub(crate) const FIT: Candidate = Candidate {
+        stores: true,
+        ignores_fitness: false,
+    };
+}
+
+impl Rota {
+    pub(crate) fn new(own: &str, settle: Duration, now: Ts) -> Rota {
+        Rota {
+            own: own.to_owned(),
+            nodes: Candidates::from([(own.to_owned(), Candidate::FIT)]),
+            settle,
+            changed_at: now,
+            settled: after(now, settle),
+            awake_since: now,
+        }
+    }
+
+    /// Returns whether the nodes have changed. All turns then begin anew, because two nodes would act at once if one
+    /// counted by the old order and one by the new.
+    pub(crate) fn observe(&mut self, nodes: Candidates, now: Ts) -> bool {
+        let is_clock_set_back = now < self.changed_at;
+        if nodes == self.nodes && !is_clock_set_back {
+            return false;
+        }
+        let has_returned = |name: &String| {
+            let stores = |all: &Candidates| all.get(name).map(|it| it.stores);
+            stores(&nodes) > stores(&self.nodes)
+        };
+        if has_returned(&self.own) || is_clock_set_back {
+            self.wake_up(now);
+        } else if nodes.keys().any(has_returned) {
+            self.settled = after(now, self.settle);
+        }
+        (self.nodes, self.changed_at, self.settled) = (nodes, now, self.settled.max(now));
+        true
+    }
+
+    /// Waits for news as after a start. Call it when the process has stood still.
+    pub(crate) fn wake_up(&mut self, now: Ts) {
+        (self.awake_since, self.changed_at) = (now, now);
+        self.settled = after(now, self.settle);
+    }
+
+    /// Returns whether the nodes have been the same since that time, so that no news of a later event can be missing.
+    pub(crate) fn is_unchanged_since(&self, time: Ts) -> bool {
+        self.changed_at <= time
+    }
+
+    /// Returns when the first node's turn begins, for work that is due at this time.
+    pub(crate) fn first_turn(&self, due: Ts, length: Duration) -> Ts {
+        let patience = length.max(self.settle) * UNSETTLED_TURNS_MAX;
+        due.max(self.settled.min(after(due.max(self.awake_since), patience)))
+    }
+
+    /// Each turn has this length. Returns `None` if the work is left to fitter nodes.
+    pub(crate) fn turns(&self, order: Order<'_>, length: Duration) -> Option<Turns> {
+        let mut line = self.line(order);
+        // Beside an older node, the turn of an unfit node passes unused, so that all count alike.
+        if !self.nodes.values().any(|it| it.ignores_fitness) {
+            line.retain(|(_, it)| self.is_able(*it));
+        }
+        let place = line
+            .iter()
+            .position(|(name, it)| *name == self.own && self.is_able(*it))?;
+        Some(Turns {
+            delay: length * place as u32,
+            cycle: (line.len() > 1).then(|| length * line.len() as u32),
+        })
+    }
+
+    /// Returns whether this node's turn has come, in the order of the names.
+    pub(crate) fn has_turn(&self, due: Ts, length: Duration, now: Ts) -> bool {
+        let turns = self.turns(Order::ByName, length);
+        turns.is_some_and(|it| after(self.first_turn(due, length), it.delay) <= now)
+    }
+
+    /// Returns whether this node is the first that can do the job. An older node does not stand in for an unfit one.
+    pub(crate) fn leads(&self, order: Order<'_>) -> bool {
+        let mut line = self.line(order).into_iter().enumerate();
+        let leader =
+            line.find(|(place, (_, it))| self.is_able(*it) && (*place == 0 || !it.ignores_fitness));
+        leader.is_some_and(|(_, (name, _))| name == self.own)
+    }
+
+    fn is_able(&self, node: Candidate) -> bool {
+        node.stores || !self.nodes.values().any(|it| it.stores)
+    }
+
+    fn line(&self, order: Order<'_>) -> Vec<(&str, Candidate)> {
+        let mut line = Vec::from_iter(self.nodes.iter().map(|(name, it)| (name.as_str(), *it)));
+        match order {
+            Order::ByName => {}
+            Order::Preferring(first) => line.sort_by_key(|(name, _)| *name != first),
+            Order::ForUser(uid) => {
+                line.sort_by_cached_key(|(name, _)| {
+                    *blake3::hash(format!("{name} {uid}").as_bytes()).as_bytes()
+                });
+            }
+        }
+        line
+    }
+}
+
+impl Turns {
+    /// Returns when this node's next turn begins. After a failure, the node keeps its place in a later cycle, so that it
+    /// does not act in another node's turn.
+    pub(crate) fn next(self, first_turn: Ts, not_before: Ts) -> Ts {
+        let own = after(first_turn, self.delay);
+        match self.cycle {
+            Some(cycle) if own < not_before => {
+                let late_us = not_before.0.abs_diff(own.0);
+                Ts(own.0 + late_us.next_multiple_of((cycle.as_micros() as u64).max(1)) as i64)
+            }
+            _ => own.max(not_before),
+        }
+    }
+}
+
+pub(crate) fn after(time: Ts, wait: Duration) -> Ts {
+    Ts(time.0.saturating_add(wait.as_micros() as i64))
+}

@@ -1,0 +1,77 @@
+//! Tests the order of three nodes: a, b and c.
+
+use super::*;
+
+const TURN: Duration = Duration::from_secs(10);
+const NAMES: [&str; 3] = ["a", "b", "c"];
+
+const FIT: Candidate = Candidate::FIT;
+const FULL: Candidate = Candidate {
+    stores: false,
+    ..FIT
+};
+const OLDER: Candidate = Candidate {
+    ignores_fitness: true,
+    ..FIT
+};
+
+fn at(second: i64) -> Ts {
+    Ts(second * 1_000_000)
+}
+
+fn named(nodes: &[Candidate]) -> Candidates {
+    NAMES
+        .map(str::to_owned)
+        .into_iter()
+        .zip(nodes.iter().copied())
+        .collect()
+}
+
+fn rotas(nodes: [Candidate; 3]) -> [Rota; 3] {
+    NAMES.map(|own| {
+        let mut rota = Rota::new(own, TURN, at(0));
+        rota.observe(named(&nodes), at(0));
+        rota
+    })
+}
+
+fn delays(nodes: [Candidate; 3]) -> [Option<u64>; 3] {
+    rotas(nodes).map(|rota| Some(rota.turns(Order::ByName, TURN)?.delay.as_secs()))
+}
+
+#[test]
+fn a_node_that_cannot_store_has_a_turn_only_if_none_can() {
+    assert_eq!(delays([FULL, FIT, FIT]), [None, Some(0), Some(10)]);
+    assert_eq!(delays([FULL; 3]), [Some(0), Some(10), Some(20)]);
+}
+
+#[test]
+fn beside_an_older_node_each_keeps_the_turn_that_the_older_one_expects() {
+    assert_eq!(delays([FULL, OLDER, FIT]), [None, Some(10), Some(20)]);
+}
+
+#[test]
+fn the_first_node_that_can_and_will_do_a_job_leads() {
+    let leaders = |nodes| rotas(nodes).map(|rota| rota.leads(Order::Preferring("b")));
+    assert_eq!(leaders([FIT, OLDER, FIT]), [false, true, false]);
+    assert_eq!(leaders([FIT, FULL, FIT]), [true, false, false]);
+    assert_eq!(leaders([OLDER, FULL, FIT]), [false, false, true]);
+}
+
+#[test]
+fn a_node_whose_disk_has_recovered_waits_for_what_it_has_missed() {
+    let [mut rota, ..] = rotas([FULL, FIT, FIT]);
+    rota.observe(named(&[FIT; 3]), at(500));
+    assert!(!rota.has_turn(at(100), TURN, at(509)));
+    assert!(rota.has_turn(at(100), TURN, at(510)));
+}
+
+#[test]
+fn a_node_that_comes_and_goes_delays_a_job_by_three_turns_at_most() {
+    let [mut rota, ..] = rotas([FIT; 3]);
+    let first = (100..200).find(|second| {
+        rota.observe(named(&[FIT; 3][..2 + *second as usize % 2]), at(*second));
+        rota.has_turn(at(110), TURN, at(*second))
+    });
+    assert_eq!(first, Some(140));
+}

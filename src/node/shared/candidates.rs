@@ -1,0 +1,58 @@
+//! Lists the nodes that take turns in the chat's jobs.
+
+use std::time::Duration;
+
+use chat_protocol::health::{AlarmKind, Fitness, NodeReport};
+
+use super::Shared;
+use crate::rota::{Candidate, Candidates, Rota};
+
+impl Shared {
+    /// Returns the present order, for a job that does no harm if two nodes do it.
+    pub(crate) fn rota(&self) -> Rota {
+        let mut rota = Rota::new(&self.config.name, Duration::ZERO, Default::default());
+        rota.observe(self.candidates(), Default::default());
+        rota
+    }
+
+    /// Includes the nodes that only other nodes reach, so that one broken connection does not give two nodes one turn.
+    pub(crate) fn candidates(&self) -> Candidates {
+        let linked = self.replicator().nodes().into_iter().filter(|it| it.up);
+        let mut nodes = Candidates::from_iter(linked.map(|it| (it.name, candidate(None))));
+        let mut all = Candidates::new();
+        self.health.peers.pick(|report| {
+            if let Some(node) = nodes.get_mut(&report.node.name) {
+                *node = reporting_candidate(report);
+                all.extend(
+                    report
+                        .peers
+                        .iter()
+                        .map(|(name, it)| (name.clone(), candidate(it.fitness))),
+                );
+            }
+        });
+        all.append(&mut nodes);
+        all.insert(
+            self.config.name.clone(),
+            candidate(Some(self.health.fitness())),
+        );
+        all
+    }
+}
+
+fn candidate(fitness: Option<Fitness>) -> Candidate {
+    Candidate {
+        stores: fitness.is_none_or(Fitness::stores),
+        ignores_fitness: fitness.is_none(),
+    }
+}
+
+/// Version 0.4.0 tells of a full disk only by its alarm.
+fn reporting_candidate(report: &NodeReport) -> Candidate {
+    let mut node = candidate(report.fitness);
+    node.stores &= report
+        .alarms
+        .iter()
+        .all(|it| it.kind != AlarmKind::CannotStore);
+    node
+}
