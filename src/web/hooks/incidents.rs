@@ -7,6 +7,8 @@
 //! An alert needs a further message if its message was deleted, if that has ended and the alert is back with the same
 //! start, or if more alerts are left out than before. Its messages are numbered for that.
 
+mod critical;
+
 use std::sync::Arc;
 
 use blake3::Hash;
@@ -33,7 +35,10 @@ pub(super) async fn show(hook: &Hook<'_>, report: Report) -> Result<(), HttpErro
         report: Arc::new(report),
         hook,
     };
-    let leading = incident.leading_alert();
+    let leading = incident
+        .paging_alert()
+        .await?
+        .or_else(|| incident.leading_alert());
     if let Some(leading) = leading {
         incident.show_firing(leading).await?;
     }
@@ -53,13 +58,6 @@ impl Incident<'_> {
     fn leading_alert(&self) -> Option<&Alert> {
         let (memory, report) = (self.hook.memory, &self.report);
         let firing = || report.newest_first().filter(|alert| alert.is_firing());
-        // A group pages once, however many alerts join it, for as long as its first critical one fires.
-        if let Some(critical) = firing()
-            .filter(|alert| alert.is_critical() && !self.hook.paged.is_empty())
-            .last()
-        {
-            return Some(critical);
-        }
         // An older alert is news too if it has been silenced or inhibited so far.
         let unseen = firing().find(|alert| !memory.was_shown(&self.key(alert)));
         let listed = unseen.or_else(|| firing().next());
@@ -88,6 +86,7 @@ impl Incident<'_> {
         let message = send_or_edit(self.hook, key, &text, last_text.as_deref()).await?;
         if is_urgent {
             self.hook.set_urgent(message, true).await?;
+            self.record_paged(leading, message, &text).await?;
         }
 
         let others = report.newest_first().filter(|alert| alert.id != leading.id);
