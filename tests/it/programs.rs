@@ -79,6 +79,10 @@ impl Workspace {
 
     /// Starts a node on free ports, without rate limits.
     pub fn node(&self, name: &str, more: &[&str]) -> RunningProgram {
+        RunningProgram::new(&mut self.node_command(name, more))
+    }
+
+    pub fn node_command(&self, name: &str, more: &[&str]) -> Command {
         let data = self.path(name);
         let usual = [
             "--name",
@@ -90,8 +94,13 @@ impl Workspace {
             "--rate",
             "0",
         ];
-        let arguments = [&usual[..], &["--data", path_str(&data)], more].concat();
-        self.start("chat-node", &arguments)
+        let arguments = [
+            &usual[..],
+            &["--data", path_str(&data), "--ready-fd", "1"],
+            more,
+        ]
+        .concat();
+        self.command("chat-node", &arguments)
     }
 }
 

@@ -1,8 +1,10 @@
 //! Tests of alarms, with real programs. Their minute is shortened to two seconds.
 
 mod end_dates;
+mod fitness;
 mod nightly_backups;
 mod owners;
+mod paging;
 mod rights;
 mod services;
 mod silence;

@@ -4,11 +4,12 @@ use serde_json::{Value, json};
 
 use super::cluster::wait_up;
 use super::service::Service;
-use super::{AT_ONCE, Scene, add_topic, guest, member, notify, same_device, start_node};
+use super::{AT_ONCE, Scene, add_topic, guest, member, notify, options, same_device, start_node};
 use crate::cluster::wait_until;
 use crate::moderation::at_shell;
 use crate::people_support::accepted;
 use crate::programs::{Workspace, path_str};
+use crate::sick_disk::SickDisk;
 use crate::support::Client;
 use crate::text_mode::TextClient;
 use crate::web_support::request;
@@ -71,6 +72,140 @@ async fn it_repeats_through_a_pause_and_the_death_of_its_node_until_somebody_nam
     accepted(&mut ann, json!({"type": "acknowledge"})).await;
     let is_taken = |it: &Value| it["messages"][0]["acknowledged_by"]["name"] == "ann";
     bob.next_where("the room sees who took it", is_taken).await;
+}
+
+const SHORT_ROUNDS: &str = "idle=60000,settle=0,turn=500,retry=100,request=30000,urgent=2000";
+
+/// Ann has acknowledged the first of two urgent messages. The rounds of the second show that time passes.
+async fn assert_only_the_second_repeats(service: &Service) {
+    // A page may have been on its way.
+    for _ in 0..2 {
+        while next_page(service).await != "@ann second" {}
+    }
+    for _ in 0..3 {
+        assert_eq!(next_page(service).await, "@ann second");
+    }
+}
+
+#[tokio::test]
+async fn the_pages_stop_although_the_first_node_cannot_store_the_acknowledgement() {
+    let (space, service) = (Workspace::new(), Service::start().await);
+    let (first, disk) = SickDisk::node(&space, "n1", &options(SHORT_ROUNDS));
+    let second = start_node(
+        &space,
+        "n2",
+        SHORT_ROUNDS,
+        &["--join", &first.peer_address()],
+    );
+    wait_up(&[&first, &second]).await;
+    let (mut ann, mut bob) = (member(&second, "ann").await, member(&second, "bob").await);
+    add_topic(&mut ann, &service.url("ann")).await;
+    let id = send_urgent(&mut bob, "@ann first").await["messages"][0]["id"].clone();
+    assert_eq!(next_page(&service).await, "@ann first");
+    disk.make_read_only();
+    accepted(&mut ann, json!({"type": "acknowledge", "id": id})).await;
+    send_urgent(&mut bob, "@ann second").await;
+    assert_only_the_second_repeats(&service).await;
+}
+
+#[tokio::test]
+async fn the_only_node_stops_at_an_acknowledgement_and_stores_it_when_its_disk_works_again() {
+    let (space, service) = (Workspace::new(), Service::start().await);
+    let (node, disk) = SickDisk::node(&space, "n1", &options(SHORT_ROUNDS));
+    let (mut ann, mut bob) = (member(&node, "ann").await, member(&node, "bob").await);
+    add_topic(&mut ann, &service.url("ann")).await;
+    let id = send_urgent(&mut bob, "@ann first").await["messages"][0]["id"].clone();
+    send_urgent(&mut bob, "@ann second").await;
+    disk.make_read_only();
+    assert_eq!(
+        ann.error_code(json!({"type": "acknowledge", "id": id}))
+            .await,
+        "unavailable"
+    );
+    assert_only_the_second_repeats(&service).await;
+    disk.heal();
+    bob.next_where("the reaction", |it| {
+        it["id"] == id && it.to_string().contains('✅')
+    })
+    .await;
+}
+
+#[tokio::test]
+async fn the_node_tells_each_client_whether_to_alert() {
+    let mut scene = Scene::new(AT_ONCE).await;
+    let own = send_urgent(&mut scene.bob, "@ann help").await;
+    assert_eq!(own["messages"][0]["alert"], "none");
+    for (change, alert) in [
+        (json!({"type": "notify", "pause": 60}), "notify"),
+        (
+            json!({"type": "preferences", "urgent_when_quiet": false}),
+            "show",
+        ),
+        (json!({"type": "notify", "ignore": ["bob"]}), "none"),
+    ] {
+        accepted(&mut scene.ann, change).await;
+        let list = accepted(&mut scene.ann, json!({"type": "urgent_messages"})).await;
+        assert_eq!(list["messages"][0]["alert"], alert);
+    }
+}
+
+#[tokio::test]
+async fn telnet_acknowledges_the_last_printed_message_and_prints_the_next() {
+    let mut scene = Scene::new(AT_ONCE).await;
+    let mut carl = TextClient::connect(scene.node.address().parse().unwrap()).await;
+    carl.type_line("carl").await;
+    carl.type_line("/group").await;
+    carl.read_until("-- there are no groups").await;
+    let waiting = |text| format!("-- urgent, waiting for carl: bob in ops: {text}");
+    for text in ["@carl first", "@carl second"] {
+        send_urgent(&mut scene.bob, text).await;
+        carl.read_until(&waiting(text)).await;
+    }
+    carl.type_line("/ack").await;
+    carl.read_until(&waiting("@carl first")).await;
+    assert_eq!(states(&mut scene.bob).await, ["open", "acknowledged"]);
+}
+
+#[tokio::test]
+async fn a_new_critical_alert_pages_beside_an_acknowledged_one_whichever_bridge_gets_it() {
+    let mut scene = Scene::new(AT_ONCE).await;
+    let app = accepted(
+        &mut scene.bob,
+        json!({"type": "app", "name": "alerts", "rooms": ["ops"]}),
+    )
+    .await;
+    let path = format!("POST /hooks/{}?urgent=ann", app["token"].as_str().unwrap());
+    // Each report goes to a new bridge, which remembers nothing. An alert is known by the hour of its start.
+    let report = async |alerts: &[(u8, &str)]| {
+        let bridge = scene.space.start(
+            "chat-web",
+            &["--listen", "127.0.0.1:0", "--node", &scene.node.address()],
+        );
+        let alerts = Vec::from_iter(alerts.iter().map(|(hour, status)| {
+            let labels = json!({"alertname": format!("Alert{hour}"), "severity": "critical"});
+            json!({"status": status, "labels": labels, "startsAt": format!("2026-03-01T0{hour}:00:00Z")})
+        }));
+        let body = json!({"status": "firing", "groupKey": "all", "alerts": alerts}).to_string();
+        let web = bridge.ready["web"].as_str().unwrap().parse().unwrap();
+        assert_eq!(request(web, &path, &[], &body).await.status, 200);
+    };
+    let (on, off) = ("firing", "resolved");
+    report(&[(2, on)]).await;
+    report(&[(2, on), (3, on)]).await;
+    accepted(&mut scene.ann, json!({"type": "acknowledge"})).await;
+    report(&[(2, on), (3, on)]).await;
+    report(&[(2, on), (3, off)]).await;
+    assert_eq!(states(&mut scene.ann).await, ["acknowledged"]);
+    report(&[(2, on), (4, on)]).await;
+    assert_eq!(states(&mut scene.ann).await, ["acknowledged", "open"]);
+    while !next_page(&scene.service).await.contains("Alert4") {}
+    accepted(&mut scene.ann, json!({"type": "acknowledge"})).await;
+    // The silence of an older alert has expired.
+    report(&[(1, on), (2, on), (4, on)]).await;
+    assert_eq!(
+        states(&mut scene.ann).await,
+        ["acknowledged", "acknowledged", "open"]
+    );
 }
 
 #[tokio::test]

@@ -1,0 +1,107 @@
+//! An alert that reaches nobody raises an alarm, and an owner can let alarms pass quiet hours.
+
+use serde_json::{Value, json};
+
+use super::{node, person, wait_for_alarms};
+use crate::notify::service::Service;
+use crate::people_support::accepted;
+use crate::programs::{RunningProgram, Workspace};
+use crate::support::Client;
+
+const PUSHING: [&str; 4] = [
+    "--push-allow",
+    "127.0.0.0/8",
+    "--notify-waits",
+    "idle=0,active=0,settle=0,room=0,turn=100,request=30000",
+];
+
+/// Returns the node, its owner, and the member ann, who is `@oncall`.
+async fn team(space: &Workspace) -> (RunningProgram, Client, Client) {
+    let n1 = node(space, "n1", &PUSHING);
+    let mut olga = person(space, &n1, "olga", "owner").await;
+    let ann = person(space, &n1, "ann", "member").await;
+    accepted(&mut olga, on_call(&["ann"])).await;
+    (n1, olga, ann)
+}
+
+fn on_call(users: &[&str]) -> Value {
+    json!({"type": "set_group", "name": "oncall", "users": users})
+}
+
+async fn add_phone(client: &mut Client, service: &Service) {
+    accepted(
+        client,
+        json!({"type": "notify_target", "kind": "ntfy", "url": service.url("phone")}),
+    )
+    .await;
+}
+
+async fn page(client: &mut Client) -> Value {
+    client.join("ops").await;
+    let sent = client.say("ops", "@oncall the shop is down").await;
+    client
+        .request(json!({"type": "urgent", "id": sent["id"]}))
+        .await
+}
+
+#[tokio::test(flavor = "multi_thread")]
+async fn a_page_that_the_service_rejects_is_an_alarm_until_somebody_acknowledges_it() {
+    let (space, service) = (Workspace::new(), Service::start().await);
+    let (_n1, mut olga, mut ann) = team(&space).await;
+    add_phone(&mut ann, &service).await;
+    page(&mut olga).await;
+    while service
+        .next()
+        .await
+        .answer("400 Bad Request")
+        .await
+        .query("priority")
+        .is_none()
+    {}
+    let alarm = wait_for_alarms(&mut olga, &["nobody_paged"]).await[0].to_string();
+    assert!(
+        alarm.contains("of olga in ops") && alarm.contains("no push service"),
+        "{alarm}"
+    );
+    accepted(&mut ann, json!({"type": "acknowledge"})).await;
+    wait_for_alarms(&mut olga, &[]).await;
+}
+
+#[tokio::test(flavor = "multi_thread")]
+async fn a_page_for_somebody_without_a_phone_wakes_the_owner_who_lets_alarms_pass() {
+    let (space, service) = (Workspace::new(), Service::start().await);
+    let (_n1, mut olga, mut ann) = team(&space).await;
+    add_phone(&mut olga, &service).await;
+    accepted(&mut olga, json!({"type": "notify", "pause": 60})).await;
+    accepted(
+        &mut olga,
+        json!({"type": "preferences", "alarms_when_quiet": true}),
+    )
+    .await;
+    ann.say("@olga", "this can wait").await;
+    page(&mut olga).await;
+    let push = service.take().await.text;
+    assert!(push.contains("no notification device"), "{push}");
+}
+
+#[tokio::test(flavor = "multi_thread")]
+async fn a_ban_that_empties_a_group_is_an_alarm_and_the_schedule_goes_on_without_that_person() {
+    let space = Workspace::new();
+    let (n1, mut olga, _ann) = team(&space).await;
+    let app = accepted(
+        &mut olga,
+        json!({"type": "app", "name": "cron", "rooms": ["ops"]}),
+    )
+    .await;
+    let ban = accepted(&mut olga, json!({"type": "ban", "user": "ann"})).await;
+    assert_eq!(ban["emptied_groups"], json!(["oncall"]));
+    let mut cron = Client::connect(n1.address().parse().unwrap()).await;
+    cron.user_join(json!({"token": app["token"]})).await;
+    assert_eq!(page(&mut cron).await["code"], "forbidden");
+    wait_for_alarms(&mut olga, &["group_empty", "nobody_paged"]).await;
+    assert_eq!(olga.error_code(on_call(&["ann"])).await, "forbidden");
+    let set = accepted(&mut olga, on_call(&["ann", "olga"])).await;
+    assert_eq!(set["groups"][0]["members"][0]["name"], "olga");
+    assert_eq!(set["warning"], "left out, because banned: ann");
+    wait_for_alarms(&mut olga, &["nobody_paged"]).await;
+}
