@@ -1,5 +1,7 @@
 //! The WebSocket over which a browser chats. Each text message contains one JSON frame of the chat's protocol.
 
+mod parts;
+
 use std::sync::Arc;
 use std::time::Duration;
 
@@ -21,12 +23,13 @@ use tokio::io::AsyncWriteExt;
 use tokio::time::{Instant, interval_at, sleep, timeout};
 use tokio_tungstenite::WebSocketStream;
 use tokio_tungstenite::tungstenite::handshake::derive_accept_key;
-use tokio_tungstenite::tungstenite::protocol::frame::coding::{CloseCode, Data, OpCode};
-use tokio_tungstenite::tungstenite::protocol::frame::{CloseFrame, FrameHeader};
+use tokio_tungstenite::tungstenite::protocol::frame::CloseFrame;
+use tokio_tungstenite::tungstenite::protocol::frame::coding::CloseCode;
 use tokio_tungstenite::tungstenite::protocol::{Role, WebSocketConfig};
 use tokio_tungstenite::tungstenite::{Error, Message};
 use tracing::Instrument;
 
+use self::parts::Framing;
 use super::app::App;
 use super::http_error::HttpError;
 use super::send::open_session;
@@ -57,6 +60,7 @@ pub async fn upgrade(
 ) -> Result<Response<Body>, HttpError> {
     let (upgraded, response) = accept(&app, &caller, &mut request)?;
     let secure = caller.is_secure(app.tls.is_some());
+    let framing = Framing::asked_by(request.uri());
     let session = open_session(&app, &caller)?;
     if app.stop.is_cancelled() {
         // This session opened after the web bridge had sent its shutdown notice to all sessions, so send the notice
@@ -68,7 +72,7 @@ pub async fn upgrade(
     let span = tracing::debug_span!(parent: None, "websocket", address = %caller.address, session = session.id());
     let serving = async move {
         match upgraded.await {
-            Ok(upgraded) => serve(&app, TokioIo::new(upgraded), &session, secure).await,
+            Ok(upgraded) => serve(&app, TokioIo::new(upgraded), &session, secure, framing).await,
             Err(error) => tracing::debug!(%error, "a connection ended before it was a WebSocket"),
         }
     };
@@ -141,7 +145,13 @@ fn upgrade_required(message: &str) -> HttpError {
 }
 
 /// Exchanges frames until either side ends the connection.
-async fn serve(app: &App, stream: TokioIo<Upgraded>, session: &BrowserSession, secure: bool) {
+async fn serve(
+    app: &App,
+    stream: TokioIo<Upgraded>,
+    session: &BrowserSession,
+    secure: bool,
+    framing: Framing,
+) {
     let _open = app.counts.websocket();
     let config = WebSocketConfig::default()
         .read_buffer_size(READ_BYTES)
@@ -151,7 +161,7 @@ async fn serve(app: &App, stream: TokioIo<Upgraded>, session: &BrowserSession, s
     let carrying = async {
         let greeting = app.gateway.switchboard.greeting(secure).await;
         session.outbox.push_required(greeting);
-        if let Some(code) = exchange_frames(app, &mut socket, session).await {
+        if let Some(code) = exchange_frames(app, &mut socket, session, framing).await {
             let reason = "".into();
             let close = Message::Close(Some(CloseFrame { code, reason }));
             let _ = timeout(CLOSE_DEADLINE, socket.send(close)).await;
@@ -186,6 +196,7 @@ async fn exchange_frames(
     app: &App,
     socket: &mut WebSocket,
     session: &BrowserSession,
+    framing: Framing,
 ) -> Option<CloseCode> {
     let outbox = &session.outbox;
     let ping_every = app.tuning.ping_every;
@@ -194,7 +205,7 @@ async fn exchange_frames(
     let mut held_up = None;
     loop {
         tokio::select! {
-            written = write_frames(socket, outbox) => match written {
+            written = write_frames(socket, outbox, framing) => match written {
                 Ok(false) => {}
                 Ok(true) => return Some(CloseCode::Normal),
                 Err(_) => return None,
@@ -252,7 +263,11 @@ async fn exchange_frames(
 ///
 /// Text frames bypass the buffer of [`WebSocketStream`], which never shrinks: otherwise each idle connection would keep
 /// a buffer as large as its largest write.
-async fn write_frames(socket: &mut WebSocket, outbox: &BrowserOutbox) -> Result<bool, Error> {
+async fn write_frames(
+    socket: &mut WebSocket,
+    outbox: &BrowserOutbox,
+    framing: Framing,
+) -> Result<bool, Error> {
     loop {
         // Writes buffered pings and pongs first, because they must not end up inside a text frame.
         socket.flush().await?;
@@ -262,17 +277,9 @@ async fn write_frames(socket: &mut WebSocket, outbox: &BrowserOutbox) -> Result<
         }
         let mut bytes = Vec::new();
         for frame in taken.frames {
-            text_header().format(frame.len() as u64, &mut bytes)?;
-            bytes.extend_from_slice(frame.as_bytes());
+            framing.encode(&frame, &mut bytes)?;
         }
         socket.get_mut().write_all(&bytes).await?;
-    }
-}
-
-fn text_header() -> FrameHeader {
-    FrameHeader {
-        opcode: OpCode::Data(Data::Text),
-        ..FrameHeader::default()
     }
 }
 

@@ -245,7 +245,7 @@ test("offline messages survive a reload and are sent once; missed messages appea
   assert_unbroken(await numbers(fay), 1, 305);
 
   // The page itself still loads, but the test blocks both WebSocket and polling.
-  await fay.routeWebSocket(/\/ws$/, (socket) => socket.close());
+  await fay.routeWebSocket(/\/ws\b/, (socket) => socket.close());
   await fay.route("**/send", (route) => route.abort());
   await fay.reload();
   await fay.getByRole("textbox", { name: "Message" }).fill("message 306.");
@@ -263,7 +263,7 @@ test("offline messages survive a reload and are sent once; missed messages appea
 test("without WebSocket the page polls by itself", async () => {
   const context = await browser.newContext();
   const page = await context.newPage();
-  await page.routeWebSocket(/\/ws$/, (socket) => socket.close());
+  await page.routeWebSocket(/\/ws\b/, (socket) => socket.close());
   await page.goto(url);
   await page.getByRole("textbox", { name: "Your name" }).fill("gus");
   await page.getByRole("button", { name: "Join" }).click();

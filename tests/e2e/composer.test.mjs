@@ -316,7 +316,7 @@ test("a refused message shows the reason, and its Retry button sends it again", 
   let sign_in_done;
   const signed_in = new Promise((resolve) => (sign_in_done = resolve));
   // Rejects the page's messages until `let_through` is set.
-  await page.routeWebSocket(/\/ws$/, (socket) => {
+  await page.routeWebSocket(/\/ws\b/, (socket) => {
     const server = socket.connectToServer();
     socket.onMessage((message) => {
       const frame = JSON.parse(message);

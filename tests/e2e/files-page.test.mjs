@@ -327,7 +327,7 @@ test("an edit keeps the files, and can remove one; a drop goes to the room or it
 test("a message that has waited in the outbox for a week uploads its file again, after a reload too", async () => {
   const context = await browser.newContext();
   let loses_messages = true;
-  await context.routeWebSocket(/\/ws$/, (socket) => {
+  await context.routeWebSocket(/\/ws\b/, (socket) => {
     const server = socket.connectToServer();
     socket.onMessage((frame) => (loses_messages && frame.includes('"type":"send"')) || server.send(frame));
   });
@@ -359,7 +359,7 @@ test("a message that has waited in the outbox for a week uploads its file again,
 test("after a session has ended, the next user of the page does not get the files of the draft", async () => {
   const context = await browser.newContext();
   let socket, refuses_sign_in;
-  await context.routeWebSocket(/\/ws$/, (opened) => {
+  await context.routeWebSocket(/\/ws\b/, (opened) => {
     const server = (socket = opened).connectToServer();
     const greeted = new Promise((resolve) => server.onMessage((frame) => resolve(opened.send(frame))));
     opened.onMessage(async (frame) => {

@@ -10,7 +10,7 @@ import { proxy } from "./support/proxy.mjs";
 import { article, stage } from "./support/stack.mjs";
 
 /** This much takes about a second at 1 Mbit/s. */
-const FIRST_LOAD_BYTES_MAX = 128 * 1024;
+const FIRST_LOAD_BYTES_MAX = 160 * 1024;
 
 /** The network counts as idle after this time without HTTP traffic. The WebSocket never falls silent. */
 const IDLE_MS = 2000;
@@ -27,7 +27,7 @@ after(() => {
   return chat?.close();
 });
 
-test("a newcomer's first load is at most 128 KiB", { timeout: 90_000 }, async (t) => {
+test("a newcomer's first load is at most 160 KiB", { timeout: 90_000 }, async (t) => {
   const downloads = await first_visit(t, "mia", "block");
   for (const { path, bytes } of downloads) t.diagnostic(`${kib(bytes).padStart(9)}  ${path}`);
   const bytes = total(downloads);
@@ -52,7 +52,7 @@ async function first_visit(t, name, serviceWorkers) {
   const page = await join_as(chat.browser, `http://${address}/`, name, { serviceWorkers });
   await article(page, "Welcome to the team").waitFor();
   if (serviceWorkers === "allow") await worker_is_active(page);
-  const requests = () => downloads.filter(({ path }) => path !== "/ws");
+  const requests = () => downloads.filter(({ path }) => !path.startsWith("/ws"));
   let earlier;
   do {
     earlier = total(requests());

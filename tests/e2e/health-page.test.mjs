@@ -40,7 +40,7 @@ test("a member is told who sees the status, and an owner that the node is too ol
   await ben.context().close();
 
   const olga = await owner_in(browser, chat);
-  await olga.routeWebSocket(/ws$/, (socket) => {
+  await olga.routeWebSocket(/\/ws\b/, (socket) => {
     const server = socket.connectToServer();
     socket.onMessage((frame) => server.send(frame.replace(/"type":"(health|audit_log)"/, '"type":"later"')));
   });

@@ -143,7 +143,7 @@ test("text typed while the room switcher loads goes to the switcher, and not to 
 
 /** Answers the page's `find` requests with `answer`; all other frames go to the real web bridge. */
 async function with_search(page, answer) {
-  await page.routeWebSocket(/\/ws$/, (socket) => {
+  await page.routeWebSocket(/\/ws\b/, (socket) => {
     const server = socket.connectToServer();
     socket.onMessage((message) => {
       const frame = JSON.parse(message);

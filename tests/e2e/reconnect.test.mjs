@@ -39,7 +39,7 @@ test("an idle page asks nothing, lists a new room by itself, and asks for its op
   const frames = { sent: [], pongs: 0 };
   page.on("websocket", (socket) => {
     socket.on("framesent", ({ payload }) => frames.sent.push(JSON.parse(payload)));
-    socket.on("framereceived", ({ payload }) => (frames.pongs += Number(JSON.parse(payload).type === "pong")));
+    socket.on("framereceived", ({ payload }) => (frames.pongs += Number(payload.includes('"type":"pong"'))));
   });
   await web.kill();
   web = await bridge(web.ready.web);

@@ -30,6 +30,7 @@ export class Page extends Client {
 
   sign_in() {
     this.ask({ type: "keep_alive" });
+    this.ask({ type: "fitness" });
     super.sign_in();
   }
 

@@ -44,6 +44,7 @@ export function tcp(address, listener) {
 /** @type {Transport} Has only the part of RFC 6455 that a bridge uses: no fragments, and no extensions. */
 export function websocket(address, listener) {
   let is_upgraded = false;
+  let parts = "";
   const { socket, close } = open_socket(address, listener, (bytes) => {
     if (!is_upgraded) {
       const end = bytes.indexOf("\r\n\r\n");
@@ -58,10 +59,18 @@ export function websocket(address, listener) {
     const end = start + (start === 2 ? short : start === 4 ? bytes.readUInt16BE(2) : bytes.readUInt32BE(6));
     if (bytes.length < end) return 0;
     const opcode = bytes[0] & 15;
-    if (opcode === OPCODE.text) listener.frame(JSON.parse(bytes.toString("utf8", start, end)));
+    if (opcode === OPCODE.text) on_text(bytes.toString("utf8", start, end));
     else if (opcode === OPCODE.ping) write(OPCODE.pong, bytes.subarray(start, end));
     return end;
   });
+
+  /** A large frame comes in parts. The last begins with "=", and the others with "+". */
+  function on_text(text) {
+    parts += text.startsWith("{") ? text : text.slice(1);
+    if (text.startsWith("+")) return;
+    listener.frame(JSON.parse(parts));
+    parts = "";
+  }
 
   /** A mask of zeros leaves the payload as it is. A request has at most 64 KiB. */
   function write(opcode, payload) {
@@ -71,7 +80,7 @@ export function websocket(address, listener) {
   }
 
   socket.write(
-    `GET /ws HTTP/1.1\r\nHost: ${address}\r\nConnection: Upgrade\r\nUpgrade: websocket\r\n` +
+    `GET /ws?parts HTTP/1.1\r\nHost: ${address}\r\nConnection: Upgrade\r\nUpgrade: websocket\r\n` +
       "Sec-WebSocket-Version: 13\r\nSec-WebSocket-Key: AAAAAAAAAAAAAAAAAAAAAA==\r\n\r\n",
   );
   return { send: (frame) => write(OPCODE.text, Buffer.from(JSON.stringify(frame))), close };

@@ -35,8 +35,8 @@ export async function machines(t, names, node_args = []) {
         address,
         origin: `http://${name}.localhost:${port_of(address)}`,
         /** Each start takes a new port. */
-        async start_node() {
-          machine.node = await run("chat-node", [...args, "--listen", "127.0.0.1:0", ...joins, ...node_args]);
+        async start_node(more = []) {
+          machine.node = await run("chat-node", [...args, "--listen", "127.0.0.1:0", ...joins, ...node_args, ...more]);
         },
         async start_bridge(options = ["--public-url", chat.url, "--own-name", machine.origin]) {
           const { listen } = machine.node.ready.nodes[0];

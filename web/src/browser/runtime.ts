@@ -6,7 +6,7 @@ import { batch } from "solid-js";
 import { createStore, produce } from "solid-js/store";
 import type { Effect, Action, Run } from "../machine/model/actionTypes";
 import { openRoom } from "../machine/rooms/rooms";
-import { findRoom, initialState, type State, type Transport } from "../machine/model/state";
+import { findRoom, initialState, type State } from "../machine/model/state";
 import { onCopied, setOverlay } from "../machine/panels/ui";
 import { update } from "../machine/update";
 import { CONNECT_TIMEOUT_MS, UNATTENDED_MS } from "../protocol/limits";
@@ -14,7 +14,7 @@ import type { ConnectionEvents, ServerConnection } from "../transport/connection
 import { learnBridges } from "../transport/bridges";
 import { probeWebSocket } from "../transport/websocket";
 import { copyText } from "./clipboard";
-import { connect, connectedBridge, leaveBridgesWithoutNode } from "./connect";
+import { connect, connectedBridge, lookForBridge } from "./connect";
 import { saveFilesFromOtherBridges } from "./files/fetchFile";
 import { newNonce } from "./nonce";
 import { loadCode, saveCode } from "./savedCode";
@@ -74,17 +74,19 @@ export function startChat(): Chat {
     return effects;
   };
 
-  const open = (serial: number, transport: Transport) => {
+  const open = (effect: Extract<Effect, { type: "open" }>) => {
+    const { serial } = effect;
     const events: ConnectionEvents = {
       opened: () => dispatch({ type: "connection_opened", serial }),
       received: () => dispatch({ type: "connection_data", serial }),
+      progressed: () => dispatch({ type: "connection_progress", serial }),
       frame: (frame) => dispatch({ type: "connection_frame", serial, frame: withSentence(frame) }),
       closed: () => {
         connections.delete(serial);
         dispatch({ type: "connection_closed", serial });
       },
     };
-    connections.set(serial, connect(chat, transport, events));
+    connections.set(serial, connect(chat, effect, events));
   };
 
   const listTabs = () => void listOpenTabs().then((tabs) => dispatch({ type: "open_tabs_listed", tabs }));
@@ -92,7 +94,11 @@ export function startChat(): Chat {
   const runEffect = (effect: Effect): void => {
     switch (effect.type) {
       case "open":
-        return open(effect.serial, effect.transport);
+        return open(effect);
+      case "look_for_bridge":
+        return void lookForBridge(chat, effect).then((found) =>
+          dispatch({ type: "look_ended", serial: effect.serial, found }),
+        );
       case "close":
         connections.get(effect.serial)?.close();
         connections.delete(effect.serial);
@@ -136,7 +142,6 @@ export function startChat(): Chat {
   const tab = newNonce();
   lockTab(tab);
   learnBridges(document);
-  void leaveBridgesWithoutNode(chat);
   saveFilesFromOtherBridges(chat);
   listenToBrowser(dispatch, run, state, tab);
   watchInput(dispatch, state);

@@ -120,6 +120,7 @@ export function toTabChange(key: string, oldValue: string | null, value: string 
     case "sidebar":
     case "ignored":
     case "unsent":
+    case "unreplicated":
     case "owner":
       return { kind: "list", key: key.slice(PREFIX.length) as ListName, names: parseNames(value) };
     case "left":

@@ -5,7 +5,7 @@
 import { createEffect, createRoot, on } from "solid-js";
 import type { State } from "../machine/model/state";
 import { NAMESPACE, serverUrl } from "../transport/address";
-import { HOME, learnBridges, otherBridges, setCurrentBridge } from "../transport/bridges";
+import { learnBridges, otherBridges, returnFilesHome } from "../transport/bridges";
 import type { Chat } from "./runtime";
 import { endToken } from "./signOut";
 import { forgetToken, loadSavedState } from "./storage";
@@ -64,7 +64,7 @@ export function reloadAfterUpgrades({ state, run }: Chat): void {
   let connections = navigator.serviceWorker?.controller ? 1 : 0;
   const isUp = () => state.connection.phase === "up";
   createRoot(() => createEffect(on(isUp, (up) => up && connections++ > 0 && void check(false))));
-  setInterval(async () => isUp() && (await check(false)) && setCurrentBridge(HOME), CHECK_EVERY_MS);
+  setInterval(async () => isUp() && (await check(false)) && returnFilesHome(), CHECK_EVERY_MS);
 }
 
 /** Returns what the page's own address serves now, or null if that is something else. */

@@ -4,8 +4,15 @@ import { COUNT_TIMEOUT_MS, RESPONSE_TIMEOUT_MS, SPREAD_MS } from "../protocol/li
 import { requestNewest, applyDeferred, onHistory, reopen } from "./messages/history";
 import { onAround, onAroundRefused } from "./rooms/jump";
 import { dropConnection, endConnection } from "./session/connection";
+import { onFitness } from "./session/failover";
 import { onMentioned, onMessageUpdate, onNewMessage, onSent, onTopic } from "./messages/messages";
-import { onEntryRefused, TRANSIENT_ERRORS, RETRY_WAIT_MS, confirmEntry } from "./messages/outbox";
+import {
+  onEntryRefused,
+  onEntryUnanswered,
+  TRANSIENT_ERRORS,
+  RETRY_WAIT_MS,
+  confirmEntry,
+} from "./messages/outbox";
 import { onAway, onTyping, onUserJoin, onUserLeave, onUserListUpdate } from "./people/presence";
 import { onRead } from "./attention/unread";
 import {
@@ -35,6 +42,8 @@ export function onFrame(context: UpdateContext, frame: ServerFrame): void {
   switch (frame.type) {
     case "connect":
       return onConnect(context, frame);
+    case "fitness":
+      return onFitness(context, frame);
     case "sign_on_due":
       context.state.signOnDue = frame.until ?? null;
       return;
@@ -126,11 +135,19 @@ export function onFrame(context: UpdateContext, frame: ServerFrame): void {
 }
 
 /** Removes and returns the pending request that a frame answers. */
-function takeRequest({ state }: UpdateContext, frame: ServerFrame): PendingRequest | undefined {
+function takeRequest(context: UpdateContext, frame: ServerFrame): PendingRequest | undefined {
+  const { state } = context;
   if (!("re" in frame) || frame.re === undefined) return undefined;
   const request = state.pendingRequests[frame.re];
   delete state.pendingRequests[frame.re];
+  if (request) restartTimeouts(context, Number(frame.re));
   return request;
+}
+
+/** Responses come in order, so the requests after the id `after` are not late while those ahead of them arrive. */
+export function restartTimeouts({ state, now }: UpdateContext, after = 0): void {
+  for (const [re, request] of Object.entries(state.pendingRequests))
+    if (Number(re) > after) request.waitsSince = now;
 }
 
 function onConnect(context: UpdateContext, frame: Frame<"connect">): void {
@@ -267,12 +284,11 @@ function onDisconnect(context: UpdateContext, frame: Frame<"disconnect">): void 
  */
 export function expireRequests(context: UpdateContext): void {
   const { state } = context;
-  const { isAsking, answeredAt } = state.counts;
-  const timeoutMs = isAsking ? COUNT_TIMEOUT_MS : RESPONSE_TIMEOUT_MS;
+  const timeoutMs = state.counts.isAsking ? COUNT_TIMEOUT_MS : RESPONSE_TIMEOUT_MS;
   for (const [re, request] of Object.entries(state.pendingRequests)) {
-    if (request.kind === "session" || context.now - Math.max(request.sentAt, answeredAt) <= timeoutMs)
-      continue;
+    if (request.kind === "session" || context.now - request.waitsSince <= timeoutMs) continue;
     delete state.pendingRequests[re];
+    if (request.kind === "outbox_entry") onEntryUnanswered(context, request.nonce);
     if (request.kind === "rooms") relistRooms(context);
     if (request.kind === "callback") request.onAnswer(null, context);
     if (request.kind === "around") context.showToast("The server did not answer. Try again.");

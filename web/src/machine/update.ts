@@ -7,7 +7,7 @@
 import { tickRefresh } from "./messages/reloadMessages";
 import { onTabChange, adoptOrphanedEntries, tickTabs, claimActiveTab } from "./session/tabSync";
 import type { Effect, Action, Moment } from "./model/actionTypes";
-import { onFrame, expireRequests } from "./frameHandler";
+import { onFrame, expireRequests, restartTimeouts } from "./frameHandler";
 import {
   checkConnection,
   leavePollingAfterOutage,
@@ -18,7 +18,9 @@ import {
   onSocketProbed,
   tickConnection,
 } from "./session/connection";
-import { tickOutbox } from "./messages/outbox";
+import { lookForFitterBridge, onLookEnded } from "./session/failover";
+import { tickUnreplicated } from "./messages/unreplicated";
+import { flushOutbox } from "./messages/outbox";
 import { expireToasts } from "./panels/ui";
 import { expireTyping } from "./people/presence";
 import { noticeSleep, onWatchedChanged, tickReadMarkers } from "./attention/unread";
@@ -47,6 +49,7 @@ export function update(state: State, action: Action, moment: Moment): Effect[] {
   sendDueChange(context);
   saveHeldRoom(context);
   followVisibility(context);
+  lookForFitterBridge(context);
   return context.effects;
 }
 
@@ -73,11 +76,16 @@ function handleAction(context: UpdateContext, action: Action): void {
     case "connection_data":
       onConnectionData(context);
       return leavePollingAfterOutage(context);
+    case "connection_progress":
+      onConnectionData(context);
+      return restartTimeouts(context);
     case "connection_frame":
       onConnectionData(context);
       return onFrame(context, action.frame);
     case "connection_closed":
       return onConnectionLost(context);
+    case "look_ended":
+      return onLookEnded(context, action.found);
     case "retry_due":
       return state.connection.phase === "waiting" ? openConnection(context) : undefined;
     case "socket_probe_succeeded":
@@ -100,7 +108,8 @@ function tick(context: UpdateContext): void {
   tickTabs(context);
   if (context.state.connection.phase !== "up") return;
   expireRequests(context);
-  tickOutbox(context);
+  tickUnreplicated(context);
+  flushOutbox(context);
   tickReadMarkers(context);
   tickSeen(context);
   tickRooms(context);

@@ -1,6 +1,6 @@
 import { generateKeyPairSync, sign, type KeyObject } from "node:crypto";
 import { afterEach, beforeEach, expect, test, vi } from "vitest";
-import { bridgeUrl, findBridge, HOME, learnBridges } from "./bridges";
+import { bridgeUrl, findBridge, findFitterBridge, HOME, learnBridges } from "./bridges";
 
 const B = "https://b.example";
 const chatKey = generateKeyPairSync("ed25519");
@@ -41,7 +41,21 @@ test("the page's own address wins unless it has no node, or has just failed", as
   expect(await findBridge()).toBe(B);
   answers[HOME] = () => Response.json({});
   expect(await findBridge()).toBe(HOME);
-  expect(await findBridge(HOME)).toBe(B);
+  expect(await findBridge([HOME])).toBe(B);
+});
+
+test("an unfit bridge wins only if no fitter one answers", async () => {
+  answers[HOME] = () => Response.json({ fitness: "isolated" });
+  expect(await findBridge()).toBe(B);
+  delete answers[B];
+  expect(await findBridge()).toBe(HOME);
+});
+
+test("a search finds only a strictly fitter bridge, and prefers an own name to the shared one", async () => {
+  answers[HOME] = () => Response.json({ fitness: "stalled" });
+  expect(await findFitterBridge([HOME], "stalled")).toBeNull();
+  answers[HOME] = () => Response.json({ fitness: "fit" });
+  expect(await findFitterBridge([HOME, B], "stalled")).toEqual({ bridge: B, fitness: "fit" });
 });
 
 test.each<[string, Answer]>([

@@ -6,6 +6,7 @@
  * the nonce and that name with the chat's key. `src/web/addresses/` is the other side.
  */
 import { createSignal } from "solid-js";
+import { isFitter, parseFitness, stepsBelowFit, type Fitness } from "../protocol/fitness";
 import { CONNECT_TIMEOUT_MS } from "../protocol/limits";
 import { serverUrl } from "./address";
 
@@ -13,6 +14,8 @@ import { serverUrl } from "./address";
 const HEAD_START_MS = 300;
 /** The bridge of a connection that has failed starts this late. */
 const PENALTY_MS = 2000;
+/** An unfit bridge's answer is held back this long for each step below fit, so that a fitter bridge can overtake it. */
+const UNFIT_STEP_MS = 600;
 /** A page that wakes from sleep must not trust an old proof. */
 const PROOF_LASTS_MS = 60_000;
 /** A file that makes no progress for this long moves the page's files to another bridge. */
@@ -22,6 +25,11 @@ const FILE_MOVES_EVERY_MS = 30_000;
 
 /** A bridge is named by its origin. */
 export type Bridge = string;
+
+export interface FoundBridge {
+  bridge: Bridge;
+  fitness: Fitness;
+}
 
 export const HOME: Bridge = new URL(serverUrl("./")).origin;
 
@@ -52,10 +60,29 @@ export async function bridgeUrl(path: string, bridge = currentBridge()): Promise
   return urlAt(bridge, path);
 }
 
-/** Returns the first bridge that answers and has a node, or null. `suspect` wins only if no other is quick. */
-export function findBridge(suspect?: Bridge): Promise<Bridge | null> {
-  const delayOf = (bridge: Bridge) => (bridge === suspect ? PENALTY_MS : bridge === HOME ? 0 : HEAD_START_MS);
-  return race([HOME, ...others], delayOf);
+/**
+ * Returns the fittest bridge that answers quickly and has a node, or null. One of the `suspects` wins only if no other
+ * bridge is quick, and then they take turns in their order.
+ */
+export async function findBridge(suspects: Bridge[] = []): Promise<Bridge | null> {
+  const delayOf = (bridge: Bridge) => {
+    if (suspects.includes(bridge)) return PENALTY_MS + suspects.indexOf(bridge) * HEAD_START_MS;
+    return bridge === HOME ? 0 : HEAD_START_MS;
+  };
+  return (await race([HOME, ...others], delayOf))?.bridge ?? null;
+}
+
+/**
+ * Returns one of `bridges` that is fitter than `than`, or null. The page's own address comes last: if it is a shared
+ * name, the connection may reach another machine than the question did.
+ */
+export function findFitterBridge(bridges: Bridge[], than: Fitness): Promise<FoundBridge | null> {
+  return race(bridges, (bridge) => (bridge === HOME && bridges.length > 1 ? PENALTY_MS : 0), than);
+}
+
+/** Moves the files back to the page's own address, if the bridge there is fit. */
+export async function returnFilesHome(): Promise<void> {
+  if (currentBridge() !== HOME && (await race([HOME], () => 0))?.fitness === "fit") setCurrentBridge(HOME);
 }
 
 /** Calls `leaveSilentBridge` unless the returned function is called in time. */
@@ -71,16 +98,22 @@ export async function leaveSilentBridge(silent: Bridge): Promise<void> {
   filesMovedAt = Date.now();
   const rest = [HOME, ...others].filter((bridge) => bridge !== silent);
   const found = await race(rest, () => 0);
-  if (found !== null && silent === currentBridge()) setCurrentBridge(found);
+  if (found !== null && silent === currentBridge()) setCurrentBridge(found.bridge);
 }
 
-async function race(bridges: Bridge[], delayOf: (bridge: Bridge) => number): Promise<Bridge | null> {
+async function race(
+  bridges: Bridge[],
+  delayOf: (bridge: Bridge) => number,
+  than: Fitness = "no_node",
+): Promise<FoundBridge | null> {
   const over = new AbortController();
   const timer = setTimeout(() => over.abort(), CONNECT_TIMEOUT_MS);
   const enter = async (bridge: Bridge) => {
-    if (delayOf(bridge) > 0) await new Promise((resolve) => setTimeout(resolve, delayOf(bridge)));
-    await probe(bridge, over.signal);
-    return bridge;
+    await pause(delayOf(bridge));
+    const fitness = await probe(bridge, over.signal);
+    if (!isFitter(fitness, than)) throw new Error("the bridge is not fit enough");
+    await pause(stepsBelowFit(fitness) * UNFIT_STEP_MS);
+    return { bridge, fitness };
   };
   const winner = await Promise.any(bridges.map(enter)).catch(() => null);
   clearTimeout(timer);
@@ -88,19 +121,27 @@ async function race(bridges: Bridge[], delayOf: (bridge: Bridge) => number): Pro
   return winner;
 }
 
+async function pause(ms: number): Promise<void> {
+  if (ms > 0) await new Promise((resolve) => setTimeout(resolve, ms));
+}
+
 /** Resolves if the bridge has a node and, under another name than the page's, proves that it is the chat's. */
-async function probe(bridge: Bridge, signal: AbortSignal): Promise<void> {
+async function probe(bridge: Bridge, signal: AbortSignal): Promise<Fitness> {
   if (bridge !== HOME && !others.includes(bridge)) throw new Error("the chat has forgotten this name");
   const askedAt = Date.now();
-  const nonce = crypto.randomUUID();
+  const nonce = crypto.getRandomValues(new Uint32Array(4)).join("-");
   const options = { signal, cache: "no-store", redirect: "error" } as const;
   const response = await fetch(urlAt(bridge, `bridge?nonce=${nonce}`), options);
   if (response.status >= 500) throw new Error("the bridge has no node");
   // An older bridge at the page's address answers 404, and serves the page all the same.
-  if (bridge === HOME) return;
-  const { proof } = (await response.json()) as { proof: string };
+  const { proof = "", fitness } = (await response.json().catch(() => ({}))) as {
+    proof?: string;
+    fitness?: string;
+  };
+  if (bridge === HOME) return parseFitness(fitness);
   if (!(await isSigned(`chat bridge proof v1\n${bridge}\n${nonce}`, proof))) throw new Error("wrong proof");
   provenAt.set(bridge, askedAt);
+  return parseFitness(fitness);
 }
 
 async function isSigned(text: string, signature: string): Promise<boolean> {

@@ -4,6 +4,9 @@
  */
 import type { ClientFrame, ServerFrame } from "../protocol/frames";
 
+/** Makes the bridge report its fitness, now and at each change. No other request has the id 0, so a refusal is ignored. */
+export const WATCH_FITNESS: ClientFrame = { type: "fitness", re: 0 };
+
 export interface ConnectionEvents {
   opened(): void;
   /**
@@ -11,6 +14,8 @@ export interface ConnectionEvents {
    * call it for data that it passes to `frame`.
    */
   received(): void;
+  /** Reports that a part of a large frame has arrived. */
+  progressed(): void;
   frame(frame: ServerFrame): void;
   /** Called once, as the last event. */
   closed(): void;

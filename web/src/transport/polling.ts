@@ -2,12 +2,13 @@
  * A connection over plain HTTP requests, `POST /send` and `GET /poll`, for networks that block WebSockets.
  *
  * Frames are sent in order, one request at a time. A failed poll is retried from the same position in the stream of
- * frames, so no frames are missed if a response is lost.
+ * frames, so no frames are missed if a response is lost. All timeouts measure silence, so a large response may take as
+ * long as it needs.
  */
 import type { ClientFrame, ServerFrame } from "../protocol/frames";
 import { parseFrame } from "../protocol/parseFrame";
 import { bridgeUrl, otherBridges, type Bridge } from "./bridges";
-import type { ConnectionEvents, ServerConnection } from "./connection";
+import { WATCH_FITNESS, type ConnectionEvents, type ServerConnection } from "./connection";
 
 /**
  * `POLL_WAIT_S` is how long the server may wait for new frames before it answers a poll, in seconds. `POLL_TIMEOUT_MS`
@@ -35,6 +36,8 @@ const POLL_PAUSE_MS = 200;
 export class PollingConnection implements ServerConnection {
   private readonly abort = new AbortController();
   private readonly queue: ClientFrame[] = [];
+  /** For each running request, the function that restarts its timeout. */
+  private readonly running = new Set<() => void>();
   private sending = false;
   private session: string | null = null;
   private isClosed = false;
@@ -90,7 +93,10 @@ export class PollingConnection implements ServerConnection {
       const count = this.session === null ? signInSize : batchSize(this.queue);
       if (count > this.queue.length) break;
       const batch = this.queue.splice(0, count);
-      const answer = await this.request("send", SEND_TIMEOUT_MS, JSON.stringify(batch));
+      // The first report of fitness comes with the session, so that no poll with a later report can overtake it.
+      const frames =
+        this.session === null && batch.at(-1)?.type === "user_join" ? [...batch, WATCH_FITNESS] : batch;
+      const answer = await this.request("send", SEND_TIMEOUT_MS, JSON.stringify(frames));
       if (!answer) {
         this.fail();
         break;
@@ -129,15 +135,25 @@ export class PollingConnection implements ServerConnection {
     const headers: Record<string, string> = {};
     if (this.session !== null) headers["Authorization"] = `Bearer ${this.session}`;
     if (body !== undefined) headers["Content-Type"] = "application/json";
+    const silence = new AbortController();
+    let timer: ReturnType<typeof setTimeout> | undefined;
+    const restartTimeout = () => {
+      clearTimeout(timer);
+      timer = setTimeout(() => silence.abort(), timeoutMs);
+    };
     try {
-      const response = await fetch(await bridgeUrl(path, this.bridge), {
+      const url = await bridgeUrl(path, this.bridge);
+      this.running.add(restartTimeout);
+      restartTimeout();
+      const response = await fetch(url, {
         method: body === undefined ? "GET" : "POST",
         headers,
         cache: "no-store",
-        signal: AbortSignal.any([this.abort.signal, AbortSignal.timeout(timeoutMs)]),
+        signal: AbortSignal.any([this.abort.signal, silence.signal]),
         ...(body !== undefined ? { body } : {}),
       });
-      const answer = (await response.json()) as Record<string, unknown>;
+      restartTimeout();
+      const answer = JSON.parse(await this.readBody(response)) as Record<string, unknown>;
       if (response.status === 401 && this.session !== null) {
         this.fail();
         return null;
@@ -146,7 +162,24 @@ export class PollingConnection implements ServerConnection {
       return answer["type"] === "error" && this.session === null ? answer : null;
     } catch {
       return null;
+    } finally {
+      clearTimeout(timer);
+      this.running.delete(restartTimeout);
     }
+  }
+
+  /** A large response fills a slow line, so its progress also counts for the other requests. */
+  private async readBody(response: Response): Promise<string> {
+    const reader = response.body?.pipeThrough(new TextDecoderStream()).getReader();
+    let text = "";
+    for (let chunk = await reader?.read(); chunk && !chunk.done; chunk = await reader?.read()) {
+      if (text !== "" && response.ok && !this.isClosed) {
+        for (const restartTimeout of this.running) restartTimeout();
+        this.events.progressed();
+      }
+      text += chunk.value;
+    }
+    return text;
   }
 }
 

@@ -1,14 +1,18 @@
-/** A connection over a WebSocket. Each WebSocket message carries one frame of the chat protocol. */
+/** A connection over a WebSocket. Each WebSocket message carries one frame of the chat protocol, or a part of one. */
 import type { ClientFrame, ServerFrame } from "../protocol/frames";
 import { parseFrame } from "../protocol/parseFrame";
 import { bridgeUrl, urlAt, type Bridge } from "./bridges";
-import type { ConnectionEvents, ServerConnection } from "./connection";
+import { WATCH_FITNESS, type ConnectionEvents, type ServerConnection } from "./connection";
 
 /**
  * Makes the bridge send a pong every few seconds, because a ping would wait behind the page's other requests. No other
  * request has the id 0, so the page ignores the answer.
  */
 const KEEP_ALIVE: ClientFrame = { type: "keep_alive", re: 0 };
+
+/** The first character of a part of a large frame. `src/web/ws/parts.rs` is the other side. */
+const MORE_FOLLOWS = "+";
+const LAST_PART = "=";
 
 /** Returns null if the constructor throws, because the browser or an extension forbids WebSockets. */
 function createSocket(url: string): WebSocket | null {
@@ -21,7 +25,8 @@ function createSocket(url: string): WebSocket | null {
 
 /** `bridge` must have proved itself just now. */
 export function openWebSocket(bridge: Bridge, events: ConnectionEvents): ServerConnection {
-  const socket = createSocket(urlAt(bridge, "ws"));
+  const socket = createSocket(urlAt(bridge, "ws?parts"));
+  let parts = "";
   let isClosed = false;
   const end = (reportsClose: boolean) => {
     if (isClosed) return;
@@ -36,12 +41,18 @@ export function openWebSocket(bridge: Bridge, events: ConnectionEvents): ServerC
   }
   socket.onopen = () => {
     if (isClosed) return;
-    socket.send(JSON.stringify(KEEP_ALIVE));
+    for (const frame of [KEEP_ALIVE, WATCH_FITNESS]) socket.send(JSON.stringify(frame));
     events.opened();
   };
   socket.onmessage = (message) => {
     if (isClosed || typeof message.data !== "string") return;
-    const frame = parse(message.data);
+    const text = message.data;
+    if (text.startsWith(MORE_FOLLOWS)) {
+      parts += text.slice(1);
+      return events.progressed();
+    }
+    const frame = parse(text.startsWith(LAST_PART) ? parts + text.slice(1) : text);
+    parts = "";
     if (frame) events.frame(frame);
     else events.received();
   };

@@ -15,6 +15,7 @@ import { alertFor } from "../attention/notifications";
 import { withFileNames } from "../../text/linkLabels";
 import { sanitizeLine } from "../../text/sanitize";
 import { findOutboxEntry, confirmEntry } from "./outbox";
+import { changeUnreplicated, onCopiesKnown, onOwnMessageArrived } from "./unreplicated";
 import { stopTyping } from "../people/presence";
 import { markRead, countUnread } from "../attention/unread";
 import {
@@ -109,6 +110,7 @@ function addLiveMessage(
  * the `sent` frame is still on its way.
  */
 function confirmOwn(context: UpdateContext, frame: Frame<"new_message">): void {
+  onOwnMessageArrived(context, frame.id);
   if (findOutboxEntry(context.state, frame.nonce)) confirmEntry(context, frame.nonce, frame.id);
 }
 
@@ -134,6 +136,7 @@ export function onSent(context: UpdateContext, frame: Frame<"sent">): void {
     addLiveMessage(context, room, fromWire(wireMessage));
   }
   confirmEntry(context, frame.nonce, frame.id);
+  onCopiesKnown(context, frame);
 }
 
 export function onMessageUpdate(context: UpdateContext, frame: Frame<"message_update">): void {
@@ -147,6 +150,7 @@ export function onMessageUpdate(context: UpdateContext, frame: Frame<"message_up
   if (room.unread > 0 && (change.deleted || (change.text !== undefined && changesMention(change.text))))
     recount(state, room.name);
   changeMessage(context, room, frame.id, change);
+  changeUnreplicated(context, frame.id, change);
   deferWhileLoading(context, room, { type: "change", id: frame.id, change });
 }
 

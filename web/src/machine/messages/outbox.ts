@@ -5,26 +5,19 @@
  * connection. Every attempt uses the same nonce, so the server stores the entry only once. To keep the entries of a
  * room in order, the page sends the next one only after the server has answered the previous one.
  */
-import type { ClientFrame, ErrorCode, Frame } from "../../protocol/frames";
-import { RESPONSE_TIMEOUT_MS } from "../../protocol/limits";
+import type { ClientFrame, Frame } from "../../protocol/frames";
 import { momentText } from "../../text/time";
 import { findRoom, isDirect, type OutboxEntry, type Message, type State } from "../model/state";
 import { findMessage, insert, remove, replace } from "../model/mergeMessages";
-import { needsUpload } from "../model/outboxEntry";
+import { needsUpload, TRANSIENT_ERRORS } from "../model/outboxEntry";
 import type { UpdateContext } from "../model/updateContext";
 import { endEditOfDeleted } from "./drafts";
+import { addUnreplicated } from "./unreplicated";
+
+export { TRANSIENT_ERRORS };
 
 /** Milliseconds to wait before retrying after a temporary error, if the error does not specify a delay. */
 export const RETRY_WAIT_MS = 1000;
-
-/** Temporary errors: the same request can succeed later. */
-export const TRANSIENT_ERRORS = new Set<ErrorCode>([
-  "rate_limited",
-  "unavailable",
-  "internal",
-  "too_many_connections",
-  "not_joined",
-]);
 
 export function addToOutbox(
   context: UpdateContext,
@@ -100,12 +93,10 @@ function toFrame(entry: OutboxEntry, newestTs: number): ClientFrame {
   }
 }
 
-/** Resends entries that got no answer in time, because the web bridge may have lost its connection to the chat node. */
-export function tickOutbox(context: UpdateContext): void {
-  for (const entry of context.state.outbox) {
-    if (entry.sentAt !== null && context.now - entry.sentAt > RESPONSE_TIMEOUT_MS) entry.sentAt = null;
-  }
-  flushOutbox(context);
+/** Resends an entry that got no answer in time, because the web bridge may have lost its connection to the chat node. */
+export function onEntryUnanswered({ state }: UpdateContext, nonce: string): void {
+  const entry = findOutboxEntry(state, nonce);
+  if (entry) entry.sentAt = null;
 }
 
 export function findOutboxEntry(state: State, nonce: string): OutboxEntry | undefined {
@@ -116,6 +107,8 @@ export function findOutboxEntry(state: State, nonce: string): OutboxEntry | unde
 export function confirmEntry(context: UpdateContext, nonce: string, id?: string): void {
   const entry = findOutboxEntry(context.state, nonce);
   const room = entry && findRoom(context.state, entry.room);
+  const frame = entry && toFrame(entry, 0);
+  if (id && frame?.type === "send") addUnreplicated(context, id, frame);
   // Another tab may have seen the message arrive first, and added the same entry.
   const next = `${nonce}u`;
   if (id && entry?.body.kind === "send" && entry.body.isUrgent && !findOutboxEntry(context.state, next))

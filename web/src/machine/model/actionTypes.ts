@@ -2,6 +2,7 @@
  * The actions that the state machine handles, such as a tick or a frame from the server, and the effects that it
  * returns, such as sending a frame or playing a sound.
  */
+import type { Fitness } from "../../protocol/fitness";
 import type { ClientFrame, ServerFrame } from "../../protocol/frames";
 import type { UpdateContext } from "./updateContext";
 import type { OutboxEntry, ListName, SavedState, Theme, Transport, NotifySetting } from "./state";
@@ -42,8 +43,11 @@ export type Action =
   // events from an earlier connection.
   | { type: "connection_opened"; serial: number }
   | { type: "connection_data"; serial: number }
+  /** A part of a large frame has arrived. */
+  | { type: "connection_progress"; serial: number }
   | { type: "connection_frame"; serial: number; frame: ServerFrame }
   | { type: "connection_closed"; serial: number }
+  | { type: "look_ended"; serial: number; found: { bridge: string; fitness: Fitness } | null }
   | { type: "retry_due"; serial: number }
   | { type: "socket_probe_succeeded"; greeting: ServerFrame | null }
   // Actions about other tabs of this browser.
@@ -76,7 +80,10 @@ export type Handler<Args extends unknown[]> = (context: UpdateContext, ...args: 
 export type Run = <Args extends unknown[]>(handler: Handler<Args>, ...args: Args) => void;
 
 export type Effect =
-  | { type: "open"; serial: number; transport: Transport }
+  /** Without `bridge`, the connection goes to the best bridge that answers. */
+  | { type: "open"; serial: number; transport: Transport; bridge?: string | undefined }
+  /** Asks `only` one bridge, or all but those to `avoid`, for their fitness. The answer is the action `look_ended`. */
+  | { type: "look_for_bridge"; serial: number; than: Fitness; only: string | null; avoid: string[] }
   | { type: "close"; serial: number }
   | { type: "send"; serial: number; frame: ClientFrame }
   | { type: "retry_after"; serial: number; ms: number }

@@ -1,4 +1,5 @@
 /** The state of the connection to the server, and the requests that wait for an answer on it. */
+import type { Fitness } from "../../protocol/fitness";
 import type { RoomInfo, ServerFrame } from "../../protocol/frames";
 import type { CodeQuestion } from "./codeQuestion";
 import type { UpdateContext } from "./updateContext";
@@ -6,7 +7,7 @@ import type { UpdateContext } from "./updateContext";
 export type Transport = "ws" | "poll";
 
 /** The connection state that the user sees. */
-export type ConnectionState = "online" | "polling" | "connecting" | "offline";
+export type ConnectionState = "online" | "polling" | "cut_off" | "not_saving" | "connecting" | "offline";
 
 /**
  * `idle`: there is no connection, because nobody is signed in. `opening`: the page is opening a connection.
@@ -47,6 +48,15 @@ export interface Connection {
    * a failed attempt.
    */
   hasReceived: boolean;
+  /** What the bridge has last reported on this connection. An older bridge reports nothing. */
+  fitness: Fitness | null;
+  /**
+   * The search for a fitter bridge. `dueAt` is the time of the next look in milliseconds, and infinite during a look.
+   * `misses` counts the looks that found nothing, and `candidate` is the bridge that the last look found.
+   */
+  search: { dueAt: number; misses: number; candidate: string | null } | null;
+  /** The bridges to which the page has moved since it last had a session at a fit one. */
+  moves: { bridge: string; count: number; avoidUntil: number }[];
   /** Whether the web bridge responds, but reaches no chat node. */
   hasNoNode: boolean;
   /** When the page last checked whether a chat node responds again, in milliseconds. */
@@ -80,11 +90,42 @@ export interface Connection {
   endReason: string;
 }
 
+export function initialConnection(): Connection {
+  return {
+    phase: "idle",
+    transport: "ws",
+    serial: 0,
+    tries: 0,
+    socketFailures: 0,
+    socketWorked: false,
+    pollOnly: false,
+    node: "",
+    hasReceived: false,
+    fitness: null,
+    search: null,
+    moves: [],
+    hasNoNode: false,
+    wasServerDown: false,
+    isServerStopping: false,
+    nodeCheckedAt: 0,
+    receivedAt: 0,
+    pingSentAt: null,
+    deadline: null,
+    socketProbedAt: 0,
+    retryAt: 0,
+    clockAhead: 0,
+    hasNetwork: true,
+    isSecure: false,
+    isChatClosed: false,
+    endReason: "",
+  };
+}
+
 /**
- * A request that waits for its response. `sentAt` is the time of sending, in milliseconds. Most requests time out after
- * `RESPONSE_TIMEOUT_MS`.
+ * A request that waits for its response. Most requests time out `RESPONSE_TIMEOUT_MS` after `waitsSince`, which is the
+ * time of sending in milliseconds, or that of the last progress of the responses ahead of it.
  */
-export type PendingRequest = { sentAt: number } &
+export type PendingRequest = { waitsSince: number } &
   /**
    * `token` is the token that the page sent in this request. It can differ from `state.token`, which another tab may
    * have replaced since. `asked` is the question for a code, which arrives just before the refusal.

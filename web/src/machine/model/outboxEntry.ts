@@ -1,4 +1,5 @@
 /** The entries of the outbox. */
+import type { ClientFrame, ErrorCode } from "../../protocol/frames";
 
 /**
  * A message, edit, deletion or reaction that the server has not confirmed yet. The page keeps the entry over reloads,
@@ -37,6 +38,27 @@ export interface OutboxEntry {
   /** The earliest time to send the entry again after a temporary error, in milliseconds. */
   notBefore: number;
 }
+
+/** A message that has left the outbox, but that only one server may have. */
+export interface UnreplicatedMessage {
+  id: string;
+  frame: Extract<ClientFrame, { type: "send" }>;
+  /** The node that has stored it, and when, in milliseconds. */
+  node: string;
+  storedAt: number;
+  /** Whether that node has turned out to be cut off. */
+  isMarked: boolean;
+  isResending: boolean;
+}
+
+/** Temporary errors: the same request can succeed later. */
+export const TRANSIENT_ERRORS = new Set<ErrorCode>([
+  "rate_limited",
+  "unavailable",
+  "internal",
+  "too_many_connections",
+  "not_joined",
+]);
 
 /** A node keeps an upload for seven days. A message that has waited for a day uploads its files again. */
 export const UPLOAD_FRESH_MS = 86_400_000;

@@ -9,9 +9,9 @@ import type { Person, TeamInfo } from "../../protocol/generated";
 import { initialAlerts, type Alerts, type NotifySetting } from "./alertState";
 import { initialCalls, type Calls } from "./calls";
 import type { CodeQuestion } from "./codeQuestion";
-import type { Connection, PendingRequest } from "./connection";
+import { initialConnection, type Connection, type PendingRequest } from "./connection";
 import { Directory } from "./directory";
-import type { OutboxEntry } from "./outboxEntry";
+import type { OutboxEntry, UnreplicatedMessage } from "./outboxEntry";
 import { isGroup, mentionCount, newRoom, signedName, titleOf, type Room } from "./room";
 import { initialRoomStates, type RoomStates } from "./roomStates";
 
@@ -48,6 +48,7 @@ export interface CurrentUser {
  * and ignored. `changes`: changes of `muted` and `favourites` that no node has stored, each as `"<list> on|off <room>"`.
  * `moved`: the uid of the user whose muted rooms have become such changes. `held`: the current room, while it is marked
  * as unread. `sidebar`: the folded sections of the list of rooms, and `unread` if it shows only unread rooms.
+ * `unreplicated`: the ids of the user's messages that only a cut-off server has.
  */
 export const LIST_NAMES = [
   "muted",
@@ -60,6 +61,7 @@ export const LIST_NAMES = [
   "owner",
   "held",
   "sidebar",
+  "unreplicated",
 ] as const;
 export type ListName = (typeof LIST_NAMES)[number];
 export type Lists = Record<ListName, string[]>;
@@ -207,8 +209,6 @@ export interface Counts {
   isAsking: boolean;
   /** Whether the connection's first counts are still to come. They say where the current room opens. */
   awaitsFirst: boolean;
-  /** When the last count was answered, in milliseconds. The node began with later requests only then. */
-  answeredAt: number;
   /** The earliest time of the next request, in milliseconds. */
   notBefore: number;
   /** The id of the first request after the user last joined or left a room. Earlier answers do not know of that. */
@@ -336,6 +336,7 @@ export interface State {
   /** Whether the node is too old to tell of new rooms, so that the page has to ask again and again. */
   isListPolled: boolean;
   outbox: OutboxEntry[];
+  unreplicated: UnreplicatedMessage[];
   pendingRequests: Record<string, PendingRequest>;
   nextRequestId: number;
   nextId: number;
@@ -411,31 +412,7 @@ export function initialState(): State {
     signInForm: newSignInForm(""),
     teamName: null,
     team: { rooms: [] },
-    connection: {
-      phase: "idle",
-      transport: "ws",
-      serial: 0,
-      tries: 0,
-      socketFailures: 0,
-      socketWorked: false,
-      pollOnly: false,
-      node: "",
-      hasReceived: false,
-      hasNoNode: false,
-      wasServerDown: false,
-      isServerStopping: false,
-      nodeCheckedAt: 0,
-      receivedAt: 0,
-      pingSentAt: null,
-      deadline: null,
-      socketProbedAt: 0,
-      retryAt: 0,
-      clockAhead: 0,
-      hasNetwork: true,
-      isSecure: false,
-      isChatClosed: false,
-      endReason: "",
-    },
+    connection: initialConnection(),
     limits: DEFAULT_LIMITS,
     rooms: [],
     roomStates: initialRoomStates(),
@@ -447,7 +424,6 @@ export function initialState(): State {
       stale: [],
       isAsking: false,
       awaitsFirst: false,
-      answeredAt: 0,
       notBefore: 0,
       membershipsFrom: 0,
       unnamed: [],
@@ -471,6 +447,7 @@ export function initialState(): State {
     roomsDueAt: null,
     isListPolled: false,
     outbox: [],
+    unreplicated: [],
     pendingRequests: {},
     nextRequestId: 1,
     nextId: 1,

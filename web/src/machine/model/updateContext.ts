@@ -28,7 +28,7 @@ export class UpdateContext {
   /** Sends a frame and records the request, so that its response can be handled. */
   request(frame: ClientFrame, request: WithoutTime<PendingRequest>): void {
     const re = this.state.nextRequestId++;
-    this.state.pendingRequests[re] = { ...request, sentAt: this.now } as PendingRequest;
+    this.state.pendingRequests[re] = { ...request, waitsSince: this.now } as PendingRequest;
     this.send({ ...frame, re });
   }
 
@@ -45,7 +45,7 @@ export class UpdateContext {
   }
 }
 
-type WithoutTime<T> = T extends unknown ? Omit<T, "sentAt"> : never;
+type WithoutTime<T> = T extends unknown ? Omit<T, "waitsSince"> : never;
 
 /** Runs a handler for the current room, if there is one. */
 export function inCurrentRoom(context: UpdateContext, handler: Handler<[Room]>): void {

@@ -57,7 +57,6 @@ function requestPage(context: UpdateContext, request: CountRequest, after?: stri
     { type: "unread", ...room, ...(after === undefined ? {} : { after }), ...countingFields(context.state) },
     (answer, context) => {
       context.state.counts.isAsking = false;
-      context.state.counts.answeredAt = context.now;
       if (answer?.type === "unread") onPage(context, request, answer);
       else onFailure(context, request, answer);
       const { counts } = context.state;

@@ -20,6 +20,7 @@ import {
   PING_AFTER_MS,
   SOCKET_FAILURES_MAX,
 } from "../../protocol/limits";
+import { hasDiskTrouble, isCutOff } from "../../protocol/fitness";
 import type { ServerFrame } from "../../protocol/frames";
 import { hasPendingRequest, type UpdateContext } from "../model/updateContext";
 import type { ConnectionState, Connection, State } from "../model/state";
@@ -29,8 +30,12 @@ export type { ConnectionState } from "../model/state";
 
 /** Returns the connection state to show to the user. */
 export function connectionState(connection: Connection): ConnectionState {
-  if (connection.phase === "up" && connection.hasNoNode) return "connecting";
-  if (connection.phase === "up") return connection.transport === "ws" ? "online" : "polling";
+  if (connection.phase === "up") {
+    if (hasDiskTrouble(connection.fitness)) return "not_saving";
+    if (connection.hasNoNode) return "connecting";
+    if (isCutOff(connection.fitness)) return "cut_off";
+    return connection.transport === "ws" ? "online" : "polling";
+  }
   if (connection.phase === "ended" || !connection.hasNetwork || connection.tries >= 2) return "offline";
   return "connecting";
 }
@@ -44,17 +49,19 @@ export function backoffMs(tries: number, random: number): number {
   return Math.round(delayMs / 2 + (delayMs / 2) * random);
 }
 
-export function openConnection(context: UpdateContext): void {
+export function openConnection(context: UpdateContext, bridge?: string): void {
   const connection = context.state.connection;
   connection.serial++;
   connection.phase = "opening";
   connection.hasReceived = false;
+  connection.fitness = null;
+  connection.search = null;
   connection.hasNoNode = false;
   connection.isServerStopping = false;
   connection.receivedAt = context.now;
   connection.pingSentAt = null;
   startDeadline(context);
-  context.addEffect({ type: "open", serial: connection.serial, transport: connection.transport });
+  context.addEffect({ type: "open", serial: connection.serial, transport: connection.transport, bridge });
 }
 
 export function startDeadline({ state: { connection }, now }: UpdateContext): void {
@@ -248,7 +255,7 @@ export function tickConnection(context: UpdateContext): void {
   if (
     hasPendingRequest(
       context.state,
-      (request) => request.kind === "session" && context.now - request.sentAt > SIGN_IN_TIMEOUT_MS,
+      (request) => request.kind === "session" && context.now - request.waitsSince > SIGN_IN_TIMEOUT_MS,
     )
   )
     return dropConnection(context);
@@ -307,8 +314,8 @@ function switchToSocket(context: UpdateContext): void {
 }
 
 /** Replaces the connection with a fresh one at once. */
-export function reconnect(context: UpdateContext): void {
+export function reconnect(context: UpdateContext, bridge?: string): void {
   context.addEffect({ type: "close", serial: context.state.connection.serial });
   resetConnection(context);
-  openConnection(context);
+  openConnection(context, bridge);
 }

@@ -255,7 +255,7 @@ function forgetUser(context: UpdateContext): void {
   for (const entry of state.outbox) context.addEffect({ type: "delete_outbox_entry", nonce: entry.nonce });
   // The next user of this browser must not see this user's drafts and rooms.
   for (const room of state.drafts.keys()) context.addEffect({ type: "save_draft", room, text: "" });
-  for (const key of ["name", "uid", "token", "current", "unsent", "pictures"] as const)
+  for (const key of ["name", "uid", "token", "current", "unsent", "unreplicated", "pictures"] as const)
     context.addEffect({ type: "save_value", key, value: null });
   resetUser(state);
   saveRooms(context);
@@ -292,7 +292,8 @@ export function resetUser(state: State): void {
     reportedPartners: [],
     hasRoomList: false,
     outbox: [],
-    lists: { ...state.lists, unsent: [] },
+    unreplicated: [],
+    lists: { ...state.lists, unsent: [], unreplicated: [] },
     drawer: "none",
     overlay: initial.overlay,
     search: initial.search,

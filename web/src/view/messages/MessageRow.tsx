@@ -12,7 +12,7 @@ import { fullTime, isoTime } from "../../text/time";
 import { Avatar } from "../parts/Avatar";
 import { formatClock, formatMoment } from "../parts/displayTime";
 import { useChat } from "../context";
-import { Check, Clock, Reply } from "../parts/icons";
+import { Check, Clock, Reply, Warning } from "../parts/icons";
 import { MessageText } from "./MessageText";
 import { toPreview } from "../../text/oneLine";
 import { ThreadSummaryLine } from "../threads/ThreadSummaryLine";
@@ -24,6 +24,8 @@ import { setOverlay } from "../../machine/panels/ui";
 import type { UrgentMessage } from "../../protocol/generated";
 import { UncalledWords } from "../calls/UncalledWords";
 import { UrgentLine } from "../calls/urgent";
+
+const UNREPLICATED = "Saved on a server that is cut off. Some people may not see it yet.";
 
 interface MessageRowProps {
   room: Room;
@@ -216,19 +218,32 @@ function DeliveryStatus(props: { message: Message }): JSX.Element {
   const { state } = useChat();
   const saving = () =>
     state.outbox.some((entry) => entry.body.kind === "edit" && entry.body.id === props.message.id);
+  const isUnreplicated = () => state.lists.unreplicated.includes(props.message.id);
   return (
     <Show when={props.message.status !== "failed"}>
       <span
         class="absolute right-0 bottom-0 pb-0.5 text-muted select-none"
-        title={props.message.status === "pending" ? "Sending" : saving() ? "Saving" : "Stored"}
+        title={
+          props.message.status === "pending"
+            ? "Sending"
+            : saving()
+              ? "Saving"
+              : isUnreplicated()
+                ? UNREPLICATED
+                : "Stored"
+        }
       >
         <Show
           when={props.message.status === "pending" || saving()}
-          fallback={<Check class="size-3.5 opacity-70" />}
+          fallback={
+            isUnreplicated() ? <Warning class="size-3.5 text-warn" /> : <Check class="size-3.5 opacity-70" />
+          }
         >
           <Clock class="size-3.5" />
         </Show>
-        <span class="sr-only">{props.message.status === "pending" ? "Sending" : "Sent"}</span>
+        <span class="sr-only">
+          {props.message.status === "pending" ? "Sending" : isUnreplicated() ? UNREPLICATED : "Sent"}
+        </span>
       </span>
     </Show>
   );

@@ -4,13 +4,19 @@ import { connectionState, retryNow } from "../../machine/session/connection";
 import { sanitizeLine } from "../../text/sanitize";
 import { useChat } from "../context";
 import { hasRunOut, SignOnBar } from "../signOn/SignOnBar";
+import { UnfitServerBar } from "./UnfitServerBar";
 
 export function OfflineBar(): JSX.Element {
   const { state, run } = useChat();
   return (
     <Show
       when={connectionState(state.connection) === "offline" && !hasRunOut(state)}
-      fallback={<SignOnBar />}
+      fallback={
+        <>
+          <UnfitServerBar />
+          <SignOnBar />
+        </>
+      }
     >
       <div class="flex flex-wrap items-center justify-center gap-x-3 bg-warn-soft px-4 py-1.5 text-center text-sm text-warn">
         <Show

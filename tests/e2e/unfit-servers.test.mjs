@@ -1,0 +1,125 @@
+// Tests the page at servers that answer, but are cut off, give no session, or are behind a slow line. The tests mostly
+// wait, so they run side by side.
+
+import assert from "node:assert/strict";
+import { once } from "node:events";
+import { connect, createServer } from "node:net";
+import { after, before, describe, test } from "node:test";
+import { setTimeout as sleep } from "node:timers/promises";
+
+import { join_as, launch, room_is_open, say_and_wait } from "./support/browser.mjs";
+import { machines } from "./support/machines.mjs";
+import { article, shows } from "./support/page-checks.mjs";
+import { stage } from "./support/stack.mjs";
+
+const TRANSPORTS = [["a WebSocket", ""], ["polling", "?transport=poll"]];
+
+let browser;
+before(async () => (browser = await launch()));
+after(() => browser?.close());
+
+async function visit(t, url, name) {
+  const page = await join_as(browser, url, name, { serviceWorkers: "block" });
+  t.after(() => page.context().close());
+  return page;
+}
+
+const status = (page) => page.getByRole("status", { name: "Connection" });
+
+describe("unfit servers", { concurrency: true }, () => {
+  test("pages at a lone survivor say so, and take their messages along to a fitter machine", async (t) => {
+    const chat = await machines(t, ["a", "b", "c"]);
+    const [a, ...others] = chat.all;
+    const pages = await Promise.all(TRANSPORTS.map(([, query], at) => visit(t, `${chat.url}${query}#room${at}`, `ann${at}`)));
+    const each_page = (act) => Promise.all(pages.map(act));
+    await each_page((page) => say_and_wait(page, "before"));
+
+    await Promise.all(others.flatMap(({ node, bridge }) => [node.kill(), bridge.kill()]));
+    await each_page(async (page) => {
+      await say_and_wait(page, "the database is on fire");
+      await page.getByRole("alert").getByText("Some people may not see new messages yet").waitFor();
+      await article(page, "on fire").getByTitle("Saved on a server that is cut off").waitFor();
+      assert.equal(await status(page).innerText(), "Cut off");
+      assert.equal(await article(page, "on fire").getByText("Sent").count(), 0);
+    });
+
+    // The other two return at new ports, so the first bridge still answers, but reaches no node.
+    await a.node.kill();
+    await others[0].start_node();
+    await others[1].start_node(["--join", others[0].node.ready.nodes[0].peer]);
+    await others[0].start_bridge();
+    await each_page(async (page) => {
+      await status(page).getByText(/Connected to [bc]/).waitFor({ timeout: 60_000 });
+      await article(page, "on fire").getByText("Sent").waitFor();
+      await page.reload();
+      await shows(page, ["before", "the database is on fire"]);
+    });
+  });
+
+  test("a page passes a machine that answers the race under two names, but gives no session", async (t) => {
+    const chat = await machines(t, ["a", "b"]);
+    const refusal = { type: "error", code: "unavailable", message: "not now" };
+    const on_sign_in = (act) => (page) =>
+      page.routeWebSocket(/\/\/(chat|a)\.localhost/, (socket) => {
+        const server = socket.connectToServer();
+        socket.onMessage((text) => (text.includes("user_join") ? act(socket, JSON.parse(text).re) : server.send(text)));
+      });
+    const faults = [
+      ["", on_sign_in(() => {})],
+      ["", on_sign_in((socket, re) => socket.send(JSON.stringify({ ...refusal, re })))],
+      ["?transport=poll", (page) => page.route(/\/\/(chat|a)\.localhost.*\/send/, (route) => route.fulfill({ status: 503, json: refusal }))],
+    ];
+    const passes = async ([query, break_sign_in], at) => {
+      const page = await visit(t, chat.url + query, `ann${at}`);
+      await break_sign_in(page);
+      await page.reload();
+      await status(page).and(page.getByTitle(query ? "Connected to b, polling" : "Connected to b", { exact: true })).waitFor({ timeout: 60_000 });
+      await say_and_wait(page, `hello ${at}`);
+    };
+    await Promise.all(faults.map(passes));
+  });
+
+  test("a room whose messages take longer than all timeouts opens on the same connection", async (t) => {
+    const chat = await stage();
+    t.after(chat.close);
+    const ben = await chat.writer("ben", "logs");
+    t.after(ben.close);
+    // 140 kB, with characters of several bytes at the ends of the parts.
+    const text = (number) => `${number} ${"a日本語 ".repeat(320)}end`;
+    for (let number = 1; number <= 40; number++) await ben.send(text(number));
+    const opens = async ([name, query], at) => {
+      const line = await slow_line(t, new URL(chat.url).port);
+      const page = await visit(t, line.url + query, `ann${at}`);
+      await page.locator(`[data-state=${query ? "polling" : "online"}]`).waitFor();
+      let connections = 0;
+      page.on("websocket", () => connections++);
+      page.on("request", (request) => request.postData()?.includes("user_join") && connections++);
+      line.bytes_a_second = 8000;
+      await page.evaluate(() => (location.hash = "logs"));
+      await article(page, text(40)).waitFor({ timeout: 60_000 });
+      await room_is_open(page);
+      assert.equal(connections, 0, `new connections with ${name}`);
+    };
+    await Promise.all(TRANSPORTS.map(opens));
+  });
+});
+
+/** Opens a relay that loses nothing, and passes `bytes_a_second` to the browser on each connection. */
+async function slow_line(t, port) {
+  const line = { bytes_a_second: Infinity };
+  const pass_slowly = async (from, to) => {
+    for await (const chunk of from)
+      for (let at = 0; at < chunk.length; at += 1000) {
+        to.write(chunk.subarray(at, at + 1000));
+        if (line.bytes_a_second < Infinity) await sleep(1e6 / line.bytes_a_second);
+      }
+  };
+  const server = createServer((near) => {
+    const far = near.pipe(connect(port, "127.0.0.1"));
+    near.on("error", () => far.destroy());
+    pass_slowly(far, near).then(() => near.end(), () => near.destroy());
+  });
+  await once(server.listen(0, "127.0.0.1"), "listening");
+  t.after(() => server.close());
+  return Object.assign(line, { url: `http://127.0.0.1:${server.address().port}/` });
+}
