@@ -52,8 +52,7 @@ test("with two machines gone people keep writing, and what only those had return
   await outage.prepare([...people(false), unpromised_first_visit("Chromium")]);
 
   // The last machine is cut off from the others just before they die, so that it lacks what they acknowledge.
-  const others = `{ ${victims.map(({ address }) => address).join(", ")} }`;
-  await last.drop(`ip saddr ${others}`, `ip daddr ${others}`);
+  await last.cut_off_from(victims);
   const only_theirs = await outage.strike();
   await last.pass_all();
   await outage.clients_go_on(t, TWO_GONE_LIMIT_S);

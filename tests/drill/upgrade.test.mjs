@@ -1,30 +1,46 @@
-// Three machines that were set up with version 0.3.0, in which only the first has a bridge, are upgraded in turn.
+// Three machines that were set up with the previous version are upgraded in turn, while people talk.
 
+import assert from "node:assert/strict";
 import { test } from "node:test";
+import { setTimeout as sleep } from "node:timers/promises";
 
 import { assert_nothing_is_told, upgrade_in_turn } from "./support/maintenance.mjs";
+import { Office } from "./support/office.mjs";
 import { until } from "./support/processes.mjs";
-import { installed_machines, start_first } from "./support/setup.mjs";
+import { three_machines } from "./support/setup.mjs";
 
-const skip = !process.env.CHAT_PREVIOUS && "CHAT_PREVIOUS names no program of version 0.3.0";
+const skip = !process.env.CHAT_PREVIOUS && "CHAT_PREVIOUS names no program of version 0.4.0";
 
-test("a rolling upgrade tells the owner nothing, but a death afterwards does", { skip }, async () => {
-  const { machines } = await installed_machines({ version: "previous" });
-  const [first, ...others] = machines;
-  const team = await start_first(first, {});
-  for (const machine of others) {
-    await machine.type("cat >/etc/chat/secret", { input: await first.type("cat /etc/chat/secret") });
-    await machine.configure({ node: { team: "Acme", listen: "0.0.0.0:9001", join: first.address } });
-    await machine.type("systemctl enable --now chat-node && chat status --wait");
-  }
-  await upgrade_in_turn(machines);
-  // A planned stop has two minutes' grace, and an alarm lasts a minute before it is told.
-  await assert_nothing_is_told(team, machines, 4);
+/** The operator's pause between two machines. An unused page reloads itself in this time, to get the new version. */
+const PAUSE_MS = 15_000;
 
-  await others[0].go_silent();
-  await until(
-    "the owner is told",
-    () => team.pushes.some(({ body }) => body.includes(others[0].name)),
-    180_000,
-  );
-});
+test(
+  "a rolling upgrade makes nobody flap and tells the owner nothing, but a death afterwards does",
+  { skip },
+  async (t) => {
+    const chat = await three_machines({ version: "previous" });
+    const { team, machines } = chat;
+    const office = await Office.open(t, chat);
+    for (const machine of machines) {
+      const before = await office.connections();
+      await upgrade_in_turn([machine]);
+      await sleep(PAUSE_MS);
+      for (const [at, { id }] of (await office.connections()).entries())
+        if (before[at].machine !== machine.name)
+          assert.equal(id, before[at].id, "a client elsewhere keeps its connection");
+      // pat's own connections end with the last machine.
+      for (const { talk } of office.clients) await talk.reconnect(team);
+      for (const client of office.open_clients) await office.converse(client);
+    }
+    // A planned stop has two minutes' grace, and an alarm lasts a minute before it is told.
+    await office.stays_connected_during(() => assert_nothing_is_told(team, machines, 4));
+    await office.assert_each_message_once();
+
+    await machines[1].go_silent();
+    await until(
+      "the owner is told",
+      () => team.pushes.some(({ body }) => body.includes(machines[1].name)),
+      180_000,
+    );
+  },
+);

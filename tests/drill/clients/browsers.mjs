@@ -7,7 +7,7 @@ import { createRequire } from "node:module";
 import { png } from "../../e2e/support/sample-files.mjs";
 import { ROOT } from "../support/authority.mjs";
 import { SHARED_NAME } from "../support/network.mjs";
-import { ENVIRONMENT, folder, LOGS, run, until } from "../support/processes.mjs";
+import { ENVIRONMENT, folder, LOGS, note, run, until } from "../support/processes.mjs";
 import { PASSWORD } from "../support/team.mjs";
 
 const puppeteer = createRequire(new URL("../../../web/package.json", import.meta.url))("puppeteer-core");
@@ -86,6 +86,36 @@ export const unpromised_first_visit = (name) => ({
     };
   },
 });
+
+/** The open page of an `Office`. A reload, which the page does by itself to update, counts as no new connection. */
+export async function watched_page(talk) {
+  const browser = await launch("Chromium");
+  const page = await browser.newPage();
+  const connection = { id: 0, machine: undefined };
+  const network = await page.createCDPSession();
+  await network.send("Network.enable");
+  network.on("Network.webSocketFrameReceived", ({ response: { payloadData: text } }) => {
+    const frame = text.startsWith("{") ? JSON.parse(text) : {};
+    if (frame.type === "session") Object.assign(connection, { id: connection.id + 1, machine: frame.node });
+    if (frame.type === "session") note(`the page has a session at ${frame.node}`);
+    if (frame.type === "fitness") note(`the page's server is ${frame.state}`);
+  });
+  page.on("domcontentloaded", () => connection.id--);
+  await page.goto(`https://${SHARED_NAME}/#${talk.room}`, { timeout: 90_000 });
+  await sign_in(page);
+  await has(page, "[role=status][data-state=online]");
+  await say(page, talk, "Before");
+  const state = () => page.$eval("[role=status][data-state]", (status) => status.dataset.state);
+  return {
+    write: (text) => enter(page, COMPOSER, text),
+    shown: () => shown(page),
+    state,
+    connection: async () =>
+      !["connecting", "offline", "polling"].includes(await state()) && { ...connection },
+    screenshot: (path) => page.screenshot({ path }),
+    close: () => browser.close(),
+  };
+}
 
 async function open_page(browser, talk, { state, query = "", reloads = false }) {
   // A tab in the background would load no images.

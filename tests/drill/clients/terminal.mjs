@@ -19,13 +19,7 @@ export const terminal_client = {
   row: "chat-tui",
   limit_s: 10,
   async start(talk) {
-    const is_new = !existsSync("/run/drill/tim");
-    const terminal = open_terminal("tim", [CHAT, "tui", URL, "--name", "tim", "--room", talk.room]);
-    if (is_new) {
-      await terminal.shows(PROMPT);
-      terminal.say(PASSWORD);
-    }
-    await terminal.shows("● tim");
+    const terminal = await open_chat_tui(talk);
     await say(terminal, talk, "Before");
     return in_terminal(terminal, talk);
   },
@@ -135,6 +129,46 @@ export const weechat = {
     };
   },
 };
+
+/** The open terminal of an `Office`. */
+export async function watched_terminal(talk, machines) {
+  let terminal = await open_chat_tui(talk);
+  await say(terminal, talk, "Before");
+  const is_terminal = ({ pid }) => readFileSync(`/proc/${pid}/cmdline`, "utf8").includes("\0tui\0");
+  return {
+    write: (text) => terminal.say(text),
+    shown: () => terminal.screen(),
+    /** While the client looks for a fitter machine, it has several connections. */
+    async connection() {
+      const [{ port, address }, ...more] = (await connections_to_bridges()).filter(is_terminal);
+      return more.length === 0 && { id: port, machine: machines.find((it) => it.address === address).name };
+    },
+    async restart() {
+      terminal.close();
+      terminal = await open_chat_tui(talk);
+    },
+    close: () => terminal.close(),
+  };
+}
+
+/** The script of an `Office`. */
+export async function watched_script(talk, machines) {
+  const command = [CHAT, "send", ...(await app_options(talk, { victims: machines }))];
+  const write = (text) => run([...command, text]);
+  await write(talk.expect("Before"));
+  return { write };
+}
+
+async function open_chat_tui(talk) {
+  const is_new = !existsSync("/run/drill/tim");
+  const terminal = open_terminal("tim", [CHAT, "tui", URL, "--name", "tim", "--room", talk.room]);
+  if (is_new) {
+    await terminal.shows(PROMPT);
+    terminal.say(PASSWORD);
+  }
+  await terminal.shows("● tim");
+  return terminal;
+}
 
 async function is_on(machine, terminal) {
   const connection = (await connections_to_bridges()).find(({ program }) => program === "weechat");

@@ -26,9 +26,14 @@ export class Conversation {
     const conversation = new Conversation();
     conversation.room = room;
     conversation.#survivor = survivor;
-    conversation.#pat = await team.connect("pat", survivor);
-    await conversation.#pat.join(room);
+    await conversation.reconnect(team);
     return conversation;
+  }
+
+  async reconnect(team) {
+    this.#pat?.close();
+    this.#pat = await team.connect("pat", this.#survivor);
+    await this.#pat.join(this.room);
   }
 
   /** Returns a text that the client is going to send. */

@@ -6,7 +6,7 @@ import { setTimeout as sleep } from "node:timers/promises";
 import { assert_stored, Outage } from "./outage.mjs";
 import { note, until } from "./processes.mjs";
 
-const OWNERS_LIMIT_S = 180;
+export const OWNERS_LIMIT_S = 180;
 
 export async function machine_dies(t, chat, victim, kinds, table) {
   const { team, machines, minute_ms } = chat;

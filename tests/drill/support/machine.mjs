@@ -7,7 +7,7 @@ import { readFileSync } from "node:fs";
 import { connect } from "node:tls";
 
 import { ROOT } from "./authority.mjs";
-import { ip, plug_in, SHARED_NAME } from "./network.mjs";
+import { ip, OFFICE, plug_in, SHARED_NAME } from "./network.mjs";
 import { attempt, LOGS, run, start, until } from "./processes.mjs";
 
 export class Machine {
@@ -48,6 +48,17 @@ export class Machine {
     const chain = (hook, match) => `chain ${hook} { type filter hook ${hook} priority 0; ${match} drop; }`;
     const input = `table inet drill {\n${chain("input", incoming)}\n${chain("output", outgoing)}\n}`;
     return run([...this.#network(), "nft", "-f", "-"], { input });
+  }
+
+  cut_off_from(machines) {
+    const addresses = `{ ${machines.map(({ address }) => address).join(", ")} }`;
+    return this.drop(`ip saddr ${addresses}`, `ip daddr ${addresses}`);
+  }
+
+  /** Closes port 9001 to the other machines. */
+  close_client_port() {
+    const others = `!= { ${OFFICE}, ${this.address}, 127.0.0.1 } tcp dport 9001`;
+    return this.drop(`ip saddr ${others}`, `ip daddr ${others}`);
   }
 
   pass_all() {

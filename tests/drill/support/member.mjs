@@ -16,9 +16,11 @@ export async function member_at(machine, claim) {
   const socket = start_tls({ socket: plain, rejectUnauthorized: false });
   const waiting = new Map();
   let re = 0;
+  let on_fitness;
   const lines = createInterface({ input: socket }).on("error", () => {});
   lines.on("line", (line) => {
     const frame = JSON.parse(line);
+    if (frame.type === "fitness") on_fitness(frame.state);
     waiting.get(frame.re)?.(frame);
     waiting.delete(frame.re);
   });
@@ -38,6 +40,10 @@ export async function member_at(machine, claim) {
     join: (room) => ask({ type: "join", room, limit: 0 }),
     send: (room, text) => ask({ type: "send", room, text }),
     history: async (room) => (await ask({ type: "join", room, limit: 200 })).messages,
+    watch_fitness(listener) {
+      on_fitness = listener;
+      return ask({ type: "fitness" });
+    },
     close: () => socket.destroy(),
   };
 }

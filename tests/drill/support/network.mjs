@@ -63,13 +63,13 @@ export function name_server() {
       10_000,
     );
   };
-  return { set, resolve };
+  return { set, resolve, go_silent: () => server.signal("SIGSTOP") };
 }
 
-/** Lists the office's connections to bridges, each with the bridge's address and the client's name. */
+/** Lists the office's connections to bridges, each with the bridge's address and the client's port, name and process. */
 export async function connections_to_bridges() {
   const filter = "( dport = :443 or dport = :2222 or dport = :6697 )";
   const text = await run(["ss", "-Htnp", "state", "established", filter]);
-  const found = text.matchAll(/([\d.]+):\d+ +users:\(\("([^"]+)"/g);
-  return [...found].map(([, address, program]) => ({ address, program }));
+  const found = text.matchAll(/:(\d+) +([\d.]+):\d+ +users:\(\("([^"]+)",pid=(\d+)/g);
+  return [...found].map(([, port, address, program, pid]) => ({ port, address, program, pid }));
 }

@@ -11,22 +11,24 @@ import { found_team } from "./team.mjs";
 export const USUAL_MINUTE_MS = 60_000;
 
 /** Starts the network, and three machines on which the package of this version is installed. */
-export async function installed_machines({ version = "current", certificate_s = 90 * 86_400 } = {}) {
+async function installed_machines({ version = "current", certificate_s = 90 * 86_400 } = {}) {
   await start_network();
   const dns = name_server();
   await start_authority(dns, certificate_s);
   const machines = ["alder", "birch", "cedar"].map((name, at) => new Machine(name, `10.0.0.${at + 1}`));
-  for (const machine of machines) {
-    await machine.boot();
-    await machine.type(`/srv/machine/install ${version}`);
-    await dns.set(machine.own_name, [machine.address]);
-  }
+  for (const machine of machines) await install(machine, version, dns);
   await dns.set(SHARED_NAME, [machines[0].address]);
   return { dns, machines };
 }
 
+async function install(machine, version, dns) {
+  await machine.boot();
+  await machine.type(`/srv/machine/install ${version}`);
+  await dns.set(machine.own_name, [machine.address]);
+}
+
 /** Starts the chat on the first machine, with these further settings, and returns its team. */
-export async function start_first(machine, { node, web }) {
+async function start_first(machine, { node, web }) {
   await machine.configure({
     node: { team: "Acme", listen: "0.0.0.0:9001", "push-allow": [OFFICE], ...node },
     web: {
@@ -43,9 +45,13 @@ export async function start_first(machine, { node, web }) {
   return found_team(machine, code);
 }
 
-/** Sets up a chat on three machines. `minute_ms` shortens the waits of alarms, and the pause between two pushes. */
-export async function three_machines({ minute_ms = USUAL_MINUTE_MS, certificate_s } = {}) {
-  const { dns, machines } = await installed_machines({ certificate_s });
+/**
+ * Sets up a chat on three machines. `minute_ms` shortens the waits of alarms, and the pause between two pushes.
+ * `prepare` gets each machine before its services start.
+ */
+export async function three_machines({ minute_ms = USUAL_MINUTE_MS, certificate_s, version, prepare } = {}) {
+  const { dns, machines } = await installed_machines({ certificate_s, version });
+  for (const machine of machines) await prepare?.(machine);
   const [first, ...others] = machines;
   const node =
     minute_ms === USUAL_MINUTE_MS
@@ -60,6 +66,13 @@ export async function three_machines({ minute_ms = USUAL_MINUTE_MS, certificate_
   }
   note("three machines serve the chat");
   return { dns, machines, team, minute_ms };
+}
+
+export async function add_fourth_machine({ dns, machines }) {
+  const machine = new Machine("dogwood", "10.0.0.4");
+  await install(machine, "current", dns);
+  await add(machine, machines[0], dns);
+  return machine;
 }
 
 /** The shared name leads only to other machines until this one has its certificate, so they must pass the check on. */

@@ -1,8 +1,9 @@
 // The measured times, as a table in Markdown with a column for each outage.
 
+import assert from "node:assert/strict";
 import { writeFileSync } from "node:fs";
 
-import { LOGS } from "./processes.mjs";
+import { LOGS, note } from "./processes.mjs";
 
 export class Table {
   #rows = new Map();
@@ -32,5 +33,50 @@ export class Table {
     ];
     const pad = (cell, at) => cell.padEnd(Math.max(...lines.map((line) => line[at].length)));
     writeFileSync(`${LOGS}/times.md`, lines.map((line) => `| ${line.map(pad).join(" | ")} |\n`).join(""));
+  }
+}
+
+const FAULT_COLUMNS = {
+  page: "open browser",
+  terminal: "open terminal",
+  script: "`chat send`",
+  owner: "alarm on the owner's phone",
+};
+
+/** The times since one fault began, as a table of one row in a file. `./test drill` joins all these tables. */
+export class FaultTimes {
+  static #count = 0;
+  #number = ++FaultTimes.#count;
+  #began = performance.now();
+  #cells = {};
+  #fault;
+
+  constructor(fault) {
+    this.#fault = fault;
+  }
+
+  /** Enters when `work` ends. A failure is thrown only by the result's `assert_within`. */
+  async measure(column, work) {
+    const [outcome] = await Promise.allSettled([work()]);
+    const seconds = (performance.now() - this.#began) / 1000;
+    this.#cells[column] = outcome.status === "rejected" ? "did not" : `${seconds.toFixed(1)} s`;
+    note(`${FAULT_COLUMNS[column]}: ${this.#cells[column]}`);
+    this.#save();
+    return {
+      assert_within(limit_s) {
+        if (outcome.status === "rejected") throw outcome.reason;
+        assert.ok(seconds <= limit_s, `${seconds.toFixed(1)} s, but the limit is ${limit_s} s`);
+      },
+    };
+  }
+
+  #save() {
+    const heading = ["fault", ...Object.values(FAULT_COLUMNS)];
+    const row = [this.#fault, ...Object.keys(FAULT_COLUMNS).map((column) => this.#cells[column] ?? "")];
+    const lines = [heading, heading.map(() => "---"), row];
+    writeFileSync(
+      `${LOGS}/fault-${this.#number}.md`,
+      lines.map((line) => `| ${line.join(" | ")} |\n`).join(""),
+    );
   }
 }
