@@ -2,7 +2,7 @@
 // their rooms, and replaces a subscription that the browser has lost. It stores no messages.
 
 /** The build replaces this line: see `listFilesInWorker` in vite.config.ts. */
-const BUILD = {"hash":"4c917d3fb89e4a5a","script":"assets/index-D1P9veM9.js","assets":["assets/ClosedLinks-CuwumNID.js","assets/CodeForm-r-HLQr3r.js","assets/Dialogs-DG_L96MZ.js","assets/EmojiPicker-SH50zlsd.js","assets/ListPanels-BlObg5ce.js","assets/NewPersonForm-tDOhmt0q.js","assets/SearchPanel-Cmg5KF9v.js","assets/SetupSteps-KWeG6Kz2.js","assets/ShortcutsHelp-DA0fY5JK.js","assets/Switcher-B8CCOKsx.js","assets/codeHighlight-DIQW8qjk.js","assets/commandHelp-BItpZCJD.js","assets/emoji-CTFE-Pzl.js","assets/index-CjA_za4x.css","assets/index-D1P9veM9.js","assets/qrCode-uTFMRd6U.js","assets/rolldown-runtime-XKyaHtl9.js"]};
+const BUILD = {"hash":"870c7d40d4f3c274","script":"assets/index-BxCAEg49.js","assets":["assets/ClosedLinks-DCesVDd_.js","assets/CodeForm-XPLInROC.js","assets/Dialogs-yCv85rsG.js","assets/EmojiPicker-D7qVlIZh.js","assets/ListPanels-BJ-UEA2g.js","assets/NewPersonForm-B4BK2FF2.js","assets/SearchPanel-ClPd14iP.js","assets/SetupSteps-tEPv2714.js","assets/ShortcutsHelp-DhLnomJZ.js","assets/Switcher-DucHoiZn.js","assets/codeHighlight-DIQW8qjk.js","assets/commandHelp-BItpZCJD.js","assets/emoji-F8K1GuFX.js","assets/index-BxCAEg49.js","assets/index-CjA_za4x.css","assets/qrCode-uTFMRd6U.js","assets/rolldown-runtime-XKyaHtl9.js"]};
 
 /** The page's address. A proxy may serve the chat below a path, beside other chats that share the browser's caches. */
 const PAGE = new URL("./", location.href);

@@ -317,3 +317,11 @@ describe("the reader's position", () => {
     expect(onePageUp()).toBe(before);
   });
 });
+
+test("a reader stays at the end if the layout changes before a busy page hears of its own scrolling", () => {
+  const page = new FakePage(range(1, 100));
+  vi.advanceTimersByTime(1000);
+  page.heights.set("bob.100", 300);
+  page.list.onScroll();
+  expect(page.following).toBe(true);
+});

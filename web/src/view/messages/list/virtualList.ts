@@ -262,7 +262,9 @@ export function createVirtualList(source: ListSource): VirtualList {
   const onScroll = (): void => {
     if (!view || heights.length === 0) return;
     const top = view.scrollTop;
-    const isOwnScroll = top === ownScroll.top && performance.now() - ownScroll.at < SCROLL_IDLE_MS;
+    // A busy page gets the event late. If a bar has appeared meanwhile, the end is out of view, but nobody has left it.
+    const isRecent = performance.now() - ownScroll.at < SCROLL_IDLE_MS;
+    const isOwnScroll = top === ownScroll.top && (isRecent || source.following());
     ownScroll = { top: NaN, at: 0 };
     if (isOwnScroll) return;
     lastScrolledAt = performance.now();
