@@ -58,7 +58,10 @@ export async function three_machines({ minute_ms = USUAL_MINUTE_MS, certificate_
       ? {}
       : { "alarm-minute": `${minute_ms}`, "notify-waits": `room=${minute_ms / 2}` };
   const team = await start_first(first, { node, web: { "own-name": first.own_name } });
-  for (const machine of others) await add(machine, first, dns);
+  for (const machine of others) {
+    await add(machine, first);
+    await dns.set(SHARED_NAME, [...(await dns.resolve(SHARED_NAME)), machine.address]);
+  }
   await assert_own_certificates(machines);
   for (const machine of machines) {
     await assert_redirect(machine);
@@ -71,18 +74,17 @@ export async function three_machines({ minute_ms = USUAL_MINUTE_MS, certificate_
 export async function add_fourth_machine({ dns, machines }) {
   const machine = new Machine("dogwood", "10.0.0.4");
   await install(machine, "current", dns);
-  await add(machine, machines[0], dns);
+  await add(machine, machines[0]);
   return machine;
 }
 
 /** The shared name leads only to other machines until this one has its certificate, so they must pass the check on. */
-async function add(machine, first, dns) {
+async function add(machine, first) {
   const input = await first.type("chat machine export");
   const advice = await machine.type(`chat machine add --own-name ${machine.own_name} - 2>&1`, { input });
   for (const word of [SHARED_NAME, machine.address, "443"])
     assert.ok(advice.includes(word), `${word}:\n${advice}`);
   await until(`${machine.name} has a certificate`, () => machine.certificate());
-  await dns.set(SHARED_NAME, [...(await dns.resolve(SHARED_NAME)), machine.address]);
 }
 
 async function assert_own_certificates(machines) {
