@@ -25,11 +25,12 @@ test("while all machines are equally slow, people stay connected, are told why t
     assert.deepEqual(await office.connections(), before, `nobody has reconnected in round ${round}`);
     assert.equal(await office.page.state(), "not_saving");
   }
+  const status = await chat.machines[0].try("chat status");
+  assert.equal(status.code, 1, status.stdout);
 
   await Promise.all(chat.machines.map(speed_up));
   await office.assert_each_message_once();
-  for (const machine of chat.machines)
-    await until("all alarms are over", () => machine.type("chat status"), 120_000, 2000);
+  for (const machine of chat.machines) await machine.recovers();
   assert.deepEqual(await office.connections(), before, "nobody has reconnected while the machines recovered");
-  assert.equal(await office.page.state(), "online");
+  await until("the page's dot is green", async () => (await office.page.state()) === "online");
 });

@@ -102,6 +102,18 @@ export class Machine {
     }
   }
 
+  /** Waits until the bridge is fit and no alarm is left. A stall ends only after the disk has been quick for a while. */
+  async recovers() {
+    const ask_bridge = () => run(["curl", "-fsS", `https://${this.own_name}/bridge`]);
+    await until(
+      `${this.name} is fit`,
+      async () => JSON.parse(await ask_bridge()).fitness === "fit",
+      120_000,
+      1000,
+    );
+    await until(`${this.name} shows no alarm`, () => this.type("chat status"), 120_000, 2000);
+  }
+
   /** Returns the own names to which the page from this machine may connect. */
   async own_names_in_page() {
     const here = ["--resolve", `${SHARED_NAME}:443:${this.address}`];

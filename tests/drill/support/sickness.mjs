@@ -42,7 +42,7 @@ export async function machine_falls_sick(t, { fault, prepare, hurt, heal, alarm,
     await heal(victim);
     await t.test("the machine recovers, and nobody moves back", () =>
       office.stays_connected_during(async () => {
-        await until("all alarms are over", () => victim.type("chat status"), 120_000, 2000);
+        await victim.recovers();
         await sleep(RECOVERED_MS);
       }),
     );
