@@ -6,6 +6,7 @@
 //! were connected to a node.
 
 use std::io;
+use std::net::SocketAddr;
 use std::path::{Path, PathBuf};
 use std::sync::{Arc, OnceLock};
 
@@ -25,11 +26,14 @@ use tokio_tungstenite::tungstenite::{Error, Message};
 use tokio_tungstenite::{WebSocketStream, client_async};
 use url::Url;
 
+use super::dialing::{Progress, Watched};
 use super::node_stream::NodeStream;
 use super::ssh_bridge::SshBridge;
 
 /// Size in bytes of the buffer between the WebSocket and the rest of the client, in each direction.
 const BUFFER_BYTES: usize = 64 * 1024;
+
+pub(super) const NO_NODE: &str = "the bridge reaches no node";
 
 /// The file with the certificate authorities that this program trusts in place of the system's.
 static AUTHORITIES: OnceLock<PathBuf> = OnceLock::new();
@@ -39,7 +43,8 @@ pub(super) trait Stream: AsyncRead + AsyncWrite + Send + Unpin {}
 
 impl Stream for TcpStream {}
 impl Stream for UnixStream {}
-impl Stream for TlsStream<TcpStream> {}
+impl Stream for Watched<TcpStream> {}
+impl Stream for TlsStream<Watched<TcpStream>> {}
 impl Stream for TlsStream<tokio::io::BufReader<TcpStream>> {}
 
 type Socket = WebSocketStream<Box<dyn Stream>>;
@@ -62,14 +67,15 @@ pub fn is_bridge(address: &str) -> bool {
 ///
 /// # Errors
 /// If no server answers there, if its certificate is not trusted, or if the server is not a web bridge.
-pub(super) async fn connect(address: &str) -> io::Result<NodeStream> {
-    if let Some(bridge) = SshBridge::of_process() {
-        return bridge.connect().await;
-    }
+pub(super) async fn connect(
+    address: &str,
+    socket: TcpStream,
+    progress: &Progress,
+) -> io::Result<NodeStream> {
     let url = Url::parse(address).map_err(io::Error::other)?;
     let host = url.host_str().unwrap_or_default();
     let port = url.port_or_known_default().unwrap_or(443);
-    let (stream, is_private) = open(&url).await?;
+    let (stream, is_private) = open(&url, socket, progress).await?;
     let scheme = if url.scheme() == "https" { "wss" } else { "ws" };
 
     let path = url.path().trim_end_matches('/');
@@ -99,32 +105,42 @@ pub(super) async fn connect(address: &str) -> io::Result<NodeStream> {
         key: None,
         former_key: None,
         is_private,
+        progress: progress.clone(),
     })
 }
 
 /// Opens the connection below HTTP. Also returns whether nobody can eavesdrop on it.
-pub(super) async fn open(url: &Url) -> io::Result<(Box<dyn Stream>, bool)> {
-    let host = url.host_str().unwrap_or_default().trim_matches(['[', ']']);
-    let stream = dial::connect((host, url.port_or_known_default().unwrap_or(443))).await?;
-    let _ = stream.set_nodelay(true);
-    let is_local = starttls::is_local(&stream);
+/// The certificate must be for the URL's host, wherever the socket's address has come from.
+pub(super) async fn open(
+    url: &Url,
+    socket: TcpStream,
+    progress: &Progress,
+) -> io::Result<(Box<dyn Stream>, bool)> {
+    let is_local = starttls::is_local(&socket);
+    let stream = progress.watch(socket);
     Ok(match url.scheme() {
-        "https" => (Box::new(start_tls(host, stream).await?), true),
+        "https" => (Box::new(start_tls(host_of(url), stream).await?), true),
         _ => (Box::new(stream), is_local),
     })
 }
 
-/// Returns the certificates of the https server at this address, its own first.
-pub async fn certificates(address: &str) -> io::Result<Vec<CertificateDer<'static>>> {
+/// Returns the host without the brackets of an IPv6 address.
+pub fn host_of(url: &Url) -> &str {
+    url.host_str().unwrap_or_default().trim_matches(['[', ']'])
+}
+
+/// Returns the certificates that the machine `peer` shows for an https address, its own first.
+pub async fn certificates(
+    address: &str,
+    peer: SocketAddr,
+) -> io::Result<Vec<CertificateDer<'static>>> {
     let url = Url::parse(address).map_err(io::Error::other)?;
-    let host = url.host_str().unwrap_or_default().trim_matches(['[', ']']);
-    let stream = dial::connect((host, url.port().unwrap_or(443))).await?;
-    let stream = start_tls(host, stream).await?;
+    let stream = start_tls(host_of(&url), TcpStream::connect(peer).await?).await?;
     let chain = stream.get_ref().1.peer_certificates();
     Ok(chain.unwrap_or_default().to_vec())
 }
 
-async fn start_tls(host: &str, stream: TcpStream) -> io::Result<TlsStream<TcpStream>> {
+async fn start_tls<S: Stream>(host: &str, stream: S) -> io::Result<TlsStream<S>> {
     let name = ServerName::try_from(host.to_owned()).map_err(io::Error::other)?;
     let tls = TlsConnector::from(Arc::new(tls_config()?));
     let connected = tls.connect(name, stream).await;
@@ -199,6 +215,11 @@ fn describe_tls_error(error: io::Error) -> io::Error {
             let reason = dial::explain_certificate(&format!("{reason:?}"));
             io::Error::other(format!("the certificate there is not trusted: {reason}"))
         }
+        Some(rustls::Error::InvalidCertificate(
+            reason @ (CertificateError::ExpiredContext { .. }
+            | CertificateError::NotValidYetContext { .. }
+            | CertificateError::NotValidForNameContext { .. }),
+        )) => io::Error::other(format!("the certificate there is not trusted ({reason})")),
         Some(rustls::Error::InvalidCertificate(reason)) => io::Error::other(format!(
             "the certificate there is not trusted ({reason}); --ca FILE names another authority"
         )),
@@ -214,6 +235,10 @@ fn describe_tls_error(error: io::Error) -> io::Error {
 fn describe_handshake_error(error: Error) -> io::Error {
     match error {
         Error::Io(error) => error,
+        Error::Http(response) if response.status().is_server_error() => io::Error::other(format!(
+            "the chat there is unavailable (HTTP {})",
+            response.status().as_u16()
+        )),
         Error::Http(response) => io::Error::other(format!(
             "there is no chat there (HTTP {})",
             response.status().as_u16()

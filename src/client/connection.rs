@@ -8,10 +8,8 @@ use std::ffi::OsStr;
 use std::io;
 use std::path::Path;
 use std::sync::atomic::{AtomicI64, Ordering};
-use std::time::{Duration, Instant};
+use std::time::Duration;
 
-use chat_common::dial;
-use chat_common::starttls;
 use chat_protocol::bridge::NO_NODE_FRAME;
 use chat_protocol::limits::SERVER_LINE_BYTES_MAX;
 use chat_protocol::line::{Line, LineBuffer};
@@ -20,18 +18,19 @@ use chat_protocol::{ClientFrame, Nonce, Request, RoomRef, ServerFrame, Ts};
 use futures_util::future::BoxFuture;
 use jiff::Timestamp;
 use keys::SeenKeys;
+use scout::Scout;
 use tokio::io::{AsyncReadExt, AsyncWriteExt};
-use tokio::net::TcpStream;
 use tokio::sync::mpsc;
 use tokio::task::JoinHandle;
-use tokio::time::timeout;
+use tokio::time::{Instant, timeout};
 use tokio_util::sync::CancellationToken;
 
-use super::bridge_stream;
+use super::bridge_stream::NO_NODE;
+use super::dialing::{self, Candidate, Progress};
 use super::event::{ClientEvent, Command, Effect, Input, Moment, Options, Seek};
 use super::extensions::{AnyCommand, AnyEffect, AnyEvent, AnyInput};
 use super::machine::{Machine, PROBE_TIMEOUT_MS, SILENCE_MS};
-use super::node_stream::{Expectations, NodeStream, Reader, Writer};
+use super::node_stream::{Reader, Writer};
 use super::ssh_bridge::{self, SshBridge};
 
 /// Capacity of the channel that carries commands to the client's task.
@@ -105,7 +104,10 @@ impl Client {
         let (events, told) = mpsc::channel(EVENTS_MAX);
         let stop = CancellationToken::new();
         let seed = getrandom::u64().unwrap_or_else(|_| u64::from(std::process::id()));
-        let mut machine = Machine::new(options, seed).on_device(device_name());
+        let stays_here = options.stays_here;
+        let mut machine = Machine::new(options, seed)
+            .on_device(device_name())
+            .racing();
         if seek.is_some() {
             machine = machine.seeking();
         }
@@ -121,6 +123,9 @@ impl Client {
             discovery: seek,
             started: Instant::now(),
             connection: SocketState::Closed,
+            stays_here,
+            scout: Scout::default(),
+            heard_at: Instant::now(),
             keys: SeenKeys::default(),
             is_private: false,
             lines: LineBuffer::new(SERVER_LINE_BYTES_MAX),
@@ -238,7 +243,7 @@ pub(super) fn describe_io_error(error: &io::Error) -> String {
     let said = error.to_string();
     let said = said.split(" (os error").next().unwrap_or_default();
     if said.starts_with("failed to lookup address") {
-        return "there is no such host".to_owned();
+        return "there is no such host, or DNS is down".to_owned();
     }
     let mut chars = said.chars();
     let first = chars.next().map(|c| c.to_ascii_lowercase());
@@ -267,6 +272,10 @@ struct ClientTask {
     discovery: Option<Box<dyn Seek>>,
     started: Instant,
     connection: SocketState,
+    stays_here: bool,
+    scout: Scout,
+    /// When the state machine last learned that something has arrived.
+    heard_at: Instant,
     keys: SeenKeys,
     /// True if the current connection is encrypted or stays on this machine, which rules out eavesdropping.
     is_private: bool,
@@ -293,20 +302,18 @@ impl EventSender {
 
 enum SocketState {
     Closed,
-    /// A step towards an open connection: dialing, or reading the greeting and upgrading to TLS. Dropping the future
-    /// ends the attempt.
-    Opening(BoxFuture<'static, io::Result<ConnectionEvent>>),
+    /// Dropping the future ends the attempt.
+    Opening(BoxFuture<'static, io::Result<Candidate>>),
     Open {
         reader: Reader,
         writer: Writer,
         buffer: Vec<u8>,
+        progress: Progress,
     },
 }
 
 enum ConnectionEvent {
-    Dialed(TcpStream, Box<Expectations>),
-    Secured(NodeStream),
-    Bridged(NodeStream),
+    Opened(Box<Candidate>),
     Bytes(Vec<u8>),
     Lost(String),
 }
@@ -320,6 +327,7 @@ impl ClientTask {
                 biased;
                 () = stop.cancelled() => false,
                 brought = self.connection.next_event() => self.handle_connection_event(brought).await,
+                found = self.scout.result() => self.finish_look(found).await,
                 command = commands.recv() => match command {
                     Some(command) => self.apply_input(command).await,
                     None => false,
@@ -344,16 +352,7 @@ impl ClientTask {
 
     async fn handle_connection_event(&mut self, brought: ConnectionEvent) -> bool {
         match brought {
-            ConnectionEvent::Dialed(stream, expected) => {
-                // This turns off Nagle's algorithm, because small lines must not wait for more data.
-                let _ = stream.set_nodelay(true);
-                self.connection = SocketState::secure(stream, *expected);
-                self.apply_input(Input::Dialed).await
-            }
-            ConnectionEvent::Secured(node) => self.open(node).await,
-            ConnectionEvent::Bridged(node) => {
-                self.apply_input(Input::Dialed).await && self.open(node).await
-            }
+            ConnectionEvent::Opened(server) => self.open(*server).await,
             ConnectionEvent::Lost(reason) => {
                 self.connection = SocketState::Closed;
                 self.apply_input(Input::Lost(reason)).await
@@ -362,14 +361,24 @@ impl ClientTask {
         }
     }
 
-    async fn open(&mut self, node: NodeStream) -> bool {
+    async fn open(&mut self, server: Candidate) -> bool {
+        let (reached, node) = (scout::describe(&server), server.stream);
+        self.turn_to(&server.address);
+        if let (Some(route), Some(_)) = (&server.route, &server.chat) {
+            route.host.worked(route.peer);
+        }
+        (self.scout.route, self.scout.chat) = (server.route, server.chat);
         self.lines = LineBuffer::new(SERVER_LINE_BYTES_MAX);
         self.is_private = node.is_private;
         self.connection = SocketState::Open {
             reader: node.reader,
             writer: node.writer,
             buffer: vec![0; READ_BYTES],
+            progress: node.progress,
         };
+        if !self.apply_input(AnyInput::Reached(reached)).await {
+            return false;
+        }
         if let Some(key) = node.key {
             if let Some(former) = node.former_key {
                 self.replace_key(&former, &key);
@@ -387,6 +396,7 @@ impl ClientTask {
     async fn read_lines(&mut self, bytes: &[u8]) -> bool {
         let mut rest = bytes;
         while let Some(line) = self.lines.next(&mut rest) {
+            self.heard_at = Instant::now();
             let mut frame = match &line {
                 Line::Text(text) => AnyFrame::decode(text).ok(),
                 Line::Skipped(_) => None,
@@ -407,7 +417,7 @@ impl ClientTask {
                 (Some(frame), _) => AnyInput::from(frame),
                 // The bridge would go on answering pings, so the client would seem to be connected to a node.
                 (None, Line::Text(text)) if text.trim_end() == NO_NODE_FRAME => {
-                    Input::Lost("the bridge reaches no node".to_owned()).into()
+                    Input::Lost(NO_NODE.to_owned()).into()
                 }
                 (None, _) => Input::Noise.into(),
             };
@@ -424,6 +434,13 @@ impl ClientTask {
     /// Passes one input to the state machine and applies the effects that it returns. Returns false if nobody reads the
     /// client's events any more.
     async fn apply_input(&mut self, input: impl Into<AnyInput>) -> bool {
+        if let SocketState::Open { progress, .. } = &self.connection
+            && progress.last() > self.heard_at
+        {
+            self.heard_at = progress.last();
+            let since_start = self.heard_at.duration_since(self.started);
+            self.machine.note_bytes(since_start.as_millis() as u64);
+        }
         let mut input = Some(input.into());
         while let Some(next) = input.take() {
             let effects = self.machine.update_any(self.now(), next);
@@ -431,54 +448,63 @@ impl ClientTask {
                 seek.learnt(&nodes);
             }
             for effect in effects {
-                let effect = match effect {
-                    AnyEffect::Released(effect) => effect,
-                    AnyEffect::Tell(frame) => {
-                        if !self.events.send(AnyEvent::Frame(frame)).await {
-                            return false;
-                        }
-                        continue;
-                    }
-                };
+                let mut is_read = true;
                 match effect {
-                    Effect::Dial(address) => match self.expectations(&address) {
-                        Ok(expected) => self.connection = SocketState::dial(expected),
-                        Err(error) => {
-                            self.connection = SocketState::Closed;
-                            input = Some(Input::Lost(describe_io_error(&error)).into());
-                        }
-                    },
-                    Effect::HangUp => self.connection = SocketState::Closed,
-                    Effect::Seek => {
+                    AnyEffect::Scout(look) => self.start_look(look),
+                    AnyEffect::Move => self.move_to_offered(),
+                    AnyEffect::Tell(frame) => {
+                        is_read = self.events.send(AnyEvent::Frame(frame)).await
+                    }
+                    AnyEffect::Released(Effect::Tell(event)) => {
+                        self.note_event(&event);
+                        is_read = self.events.send(AnyEvent::Released(event)).await;
+                    }
+                    AnyEffect::Released(Effect::Dial(address)) => self.dial(&address),
+                    AnyEffect::Released(Effect::HangUp) => {
+                        (self.connection, self.scout.looking) = (SocketState::Closed, None);
+                    }
+                    AnyEffect::Released(Effect::Seek) => {
                         let found = self.discovery.as_mut().map(|seek| seek.seek());
                         input = Some(Input::Found(found.unwrap_or_default()).into());
                     }
-                    Effect::Tell(event) => {
-                        if matches!(event, ClientEvent::Online { .. }) {
-                            self.confirm_key();
-                        }
-                        if let (ClientEvent::Online { address, .. }, Some(seek)) =
-                            (&event, &mut self.discovery)
-                        {
-                            seek.reached(address);
-                            if let Some(token) = self.machine.token() {
-                                seek.token_issued(token, &self.keys.chat);
-                            }
-                        }
-                        if !self.events.send(AnyEvent::Released(event)).await {
-                            return false;
-                        }
-                    }
-                    Effect::Write(line) => {
+                    AnyEffect::Released(Effect::Write(line)) => {
                         if let Err(error) = self.connection.write(&line).await {
                             self.connection = SocketState::Closed;
                             input = Some(Input::Lost(describe_io_error(&error)).into());
                         }
                     }
                 }
+                if !is_read {
+                    return false;
+                }
             }
         }
         true
+    }
+
+    fn dial(&mut self, address: &str) {
+        self.turn_to(address);
+        let (expected, others) = (self.expectations(), self.machine.addresses());
+        let stays_here = self.stays_here;
+        let opening = async move { dialing::connect(expected?, others, stays_here).await };
+        self.connection = SocketState::Opening(Box::pin(opening));
+    }
+
+    /// Remembers where the client has had a session, and which machine has failed.
+    fn note_event(&mut self, event: &ClientEvent) {
+        if let ClientEvent::Online { address, .. } = event {
+            self.confirm_key();
+            if let Some(seek) = &mut self.discovery {
+                seek.reached(address);
+                if let Some(token) = self.machine.token() {
+                    seek.token_issued(token, &self.keys.chat);
+                }
+            }
+        } else if let ClientEvent::Offline { .. } = event
+            && let Some(route) = self.scout.route.take()
+        {
+            route.host.failed(route.peer);
+        }
     }
 
     fn now(&self) -> Moment {
@@ -510,35 +536,12 @@ impl ClientTask {
 }
 
 impl SocketState {
-    fn dial(expected: Expectations) -> SocketState {
-        SocketState::Opening(Box::pin(async move {
-            if bridge_stream::is_bridge(&expected.address) {
-                let bridge = bridge_stream::connect(&expected.address).await?;
-                return Ok(ConnectionEvent::Bridged(bridge));
-            }
-            let stream = dial::connect(&expected.address).await?;
-            Ok(ConnectionEvent::Dialed(stream, Box::new(expected)))
-        }))
-    }
-
-    /// Prepares the open socket for use. If the node is on another machine, this reads the greeting, and upgrades to
-    /// TLS if the node offers it.
-    fn secure(stream: TcpStream, expected: Expectations) -> SocketState {
-        SocketState::Opening(Box::pin(async move {
-            let node = match starttls::is_local(&stream) {
-                true => NodeStream::plain(stream, Vec::new()),
-                false => NodeStream::secure(stream, expected).await?,
-            };
-            Ok(ConnectionEvent::Secured(node))
-        }))
-    }
-
     /// Waits for the next event; without a connection it waits forever.
     async fn next_event(&mut self) -> ConnectionEvent {
         match self {
             SocketState::Closed => std::future::pending().await,
             SocketState::Opening(step) => match step.await {
-                Ok(event) => event,
+                Ok(server) => ConnectionEvent::Opened(Box::new(server)),
                 Err(error) => ConnectionEvent::Lost(describe_io_error(&error)),
             },
             SocketState::Open { reader, buffer, .. } => match reader.read(buffer).await {
@@ -585,6 +588,7 @@ fn device_name() -> String {
 }
 
 mod keys;
+mod scout;
 
 #[cfg(test)]
 mod tests;

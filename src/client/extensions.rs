@@ -2,6 +2,7 @@
 //! of [`event`](super::event) cannot get variants for them. Other programs see such a frame as [`Input::Noise`].
 
 use chat_protocol::RoomRef;
+use chat_protocol::health::Fitness;
 use chat_protocol::requests::{AnyFrame, ExtensionFrame, ExtensionRequest, Hidden};
 
 use super::event::{ClientEvent, Command, Effect, Input};
@@ -39,11 +40,24 @@ pub enum AnyEvent {
 #[derive(Debug)]
 pub enum AnyInput {
     Released(Input),
-    Ask { re: i64, request: ExtensionRequest },
+    Ask {
+        re: i64,
+        request: ExtensionRequest,
+    },
     Appear,
-    FollowRename { from: RoomRef, to: RoomRef },
-    OneTimeCode { code: Hidden, setup: Option<String> },
+    FollowRename {
+        from: RoomRef,
+        to: RoomRef,
+    },
+    OneTimeCode {
+        code: Hidden,
+        setup: Option<String>,
+    },
     Frame(Box<ExtensionFrame>),
+    /// Like [`Input::Dialed`].
+    Reached(Reached),
+    /// The fittest server that [`AnyEffect::Scout`] has found.
+    Scouted(Option<Reached>),
 }
 
 #[derive(Debug)]
@@ -51,6 +65,29 @@ pub enum AnyEffect {
     Released(Effect),
     /// Like [`Effect::Tell`].
     Tell(Box<ExtensionFrame>),
+    /// Ask other servers how fit they are, and keep the connection.
+    Scout(Scouting),
+    /// Like [`Effect::Dial`], for the server that [`AnyInput::Scouted`] has just named.
+    Move,
+}
+
+/// A server that has answered.
+#[derive(Clone, Debug)]
+pub struct Reached {
+    pub address: String,
+    pub fitness: Fitness,
+    /// Whether the server will send each change of its fitness.
+    pub reports_changes: bool,
+    /// How many IP addresses its name has.
+    pub machines: usize,
+}
+
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub enum Scouting {
+    /// Ask all servers.
+    Look,
+    /// Ask the fittest server of the last look again.
+    Confirm,
 }
 
 impl From<Input> for AnyInput {

@@ -1,11 +1,12 @@
 //! Uploads and downloads for scripts and the terminal client. If one server fails, a transfer goes on at the next.
 
+mod failover;
+
 use std::fs::File;
 use std::io::Write;
 use std::os::unix::fs::FileExt;
 use std::sync::Arc;
 use std::sync::atomic::{AtomicU64, Ordering};
-use std::time::{Duration, Instant};
 
 use bytes::Bytes;
 use chat_common::dial::is_loopback;
@@ -24,10 +25,6 @@ use super::query;
 
 /// Bytes of one read of a file.
 const READ_BYTES: u64 = 256 * 1024;
-
-/// A transfer ends if no byte moves for this long. That includes the time in which nodes copy the file.
-const STALL_MAX: Duration = Duration::from_secs(120);
-const STALL_CHECK_INTERVAL: Duration = Duration::from_secs(1);
 
 /// Maximum bytes of a preview. It has 800 pixels a side, and a pixel takes four bytes at most.
 const PREVIEW_BYTES_MAX: usize = 4 << 20;
@@ -210,50 +207,9 @@ impl FileServers {
             .await
     }
 
-    /// Runs a transfer with one server after the other, until it succeeds or fails for good.
-    async fn try_each<T: Transfer>(
-        &self,
-        transfer: &mut T,
-        done: &BytesDone,
-    ) -> Result<T::Output, TransferError> {
-        let mut first_error = None;
-        for address in &self.addresses {
-            let connection = match is_bridge(address) {
-                true => FileConnection::to_bridge(address).await,
-                false => FileConnection::to_node(address, self.key.as_deref(), None).await,
-            };
-            let outcome = match connection {
-                Ok(connection) => tokio::select! {
-                    outcome = transfer.attempt(self, connection) => outcome,
-                    () = stall(done) => Err(TransferError::broken("the transfer has stalled")),
-                },
-                Err(FilesError::TooOld) => Err(TransferError::TooOld),
-                Err(error) => Err(TransferError::broken(format!("{address}: {error}"))),
-            };
-            match outcome {
-                Err(TransferError::TooOld) => {}
-                Ok(_) | Err(TransferError::Final(_)) => return outcome,
-                Err(error) => first_error = first_error.or(Some(error)),
-            }
-        }
-        Err(first_error.unwrap_or(TransferError::TooOld))
-    }
-
     fn request(&self, method: Method, target: String) -> Builder {
         let request = Request::builder().method(method).uri(target);
         request.header(header::AUTHORIZATION, format!("Bearer {}", self.token))
-    }
-}
-
-/// Returns once no byte has moved for too long.
-async fn stall(done: &AtomicU64) {
-    let (mut last, mut moved_at) = (0, Instant::now());
-    while moved_at.elapsed() < STALL_MAX {
-        tokio::time::sleep(STALL_CHECK_INTERVAL).await;
-        let done = done.load(Ordering::Relaxed);
-        if done != last {
-            (last, moved_at) = (done, Instant::now());
-        }
     }
 }
 

@@ -2,6 +2,7 @@
 //! bridge towards the nodes.
 
 use std::io;
+use std::net::SocketAddr;
 use std::sync::Arc;
 use std::time::Duration;
 
@@ -26,6 +27,7 @@ use url::{Position, Url};
 
 use super::bridge_stream::{self, Stream};
 use super::connection::describe_io_error;
+use super::dialing::{Progress, attempt};
 use super::ssh_bridge::SshBridge;
 
 /// How long a server may take until it is ready for requests.
@@ -71,14 +73,21 @@ impl FileConnection {
         Ok(FileConnection::start(stream, "node", "").await?)
     }
 
-    pub async fn to_bridge(address: &str) -> Result<FileConnection, FilesError> {
-        if let Some(bridge) = SshBridge::of_process() {
-            let stream = Box::new(UnixStream::connect(&bridge.files).await?);
-            return Ok(FileConnection::start(stream, "bridge", "").await?);
-        }
-        let url = Url::parse(address).map_err(io::Error::other)?;
-        let opened = timeout(OPEN_TIMEOUT, bridge_stream::open(&url)).await;
-        let (stream, _) = opened.map_err(io::Error::from)??;
+    pub(super) async fn to_ssh_bridge() -> Result<FileConnection, FilesError> {
+        let bridge = SshBridge::of_process().ok_or(io::Error::from(io::ErrorKind::NotConnected))?;
+        let stream = Box::new(UnixStream::connect(&bridge.files).await?);
+        Ok(FileConnection::start(stream, "bridge", "").await?)
+    }
+
+    /// Connects to the bridge with the URL `address` on the machine `peer`.
+    pub async fn to_bridge(address: &str, peer: SocketAddr) -> Result<FileConnection, FilesError> {
+        let (url, progress) = (
+            Url::parse(address).map_err(io::Error::other)?,
+            Progress::new(),
+        );
+        let opening = bridge_stream::open(&url, attempt::open_socket(peer).await?, &progress);
+        let opened = progress.unless_silent(OPEN_TIMEOUT, opening).await;
+        let (stream, _) = opened.ok_or_else(|| attempt::silent(address))??;
         let host = &url[Position::BeforeHost..Position::AfterPort];
         Ok(FileConnection::start(stream, host, url.path().trim_end_matches('/')).await?)
     }

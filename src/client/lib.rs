@@ -7,10 +7,12 @@
 pub mod bridge_stream;
 pub mod connection;
 mod deprecated_aliases;
+mod dialing;
 pub mod event;
 pub mod extensions;
 pub mod file_transfer;
 pub mod files;
+pub mod fitness_text;
 pub mod known_keys;
 pub mod machine;
 mod node_stream;

@@ -8,6 +8,7 @@ use chat_protocol::ServerFrame;
 use tokio::io::{AsyncRead, AsyncWrite};
 use tokio::net::TcpStream;
 
+use super::dialing::Progress;
 use super::known_keys::{ExpectedKey, KeyError, KnownKeys};
 
 pub(super) type Reader = Box<dyn AsyncRead + Send + Unpin>;
@@ -25,9 +26,11 @@ pub(super) struct NodeStream {
     pub(super) former_key: Option<String>,
     /// True if the connection is encrypted or stays on this machine, which rules out eavesdropping.
     pub(super) is_private: bool,
+    pub(super) progress: Progress,
 }
 
 /// The keys by which the client checks a node when it connects.
+#[derive(Clone)]
 pub(super) struct Expectations {
     /// The address as the user or another node has given it.
     pub(super) address: String,
@@ -37,16 +40,17 @@ pub(super) struct Expectations {
 }
 
 impl NodeStream {
-    pub(super) fn plain(stream: TcpStream, received: Vec<u8>) -> NodeStream {
+    pub(super) fn plain(stream: TcpStream, received: Vec<u8>, progress: &Progress) -> NodeStream {
         let is_private = starttls::is_local(&stream);
         let (reader, writer) = stream.into_split();
         NodeStream {
-            reader: Box::new(reader),
+            reader: Box::new(progress.watch(reader)),
             writer: Box::new(writer),
             received,
             key: None,
             former_key: None,
             is_private,
+            progress: progress.clone(),
         }
     }
 
@@ -58,16 +62,18 @@ impl NodeStream {
     pub(super) async fn secure(
         mut stream: TcpStream,
         expected: Expectations,
+        progress: &Progress,
     ) -> io::Result<NodeStream> {
         let peer = stream.peer_addr()?.to_string();
         let greeting = starttls::read_greeting(&mut stream).await?;
+        progress.note();
         let known = expected.of(&peer);
         let frame = std::str::from_utf8(&greeting).map(ServerFrame::decode);
         match frame {
             Ok(Ok(ServerFrame::Connect(connect))) if connect.tls.is_some() => {}
             // The node refuses the client and will close the connection, so TLS is not necessary.
             Ok(Ok(ServerFrame::Error(_) | ServerFrame::Disconnect(_))) => {
-                return Ok(NodeStream::plain(stream, greeting));
+                return Ok(NodeStream::plain(stream, greeting, progress));
             }
             _ => {
                 return match known {
@@ -78,11 +84,11 @@ impl NodeStream {
                             address: expected.address,
                         }))
                     }
-                    Some(_) | None => Ok(NodeStream::plain(stream, greeting)),
+                    Some(_) | None => Ok(NodeStream::plain(stream, greeting, progress)),
                 };
             }
         }
-        let (stream, shown) = starttls::secure(stream).await?;
+        let (stream, shown) = starttls::secure_any(progress.watch(stream)).await?;
         let known_key = known.map(|known| known.key.to_owned());
         let former_key = shown
             .former
@@ -105,11 +111,28 @@ impl NodeStream {
             key: Some(shown),
             former_key,
             is_private: true,
+            progress: progress.clone(),
         })
     }
 }
 
 impl Expectations {
+    /// Accepts any key, for a connection that will carry no secret.
+    pub(super) fn none(address: &str) -> Expectations {
+        Expectations {
+            address: address.to_owned(),
+            keys: KnownKeys::default(),
+            cluster_key: None,
+        }
+    }
+
+    pub(super) fn at(&self, address: &str) -> Expectations {
+        Expectations {
+            address: address.to_owned(),
+            ..self.clone()
+        }
+    }
+
     /// Returns the key that the client expects of the node. `peer` is the node's IP address and port, the form in which
     /// other nodes list it.
     fn of(&self, peer: &str) -> Option<ExpectedKey<'_>> {

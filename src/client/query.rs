@@ -1,8 +1,8 @@
 //! Asks one node for its greeting or its statistics, without a session.
 
+use std::io::{Cursor, ErrorKind};
 use std::time::Duration;
 
-use chat_common::dial;
 use chat_protocol::limits::SERVER_LINE_BYTES_MAX;
 use chat_protocol::requests::{AnyFrame, AnyRequest, ExtensionBody, ExtensionRequest};
 use chat_protocol::server::Connect;
@@ -11,9 +11,11 @@ use chat_protocol::{ClientFrame, Request, ServerFrame};
 use tokio::io::{AsyncBufReadExt, AsyncReadExt, AsyncWriteExt, BufReader};
 use tokio::time::timeout;
 
-use super::bridge_stream;
+use super::bridge_stream::{NO_NODE, is_bridge};
 use super::connection::describe_io_error;
-use super::node_stream::{Reader, Writer};
+pub use super::dialing::Route;
+use super::dialing::{self, Purpose, attempt};
+use super::node_stream::{Expectations, Reader, Writer};
 
 /// Maximum time for a node to respond.
 pub const QUERY_TIMEOUT: Duration = Duration::from_secs(3);
@@ -35,7 +37,21 @@ type NodeReader = BufReader<Reader>;
 /// # Errors
 /// If nothing listens at `address`, if it is not a chat node, or if it does not respond in time.
 pub async fn greeting(address: &str) -> Result<Connect, QueryError> {
-    let greeting = async { open(address).await.map(|(_, _, connect)| connect) };
+    read_greeting(address, None).await
+}
+
+/// Like [`greeting`], at one of the address's [`machines`].
+pub async fn greeting_at(address: &str, machine: &Route) -> Result<Connect, QueryError> {
+    read_greeting(address, Some(machine)).await
+}
+
+/// Returns the machines behind a node's `host:port` or a bridge's URL.
+pub async fn machines(address: &str) -> Result<Vec<Route>, QueryError> {
+    Ok(Route::all(&dialing::resolve(address).await?))
+}
+
+async fn read_greeting(address: &str, machine: Option<&Route>) -> Result<Connect, QueryError> {
+    let greeting = async { open(address, machine).await.map(|(_, _, connect)| connect) };
     timeout(QUERY_TIMEOUT, greeting)
         .await
         .unwrap_or(Err(QueryError::Timeout))
@@ -46,8 +62,11 @@ pub async fn greeting(address: &str) -> Result<Connect, QueryError> {
 /// # Errors
 /// If nothing listens at `address`, if it is not a chat node, or if it does not respond in time.
 pub async fn stats(address: &str) -> Result<Stats, QueryError> {
+    let (mut reader, mut writer, greeting) = open(address, None).await?;
+    if greeting.node.is_empty() {
+        return Err(std::io::Error::other(NO_NODE).into());
+    }
     let question = async {
-        let (mut reader, mut writer, _) = open(address).await?;
         let frame = ClientFrame::Stats {
             every: None,
             node: None,
@@ -57,6 +76,9 @@ pub async fn stats(address: &str) -> Result<Stats, QueryError> {
         loop {
             match read_frame(&mut reader).await? {
                 ServerFrame::Stats(stats) => return Ok(*stats),
+                ServerFrame::Error(error) if error.code.is_passing() => {
+                    return Err(std::io::Error::other(error.message).into());
+                }
                 ServerFrame::Error(_) | ServerFrame::Disconnect(_) => {
                     return Err(QueryError::NotANode);
                 }
@@ -75,8 +97,18 @@ pub async fn ask(
     request: ExtensionRequest,
     within: Duration,
 ) -> Option<ExtensionBody> {
+    ask_at(address, None, request, within).await
+}
+
+/// Like [`ask`]. Without a `machine`, any of the address's machines may answer.
+pub async fn ask_at(
+    address: &str,
+    machine: Option<&Route>,
+    request: ExtensionRequest,
+    within: Duration,
+) -> Option<ExtensionBody> {
     let question = async {
-        let (mut reader, mut writer, _) = open(address).await.ok()?;
+        let (mut reader, mut writer, _) = open(address, machine).await.ok()?;
         writer
             .write_all(&AnyRequest::Extension(request).encode(None))
             .await
@@ -89,14 +121,30 @@ pub async fn ask(
     timeout(within, question).await.ok().flatten()
 }
 
-async fn open(address: &str) -> Result<(NodeReader, Writer, Connect), QueryError> {
-    let (reader, writer): (Reader, Writer) = if bridge_stream::is_bridge(address) {
-        let bridge = bridge_stream::connect(address).await?;
-        (bridge.reader, bridge.writer)
-    } else {
-        let (reader, writer) = dial::connect(address).await?.into_split();
-        (Box::new(reader), Box::new(writer))
+async fn open(
+    address: &str,
+    machine: Option<&Route>,
+) -> Result<(NodeReader, Writer, Connect), QueryError> {
+    let expected = Expectations::none(address);
+    let found = match machine {
+        Some(route) => attempt::at(route.clone(), &expected, Purpose::Query).await,
+        None => dialing::fittest_at(&expected, Purpose::Query).await,
     };
+    let server = found.map_err(|error| match error.kind() {
+        ErrorKind::TimedOut => QueryError::Timeout,
+        ErrorKind::InvalidData | ErrorKind::UnexpectedEof if !is_bridge(address) => {
+            QueryError::NotANode
+        }
+        _ => error.into(),
+    })?;
+    if let Some(route) = server
+        .route
+        .filter(|_| machine.is_none() && server.fitness.stores())
+    {
+        route.host.worked(route.peer);
+    }
+    let (stream, writer) = (server.stream.reader, server.stream.writer);
+    let reader: Reader = Box::new(Cursor::new(server.stream.received).chain(stream));
     let mut reader = BufReader::new(reader);
     match read_frame(&mut reader).await? {
         ServerFrame::Connect(connect) => Ok((reader, writer, connect)),

@@ -8,6 +8,7 @@ use std::sync::atomic::{AtomicBool, Ordering};
 
 use tokio::net::UnixStream;
 
+use super::dialing::Progress;
 use super::node_stream::NodeStream;
 
 /// What stands for the bridge wherever the client shows an address.
@@ -59,6 +60,7 @@ impl SshBridge {
             key: None,
             former_key: None,
             is_private: true,
+            progress: Progress::new(),
         })
     }
 }

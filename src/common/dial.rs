@@ -14,7 +14,36 @@ use tokio::net::{TcpStream, ToSocketAddrs, lookup_host};
 use tokio::time::sleep;
 
 /// Delay before the next attempt starts, as section 5 of RFC 8305 recommends.
-const ATTEMPT_DELAY: Duration = Duration::from_millis(250);
+pub const ATTEMPT_DELAY: Duration = Duration::from_millis(250);
+
+/// Attempts that run in parallel. Each starts a delay after the one before, or as soon as another has ended. Dropping
+/// the race ends those that still run.
+pub struct Race<F> {
+    waiting: std::vec::IntoIter<F>,
+    running: FuturesUnordered<F>,
+    delay: Duration,
+}
+
+impl<F: Future> Race<F> {
+    pub fn new(attempts: Vec<F>, delay: Duration) -> Race<F> {
+        Race {
+            waiting: attempts.into_iter(),
+            running: FuturesUnordered::new(),
+            delay,
+        }
+    }
+
+    /// Waits until an attempt ends. Returns `None` after the last one.
+    pub async fn next_outcome(&mut self) -> Option<F::Output> {
+        loop {
+            self.running.extend(self.waiting.next());
+            tokio::select! {
+                ended = self.running.next() => return ended,
+                () = sleep(self.delay), if self.waiting.len() > 0 => {}
+            }
+        }
+    }
+}
 
 /// Connects to a host. If the host has several addresses, uses the one that responds first.
 ///
@@ -72,22 +101,22 @@ pub fn explain_certificate(error: &str) -> String {
 }
 
 async fn connect_to_any(addresses: Vec<SocketAddr>) -> io::Result<TcpStream> {
-    let mut waiting = interleave_families(addresses).into_iter();
-    let mut attempts = FuturesUnordered::new();
-    let mut error = io::Error::new(io::ErrorKind::InvalidInput, "the host has no address");
-    while let Some(address) = waiting.next() {
-        attempts.push(TcpStream::connect(address));
-        let pause = sleep(ATTEMPT_DELAY);
-        tokio::pin!(pause);
-        // The next attempt starts after the delay, or as soon as no attempt is running.
-        while !attempts.is_empty() {
-            tokio::select! {
-                Some(ended) = attempts.next() => match ended {
-                    Ok(stream) => return Ok(stream),
-                    Err(why) => error = why,
-                },
-                () = &mut pause, if waiting.len() > 0 => break,
-            }
+    let attempts = interleave_families(addresses)
+        .into_iter()
+        .map(TcpStream::connect);
+    first_success(attempts.collect()).await
+}
+
+/// Races one attempt for each address of a host. The error is that of the last attempt.
+pub(crate) async fn first_success<T, E: From<io::Error>>(
+    attempts: Vec<impl Future<Output = Result<T, E>>>,
+) -> Result<T, E> {
+    let mut race = Race::new(attempts, ATTEMPT_DELAY);
+    let mut error = io::Error::new(io::ErrorKind::InvalidInput, "the host has no address").into();
+    while let Some(ended) = race.next_outcome().await {
+        match ended {
+            Ok(won) => return Ok(won),
+            Err(why) => error = why,
         }
     }
     Err(error)
@@ -95,7 +124,7 @@ async fn connect_to_any(addresses: Vec<SocketAddr>) -> io::Result<TcpStream> {
 
 /// Alternates IPv6 and IPv4 addresses and otherwise keeps their order. If one of the two protocols does not work in
 /// this network, every second attempt still uses the other protocol.
-fn interleave_families(addresses: Vec<SocketAddr>) -> Vec<SocketAddr> {
+pub(crate) fn interleave_families(addresses: Vec<SocketAddr>) -> Vec<SocketAddr> {
     let first_is_v6 = addresses.first().is_some_and(SocketAddr::is_ipv6);
     let is_first = |address: &SocketAddr| address.is_ipv6() == first_is_v6;
     let (first, second): (Vec<_>, Vec<_>) = addresses.into_iter().partition(is_first);

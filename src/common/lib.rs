@@ -11,6 +11,7 @@ pub mod lock;
 pub mod nearest_word;
 pub mod outbound;
 pub mod private_file;
+pub mod resolver;
 pub mod socket_path;
 pub mod spawn;
 pub mod starttls;

@@ -3,13 +3,15 @@
 use std::sync::{Mutex, OnceLock};
 
 use chat_common::lock::lock;
-use chat_protocol::checkup::Checkup;
+use chat_protocol::checkup::{AlarmDelivery, Checkup, OwnerReach};
+use chat_protocol::fact::Rank;
 use chat_protocol::stats::{NodeFigures, NodeInfo, Quantiles, RoomFigures, Stats};
 use chat_protocol::{AccessExt, RoomName};
 use sysinfo::{Pid, ProcessRefreshKind, ProcessesToUpdate, System};
 
 use super::shared::{SERVER, Shared};
 use crate::SharedTeam;
+use crate::health::AlarmRoom;
 
 /// Maximum rooms in the list of the busiest ones.
 const TOP_ROOMS: usize = 20;
@@ -71,6 +73,35 @@ pub(crate) async fn checkup(shared: &Shared) -> Checkup {
         is_exposed: shared.is_exposed(),
         file_max: files.max,
         keep_free: files.keep_free,
+        alarm_delivery: Some(alarm_delivery(shared)),
+    }
+}
+
+fn alarm_delivery(shared: &Shared) -> AlarmDelivery {
+    let mut owners: Vec<_> = shared.accounts.look(|accounts| {
+        let owners = accounts
+            .users()
+            .filter(|(_, it)| it.rank == Rank::Owner && !it.removed);
+        owners
+            .filter_map(|(uid, it)| Some((it.name.as_ref()?.to_string(), accounts.targets(uid))))
+            .collect()
+    });
+    owners.sort_by(|one, other| one.0.cmp(&other.0));
+    let owners = owners.into_iter().map(|(name, targets)| {
+        let problems = targets
+            .iter()
+            .filter_map(|(id, _)| shared.notifier.health.problem(id));
+        let failing = problems.count();
+        OwnerReach {
+            name,
+            working: targets.len() - failing,
+            failing,
+        }
+    });
+    AlarmDelivery {
+        owners: owners.collect(),
+        is_alarm_room_off: shared.health.options().room == AlarmRoom::Off,
+        is_push_off: shared.notifier.options().is_off,
     }
 }
 

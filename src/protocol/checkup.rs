@@ -25,4 +25,23 @@ pub struct Checkup {
     /// The node's `--file-max` and `--keep-free`, in bytes.
     pub file_max: u64,
     pub keep_free: u64,
+    /// `None` from a node of version 0.4.0 or before.
+    pub alarm_delivery: Option<AlarmDelivery>,
+}
+
+/// Whom the node could notify of an alarm.
+#[derive(Clone, Debug, Default, PartialEq, Serialize, Deserialize)]
+pub struct AlarmDelivery {
+    pub owners: Vec<OwnerReach>,
+    /// The node's `--alarm-room off` and `--no-push`.
+    pub is_alarm_room_off: bool,
+    pub is_push_off: bool,
+}
+
+/// Counts an owner's notification targets. One counts as working until an attempt of this node has failed.
+#[derive(Clone, Debug, PartialEq, Serialize, Deserialize)]
+pub struct OwnerReach {
+    pub name: String,
+    pub working: usize,
+    pub failing: usize,
 }

@@ -19,6 +19,9 @@ pub const FOR_SECOND_FACTOR: Requirement = Requirement {
 /// Older nodes would take a new name for a new room, write to an archived one, and show an external member everything.
 pub const FOR_ROOM_ACCESS: Requirement = FOR_SECOND_FACTOR;
 
+/// Servers answer the request `fitness` from this version on.
+pub const WITH_FITNESS: Version = Version(0, 5, 0);
+
 /// The newest data format that this version reads.
 pub const NEWEST_FORMAT: u8 = FOR_SECOND_FACTOR.format;
 

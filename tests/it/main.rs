@@ -88,6 +88,7 @@ mod rooms;
 mod seam;
 mod search;
 mod settings;
+mod shared_name;
 mod sick_disk;
 mod sighup;
 mod sign_on_node;

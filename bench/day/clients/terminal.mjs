@@ -38,6 +38,7 @@ export class Terminal extends Client {
 
   /** @param {boolean} is_resumed */
   greet(is_resumed) {
+    this.ask({ type: "fitness" });
     this.ask({ type: "keep_alive" });
     this.ask({ type: "stats" });
     if (is_resumed) this.list_rooms();

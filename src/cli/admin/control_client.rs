@@ -2,6 +2,7 @@
 
 use std::io;
 use std::path::PathBuf;
+use std::time::Duration;
 
 use chat_common::socket_path::SocketPath;
 use chat_node::CONTROL_SOCKET;
@@ -12,9 +13,13 @@ use chat_protocol::requests::{AnyFrame, AnyRequest, ExtensionFrame, ExtensionReq
 use chat_protocol::{ClientFrame, ErrorCode, ServerFrame};
 use tokio::io::{AsyncBufReadExt, AsyncWriteExt, BufReader};
 use tokio::net::UnixStream;
+use tokio::time::timeout;
 
 use crate::cli::discovery::local_nodes;
 use crate::cli::process::exit_error::{ExitError, failure};
+
+/// A running node gives up a request after a minute, so only a frozen one takes this long.
+const ANSWER_WAIT: Duration = Duration::from_secs(65);
 
 pub(crate) struct ControlClient(BufReader<UnixStream>);
 
@@ -93,12 +98,25 @@ impl ControlClient {
     }
 
     async fn exchange(&mut self, request: &[u8]) -> Result<String, ExitError> {
-        let lost = || failure("the node has closed the connection");
-        self.0.write_all(request).await.map_err(|_| lost())?;
         let mut line = String::new();
-        match self.0.read_line(&mut line).await {
-            Ok(1..) => Ok(line),
-            Ok(0) | Err(_) => Err(lost()),
+        let exchanging = async {
+            self.0.write_all(request).await?;
+            self.0.read_line(&mut line).await
+        };
+        match timeout(ANSWER_WAIT, exchanging).await {
+            Ok(Ok(1..)) => Ok(line),
+            Ok(Ok(0) | Err(_)) => Err(failure("the node has closed the connection")),
+            Err(_) => Err(failure(format!(
+                "{}; it may still run the command when it recovers",
+                no_answer(ANSWER_WAIT)
+            ))),
         }
     }
+}
+
+pub(crate) fn no_answer(within: Duration) -> String {
+    format!(
+        "the node has not answered within {} s: it is frozen or overloaded",
+        within.as_secs()
+    )
 }

@@ -3,6 +3,7 @@
 use std::io::{BufRead, Write};
 
 use chat_client::query;
+use chat_common::dial::is_loopback;
 use chat_protocol::text::clean;
 
 use crate::cli::process::exit_error::{ExitError, failure};
@@ -63,10 +64,12 @@ fn next_step(is_usual: bool) -> &'static str {
 
 /// Returns one line that names the unreachable nodes, the reason and what to do.
 pub(crate) fn unreachable_error(why: &[(String, String)]) -> ExitError {
-    failure(format!(
-        "{}; start one with `chat up`, or name one with --node ADDR:PORT",
-        unreachable_message(why)
-    ))
+    // For a chat on another machine, `chat up` would only start a second, empty one.
+    let advice = match why.iter().all(|(address, _)| is_loopback(address)) {
+        true => "start one with `chat up`, or name one with --node ADDR:PORT",
+        false => "check the address (--node) and your network, or run `chat doctor` on the server",
+    };
+    failure(format!("{}; {advice}", unreachable_message(why)))
 }
 
 /// Returns a text that names the unreachable nodes and the reason.
@@ -98,13 +101,13 @@ mod tests {
         let other = ("b:2".to_owned(), "there is no such host".to_owned());
         let line = unreachable_message(&[refused("a:1"), other]);
         assert!(line.ends_with("a:1: connection refused; b:2: there is no such host"));
-        let ExitError::Failed(line) = unreachable_error(&[refused("a:1")]) else {
-            panic!("it is no failure");
-        };
-        assert!(
-            line.contains("`chat up`") && line.contains("--node"),
-            "{line}"
-        );
+        for (address, is_here) in [("127.0.0.1:1", true), ("a:1", false), ("https://a", false)] {
+            let ExitError::Failed(line) = unreachable_error(&[refused(address)]) else {
+                panic!("it is no failure");
+            };
+            assert_eq!(line.contains("`chat up`"), is_here, "{line}");
+            assert!(line.contains("--node"), "{line}");
+        }
     }
 
     #[tokio::test]

@@ -11,7 +11,7 @@ use std::path::PathBuf;
 use std::time::Duration;
 
 use chat_client::{Found, KnownKeys, Seek, query};
-use chat_common::text_file;
+use chat_common::{resolver, text_file};
 use chat_web::config::NODES_DEFAULT;
 use futures_util::StreamExt;
 use futures_util::stream::FuturesOrdered;
@@ -30,6 +30,9 @@ const GREETING_TIMEOUT: Duration = Duration::from_millis(300);
 /// A client remembers the data folders of at most this many nodes on this machine. By its folder, the client recognizes
 /// a node even if the node's port has changed.
 const FOLDERS_MAX: usize = 64;
+
+/// The file in the state folder with the IP addresses at which servers' names have last worked.
+const ADDRESSES_FILE: &str = "known-addresses";
 
 /// The nodes that a client tries first, and the search for more if none of them answers. The search saves the addresses
 /// for later starts. Once the client has reached a node, the search returns only nodes of that node's cluster.
@@ -52,6 +55,9 @@ pub(crate) struct NodeSearch {
 
 /// Chooses the nodes that a client tries first.
 pub(crate) async fn choose_nodes(named: &[String]) -> NodeSearch {
+    if let Ok(state) = dirs::state_dir() {
+        resolver::keep_in(state.join(ADDRESSES_FILE));
+    }
     let start_nodes = if !named.is_empty() {
         named.to_vec()
     } else if let Some(node) = SavedNodes::read().default_nodes().first() {

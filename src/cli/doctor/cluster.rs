@@ -29,7 +29,7 @@ fn finding(alarm: &Alarm) -> Option<Finding> {
         AlarmKind::NodeDown | AlarmKind::NoLink => return None,
         AlarmKind::Clock => Topic::Clocks,
         AlarmKind::OtherSecret => Topic::Secret,
-        AlarmKind::CannotStore | AlarmKind::DiskLow => Topic::Disk,
+        AlarmKind::CannotStore | AlarmKind::StoreStalled | AlarmKind::DiskLow => Topic::Disk,
         AlarmKind::BackupFailed => Topic::Backup,
         AlarmKind::NoLandlock => Topic::Ssh,
         AlarmKind::BridgeDown | AlarmKind::SingleBridge => Topic::Address,

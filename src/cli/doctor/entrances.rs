@@ -1,4 +1,6 @@
-//! Checks the bridges' ports for SSH and IRC under the host name of the public address.
+//! Checks the bridges' ports for SSH and IRC at each address of the public name.
+
+use std::net::SocketAddr;
 
 use chat_client::query::QUERY_TIMEOUT;
 use chat_common::dial;
@@ -10,6 +12,7 @@ use futures_util::future::join_all;
 use tokio::io::{AsyncBufReadExt, AsyncReadExt, BufReader};
 use tokio::time::timeout;
 
+use super::names;
 use super::report::{Finding, Topic, counted};
 
 /// The longest first line of an SSH server (RFC 4253, section 4.2).
@@ -56,10 +59,8 @@ async fn check_port(port: &EntranceFigures, url: Option<&PublicUrl>) -> Finding 
         );
     }
     let address = format!("{}:{number}", url.host());
-    let reason = match timeout(QUERY_TIMEOUT, probe(port.kind, &address)).await {
-        Ok(Ok(())) => return Finding::ok(topic, format!("{state}; {address} answers")),
-        Ok(Err(reason)) => reason,
-        Err(_) => "no answer".to_owned(),
+    let Err(reason) = probe_each(port.kind, &address).await else {
+        return Finding::ok(topic, format!("{state}; {address} answers"));
     };
     let fix = format!(
         "pass TCP port {number} on to the bridge, and open it in the firewall: ufw allow {number}/tcp"
@@ -67,8 +68,22 @@ async fn check_port(port: &EntranceFigures, url: Option<&PublicUrl>) -> Finding 
     Finding::problem(topic, format!("{address}: {reason}"), fix)
 }
 
+async fn probe_each(kind: EntranceKind, address: &str) -> Result<(), String> {
+    let (machines, _) = names::machines(address).await?;
+    let probes = machines.iter().map(async |machine| {
+        let probed = timeout(QUERY_TIMEOUT, probe(kind, machine.peer)).await;
+        let reason = probed.unwrap_or(Err("no answer".to_owned())).err()?;
+        Some(format!("{reason} (at {})", machine.peer.ip()))
+    });
+    let reasons = Vec::from_iter(join_all(probes).await.into_iter().flatten());
+    reasons
+        .is_empty()
+        .then_some(())
+        .ok_or_else(|| reasons.join("; "))
+}
+
 /// Connects, and for SSH makes sure that it is not the system's server that answers.
-async fn probe(kind: EntranceKind, address: &str) -> Result<(), String> {
+async fn probe(kind: EntranceKind, address: SocketAddr) -> Result<(), String> {
     let stream = dial::connect(address)
         .await
         .map_err(|error| error.to_string())?;

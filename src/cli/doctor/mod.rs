@@ -1,55 +1,78 @@
 //! `chat doctor`: checks a chat for what operators get wrong, and says what to type. It changes nothing.
 //!
-//! `cluster` shows the alarms and figures of the nodes, `ports` dials them, `machine` reads this machine's files, `page` uses
-//! the public address as a browser would, and `entrances` tries SSH and IRC. Each returns the findings that `report` prints.
+//! `cluster` shows the alarms and figures of the nodes, `ports` dials them, `machine` reads this machine's files, `names`
+//! finds the machines behind the chat's names, `page` uses each as a browser would, `entrances` tries SSH and IRC, and
+//! `survival` draws the conclusion. Each returns the findings that `report` prints. Every step has a time limit.
 
 mod cluster;
 mod entrances;
 mod machine;
+mod names;
 mod page;
 mod ports;
 mod report;
+mod survival;
 
 use std::path::PathBuf;
+use std::time::Duration;
 
-use chat_protocol::Ts;
 use chat_protocol::checkup::Checkup;
 use chat_protocol::health::{Alarm, RecentLoad, released};
+use chat_protocol::public_url::PublicUrl;
+use chat_protocol::{PublicUrlExt, Ts};
+use tokio::time::timeout;
 
 use self::report::{Finding, Level, Topic};
-use super::admin::control_client::ControlClient;
+use super::admin::control_client::{ControlClient, no_answer};
 use super::args::DoctorArgs;
 use super::discovery::local_nodes;
-use super::process::exit_error::{ExitError, print_output};
+use super::process::exit_error::{ExitError, failure, print_output};
 use super::process::how_to_run;
 
 const DAY_US: i64 = 24 * 60 * 60 * 1_000_000;
 
+/// How long the node may take. It waits a moment for the other nodes, but never for its disk.
+const NODE_WAIT: Duration = Duration::from_secs(10);
+
+/// How long reading a few small files may take.
+const DISK_WAIT: Duration = Duration::from_secs(5);
+
+const DISK_HANGS: &str =
+    "the node's files cannot be read, because this machine's disk does not answer";
+
 pub(super) async fn run(args: &DoctorArgs) -> Result<(), ExitError> {
     let now = Ts(jiff::Timestamp::now().as_microsecond());
-    let node = ask_node(args.shell.data.as_ref(), now).await;
+    let node = match ask_node(args.shell.data.clone(), now).await {
+        Err(ExitError::Failed(reason)) => Err(reason),
+        node => Ok(node?),
+    };
     let checkup = node.as_ref().ok().map(|(_, checkup)| checkup);
     let announced = checkup.and_then(|checkup| checkup.public_url.as_ref()?.parse().ok());
     let url = args.public_url.clone().or(announced);
-    let mut findings = match &node {
-        Ok((data, checkup)) => [
-            ports::check(checkup).await,
-            cluster::check(checkup, url.as_ref(), now),
-            machine::check(data, now),
-            entrances::check(checkup, url.as_ref()).await,
-        ]
-        .concat(),
-        Err(ExitError::Failed(reason)) => {
-            let fix = "systemctl restart chat-node     # without a package: chat up";
-            vec![Finding::problem(Topic::Node, reason, fix)]
+    let names = async {
+        match &url {
+            Some(url) => names::check(url, checkup, now).await,
+            None => names::Names::default(),
         }
-        Err(_) => return node.map(drop),
     };
-    if let Some(url) = &url {
-        findings.extend(page::check(url, checkup, now).await);
+    let (mut all, names) = tokio::join!(check_node(&node, url.as_ref(), now), names);
+    all.extend(names.findings);
+    if let Some(checkup) = checkup {
+        let is_trial = url.as_ref().is_none_or(PublicUrl::is_local);
+        all.extend(survival::check(
+            checkup,
+            &names.reached_hosts,
+            is_trial,
+            &all,
+        ));
+    }
+    let mut findings = Vec::new();
+    for finding in all {
+        if !findings.contains(&finding) {
+            findings.push(finding);
+        }
     }
     findings.sort_by_key(|finding| finding.topic);
-    findings.dedup();
     print_output(&match args.shell.json {
         true => report::as_json(&findings),
         false => report::as_text(&findings, &how_to_run::chat_command()),
@@ -60,10 +83,57 @@ pub(super) async fn run(args: &DoctorArgs) -> Result<(), ExitError> {
     }
 }
 
+async fn check_node(
+    node: &Result<(PathBuf, Checkup), String>,
+    url: Option<&PublicUrl>,
+    now: Ts,
+) -> Vec<Finding> {
+    let (data, checkup) = match node {
+        Ok((data, checkup)) => (data.clone(), checkup),
+        Err(reason) => {
+            let fix = "systemctl restart chat-node     # without a package: chat up";
+            return vec![Finding::problem(Topic::Node, reason, fix)];
+        }
+    };
+    let files = read_disk(move || machine::check(&data, now));
+    let (ports, files, entrances) =
+        tokio::join!(ports::check(checkup), files, entrances::check(checkup, url));
+    let hangs = || {
+        vec![Finding::problem(
+            Topic::Disk,
+            DISK_HANGS,
+            "dmesg | tail     # shows errors of the disk",
+        )]
+    };
+    [
+        ports,
+        cluster::check(checkup, url, now),
+        files.unwrap_or_else(hangs),
+        entrances,
+    ]
+    .concat()
+}
+
+/// Returns `None` if the disk hangs. The reading thread then stays behind until the program exits.
+async fn read_disk<T: Send + 'static>(read: impl FnOnce() -> T + Send + 'static) -> Option<T> {
+    timeout(DISK_WAIT, tokio::task::spawn_blocking(read))
+        .await
+        .ok()?
+        .ok()
+}
+
 /// Returns the data folder of this machine's node, and what the node says.
-async fn ask_node(data: Option<&PathBuf>, now: Ts) -> Result<(PathBuf, Checkup), ExitError> {
-    let data = local_nodes::node_data(data)?;
-    let mut checkup = ControlClient::connect(Some(&data)).await?.checkup().await?;
+async fn ask_node(data: Option<PathBuf>, now: Ts) -> Result<(PathBuf, Checkup), ExitError> {
+    let runtime = tokio::runtime::Handle::current();
+    let found = read_disk(move || {
+        let data = local_nodes::node_data(data.as_ref())?;
+        let node = runtime.block_on(ControlClient::connect(Some(&data)));
+        node.map(|node| (data, node))
+    });
+    let (data, mut node) = found.await.ok_or_else(|| failure(DISK_HANGS))??;
+    let mut checkup = timeout(NODE_WAIT, node.checkup())
+        .await
+        .map_err(|_| failure(no_answer(NODE_WAIT)))??;
     let stats = &checkup.stats;
     (checkup.health).get_or_insert_with(|| released::health(stats, |_| RecentLoad::default(), now));
     Ok((data, checkup))

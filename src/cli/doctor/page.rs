@@ -1,11 +1,13 @@
-//! Uses the public address as a browser would: its name, its certificate, a WebSocket and an upload.
+//! Uses one machine of the public address as a browser would: its certificate, a WebSocket and an upload.
 
 use std::io::{self, ErrorKind};
+use std::net::SocketAddr;
 use std::time::Duration;
 
 use bytes::Bytes;
+use chat_client::bridge_stream;
 use chat_client::files::{ByteStream, FileConnection, FilesError};
-use chat_client::{bridge_stream, query};
+use chat_client::query::{self, Route};
 use chat_node::files::FileSettings;
 use chat_protocol::checkup::Checkup;
 use chat_protocol::files::ByteSize;
@@ -21,8 +23,11 @@ use url::Url;
 use super::DAY_US;
 use super::report::{Finding, Topic, counted};
 
-/// How long a request may take. A proxy may want a whole upload before it answers.
-const REQUEST_WAIT: Duration = Duration::from_secs(30);
+/// How long a request may take.
+const REQUEST_WAIT: Duration = Duration::from_secs(6);
+
+/// A proxy may want a whole upload before it answers.
+const UPLOAD_WAIT: Duration = Duration::from_secs(30);
 
 /// Maximum bytes that are read of an answer.
 const ANSWER_BYTES_MAX: usize = 256 * 1024;
@@ -36,70 +41,76 @@ const RENEW: &str = "with --https, see why renewing fails: journalctl -u chat-we
 /// An answer's status, and its body if that is JSON, as all answers of a bridge are.
 type Answer = (StatusCode, Option<Value>);
 
-pub(super) async fn check(url: &PublicUrl, checkup: Option<&Checkup>, now: Ts) -> Vec<Finding> {
-    let page = url.to_string();
-    let health = match ask(&page, Request::get("/health"), None).await {
-        Ok(answer) => judge_health(&page, answer, checkup),
-        Err(error) => Err(explain_no_answer(&page, &error)),
-    };
-    if let Err(finding) = health {
-        return vec![finding];
+/// Checks that this chat's bridge answers at the machine `peer`.
+pub(super) async fn check_health(
+    page: &str,
+    peer: SocketAddr,
+    checkup: Option<&Checkup>,
+) -> Result<(), Finding> {
+    match ask(page, peer, Request::get("/health"), None).await {
+        Ok(answer) => judge_health(page, answer, checkup),
+        Err(error) => Err(explain_no_answer(page, peer, &error)),
     }
+}
+
+pub(super) async fn check(
+    url: &PublicUrl,
+    machine: &Route,
+    checkup: Option<&Checkup>,
+    now: Ts,
+) -> Vec<Finding> {
+    let page = url.to_string();
     let file_max = checkup.map_or(FileSettings::default().max, |checkup| checkup.file_max);
     vec![
-        Finding::ok(
-            Topic::Address,
-            format!("{page} leads to the chat, from this machine"),
-        ),
-        check_certificate(url, now).await,
-        check_websocket(&page).await,
-        check_upload(&page, file_max).await,
+        check_certificate(url, machine.peer, now).await,
+        check_websocket(&page, machine).await,
+        check_upload(&page, machine.peer, file_max).await,
     ]
 }
 
 async fn ask(
     page: &str,
+    peer: SocketAddr,
     request: http::request::Builder,
     body: Option<ByteStream>,
 ) -> Result<Answer, FilesError> {
+    let wait = body.as_ref().map_or(REQUEST_WAIT, |_| UPLOAD_WAIT);
     let asking = async {
         let request = request.body(()).map_err(io::Error::other)?;
-        let connection = FileConnection::to_bridge(page).await?;
+        let connection = FileConnection::to_bridge(page, peer).await?;
         let (head, body) = connection.send(request, body).await?.into_parts();
         let body = Limited::new(body, ANSWER_BYTES_MAX).collect().await.ok();
         let json = body.and_then(|body| serde_json::from_slice(&body.to_bytes()).ok());
         Ok((head.status, json))
     };
-    timeout(REQUEST_WAIT, asking)
-        .await
-        .map_err(io::Error::from)?
+    timeout(wait, asking).await.map_err(io::Error::from)?
 }
 
-fn explain_no_answer(page: &str, error: &FilesError) -> Finding {
+fn explain_no_answer(page: &str, peer: SocketAddr, error: &FilesError) -> Finding {
     let url = Url::parse(page).ok();
     let host = url.as_ref().and_then(Url::host_str).unwrap_or_default();
-    let port = url
-        .as_ref()
-        .and_then(Url::port_or_known_default)
-        .unwrap_or_default();
+    let (ip, port) = (peer.ip(), peer.port());
     let (reason, text) = (error.to_string(), format!("{page}: {error}"));
     let is_refused = matches!(error, FilesError::Connection(error) if error.kind() == ErrorKind::ConnectionRefused);
     if reason.contains("certificate") || reason.contains("fatal alert") {
         let fix = format!("it must be valid for {host}, and come with its chain\n{RENEW}");
         return Finding::problem(Topic::Certificate, text, fix);
     }
-    let fix = if reason.contains("no such host") {
-        format!("add a DNS record (A or AAAA) for {host} with this machine's public address")
-    } else if is_refused {
+    let mut fix = if is_refused {
         format!(
             "ss -ltnp 'sport = {port}'     # the bridge or the proxy must listen on 0.0.0.0:{port}"
         )
     } else {
         format!(
-            "getent hosts {host}     # must be this machine or its proxy\n\
+            "systemctl status chat-web     # on that machine\n\
              open TCP port {port} in the firewall, such as: ufw allow {port}/tcp"
         )
     };
+    if !ip.is_loopback() && url.as_ref().and_then(Url::domain).is_some() {
+        fix += &format!(
+            "\nif {ip} is not one of the chat's machines, remove it from the DNS records of {host}"
+        );
+    }
     Finding::problem(Topic::Address, text, fix)
 }
 
@@ -153,7 +164,7 @@ fn judge_health(page: &str, answer: Answer, checkup: Option<&Checkup>) -> Result
     }
 }
 
-async fn check_certificate(url: &PublicUrl, now: Ts) -> Finding {
+async fn check_certificate(url: &PublicUrl, peer: SocketAddr, now: Ts) -> Finding {
     if url.origin().starts_with("http:") {
         let text = "none: over http, people on other machines cannot sign in with passwords";
         return match url.is_local() {
@@ -165,7 +176,11 @@ async fn check_certificate(url: &PublicUrl, now: Ts) -> Finding {
             ),
         };
     }
-    let chain = timeout(REQUEST_WAIT, bridge_stream::certificates(&url.origin())).await;
+    let chain = timeout(
+        REQUEST_WAIT,
+        bridge_stream::certificates(&url.origin(), peer),
+    )
+    .await;
     let chain = chain.ok().and_then(Result::ok).unwrap_or_default();
     let parsed = chain
         .first()
@@ -195,8 +210,8 @@ pub(super) fn judge_certificate(begin: Option<Ts>, end: Ts, now: Ts) -> Finding 
     }
 }
 
-async fn check_websocket(page: &str) -> Finding {
-    let Err(error) = query::greeting(page).await else {
+async fn check_websocket(page: &str, machine: &Route) -> Finding {
+    let Err(error) = query::greeting_at(page, machine).await else {
         return Finding::ok(Topic::WebSocket, "it opens");
     };
     let fix = match error.to_string().contains("403") {
@@ -212,7 +227,7 @@ async fn check_websocket(page: &str) -> Finding {
 
 /// Begins an upload of the largest size. It has no token, so the chat refuses it and stores nothing, but a proxy with a
 /// lower limit refuses it first. A proxy that counts only the bytes as they pass is not noticed.
-async fn check_upload(page: &str, bytes: u64) -> Finding {
+async fn check_upload(page: &str, peer: SocketAddr, bytes: u64) -> Finding {
     static PIECE: [u8; 1 << 16] = [0; 1 << 16];
     if bytes == 0 {
         return Finding::ok(Topic::Uploads, "they are turned off");
@@ -222,7 +237,7 @@ async fn check_upload(page: &str, bytes: u64) -> Finding {
     let pieces = sizes.map(|left| Ok(Bytes::from_static(&PIECE[..left.min(PIECE.len())])));
     let request = Request::put("/files/check").header(header::CONTENT_LENGTH, bytes);
     let size = ByteSize(bytes);
-    let reason = match ask(page, request, Some(stream::iter(pieces).boxed())).await {
+    let reason = match ask(page, peer, request, Some(stream::iter(pieces).boxed())).await {
         Ok((_, Some(body))) if body["type"] == "error" => {
             return Finding::ok(
                 Topic::Uploads,

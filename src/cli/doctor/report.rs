@@ -1,6 +1,7 @@
 //! The findings of `chat doctor`, as text and as JSON.
 
 use std::fmt::Write;
+use std::net::IpAddr;
 
 use chat_protocol::text::clean;
 use serde_json::json;
@@ -23,6 +24,8 @@ pub(super) enum Topic {
     Uploads,
     Ssh,
     Irc,
+    Owners,
+    Failover,
 }
 
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
@@ -61,6 +64,14 @@ impl Finding {
         }
     }
 
+    /// Says which of a name's addresses the finding is about.
+    pub fn at(self, address: IpAddr) -> Finding {
+        Finding {
+            text: format!("at {address}: {}", self.text),
+            ..self
+        }
+    }
+
     pub fn problem(topic: Topic, text: impl Into<String>, fix: impl Into<String>) -> Finding {
         Finding {
             level: Level::Problem,
@@ -87,6 +98,8 @@ impl Topic {
             Topic::Uploads => "uploads",
             Topic::Ssh => "ssh",
             Topic::Irc => "irc",
+            Topic::Owners => "owners",
+            Topic::Failover => "failover",
         }
     }
 }

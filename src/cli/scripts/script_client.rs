@@ -7,12 +7,13 @@ use std::path::{Path, PathBuf};
 use std::time::Duration;
 
 use chat_client::extensions::AnyEvent;
+use chat_client::fitness_text::fitness_notice;
 use chat_client::ssh_bridge::{self, SshBridge};
 use chat_client::{Client, ClientEvent, ClientExt, Handle, HandleExt, Options, Seek};
 use chat_common::nearest_word::nearest;
 use chat_protocol::ServerFrameExt;
 use chat_protocol::accounts::APP_TOKEN_PREFIX;
-use chat_protocol::health::Health;
+use chat_protocol::health::{Fitness, Health};
 use chat_protocol::requests::{AnyFrame, AnyRequest};
 use chat_protocol::requests::{ExtensionBody, ExtensionRequest};
 use chat_protocol::server::{Role, RoomList, Session};
@@ -77,6 +78,10 @@ pub(crate) struct ScriptClient {
     session: Option<(String, Session)>,
     /// Events that have arrived during a request.
     kept: VecDeque<ClientEvent>,
+    /// The fitness of the current server.
+    fitness: Fitness,
+    /// Whether the client says so whenever it stays with a server that is not fit.
+    warns: bool,
 }
 
 impl ScriptClient {
@@ -155,6 +160,8 @@ impl ScriptClient {
             program,
             session: None,
             kept: VecDeque::new(),
+            fitness: Fitness::Fit,
+            warns: false,
         })
     }
 
@@ -190,10 +197,33 @@ impl ScriptClient {
             () = self.stop.cancelled() => return Err(failure("interrupted")),
         };
         let event = event.ok_or_else(|| failure("the connection has ended"))?;
-        if let AnyEvent::Released(event) = &event {
-            self.note(event)?;
+        match &event {
+            AnyEvent::Released(event) => self.note(event)?,
+            AnyEvent::Frame(frame) => {
+                if let ExtensionBody::Fitness { state } = frame.body {
+                    let before = std::mem::replace(&mut self.fitness, state);
+                    if self.warns && fitness_notice(before) != fitness_notice(state) {
+                        self.print_fitness();
+                    }
+                }
+            }
         }
         Ok(event)
+    }
+
+    /// Says on standard error if the server is not fit, now and at each change.
+    pub(super) fn warn_of_unfit_server(&mut self) {
+        self.warns = true;
+        self.print_fitness();
+    }
+
+    fn print_fitness(&self) {
+        // A bridge without a node gets one within moments, or the attempt ends with an error that says so.
+        if let Some([notice, ..]) =
+            fitness_notice(self.fitness).filter(|_| self.fitness != Fitness::NoNode)
+        {
+            print_notice(self.program, notice);
+        }
     }
 
     fn note(&mut self, event: &ClientEvent) -> Result<(), ExitError> {
@@ -201,7 +231,10 @@ impl ScriptClient {
             self.check_ssh_key(event)?;
         }
         match event {
-            ClientEvent::Connecting { node, .. } => self.current_address.clone_from(node),
+            ClientEvent::Connecting { node, .. } => {
+                self.current_address.clone_from(node);
+                self.fitness = Fitness::Fit;
+            }
             ClientEvent::Online { session, address } => {
                 self.session = Some((address.clone(), (**session).clone()));
                 if self.sign_in == SignIn::Exact
@@ -218,7 +251,9 @@ impl ScriptClient {
             }
             ClientEvent::Offline { reason, retry_in } if self.session.is_none() => {
                 let why = (std::mem::take(&mut self.current_address), reason.clone());
-                self.unreachable.push(why);
+                if !self.unreachable.contains(&why) {
+                    self.unreachable.push(why);
+                }
                 if !retry_in.is_zero() {
                     return Err(address_prompt::unreachable_error(&self.unreachable));
                 }

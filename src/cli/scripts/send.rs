@@ -58,6 +58,7 @@ pub(crate) async fn deliver(
     mut last_nonce: Option<Nonce>,
     is_urgent: bool,
 ) -> Result<(), ExitError> {
+    script.warn_of_unfit_server();
     let mut is_new = false;
     if !room.is_direct() {
         let asked = timeout(SEND_TIMEOUT, script.room_exists(room)).await;

@@ -5,6 +5,7 @@ use std::io::Write;
 use std::net::SocketAddr;
 use std::time::Duration;
 
+use chat_client::fitness_text::unfit_state;
 use chat_client::query;
 use chat_protocol::health::{AlarmCount, AlarmKind, AlarmLevel, released};
 use chat_protocol::requests::{ExtensionBody, ExtensionRequest};
@@ -98,9 +99,9 @@ impl Progress {
             (node.name.clone(), answers)
         };
         let mut progress = Progress::default();
-        for (name, (answer, counts)) in
-            join_all(stats.nodes.iter().filter(|node| node.up).map(ask)).await
-        {
+        let asking = join_all(stats.nodes.iter().filter(|node| node.up).map(ask));
+        let (answers, troubles) = tokio::join!(asking, troubles_behind(asked));
+        for (name, (answer, counts)) in answers {
             // From another machine, a loopback address leads to another node.
             if let Some(ExtensionBody::NodeState {
                 node,
@@ -126,23 +127,20 @@ impl Progress {
                 progress.troubles.insert(node, own);
             }
         }
+        progress.troubles.extend(troubles);
         progress
     }
 
     fn state(&self, node: &NodeInfo) -> &'static str {
-        let has = |kind| {
-            self.troubles
-                .get(&node.name)
-                .is_some_and(|own| own.contains(&kind))
-        };
+        let troubles = self.troubles.get(&node.name).map_or(&[][..], Vec::as_slice);
         if !node.up {
             "down"
-        } else if has(AlarmKind::NatsRefuses) {
+        } else if troubles.contains(&AlarmKind::NatsRefuses) {
             "refused by NATS"
         } else if self.waiting.contains(&node.name) {
             "waiting for decisions"
-        } else if has(AlarmKind::CannotStore) {
-            "cannot store"
+        } else if let Some(state) = unfit_state(troubles) {
+            state
         } else if self.behind.contains(&node.name) {
             "behind"
         } else {
@@ -155,7 +153,7 @@ impl Progress {
     fn has_failure(&self, is_waiting: bool) -> bool {
         let mut kinds = self.alarms.iter().flatten().map(|alarm| alarm.kind);
         kinds.any(|kind| {
-            kind == AlarmKind::CannotStore || (kind == AlarmKind::BridgeDown && !is_waiting)
+            unfit_state(&[kind]).is_some() || (kind == AlarmKind::BridgeDown && !is_waiting)
         })
     }
 
@@ -169,6 +167,30 @@ impl Progress {
         let advice = "on a node's machine, `chat doctor` says what to do";
         (!kinds.is_empty()).then(|| format!("alarms: {}; {advice}", kinds.join(", ")))
     }
+}
+
+/// Returns the kinds of the alarms of each node behind a name with several machines. From outside, their bridges may be
+/// the only way to these nodes.
+async fn troubles_behind(address: &str) -> Vec<(String, Vec<AlarmKind>)> {
+    let machines = query::machines(address).await.unwrap_or_default();
+    let several = machines.iter().filter(|_| machines.len() > 1);
+    let asking = several.map(|at| {
+        query::ask_at(
+            address,
+            Some(at),
+            ExtensionRequest::AlarmCounts {},
+            STATE_TIMEOUT,
+        )
+    });
+    let troubles = |answer| match answer {
+        Some(ExtensionBody::AlarmCounts { node, own, .. }) => Some((node, own)),
+        _ => None,
+    };
+    join_all(asking)
+        .await
+        .into_iter()
+        .filter_map(troubles)
+        .collect()
 }
 
 /// A node that listens on all addresses names itself by one that nobody can dial. Shows the one that has worked instead.
@@ -298,6 +320,26 @@ mod tests {
                 .unwrap()
                 .contains(r#""state":"behind""#)
         );
+    }
+
+    #[test]
+    fn a_node_that_is_stalled_or_cut_off_is_not_up() {
+        let node = NodeInfo {
+            name: "n1".to_owned(),
+            address: String::new(),
+            up: true,
+            rtt_us: None,
+            down_s: None,
+        };
+        for (kind, state) in [
+            (AlarmKind::StoreStalled, "disk stalled"),
+            (AlarmKind::Isolated, "cut off"),
+            (AlarmKind::DiskLow, "up"),
+        ] {
+            let mut progress = Progress::default();
+            progress.troubles.insert(node.name.clone(), vec![kind]);
+            assert_eq!(progress.state(&node), state);
+        }
     }
 
     #[test]

@@ -59,6 +59,7 @@ pub(crate) async fn print_room(
     args: &Wanted,
     ready: ReadyNotifier,
 ) -> Result<(), ExitError> {
+    script.warn_of_unfit_server();
     let mut new_room = None;
     // Checks first whether the room exists, because joining would create a missing room.
     if !args.room.is_direct() && !script.room_exists(&args.room).await? {

@@ -34,14 +34,18 @@ pub(super) struct SeenKeys {
 }
 
 impl ClientTask {
-    /// Returns the known TLS keys against which the client will check the node at `address`. Called before connecting.
-    pub(super) fn expectations(&mut self, address: &str) -> io::Result<Expectations> {
+    /// Forgets the keys of the last connection.
+    pub(super) fn turn_to(&mut self, address: &str) {
         self.keys.address = address.to_owned();
         (self.keys.current, self.keys.former) = (None, None);
+    }
+
+    /// Returns the known TLS keys against which the client checks a node.
+    pub(super) fn expectations(&mut self) -> io::Result<Expectations> {
         let mut keys = KnownKeys::default();
         self.change_keys(|known| keys.clone_from(known))?;
         Ok(Expectations {
-            address: address.to_owned(),
+            address: self.keys.address.clone(),
             keys,
             cluster_key: self.keys.cluster.clone(),
         })

@@ -6,7 +6,7 @@ use std::sync::{Arc, Mutex};
 use chat_protocol::{RoomRef, Text, UserName};
 use serde_json::{Value, json};
 use tokio::io::{AsyncBufReadExt, BufReader};
-use tokio::net::TcpListener;
+use tokio::net::{TcpListener, TcpStream};
 
 use super::*;
 use crate::Found;

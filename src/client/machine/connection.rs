@@ -7,12 +7,13 @@
 use std::time::Duration;
 
 use chat_protocol::accounts::APP_TOKEN_PREFIX;
+use chat_protocol::health::Fitness;
 use chat_protocol::limits::PROTOCOL_VERSION;
 use chat_protocol::server::{CloseReason, Connect, Disconnect, ErrorFrame};
 use chat_protocol::{Claim, ClientFrame, ErrorCode, Refusal};
 
-use super::{ClientPhase, Machine, RequestPurpose};
-use crate::bridge_stream::is_bridge;
+use super::{ClientPhase, Machine, RequestPurpose, ServerState};
+use crate::bridge_stream::{NO_NODE, is_bridge};
 use crate::event::{ClientEvent, Effect, Moment};
 
 /// Time limit in milliseconds for opening the socket, and the same limit again for the server's first line.
@@ -21,6 +22,12 @@ pub const DIAL_TIMEOUT_MS: u64 = 3_000;
 /// Time limit in milliseconds between a node's greeting and the opening of the session. It is long, because all clients
 /// of a failed node may reconnect at the same time.
 pub const OPEN_TIMEOUT_MS: u64 = 5_000;
+
+/// The same limit at a server that reports a stalled disk, which takes it more than five seconds to notice.
+const OPEN_TIMEOUT_WITH_FITNESS_MS: u64 = 8_000;
+
+/// Time limit in milliseconds for any answer of a server whose disk has stalled. A new connection would only wait again.
+pub(super) const STALLED_TIMEOUT_MS: u64 = 120_000;
 
 /// Milliseconds without any data from the node after which the client sends a ping.
 pub const SILENCE_MS: u64 = 3_000;
@@ -65,7 +72,11 @@ impl Machine {
 
     /// Returns the deadline for the next call of `update`, in milliseconds of the monotonic clock.
     pub fn wake_at_ms(&self) -> u64 {
-        let mut deadlines = vec![self.phase_deadline_ms(), self.answer_deadline_ms()];
+        let mut deadlines = vec![
+            self.phase_deadline_ms(),
+            self.answer_deadline_ms(),
+            self.look_due_ms(),
+        ];
         if self.is_online() {
             deadlines.push(self.rooms.next_due_ms());
             deadlines.push(self.outbox.next_due_ms(|room| self.rooms.can_write(room)));
@@ -87,10 +98,16 @@ impl Machine {
     fn phase_deadline_ms(&self) -> Option<u64> {
         match &self.phase {
             ClientPhase::Waiting { until_ms } => Some(*until_ms),
+            ClientPhase::Dialing { .. } if self.is_racing => None,
             ClientPhase::Dialing { since_ms } | ClientPhase::Greeting { since_ms } => {
                 Some(since_ms + DIAL_TIMEOUT_MS)
             }
-            ClientPhase::OpeningSession { since_ms, .. } => Some(since_ms + OPEN_TIMEOUT_MS),
+            ClientPhase::OpeningSession { since_ms, .. } => {
+                Some(match self.server.reports_changes {
+                    true => self.deadline_ms(*since_ms, OPEN_TIMEOUT_WITH_FITNESS_MS),
+                    false => self.deadline_ms(*since_ms, OPEN_TIMEOUT_MS),
+                })
+            }
             ClientPhase::Online {
                 last_heard_ms,
                 probe_until_ms,
@@ -104,8 +121,32 @@ impl Machine {
     fn answer_deadline_ms(&self) -> Option<u64> {
         let pending = self.pending_requests.values();
         pending
-            .map(|asked| asked.since_ms + ANSWER_TIMEOUT_MS)
+            .map(|asked| self.deadline_ms(asked.since_ms, ANSWER_TIMEOUT_MS))
             .min()
+    }
+
+    fn deadline_ms(&self, asked_ms: u64, limit_ms: u64) -> u64 {
+        let is_stalled = self.server.reports_changes
+            && matches!(self.server.fitness, Fitness::Stalled | Fitness::CannotStore);
+        asked_ms.max(self.advanced_ms)
+            + if is_stalled {
+                STALLED_TIMEOUT_MS
+            } else {
+                limit_ms
+            }
+    }
+
+    /// Notes that a part of a line arrived at this time: the connection is slow, but alive.
+    pub(crate) fn note_bytes(&mut self, at_ms: u64) {
+        self.advanced_ms = self.advanced_ms.max(at_ms);
+        if let ClientPhase::Online {
+            last_heard_ms,
+            probe_until_ms,
+            ..
+        } = &mut self.phase
+        {
+            (*last_heard_ms, *probe_until_ms) = (at_ms.max(*last_heard_ms), None);
+        }
     }
 
     fn handle_phase_timeout(&mut self) {
@@ -150,6 +191,9 @@ impl Machine {
             return self.connection_lost(reason, 0);
         }
         if (self.password.is_some() || self.is_app()) && !connect.secure {
+            if connect.node.is_empty() {
+                return self.connection_lost(NO_NODE.to_owned(), 0);
+            }
             self.password = None;
             let message =
                 "the secret was not sent, because others could read it on the way to this node";
@@ -269,9 +313,13 @@ impl Machine {
         }
         let spreads =
             self.has_extensions && self.uid.is_some() && !self.brief && !self.is_bridge_silent();
+        let has_spare = self.nodes.has_spare_machine(self.server.machines);
         self.hang_up();
         let chance = self.rng.next_f64();
-        let mut retry_in = self.nodes.next_node(chance);
+        let mut retry_in = match has_spare {
+            true => self.nodes.next_machine(),
+            false => self.nodes.next_node(chance),
+        };
         if spreads && !retry_in.is_zero() {
             retry_in = retry_in.max(Duration::from_millis(RETURN_SPREAD_MS).mul_f64(1.0 - chance));
         }
@@ -327,6 +375,7 @@ impl Machine {
     /// Closes the connection and reports its pending requests as unanswered.
     pub(super) fn hang_up(&mut self) {
         self.effects.push(Effect::HangUp.into());
+        self.server = ServerState::default();
         let early = std::mem::take(&mut self.queued_requests).into_iter();
         for re in self
             .rooms

@@ -5,10 +5,11 @@
 //! - A write leaves the outbox only after a node has stored it or refused it for good, or after another user has signed
 //!   in.
 //! - After a reconnect, the client resumes a room only from a position up to which it has reported all events.
-//! - There is at most one connection.
+//! - At most one connection has a session.
 
 mod connection;
 mod discovery;
+mod fitness;
 mod node_addresses;
 mod outbox;
 mod pending_leaves;
@@ -31,6 +32,7 @@ pub use connection::{
     WAKE_PROBE_TIMEOUT_MS, WAKE_STEP_MS,
 };
 use discovery::DiscoveryState;
+use fitness::ServerState;
 use node_addresses::NodeAddresses;
 pub use node_addresses::{NODES_MAX, RETRY_DELAY_MAX, RETRY_DELAY_MIN, is_reachable};
 pub use outbox::PENDING_MAX;
@@ -80,9 +82,11 @@ pub struct Machine {
     /// -1, and the user's requests count up from 1.
     pending_requests: BTreeMap<i64, SentRequest>,
     last_re: i64,
-    /// When the client last switched away from a node whose disk was full, in milliseconds. For the next minute, a full
-    /// disk causes no further switch, because the disks of all nodes may be full.
-    left_full_node_ms: Option<u64>,
+    /// When the oldest pending request last came closer to its answer, in milliseconds. Time limits count from then.
+    advanced_ms: u64,
+    server: ServerState,
+    /// Whether the caller limits the time for [`Effect::Dial`] itself, for each machine that it tries.
+    is_racing: bool,
     now: Moment,
     rng: Rng,
     /// The effects that the current call of `update` will return.
@@ -164,7 +168,9 @@ impl Machine {
             queued_requests: Vec::new(),
             pending_requests: BTreeMap::new(),
             last_re: 0,
-            left_full_node_ms: None,
+            advanced_ms: 0,
+            server: ServerState::default(),
+            is_racing: false,
             now: Moment::default(),
             rng: Rng(seed),
             effects: Vec::new(),
@@ -183,6 +189,16 @@ impl Machine {
         self
     }
 
+    pub(super) fn racing(mut self) -> Machine {
+        self.is_racing = true;
+        self
+    }
+
+    /// Returns the addresses of all servers that the client knows.
+    pub(super) fn addresses(&self) -> Vec<String> {
+        self.nodes.all().cloned().collect()
+    }
+
     /// Sets the name under which this client appears in the user's list of devices.
     pub fn on_device(mut self, device: String) -> Machine {
         self.device = Some(device);
@@ -194,7 +210,7 @@ impl Machine {
         let effects = self.update_any(now, input.into()).into_iter();
         let released = effects.filter_map(|effect| match effect {
             AnyEffect::Released(effect) => Some(effect),
-            AnyEffect::Tell(_) => None,
+            AnyEffect::Tell(_) | AnyEffect::Scout(_) | AnyEffect::Move => None,
         });
         released.collect()
     }
@@ -214,8 +230,11 @@ impl Machine {
                 }
             }
             AnyInput::Frame(frame) => self.handle_extension_frame(frame),
+            AnyInput::Reached(server) => self.reached(&server),
+            AnyInput::Scouted(best) => self.scouted(best),
         }
         self.check_deadlines();
+        self.look_if_due();
         self.write_due();
         std::mem::take(&mut self.effects)
     }
@@ -435,6 +454,22 @@ impl Machine {
                 },
             );
         }
+    }
+
+    /// Removes the request that a frame answers. Answers come in order, so the next one is due only from now on.
+    fn take_request(&mut self, re: Option<&Re>) -> Option<RequestPurpose> {
+        let Some(Re::Number(re)) = re else {
+            return None;
+        };
+        let asked = self.pending_requests.remove(re)?;
+        if self
+            .pending_requests
+            .values()
+            .all(|other| other.since_ms >= asked.since_ms)
+        {
+            self.advanced_ms = self.now.ms;
+        }
+        Some(asked.purpose)
     }
 
     fn emit(&mut self, event: ClientEvent) {

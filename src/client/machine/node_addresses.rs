@@ -32,6 +32,8 @@ pub(super) struct NodeAddresses {
     tried: usize,
     /// Completed rounds through all nodes since the last stable connection.
     rounds: u32,
+    /// The machines behind the current name that have answered and then failed, since the last stable connection.
+    failed_machines: usize,
 }
 
 impl NodeAddresses {
@@ -43,12 +45,38 @@ impl NodeAddresses {
             failures: 0,
             tried: 0,
             rounds: 0,
+            failed_machines: 0,
         }
     }
 
-    /// Returns whether there is another node to go to.
-    pub(super) fn has_alternatives(&self) -> bool {
-        self.addresses.len() + self.discovered.len() > 1
+    pub(super) fn all(&self) -> impl Iterator<Item = &String> {
+        self.addresses.iter().chain(&self.discovered)
+    }
+
+    /// Makes this address the current one. A new address was listed by the current node, and is trusted as far as that.
+    pub(super) fn select(&mut self, address: &str) {
+        if !self.all().any(|known| known == address) {
+            match self.is_discovered() || self.addresses.len() >= NODES_MAX {
+                true => self.discovered.push(address.to_owned()),
+                false => self.addresses.push(address.to_owned()),
+            }
+        }
+        if self.current() != address {
+            let at = self.all().position(|known| known == address);
+            self.current = at.unwrap_or(0);
+        }
+    }
+
+    /// Returns whether the current name, which has so many `machines`, has an untried one besides the current one.
+    pub(super) fn has_spare_machine(&self, machines: usize) -> bool {
+        self.failed_machines + 1 < machines
+    }
+
+    /// Stays with the current name, whose next machine needs no pause.
+    pub(super) fn next_machine(&mut self) -> Duration {
+        self.failed_machines += 1;
+        self.failures = self.failures.saturating_add(1);
+        Duration::ZERO
     }
 
     /// Returns how many addresses come from the settings or from the nodes' lists.
@@ -58,8 +86,7 @@ impl NodeAddresses {
 
     /// Returns the address to connect to.
     pub(super) fn current(&self) -> &str {
-        let mut all = self.addresses.iter().chain(&self.discovered);
-        all.nth(self.current).map_or("", String::as_str)
+        self.all().nth(self.current).map_or("", String::as_str)
     }
 
     /// Returns the number of the current attempt, counted from 1.
@@ -70,6 +97,7 @@ impl NodeAddresses {
     /// Forgets earlier failures, after a connection has proved stable.
     pub(super) fn reset_failures(&mut self) {
         (self.failures, self.tried, self.rounds) = (0, 0, 0);
+        self.failed_machines = 0;
     }
 
     /// Returns whether the next attempt begins a new round through all nodes.
@@ -89,6 +117,7 @@ impl NodeAddresses {
         let count = (self.addresses.len() + self.discovered.len()).max(1);
         self.current = (self.current + 1) % count;
         self.failures = self.failures.saturating_add(1);
+        self.failed_machines = 0;
         self.tried += 1;
         if self.tried < count {
             return Duration::ZERO;

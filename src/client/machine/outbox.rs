@@ -138,6 +138,10 @@ impl WriteOutbox {
         self.refusals < REFUSALS_MAX
     }
 
+    pub(super) fn hold_until(&mut self, until_ms: u64) {
+        self.hold_until_ms = self.hold_until_ms.max(until_ms);
+    }
+
     /// Resets the state that belongs to the connection. The client sends the unanswered write again on the next
     /// connection.
     pub(super) fn connection_lost(&mut self) {

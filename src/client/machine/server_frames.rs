@@ -2,6 +2,7 @@
 
 use chat_protocol::accounts::AccountAnswer;
 use chat_protocol::error::ErrorCode;
+use chat_protocol::health::Fitness;
 use chat_protocol::requests::{ExtensionBody, ExtensionFrame, ExtensionRequest, RoomCounts};
 use chat_protocol::server::{Done, ErrorFrame, Place, Sent, ServerFrame, Session, TopicChanged};
 use chat_protocol::{ClientFrame, Nonce, Re, Refusal, RoomRef, ServerFrameExt, Uid, UserName};
@@ -20,10 +21,6 @@ const SUGGESTIONS_MAX: u32 = 5;
 /// specifies a delay.
 const RETRY_OPEN_MS: u64 = 1_000;
 
-/// Minimum milliseconds between two switches away from a node whose disk is full. If the disks of all nodes are full,
-/// switching again does not help.
-const FULL_NODE_PAUSE_MS: u64 = 60_000;
-
 impl Machine {
     pub(super) fn handle_frame(&mut self, frame: ServerFrame) {
         match (&self.phase, frame) {
@@ -36,12 +33,10 @@ impl Machine {
                 self.connection_lost(error.message, error.retry_after_ms.unwrap_or(0));
             }
             (ClientPhase::OpeningSession { .. } | ClientPhase::Online { .. }, frame) => {
-                let stores =
-                    !matches!(&frame, ServerFrame::Pong(pong) if pong.stores == Some(false));
-                self.handle_response(frame);
-                if !stores {
-                    self.leave_full_node();
+                if let ServerFrame::Pong(pong) = &frame {
+                    self.note_pong(pong);
                 }
+                self.handle_response(frame);
             }
             // Ignores any other frame as long as the client has not requested a session.
             (
@@ -58,16 +53,16 @@ impl Machine {
 
     /// Reports a frame that came after version 0.2.0, unless it answers the state machine's own request.
     pub(super) fn handle_extension_frame(&mut self, frame: Box<ExtensionFrame>) {
+        if let (None, ExtensionBody::Fitness { state }) = (&frame.re, &frame.body) {
+            self.note_activity();
+            return self.set_fitness(*state);
+        }
         let asks_for_code = matches!(frame.body, ExtensionBody::SecondFactorNeeded { .. });
         if !self.is_online() && !asks_for_code {
             return self.handle_unknown_line();
         }
         self.note_activity();
-        let asked = match &frame.re {
-            Some(Re::Number(re)) => self.pending_requests.remove(re),
-            Some(Re::Text(_)) | None => None,
-        };
-        match (asked.map(|asked| asked.purpose), &frame.body) {
+        match (self.take_request(frame.re.as_ref()), &frame.body) {
             (Some(RequestPurpose::Conversations), ExtensionBody::RoomsPage { rooms, next }) => {
                 let names = rooms.iter().map(|info| info.room.as_str());
                 self.rooms.add_listed(names, next.is_some());
@@ -87,29 +82,10 @@ impl Machine {
         }
     }
 
-    /// Leaves a node that cannot write to its disk, because such a node shows no new messages, not even those from
-    /// other nodes. The client stays if it has just left another node for that reason: if all disks are full, changing
-    /// nodes does not help.
-    fn leave_full_node(&mut self) {
-        let just_left = self
-            .left_full_node_ms
-            .is_some_and(|left| self.now.ms < left + FULL_NODE_PAUSE_MS);
-        if self.is_online() && self.nodes.has_alternatives() && !just_left {
-            self.left_full_node_ms = Some(self.now.ms);
-            self.connection_lost("it cannot write to its disk".to_owned(), 0);
-        }
-    }
-
     /// Finds the request that a frame responds to, and handles the response. A frame that responds to no request
     /// reports something that has just happened.
     fn handle_response(&mut self, frame: ServerFrame) {
-        let asked = match frame.re() {
-            Some(Re::Number(number)) => self
-                .pending_requests
-                .remove(number)
-                .map(|asked| asked.purpose),
-            Some(Re::Text(_)) | None => None,
-        };
+        let asked = self.take_request(frame.re());
         if let ServerFrame::Stats(stats) = &frame {
             // The monitor's statistics name the nodes that have joined since the client has asked for the list.
             let told = stats.nodes.iter().map(|node| node.address.as_str());
@@ -238,7 +214,12 @@ impl Machine {
             ..session
         });
         self.emit(ClientEvent::Online { session, address });
-        if self.has_extensions && !self.brief {
+        // Even an older bridge has a node now.
+        if self.server.fitness == Fitness::NoNode && !self.server.reports_changes {
+            self.set_fitness(Fitness::Fit);
+        }
+        // The answer to a ping would wait behind a slow write. An older server's silence is the only sign of a hung disk.
+        if self.server.reports_changes || (self.has_extensions && !self.brief) {
             self.send_request(RequestPurpose::Ignored, ExtensionRequest::KeepAlive {});
         }
         let stats = ClientFrame::Stats {
@@ -321,6 +302,9 @@ impl Machine {
             | ErrorCode::BadName
             | ErrorCode::BadPassword
             | ErrorCode::Forbidden => self.report_name_refused(error),
+            ErrorCode::Unavailable if self.nodes.has_spare_machine(self.server.machines) => {
+                self.connection_lost(error.message, 0);
+            }
             _ => {
                 let pause_ms = error.retry_after_ms.unwrap_or(RETRY_OPEN_MS);
                 self.connection_lost(error.message, pause_ms);
@@ -398,7 +382,7 @@ impl Machine {
     fn handle_room_error(&mut self, room: RoomRef, error: ErrorFrame) {
         let until_ms = self.now.ms + error.retry_after_ms.unwrap_or(RETRY_JOIN_MS);
         if error.code.is_passing() {
-            let counts = error.code != ErrorCode::RateLimited;
+            let counts = self.is_reason_to_leave(&error);
             let stays = self.rooms.postpone(&room, until_ms, counts);
             let message = error.message.clone();
             if let Some(nonce) = self.outbox.first_in(&room) {
@@ -498,7 +482,7 @@ impl Machine {
     fn handle_write_error(&mut self, nonce: Nonce, error: ErrorFrame) {
         if error.code.is_passing() {
             let pause_ms = error.retry_after_ms.unwrap_or(RETRY_WRITE_MS);
-            let counts = error.code != ErrorCode::RateLimited;
+            let counts = self.is_reason_to_leave(&error);
             let stays = self.outbox.postpone(self.now.ms, pause_ms, counts);
             let message = error.message.clone();
             self.emit(ClientEvent::PutOff { nonce, error });
@@ -509,6 +493,12 @@ impl Machine {
         }
         self.outbox.finish(&nonce);
         self.emit(ClientEvent::Failed { nonce, error });
+    }
+
+    /// A server that admits that it cannot store is left only for a fitter one.
+    fn is_reason_to_leave(&self, refusal: &ErrorFrame) -> bool {
+        let has_admitted = self.server.reports_changes && !self.server.fitness.stores();
+        refusal.code != ErrorCode::RateLimited && !has_admitted
     }
 
     fn emit_frame(&mut self, frame: ServerFrame) {

@@ -8,11 +8,11 @@ use crate::event::{Effect, Input, Moment};
 
 mod closed_rooms;
 mod conversations;
-mod full_disk;
 mod joining;
 mod removal;
 mod returning;
 mod signing_in_again;
+mod unfit_servers;
 
 /// A client under test and its clock. Records the client's sent frames, reported events and dialed addresses.
 struct ClientHarness {

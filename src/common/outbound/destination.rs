@@ -10,6 +10,8 @@ use ipnet::IpNet;
 use percent_encoding::percent_decode_str;
 use url::Url;
 
+use crate::resolver::{self, Resolved};
+
 /// Networks that are not on the public internet: the special-purpose ranges of IANA, multicast, and the IPv6 ranges that
 /// embed IPv4 addresses.
 static NOT_PUBLIC: LazyLock<Vec<IpNet>> = LazyLock::new(|| {
@@ -98,22 +100,34 @@ impl Destination {
     }
 
     /// Returns the host's addresses that are allowed. Connect to these, and do not look the name up again, because it
-    /// could have other addresses by then.
-    pub async fn resolve(&self) -> Result<Vec<SocketAddr>, DestinationError> {
+    /// could have other addresses by then. While DNS fails, they are those that last worked, under the same rules.
+    pub async fn resolve(&self) -> Result<Resolved, DestinationError> {
         let port = self.url.port_or_known_default().unwrap_or_default();
-        let found = tokio::net::lookup_host((self.host(), port)).await;
-        let found =
-            found.map_err(|error| DestinationError::UnknownHost(self.host().to_owned(), error))?;
+        let unknown = |error| DestinationError::UnknownHost(self.host().to_owned(), error);
+        let mut found = resolver::resolve(self.host(), port)
+            .await
+            .map_err(unknown)?;
+        if !self.may_use_remembered(&found.addresses) {
+            found = found.wait_for_dns().await.map_err(unknown)?;
+        }
         let own = own_addresses();
-        let (allowed, refused): (Vec<_>, Vec<_>) =
-            found.partition(|address| self.allows(address.ip(), &own));
+        let (allowed, refused): (Vec<SocketAddr>, Vec<SocketAddr>) = found
+            .addresses
+            .iter()
+            .partition(|address| self.allows(address.ip(), &own));
         if allowed.is_empty() {
             let first = refused
                 .first()
                 .map_or(Ipv4Addr::UNSPECIFIED.into(), SocketAddr::ip);
             return Err(DestinationError::NotAllowed(first.to_canonical()));
         }
-        Ok(allowed)
+        found.addresses = allowed;
+        Ok(found)
+    }
+
+    /// A public address may have passed to a stranger, which only a certificate would show.
+    fn may_use_remembered(&self, addresses: &[SocketAddr]) -> bool {
+        self.url.scheme() == "https" || !addresses.iter().any(|address| is_public(address.ip()))
     }
 
     fn allows(&self, address: IpAddr, own: &[IpAddr]) -> bool {
@@ -211,6 +225,22 @@ mod tests {
             let destination = Destination::of_member(url, &allowed).unwrap();
             let found = destination.allows(address.parse().unwrap(), &[OWN.parse().unwrap()]);
             assert_eq!(found, is_allowed, "{url} at {address}");
+        }
+    }
+
+    #[test]
+    fn a_remembered_public_address_needs_a_certificate() {
+        for (url, address, may) in [
+            ("https://push.example/", "9.9.9.10:443", true),
+            ("http://push.example/", "9.9.9.10:80", false),
+            ("http://push.example/", "10.1.2.3:80", true),
+        ] {
+            let destination = Destination::parse(url, &[]).unwrap();
+            assert_eq!(
+                destination.may_use_remembered(&[address.parse().unwrap()]),
+                may,
+                "{url} at {address}"
+            );
         }
     }
 

@@ -12,7 +12,7 @@ use url::Position;
 
 use super::destination::{Destination, names_this_machine};
 use super::stream::{self, BoxError, Stream};
-use crate::dial;
+use crate::{dial, resolver};
 
 /// Maximum bytes of the proxy's answer to `CONNECT`.
 const ANSWER_BYTES_MAX: usize = 16 * 1024;
@@ -102,7 +102,10 @@ impl Proxy {
     pub async fn connect(&self) -> Result<Stream, BoxError> {
         let (uri, address) = (self.0.uri(), self.address());
         let connecting = async {
-            let stream: Stream = Box::new(dial::connect(address.as_str()).await?);
+            let host = resolver::resolve_address(&address).await?;
+            let socket = dial::connect(&host.addresses[..]).await?;
+            host.worked(socket.peer_addr()?);
+            let stream: Stream = Box::new(socket);
             match uri.scheme_str() {
                 Some("https") => stream::encrypt(stream, uri.host().unwrap_or_default()).await,
                 _ => Ok(stream),

@@ -10,6 +10,7 @@ use http::{HeaderMap, HeaderValue, Request, Response, StatusCode};
 use http_body_util::{BodyExt, Full, Limited};
 use hyper::body::Incoming;
 use hyper_util::rt::TokioIo;
+use tokio::net::TcpStream;
 use tokio::time::timeout;
 use url::{Host, Position};
 
@@ -138,10 +139,13 @@ async fn exchange(
     mut request: Request<Bytes>,
 ) -> Result<(Response<Incoming>, Lease), BoxError> {
     let proxy = Proxy::from_environment(destination)?;
-    let addresses = match proxy.is_some() && destination.allows_all() {
-        true => Vec::new(),
-        false => destination.resolve().await?,
+    let host = match proxy.is_some() && destination.allows_all() {
+        true => None,
+        false => Some(destination.resolve().await?),
     };
+    let addresses = host
+        .as_ref()
+        .map_or(Vec::new(), |host| host.addresses.clone());
     let mut route = Route {
         origin: destination.url.origin(),
         addresses: addresses.clone(),
@@ -160,7 +164,21 @@ async fn exchange(
             Err(error) => return Err(error.into_error().into()),
         }
     }
-    let stream = connect(destination, proxy, addresses, &mut request).await?;
+    let (stream, peer) = match proxy.filter(|proxy| proxy.can_reach(&addresses)) {
+        None => connect(destination, &addresses)
+            .await
+            .map(|(stream, peer)| (stream, Some(peer)))?,
+        Some(proxy) => {
+            let first = addresses.first().copied();
+            (
+                connect_by_proxy(destination, proxy, addresses, &mut request).await?,
+                first,
+            )
+        }
+    };
+    if let Some((host, peer)) = host.zip(peer) {
+        host.worked(peer);
+    }
     let (mut connection, driver) =
         hyper::client::conn::http1::handshake(TokioIo::new(stream)).await?;
     tokio::spawn(driver);
@@ -170,49 +188,63 @@ async fn exchange(
     Ok((response, Lease(route, connection)))
 }
 
-/// Opens the connection for a request, and adapts the request if a proxy is to follow its URL. Without `addresses`, the
-/// proxy looks the name up.
+/// Races the addresses up to the end of the TLS handshake, so that a frozen server or a wrong certificate cannot win.
 async fn connect(
     destination: &Destination,
-    proxy: Option<Proxy>,
+    addresses: &[SocketAddr],
+) -> Result<(Stream, SocketAddr), BoxError> {
+    let mut attempts = Vec::new();
+    for &peer in addresses {
+        attempts.push(async move {
+            let stream = Box::new(TcpStream::connect(peer).await?);
+            Ok((secure(destination, stream).await?, peer))
+        });
+    }
+    dial::first_success(attempts).await
+}
+
+async fn secure(destination: &Destination, stream: Stream) -> Result<Stream, BoxError> {
+    match destination.url.scheme() {
+        "http" => Ok(stream),
+        _ => stream::encrypt(stream, destination.host()).await,
+    }
+}
+
+/// Opens the connection for a request, and adapts the request if a proxy is to follow its URL. Without `addresses`, the
+/// proxy looks the name up.
+async fn connect_by_proxy(
+    destination: &Destination,
+    proxy: Proxy,
     mut addresses: Vec<SocketAddr>,
     request: &mut Request<Bytes>,
 ) -> Result<Stream, BoxError> {
     let (url, is_unchecked) = (&destination.url, addresses.is_empty());
     let is_plain = url.scheme() == "http";
     let is_name = matches!(url.host(), Some(Host::Domain(_)));
-    let stream: Stream = match proxy.filter(|proxy| proxy.can_reach(&addresses)) {
-        None => Box::new(dial::connect(&addresses[..]).await?),
-        // Many proxies open tunnels only to port 443, so they get the whole URL if it cannot mislead them.
-        Some(proxy) if is_plain && (is_unchecked || !is_name) => {
-            let host = &url[Position::BeforeHost..Position::AfterPort];
-            without_tunnel(&proxy, host, request).await?
-        }
-        Some(proxy) if is_unchecked => {
-            let port = url.port_or_known_default().unwrap_or_default();
-            let target = format!("{}:{port}", url.host_str().unwrap_or_default());
-            proxy.tunnel(&target).await?
-        }
-        Some(proxy) => {
-            // The proxy tries one address at a time, and many proxies have no IPv6.
-            addresses.sort_by_key(SocketAddr::is_ipv6);
-            let is_not_offered = |error: &BoxError| {
-                let answer = error.downcast_ref::<NoTunnel>();
-                answer.is_some_and(NoTunnel::is_not_offered)
-            };
-            // The tunnel comes first, because without one a proxy replaces the header `Host` by the URL's address.
-            match (proxy.tunnel_to_any(&addresses).await, addresses.first()) {
-                (Err(error), Some(address)) if is_plain && is_not_offered(&error) => {
-                    without_tunnel(&proxy, &address.to_string(), request).await?
-                }
-                (tunnel, _) => tunnel?,
+    // Many proxies open tunnels only to port 443, so they get the whole URL if it cannot mislead them.
+    let stream = if is_plain && (is_unchecked || !is_name) {
+        let host = &url[Position::BeforeHost..Position::AfterPort];
+        without_tunnel(&proxy, host, request).await?
+    } else if is_unchecked {
+        let port = url.port_or_known_default().unwrap_or_default();
+        let target = format!("{}:{port}", url.host_str().unwrap_or_default());
+        proxy.tunnel(&target).await?
+    } else {
+        // The proxy tries one address at a time, and many proxies have no IPv6.
+        addresses.sort_by_key(SocketAddr::is_ipv6);
+        let is_not_offered = |error: &BoxError| {
+            let answer = error.downcast_ref::<NoTunnel>();
+            answer.is_some_and(NoTunnel::is_not_offered)
+        };
+        // The tunnel comes first, because without one a proxy replaces the header `Host` by the URL's address.
+        match (proxy.tunnel_to_any(&addresses).await, addresses.first()) {
+            (Err(error), Some(address)) if is_plain && is_not_offered(&error) => {
+                without_tunnel(&proxy, &address.to_string(), request).await?
             }
+            (tunnel, _) => tunnel?,
         }
     };
-    if is_plain {
-        return Ok(stream);
-    }
-    stream::encrypt(stream, destination.host()).await
+    secure(destination, stream).await
 }
 
 /// Connects to the proxy, and gives the request a whole URL with this host and port, which the proxy then follows.

@@ -97,6 +97,8 @@ pub struct State {
     pub has_slept: bool,
     /// The connection to a node.
     pub link: ConnectionState,
+    /// The warning about a server that is not fit, from the longest wording to the shortest.
+    pub(crate) server_notice: Option<[&'static str; 3]>,
     /// The name of the node that the client was last connected to. If the next connection leads to another node, the
     /// client tells the user.
     pub last_node: Option<String>,
@@ -349,6 +351,7 @@ impl State {
             focused_at: None,
             has_slept: false,
             link: ConnectionState::NeedsName,
+            server_notice: None,
             last_node: None,
             me: None,
             rooms: Vec::new(),

@@ -1,6 +1,7 @@
 //! Tests the messages on the bottom line of the screen: how long they stay, and how they fit on small screens.
 
 use chat_client::ClientEvent;
+use chat_protocol::requests::AnyFrame;
 use crossterm::event::KeyCode;
 
 use crate::model::event::TuiEvent;
@@ -151,4 +152,29 @@ fn the_reason_for_a_closed_session_is_shown_in_full() {
             .contains("by carol, who is an administrator here"),
         "{screen}"
     );
+}
+
+#[test]
+fn a_server_that_is_not_fit_is_shown_until_it_recovers_or_is_left() {
+    for columns in [40, 80, 120] {
+        let mut alice = TestClient::in_lobby(columns, 24, Vec::new());
+        for (state, shown) in [
+            ("isolated", "may not see"),
+            ("fit", "●"),
+            ("stalled", "save"),
+        ] {
+            let frame = format!(r#"{{"type":"fitness","state":"{state}"}}"#);
+            alice.receive_any(AnyFrame::decode(&frame).unwrap());
+            alice.wait(10);
+            assert!(
+                status_line(&alice).contains(shown),
+                "{}",
+                status_line(&alice)
+            );
+        }
+        let node = "n2".to_owned();
+        alice.client_event(ClientEvent::Connecting { node, attempt: 1 });
+        alice.online("n2");
+        assert!(status_line(&alice).contains('●'));
+    }
 }

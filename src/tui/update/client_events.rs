@@ -36,6 +36,7 @@ pub fn handle(state: &mut State, event: ClientEvent) -> Vec<Effect> {
     }
     match event {
         ClientEvent::Connecting { node, attempt } => {
+            state.server_notice = None;
             state.link = ConnectionState::Connecting {
                 address: node,
                 attempt,

@@ -1,5 +1,6 @@
 //! Handles the answers to the requests of [`State::request`], and the frames that came after version 0.2.0.
 
+use chat_client::fitness_text::fitness_notice;
 use chat_protocol::accounts::AccountRequest;
 use chat_protocol::requests::WayIn;
 use chat_protocol::requests::{
@@ -25,6 +26,10 @@ const SIGN_ON_REMINDER_US: i64 = 12 * 3600 * 1_000_000;
 
 /// Handles a frame that came after version 0.2.0.
 pub(super) fn handle_frame(state: &mut State, frame: ExtensionFrame) -> Vec<Effect> {
+    if let ExtensionBody::Fitness { state: fitness } = frame.body {
+        state.server_notice = fitness_notice(fitness);
+        return Vec::new();
+    }
     if let ExtensionBody::Expired { room, before } = &frame.body {
         retention::drop_expired(state, room.as_deref(), *before);
         return Vec::new();

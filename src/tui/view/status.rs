@@ -199,6 +199,11 @@ fn fit_words(text: &str, cells: usize) -> String {
 /// caller shows the longest text that fits.
 fn connection_text(state: &State) -> (&'static str, Vec<String>, Style) {
     let theme = state.theme;
+    if let (ConnectionState::Online { .. } | ConnectionState::Connecting { .. }, Some(notice)) =
+        (&state.link, state.server_notice)
+    {
+        return ("◐", notice.map(str::to_owned).to_vec(), theme.warning());
+    }
     match &state.link {
         ConnectionState::NeedsName => ("○", vec!["not connected".to_owned()], theme.warning()),
         ConnectionState::Connecting { address, attempt } => {

@@ -35,7 +35,7 @@ pub(crate) const MACHINES: &[Column<MachineRow>] = &[
     Column { title: "STATE", cells: 5, text: |r| r.state.to_owned(), value: None, warns: |r| !["up", NONE].contains(&r.state) },
     Column { title: "BRIDGE", cells: 6, text: bridge_text, value: None, warns: |r| r.bridge.as_ref().is_some_and(|it| it.state != Presence::Up) },
     Column { title: "CERTIFICATE", cells: 0, text: certificate_text, value: Some(|r| r.certificate_s().unwrap_or(0) as f64), warns: |r| r.has(&[AlarmKind::CertificateExpired, AlarmKind::CertificateExpires, AlarmKind::CertificateNotRenewed]) },
-    Column { title: "DISK FREE", cells: 0, text: disk_text, value: Some(|r| r.free_bytes().unwrap_or(0) as f64), warns: |r| r.has(&[AlarmKind::DiskLow, AlarmKind::CannotStore]) },
+    Column { title: "DISK FREE", cells: 0, text: disk_text, value: Some(|r| r.free_bytes().unwrap_or(0) as f64), warns: |r| r.has(&[AlarmKind::DiskLow, AlarmKind::CannotStore, AlarmKind::StoreStalled]) },
     Column { title: "BACKUP", cells: 0, text: backup_text, value: Some(|r| r.backup_s().map_or(f64::MAX, |s| s as f64)), warns: |r| r.has(&[AlarmKind::BackupFailed]) },
     Column { title: "SESSIONS", cells: 0, text: |r| r.text(|f| format::count(f.sessions.into())), value: Some(|r| r.number(|f| f.sessions.into())), warns: |_| false },
     Column { title: "CPU", cells: 5, text: |r| r.cpu_percent.map_or(NONE.to_owned(), format::percent), value: Some(|r| r.cpu_percent.unwrap_or(0.0)), warns: |r| r.cpu_percent.is_some_and(|used| used > CPU_WARNING) },
@@ -59,7 +59,7 @@ pub(crate) fn machines(cluster: &Cluster) -> Vec<MachineRow> {
         let on_machine = bridges.iter().position(|bridge| bridge.host == status.host);
         rows.push(MachineRow {
             name: status.name.clone(),
-            state: node.map_or(status.state.name(), |node| node.state.label()),
+            state: node.map_or(status.state.name(), |node| cluster.state_label(node)),
             node: Some(status.clone()),
             bridge: on_machine.map(|at| bridges.remove(at)),
             figures: live.and_then(|node| node.figures.clone()),

@@ -23,18 +23,22 @@ pub fn text_report(cluster: &Cluster, zone: &TimeZone) -> String {
         sanitize_text(&cluster.asked, false)
     );
     let nodes = columns::nodes(cluster);
-    text += &table(NODES, &nodes, |node| down_state(node, cluster, zone));
+    let cell = |column: &Column<MonitoredNode>, node: &MonitoredNode| match column.title {
+        "STATE" => cluster.state_label(node).to_owned(),
+        _ => (column.text)(node),
+    };
+    text += &table(NODES, &nodes, cell, |node| down_state(node, cluster, zone));
     let links = columns::links(cluster);
     if !links.is_empty() {
         text.push('\n');
         let links: Vec<_> = links.iter().collect();
-        text += &table(LINKS, &links, |_| None);
+        text += &table(LINKS, &links, usual_cell, |_| None);
     }
     let rooms = columns::rooms(cluster);
     if !rooms.is_empty() {
         text.push('\n');
         let rooms: Vec<_> = rooms.iter().take(ROOMS_MAX).collect();
-        text += &table(ROOMS, &rooms, |_| None);
+        text += &table(ROOMS, &rooms, usual_cell, |_| None);
     }
     let alarms = alarms(cluster);
     if !alarms.is_empty() {
@@ -72,11 +76,20 @@ pub fn down_state(node: &MonitoredNode, cluster: &Cluster, zone: &TimeZone) -> O
     Some(line)
 }
 
-fn table<T>(columns: &[Column<T>], rows: &[&T], instead: impl Fn(&T) -> Option<String>) -> String {
+fn usual_cell<T>(column: &Column<T>, row: &T) -> String {
+    (column.text)(row)
+}
+
+fn table<T>(
+    columns: &[Column<T>],
+    rows: &[&T],
+    cell: impl Fn(&Column<T>, &T) -> String,
+    instead: impl Fn(&T) -> Option<String>,
+) -> String {
     let cells_of = |column: &Column<T>| {
         let texts = rows.iter().filter(|row| instead(row).is_none());
         let widest = texts
-            .map(|row| width(&sanitize_text(&(column.text)(row), false)))
+            .map(|row| width(&sanitize_text(&cell(column, row), false)))
             .max();
         widest.unwrap_or(0).max(column.title.len())
     };
@@ -100,7 +113,7 @@ fn table<T>(columns: &[Column<T>], rows: &[&T], instead: impl Fn(&T) -> Option<S
                 let name = pad(&(columns[0].text)(row), cells[0]);
                 format!("{name}  {}\n", sanitize_text(&words, false))
             }
-            None => line(columns.iter().map(|column| (column.text)(row)).collect()),
+            None => line(columns.iter().map(|column| cell(column, row)).collect()),
         };
     }
     text

@@ -71,10 +71,11 @@ fn lines(state: &State, about: &Detail, cells: usize) -> Vec<Line<'static>> {
 impl DetailLines {
     fn node(&mut self, state: &State, cluster: &Cluster, node: &MonitoredNode) {
         self.heading(&format!("{} · {}", node.name, node.address));
+        let label = cluster.state_label(node);
         match down_state(node, cluster, &state.zone) {
             Some(gone) => self.words(&gone, self.theme.wrong()),
-            None if node.state == NodeState::Up => self.words("up", self.theme.good()),
-            None => self.words(node.state.label(), self.theme.warning()),
+            None if label == NodeState::Up.label() => self.words(label, self.theme.good()),
+            None => self.words(label, self.theme.warning()),
         }
         let Some(figures) = &node.figures else { return };
         let uptime = format::duration(figures.uptime_s);

@@ -2,6 +2,7 @@
 
 use std::borrow::Cow;
 
+use chat_client::fitness_text::unfit_state;
 use chat_protocol::Ts;
 use chat_protocol::health::{
     Alarm, AlarmKind, AlarmLevel, Health, LoadSample, RecentLoad, released,
@@ -17,6 +18,16 @@ impl Cluster {
             Some(health) => Cow::Borrowed(health),
             None => Cow::Owned(self.judge_by_stats()),
         }
+    }
+
+    /// Returns the state of a node in words. One that runs is `up` only if it is fit too.
+    pub(crate) fn state_label(&self, node: &MonitoredNode) -> &'static str {
+        let health = self.health();
+        let own = health.alarms.iter().filter(|alarm| alarm.node == node.name);
+        let unfit = unfit_state(&Vec::from_iter(own.map(|alarm| alarm.kind)));
+        unfit
+            .filter(|_| node.state != NodeState::Down)
+            .unwrap_or(node.state.label())
     }
 
     /// Takes the answer to `health`; `None` if the node is too old.

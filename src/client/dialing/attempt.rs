@@ -1,0 +1,207 @@
+//! One attempt at one machine: connects, reads the greeting, and asks how fit the server is. It sends no secret.
+
+use std::io;
+use std::net::SocketAddr;
+use std::time::Duration;
+
+use chat_common::starttls;
+use chat_protocol::health::Fitness;
+use chat_protocol::limits::{PROTOCOL_VERSION, SERVER_LINE_BYTES_MAX};
+use chat_protocol::requests::{AnyFrame, AnyRequest, ExtensionBody, ExtensionRequest};
+use chat_protocol::server::Connect;
+use chat_protocol::version::{self, Version};
+use chat_protocol::{ClientFrame, ServerFrame};
+use tokio::io::{AsyncReadExt, AsyncWriteExt};
+use tokio::net::TcpStream;
+use tokio::time::timeout;
+
+use super::{Candidate, Progress, Purpose, Route};
+use crate::bridge_stream::{self, is_bridge};
+use crate::machine::DIAL_TIMEOUT_MS;
+use crate::node_stream::{Expectations, NodeStream};
+use crate::ssh_bridge::SshBridge;
+
+/// An attempt fails after this time without a byte from the server.
+const SILENCE_MAX: Duration = Duration::from_millis(DIAL_TIMEOUT_MS);
+
+pub(crate) async fn at(
+    route: Route,
+    expected: &Expectations,
+    purpose: Purpose,
+) -> io::Result<Candidate> {
+    let (address, progress) = (&expected.address, Progress::new());
+    let socket = open_socket(route.peer).await?;
+    let opening = async {
+        let stream = if is_bridge(address) {
+            bridge_stream::connect(address, socket, &progress).await?
+        } else if purpose == Purpose::Query || starttls::is_local(&socket) {
+            NodeStream::plain(socket, Vec::new(), &progress)
+        } else {
+            NodeStream::secure(socket, expected.clone(), &progress).await?
+        };
+        examine(address, Some(route), stream, purpose).await
+    };
+    let opened = progress.unless_silent(SILENCE_MAX, opening).await;
+    opened.ok_or_else(|| silent(address))?
+}
+
+pub(super) async fn at_ssh_bridge(
+    bridge: &SshBridge,
+    address: &str,
+    purpose: Purpose,
+) -> io::Result<Candidate> {
+    let opening = async { examine(address, None, bridge.connect().await?, purpose).await };
+    timeout(SILENCE_MAX, opening)
+        .await
+        .map_err(|_| silent(address))?
+}
+
+pub(crate) async fn open_socket(peer: SocketAddr) -> io::Result<TcpStream> {
+    let too_late = |_| {
+        io::Error::new(
+            io::ErrorKind::TimedOut,
+            "no answer to the attempt to connect",
+        )
+    };
+    let socket = timeout(SILENCE_MAX, TcpStream::connect(peer))
+        .await
+        .map_err(too_late)??;
+    // This turns off Nagle's algorithm, because small lines must not wait for more data.
+    let _ = socket.set_nodelay(true);
+    Ok(socket)
+}
+
+/// Returns the error for a server whose machine has accepted the connection.
+pub(crate) fn silent(address: &str) -> io::Error {
+    let text = match is_bridge(address) {
+        true => "the server accepts connections, but does not answer",
+        false => "the program there does not answer like a chat node",
+    };
+    io::Error::new(io::ErrorKind::TimedOut, text)
+}
+
+async fn examine(
+    address: &str,
+    route: Option<Route>,
+    mut stream: NodeStream,
+    purpose: Purpose,
+) -> io::Result<Candidate> {
+    let first_line = read_line(&mut stream).await?;
+    let mut server = Candidate {
+        address: address.to_owned(),
+        route,
+        stream,
+        chat: None,
+        fitness: Fitness::NoNode,
+        reports_changes: false,
+        listed_nodes: Vec::new(),
+    };
+    if let Ok(ServerFrame::Connect(greeting)) =
+        ServerFrame::decode(&String::from_utf8_lossy(&first_line))
+        && greeting.protocol == PROTOCOL_VERSION
+    {
+        // Anybody can name a key. Only a node on this machine need not prove it.
+        let named = greeting.tls.clone().filter(|_| server.stream.is_private);
+        server.chat = match is_bridge(address) {
+            true => Some(address.to_owned()),
+            false => server.stream.key.clone().or(named),
+        };
+        ask_fitness(&mut server, &greeting, purpose).await?;
+        if purpose == Purpose::Session && server.fitness != Fitness::Fit && !is_bridge(address) {
+            server.listed_nodes = ask_nodes(&mut server).await?;
+        }
+    }
+    server.stream.received.splice(..0, first_line);
+    Ok(server)
+}
+
+async fn ask_fitness(
+    server: &mut Candidate,
+    greeting: &Connect,
+    purpose: Purpose,
+) -> io::Result<()> {
+    if purpose != Purpose::Query && Version::of_server(&greeting.server) >= version::WITH_FITNESS {
+        let request = ExtensionRequest::Fitness {};
+        let is_answer = |frame: &AnyFrame| matches!(frame, AnyFrame::Extension(_));
+        ask(server, request.into(), is_answer).await?;
+    }
+    // A bridge without a node names none.
+    if server.reports_changes || greeting.node.is_empty() {
+        return Ok(());
+    }
+    server.fitness = Fitness::Fit;
+    if purpose == Purpose::Comparison {
+        let is_answer =
+            |frame: &AnyFrame| matches!(frame, AnyFrame::Released(ServerFrame::Pong(_)));
+        let answer = ask(server, ClientFrame::Ping.into(), is_answer).await?;
+        if matches!(answer, AnyFrame::Released(ServerFrame::Pong(pong)) if pong.stores == Some(false))
+        {
+            server.fitness = Fitness::CannotStore;
+        }
+    }
+    Ok(())
+}
+
+async fn ask_nodes(server: &mut Candidate) -> io::Result<Vec<String>> {
+    let (every, node) = (None, None);
+    let is_answer = |frame: &AnyFrame| matches!(frame, AnyFrame::Released(ServerFrame::Stats(_)));
+    let answer = ask(server, ClientFrame::Stats { every, node }.into(), is_answer).await?;
+    let AnyFrame::Released(ServerFrame::Stats(stats)) = answer else {
+        return Ok(Vec::new());
+    };
+    let others = stats.nodes.iter().filter(|node| node.name != stats.node);
+    Ok(others.map(|node| node.address.clone()).collect())
+}
+
+/// Returns the answer or a refusal. Notes each `fitness` frame that it reads.
+async fn ask(
+    server: &mut Candidate,
+    request: AnyRequest,
+    is_answer: fn(&AnyFrame) -> bool,
+) -> io::Result<AnyFrame> {
+    server
+        .stream
+        .writer
+        .write_all(&request.encode(None))
+        .await?;
+    server.stream.writer.flush().await?;
+    loop {
+        let line = read_line(&mut server.stream).await?;
+        let frame = AnyFrame::decode(&String::from_utf8_lossy(&line));
+        if let Ok(AnyFrame::Extension(frame)) = &frame
+            && let ExtensionBody::Fitness { state } = frame.body
+        {
+            (server.fitness, server.reports_changes) = (state, true);
+        }
+        match frame {
+            Ok(AnyFrame::Released(ServerFrame::Disconnect(said))) => {
+                return Err(io::Error::other(said.message));
+            }
+            Ok(refusal @ AnyFrame::Released(ServerFrame::Error(_))) => return Ok(refusal),
+            Ok(answer) if is_answer(&answer) => return Ok(answer),
+            Ok(_) | Err(_) => {}
+        }
+    }
+}
+
+async fn read_line(stream: &mut NodeStream) -> io::Result<Vec<u8>> {
+    let (received, mut searched) = (&mut stream.received, 0);
+    loop {
+        if let Some(end) = received[searched..].iter().position(|byte| *byte == b'\n') {
+            return Ok(received.drain(..=searched + end).collect());
+        }
+        searched = received.len();
+        if searched > SERVER_LINE_BYTES_MAX {
+            return Err(io::Error::new(
+                io::ErrorKind::InvalidData,
+                "the program there is not a chat node",
+            ));
+        }
+        if stream.reader.read_buf(received).await? == 0 {
+            return Err(io::Error::new(
+                io::ErrorKind::UnexpectedEof,
+                "the node closed the connection",
+            ));
+        }
+    }
+}
