@@ -4,6 +4,9 @@ use std::time::Duration;
 
 const PAUSE_MAX: Duration = Duration::from_secs(300);
 
+/// The longest `Retry-After` that a job obeys, unless it sets another limit.
+pub const ASKED_MAX: Duration = Duration::from_secs(3600);
+
 #[derive(Clone, Copy, Debug)]
 pub struct Backoff {
     first: Duration,
@@ -17,7 +20,7 @@ impl Backoff {
     pub const fn new(first: Duration) -> Backoff {
         Backoff {
             first,
-            retry_after_max: Duration::from_secs(3600),
+            retry_after_max: ASKED_MAX,
             failures: 0,
         }
     }

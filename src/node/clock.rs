@@ -1,33 +1,32 @@
 //! The node's physical time: the machine's time, protected against jumps and errors.
 //!
-//! At the node's start, this time equals the wall clock. Afterwards it advances with the monotonic clock and is slewed
-//! towards the wall clock, so slowly that a jump of the wall clock by an hour or a day causes no wrong timestamps. The
-//! node also corrects this time to the median of all nodes' clocks, so that one machine's wrong clock neither misdates
-//! nor reorders messages. The hybrid logical clock of the [store](super::store) builds on this time.
+//! At the node's start, this time equals the wall clock. Afterwards it advances with the monotonic clock. It is slewed
+//! towards the wall clock, and follows a step of the wall clock that has lasted half a minute. The node also corrects
+//! this time to the median of all nodes' clocks, so that one machine's wrong clock neither misdates nor reorders
+//! messages. The hybrid logical clock of the [store](super::store) builds on this time.
+//!
+//! The time can therefore jump in both directions. Use `now` for dates, `steady` for durations, and `confirmed` for
+//! whatever cannot be undone. A stored time may lie in the future; `unless_future` discards it.
 //!
 //! [`Discipline`] calculates the corrections and is pure; [`NodeClock`] reads the machine's clocks.
 
-use std::collections::BTreeMap;
+mod alarms;
+mod discipline;
+#[cfg(test)]
+mod tests;
+
+use std::collections::HashMap;
 use std::sync::Mutex;
-use std::sync::atomic::{AtomicI64, AtomicUsize, Ordering};
+use std::sync::atomic::{AtomicBool, AtomicI64, AtomicUsize, Ordering};
 use std::time::{Duration, Instant, SystemTime, UNIX_EPOCH};
 
 use chat_common::lock::lock;
-use chat_protocol::Ts;
 use chat_protocol::limits::CLOCK_AHEAD_MAX_US;
+use chat_protocol::{MessageId, Ts};
 
+pub(crate) use self::discipline::AGREEMENT_US;
+pub use self::discipline::Discipline;
 use super::store::Clock;
-
-/// Time since the node's start.
-type Moment = Duration;
-
-/// Maximum speed at which the time is adjusted to the wall clock, in parts per million. NTP uses
-/// the same limit, and the drift of a quartz clock is ten times smaller.
-const SLEW_PPM: i64 = 500;
-
-/// How long the last known clock offset of an unreachable node still counts in the median. Without this offset, the
-/// loss of one of three nodes would leave only two clocks, and nobody could tell which of them is wrong.
-const PEER_OFFSET_KEPT: Duration = Duration::from_secs(24 * 60 * 60);
 
 /// The node starts a new event log if the last event of its current log is dated more than this many microseconds in
 /// the future. Timestamps in a log always increase, so all later events in that log would be dated in the future too.
@@ -35,85 +34,8 @@ const PEER_OFFSET_KEPT: Duration = Duration::from_secs(24 * 60 * 60);
 /// `CLOCK_AHEAD_MAX_US` in the future.
 pub const OWN_LOG_AHEAD_US: i64 = 2 * CLOCK_AHEAD_MAX_US;
 
-/// Difference between the wall clock and the node's time that causes an alarm, in microseconds.
-const WALL_ALARM_US: i64 = 2_000_000;
-
-/// Calculates how far the node's time differs from its base, which is the wall clock at the start
-/// plus the monotonic time since then.
-#[derive(Debug, Default)]
-pub struct Discipline {
-    slew_us: i64,
-    slewed_at: Moment,
-    correction: i64,
-    /// For each other node: by how many microseconds its clock is ahead of this node's clock, and when this was
-    /// measured. Both clocks are read before their correction to the cluster's median.
-    peer_offsets: BTreeMap<String, (i64, Moment)>,
-}
-
-impl Discipline {
-    /// Adjusts the time slowly to the wall clock, which is `ahead_us` microseconds ahead of the node's time.
-    pub fn slew_towards(&mut self, now: Moment, ahead_us: i64) {
-        let passed_us = (now - self.slewed_at.min(now)).as_micros() as i64;
-        let most = passed_us.saturating_mul(SLEW_PPM) / 1_000_000;
-        self.slew_us += ahead_us.clamp(-most, most);
-        self.slewed_at = now;
-    }
-
-    /// Records that another node's clock is `offset_us` microseconds ahead of this node's clock. Both clocks are read
-    /// before their correction to the cluster's median.
-    pub fn record_offset(&mut self, now: Moment, node: &str, offset_us: i64) {
-        self.peer_offsets.insert(node.to_owned(), (offset_us, now));
-    }
-
-    /// Corrects the time to the median of all nodes' clocks. With an even number of clocks, the median is the earlier
-    /// of the two middle clocks, because a timestamp in the future does more harm than one in the past.
-    pub fn correct(&mut self, now: Moment) {
-        self.peer_offsets
-            .retain(|_, (_, heard)| now < *heard + PEER_OFFSET_KEPT);
-        let mut offsets: Vec<i64> = self
-            .peer_offsets
-            .values()
-            .map(|(offset, _)| *offset)
-            .collect();
-        offsets.push(0);
-        offsets.sort_unstable();
-        self.correction = offsets[(offsets.len() - 1) / 2];
-    }
-
-    /// Returns the number of clocks in the median, this node's included.
-    pub fn clock_count(&self) -> usize {
-        self.peer_offsets.len() + 1
-    }
-
-    /// Returns by how many microseconds the slow adjustment to the wall clock has changed the time.
-    pub fn slewed_us(&self) -> i64 {
-        self.slew_us
-    }
-
-    pub fn correction_us(&self) -> i64 {
-        self.correction
-    }
-
-    #[deprecated(note = "renamed to `record_offset`")]
-    pub fn heard(&mut self, now: Moment, node: &str, offset_us: i64) {
-        self.record_offset(now, node, offset_us);
-    }
-
-    #[deprecated(note = "renamed to `clock_count`")]
-    pub fn voices(&self) -> usize {
-        self.clock_count()
-    }
-
-    #[deprecated(note = "renamed to `slew_towards`")]
-    pub fn draw(&mut self, now: Moment, ahead_us: i64) {
-        self.slew_towards(now, ahead_us);
-    }
-
-    #[deprecated(note = "renamed to `slewed_us`")]
-    pub fn drawn_us(&self) -> i64 {
-        self.slewed_us()
-    }
-}
+/// Maximum number of urgent messages whose beginning the clock remembers. Far fewer are ever open at once.
+const BEGINNINGS_MAX: usize = 4096;
 
 /// The clock of a running node.
 #[derive(Debug)]
@@ -121,9 +43,17 @@ pub struct NodeClock {
     started: Instant,
     wall_at_start: i64,
     /// Artificial error of this machine's wall clock, in microseconds; for tests.
-    error_us: i64,
-    slew_us: AtomicI64,
-    correction_us: AtomicI64,
+    error_us: AtomicI64,
+    /// How far `own`, `now` and `confirmed` are ahead of `steady`. Each is one number, so no reader sees half a step.
+    own_us: AtomicI64,
+    now_us: AtomicI64,
+    confirmed_us: AtomicI64,
+    /// True with `--trust-clock`.
+    is_trusted: AtomicBool,
+    /// The steady time at which a peer last dated an event correctly while this node's log was in the future.
+    peer_returned_at: AtomicI64,
+    /// The steady times at which messages became urgent.
+    beginnings: Mutex<HashMap<MessageId, Ts>>,
     /// Number of clocks, this node's included, whose median determines the time.
     clock_count: AtomicUsize,
     discipline: Mutex<Discipline>,
@@ -139,9 +69,13 @@ impl NodeClock {
         NodeClock {
             started: Instant::now(),
             wall_at_start: wall_us() + error_us,
-            error_us,
-            slew_us: AtomicI64::new(0),
-            correction_us: AtomicI64::new(0),
+            error_us: AtomicI64::new(error_us),
+            own_us: AtomicI64::new(0),
+            now_us: AtomicI64::new(0),
+            confirmed_us: AtomicI64::new(0),
+            is_trusted: AtomicBool::new(false),
+            peer_returned_at: AtomicI64::new(0),
+            beginnings: Mutex::default(),
             clock_count: AtomicUsize::new(1),
             discipline: Mutex::default(),
         }
@@ -157,7 +91,85 @@ impl NodeClock {
     /// the nodes compared their corrected times, they would correct each other's corrections
     /// without end.
     pub fn own(&self) -> Ts {
-        Ts(self.steady().0 + self.slew_us.load(Ordering::Relaxed))
+        Ts(self.steady().0 + self.own_adjustment_us())
+    }
+
+    /// Returns the time without the forward steps that neither another machine nor a restart has confirmed.
+    pub(crate) fn confirmed(&self) -> Ts {
+        Ts(self.steady().0 + self.confirmed_us.load(Ordering::Relaxed))
+    }
+
+    /// Returns how far `own` is ahead of `steady`.
+    pub(crate) fn own_adjustment_us(&self) -> i64 {
+        self.own_us.load(Ordering::Relaxed)
+    }
+
+    /// Returns how far `now` is ahead of `steady`.
+    pub(crate) fn adjustment_us(&self) -> i64 {
+        self.now_us.load(Ordering::Relaxed)
+    }
+
+    /// Returns how far the median is ahead of `own`; `None` if there are too few clocks to tell which one is wrong.
+    pub(crate) fn majority_offset_us(&self) -> Option<i64> {
+        let discipline = lock(&self.discipline);
+        discipline
+            .has_majority()
+            .then(|| discipline.correction_us())
+    }
+
+    /// Returns whether ages that the machine's clock measures, such as those of files, may be too great.
+    pub(crate) fn is_machine_ahead(&self) -> bool {
+        is_future(Ts(self.wall_us()), self.confirmed())
+    }
+
+    /// Returns when a message became urgent, by the present time. That is `recorded`, unless the time has jumped since
+    /// the node first asked, or `recorded` was in the future then. So a step neither stops the rounds nor skips any.
+    pub(crate) fn beginning_of(&self, id: &MessageId, recorded: Ts) -> Ts {
+        let (mut beginnings, adjustment_us) = (lock(&self.beginnings), self.adjustment_us());
+        if beginnings.len() >= BEGINNINGS_MAX {
+            let oldest = beginnings.values().min().copied();
+            beginnings.retain(|_, began| Some(*began) != oldest);
+        }
+        let first_seen = Ts(recorded.0 - adjustment_us).min(self.steady());
+        let began = beginnings.entry(id.clone()).or_insert(first_seen).0 + adjustment_us;
+        match (began - recorded.0).abs() > AGREEMENT_US {
+            true => Ts(began),
+            false => recorded,
+        }
+    }
+
+    /// Takes the operator's settings. `minute` is that of the alarms, which tests shorten.
+    pub(crate) fn prepare(&self, minute: Duration, is_trusted: bool) {
+        lock(&self.discipline).set_step_wait(minute / 2);
+        self.is_trusted.store(is_trusted, Ordering::Relaxed);
+    }
+
+    /// Records that a node runs on another machine than this one.
+    pub(crate) fn record_machine(&self, node: &str, machine: &str) {
+        lock(&self.discipline).record_machine(node, machine);
+    }
+
+    /// Takes the time of another node's new event. `last_written` is the time of this node's last event.
+    pub(crate) fn record_peer_event(&self, ts: Ts, last_written: Ts) {
+        let now = self.now();
+        if is_future(last_written, now) && ts.0.abs_diff(now.0) <= CLOCK_AHEAD_MAX_US.unsigned_abs()
+        {
+            self.peer_returned_at
+                .store(self.steady().0, Ordering::Relaxed);
+        }
+    }
+
+    /// Returns whether the node should start a new log, because the last event of its log is dated in the future.
+    pub(crate) fn needs_new_log(&self, last_written: Ts) -> bool {
+        let since_us = self.steady().0 - self.peer_returned_at.load(Ordering::Relaxed);
+        is_future(last_written, self.now())
+            && (self.is_trusted.load(Ordering::Relaxed)
+                || lock(&self.discipline)
+                    .may_date_earlier(self.elapsed(), since_us < OWN_LOG_AHEAD_US))
+    }
+
+    pub(crate) fn set_error(&self, error_us: i64) {
+        self.error_us.store(error_us, Ordering::Relaxed);
     }
 
     /// Records that another node's clock is `offset_us` microseconds ahead of this node's clock. Both clocks are read
@@ -168,15 +180,20 @@ impl NodeClock {
 
     /// Adjusts the time to the wall clock and to the clocks of the other nodes. Call it regularly.
     pub fn keep(&self) {
-        let ahead_us = self.wall_us() - self.own().0;
         let mut discipline = lock(&self.discipline);
         let now = self.elapsed();
-        discipline.slew_towards(now, ahead_us);
+        if let Some(step_us) = discipline.follow(now, self.wall_us() - self.own().0) {
+            tracing::warn!(
+                seconds = step_us / 1_000_000,
+                "this machine's clock was set"
+            );
+        }
         discipline.correct(now);
-        self.slew_us
-            .store(discipline.slewed_us(), Ordering::Relaxed);
-        self.correction_us
-            .store(discipline.correction_us(), Ordering::Relaxed);
+        let now_us = discipline.slewed_us() + discipline.correction_us();
+        self.own_us.store(discipline.slewed_us(), Ordering::Relaxed);
+        self.now_us.store(now_us, Ordering::Relaxed);
+        self.confirmed_us
+            .store(now_us - discipline.held_back_us(), Ordering::Relaxed);
         self.clock_count
             .store(discipline.clock_count(), Ordering::Release);
     }
@@ -198,109 +215,37 @@ impl NodeClock {
 
     /// Returns a warning if the wall clock is far from the node's time.
     pub fn alarm(&self) -> Option<String> {
-        let ahead_us = self.wall_us() - self.now().0;
-        (ahead_us.abs() > WALL_ALARM_US).then(|| {
-            let side = if ahead_us > 0 { "ahead of" } else { "behind" };
-            let seconds = ahead_us.unsigned_abs() as f64 / 1e6;
-            format!("this machine's clock is {seconds:.1} s {side} the node's time: correct it")
-        })
+        self.difference_alarm().map(|alarm| alarm.text)
     }
 
-    fn elapsed(&self) -> Moment {
+    fn elapsed(&self) -> Duration {
         self.started.elapsed()
     }
 
     fn wall_us(&self) -> i64 {
-        wall_us() + self.error_us
+        wall_us() + self.error_us.load(Ordering::Relaxed)
     }
 }
 
 impl Clock for NodeClock {
     fn now(&self) -> Ts {
-        Ts(self.own().0 + self.correction_us.load(Ordering::Relaxed))
+        Ts(self.steady().0 + self.adjustment_us())
     }
+}
+
+/// Returns whether `ts` is so far after `now` that one of them comes from a wrong clock.
+pub(crate) fn is_future(ts: Ts, now: Ts) -> bool {
+    ts.0.saturating_sub(now.0) > OWN_LOG_AHEAD_US
+}
+
+/// Returns a stored time, or 0 if a wrong clock has put it after `latest`. A marker in the future would otherwise
+/// silence notifications until its time has come.
+pub(crate) fn unless_future(ts: Ts, latest: Ts) -> Ts {
+    if is_future(ts, latest) { Ts(0) } else { ts }
 }
 
 /// Returns the microseconds since 1970.
 fn wall_us() -> i64 {
     let since = SystemTime::now().duration_since(UNIX_EPOCH);
     since.map_or(0, |since| since.as_micros() as i64)
-}
-
-#[cfg(test)]
-mod tests {
-    use super::*;
-
-    const HOUR_US: i64 = 3_600_000_000;
-    const SECOND: Duration = Duration::from_secs(1);
-
-    #[test]
-    fn after_a_wall_clock_jump_the_node_adjusts_its_time_slowly() {
-        let mut time = Discipline::default();
-        time.slew_towards(SECOND, 24 * HOUR_US);
-        assert_eq!(time.slewed_us(), 500);
-        time.slew_towards(SECOND * 3, -24 * HOUR_US);
-        assert_eq!(time.slewed_us(), 500 - 1000);
-        // In the 97 seconds since the last call, the node's time may be adjusted by up to 48,500 µs. The wall clock is
-        // only 500 µs ahead, so the node's time catches up with it.
-        time.slew_towards(SECOND * 100, 500);
-        assert_eq!(time.slewed_us(), 0);
-    }
-
-    #[test]
-    fn one_wrong_clock_of_three_is_corrected_and_corrects_nobody() {
-        for wrong in [-HOUR_US, 24 * HOUR_US] {
-            let mut good = Discipline::default();
-            good.record_offset(SECOND, "n2", 300);
-            good.record_offset(SECOND, "n3", wrong);
-            good.correct(SECOND);
-            assert!((0..=300).contains(&good.correction_us()), "{good:?}");
-            let mut bad = Discipline::default();
-            bad.record_offset(SECOND, "n1", -wrong);
-            bad.record_offset(SECOND, "n2", -wrong + 300);
-            bad.correct(SECOND);
-            assert!(
-                (0..=300).contains(&(bad.correction_us() + wrong)),
-                "{bad:?}"
-            );
-        }
-    }
-
-    #[test]
-    fn of_two_clocks_the_earlier_one_is_used() {
-        let mut time = Discipline::default();
-        time.record_offset(SECOND, "n2", HOUR_US);
-        time.correct(SECOND);
-        assert_eq!(time.correction_us(), 0);
-        time.record_offset(SECOND, "n2", -HOUR_US);
-        time.correct(SECOND);
-        assert_eq!(time.correction_us(), -HOUR_US);
-    }
-
-    #[test]
-    fn the_clock_of_an_absent_node_counts_for_a_day() {
-        let mut time = Discipline::default();
-        time.record_offset(SECOND, "n2", -HOUR_US);
-        time.record_offset(SECOND, "n3", -HOUR_US);
-        time.correct(SECOND + PEER_OFFSET_KEPT - SECOND);
-        assert_eq!(time.correction_us(), -HOUR_US);
-        time.correct(SECOND + PEER_OFFSET_KEPT);
-        assert_eq!((time.correction_us(), time.clock_count()), (0, 1));
-    }
-
-    #[test]
-    fn a_wrong_machine_clock_raises_an_alarm_once_other_nodes_disagree() {
-        let clock = NodeClock::start_wrong(HOUR_US);
-        clock.keep();
-        assert_eq!((clock.clock_count(), clock.alarm()), (1, None));
-        clock.record_offset("n2", -HOUR_US);
-        clock.record_offset("n3", -HOUR_US);
-        clock.keep();
-        assert_eq!(clock.clock_count(), 3);
-        assert!((clock.now().0 - wall_us()).abs() < 1_000_000);
-        assert_eq!(
-            clock.alarm().as_deref(),
-            Some("this machine's clock is 3600.0 s ahead of the node's time: correct it")
-        );
-    }
 }

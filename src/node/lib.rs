@@ -192,6 +192,9 @@ pub trait NodeExt {
     fn add_alarms(&self, alarms: impl Fn() -> Vec<Alarm> + Send + Sync + 'static);
 
     fn space(&self) -> Space;
+
+    /// Changes `Tuning::clock_error_us` while the node runs, as if the machine's clock were set; for tests.
+    fn set_clock_error(&self, error_us: i64);
 }
 
 /// What a node takes of its disk.
@@ -208,6 +211,10 @@ pub struct Space {
 impl NodeExt for Node {
     fn add_alarms(&self, alarms: impl Fn() -> Vec<Alarm> + Send + Sync + 'static) {
         self.shared.health.add_job(alarms);
+    }
+
+    fn set_clock_error(&self, error_us: i64) {
+        self.shared.clock.set_error(error_us);
     }
 
     fn space(&self) -> Space {

@@ -101,6 +101,7 @@ pub(super) async fn start(
     let tls = ClusterKey::new(&config.secret)?;
     engine.claim().await?;
     let clock = Arc::new(NodeClock::start_wrong(tuning.clock_error_us));
+    clock.prepare(features.health.minute, features.health.trusts_clock);
     let opened = open(config.clone(), tuning, Arc::clone(&clock)).await?;
     let shared = Shared::new(Parts {
         hub: Hub::new(opened.store.held()),

@@ -25,6 +25,9 @@ pub(crate) struct HealthArgs {
     /// How many of these backups to keep [default: 7]
     #[arg(long, value_name = "COUNT", value_parser = clap::value_parser!(u16).range(1..))]
     backup_keep: Option<u16>,
+    /// Date new messages by the clock, even if that sorts them before messages that a wrong clock has dated in the future
+    #[arg(long)]
+    trust_clock: bool,
     /// For tests: the milliseconds that alarms take for a minute
     #[arg(long, value_name = "MS", hide = true, value_parser = clap::value_parser!(u64).range(100..=60_000))]
     alarm_minute: Option<u64>,
@@ -36,6 +39,7 @@ impl HealthArgs {
         HealthOptions {
             room: self.alarm_room.clone().unwrap_or_default(),
             process: process_id(),
+            trusts_clock: self.trust_clock,
             minute: self
                 .alarm_minute
                 .map_or(usual.minute, Duration::from_millis),

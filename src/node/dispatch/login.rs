@@ -464,8 +464,8 @@ fn identify(
                 // The new device's sign-in time must not be before the user's last sign-out, even if this node's clock
                 // is behind. A sign-out, whether requested or caused by a new password, invalidates every device with
                 // an earlier sign-in time.
-                let earliest = |accounts: &Accounts| accounts.last_sign_out(&uid);
-                let at = signed_in_at.unwrap_or_else(|| now.max(shared.accounts.look(earliest)));
+                let earliest = |accounts: &Accounts| accounts.next_sign_in(&uid, now);
+                let at = signed_in_at.unwrap_or_else(|| shared.accounts.look(earliest));
                 let user = TokenUser {
                     uid,
                     name,

@@ -12,6 +12,8 @@ pub struct HealthOptions {
     pub process: Option<u64>,
     /// All waits of the alarms are multiples or parts of this. Tests shorten it.
     pub minute: Duration,
+    /// The value of `--trust-clock`.
+    pub trusts_clock: bool,
 }
 
 /// Where the chat tells its owners of alarms.
@@ -31,6 +33,7 @@ impl Default for HealthOptions {
             room: AlarmRoom::Direct,
             process: None,
             minute: Duration::from_secs(60),
+            trusts_clock: false,
         }
     }
 }

@@ -7,6 +7,8 @@ use chat_protocol::Ts;
 use chat_protocol::health::{Absence, Forgotten, Member, Presence, Role};
 use serde::{Deserialize, Serialize, Serializer};
 
+use crate::clock::is_future;
+
 /// Maximum nodes and bridges, and maximum forgotten ones that are remembered.
 const ENTRIES_MAX: usize = 512;
 const FORGOTTEN_MAX: usize = 128;
@@ -129,6 +131,7 @@ impl Roster {
                 self.hear_of_absence(member);
             }
         }
+        self.limit_times(now);
         self.replace_predecessors(now);
         self.forget_trials(now);
         self.drop_forgotten()
@@ -221,6 +224,19 @@ impl Roster {
             Presence::Awaited
         } else {
             Presence::Down
+        }
+    }
+
+    /// After the clock was set back, a grace period that begins in the future would hide a dead node.
+    fn limit_times(&mut self, now: Ts) {
+        let absences = self
+            .entries
+            .iter_mut()
+            .filter_map(|it| it.member.absence.as_mut());
+        for time in absences.map(|it| &mut it.since).chain([&mut self.started]) {
+            if is_future(*time, now) {
+                *time = now;
+            }
         }
     }
 

@@ -64,7 +64,7 @@ fn introduce_people(shared: &Shared, known: &mut HashMap<Uid, BTreeSet<Uid>>) {
 
 async fn end_access(shared: &Shared) {
     let rota = shared.rota();
-    let (now, revision) = (shared.now(), shared.accounts.revision());
+    let (now, revision) = (shared.confirmed_now(), shared.accounts.revision());
     let changes = shared.accounts.look(|accounts| {
         let mut all = accounts.externals();
         let (uid, external) = all.find(|(uid, it)| {

@@ -29,7 +29,7 @@ pub(crate) async fn run(shared: Arc<Shared>) {
 fn without_message(shared: &Shared) -> WithoutMessage {
     if !shared.may_expire() {
         WithoutMessage::Keep
-    } else if has_all_messages(shared) {
+    } else if has_all_messages(shared) && !shared.clock.is_machine_ahead() {
         WithoutMessage::RemoveExpiredAndUnsent
     } else {
         WithoutMessage::RemoveExpired

@@ -4,6 +4,8 @@
 use std::sync::Arc;
 use std::time::{Duration, Instant};
 
+use chat_common::host::host_name;
+use chat_common::lock::lock;
 use chat_common::spawn::SpawnBoxed;
 use tokio::time::MissedTickBehavior;
 
@@ -40,6 +42,7 @@ const TICKS_SIGN_ON: u64 = 7_200;
 pub async fn run(shared: Arc<Shared>) {
     let mut interval = tokio::time::interval(TICK);
     interval.set_missed_tick_behavior(MissedTickBehavior::Delay);
+    let host = host_name();
     let mut devices_due = TICKS_DEVICES;
     for tick in 1u64.. {
         tokio::select! {
@@ -48,7 +51,7 @@ pub async fn run(shared: Arc<Shared>) {
         }
         // Adjusts the node's clock to the clocks of this machine and of the other nodes. The mesh makes the same call,
         // but a standalone node has no mesh.
-        shared.clock.keep();
+        keep_time(&shared, &host);
         update_people(&shared, tick % TICKS_LAST_SEEN == 0);
         if tick % TICKS_RATES == 0 {
             shared.metrics.tick(Instant::now());
@@ -71,7 +74,7 @@ pub async fn run(shared: Arc<Shared>) {
             shared.remind_of_sign_on_limits();
         }
         if tick % TICKS_FORGET == 0 {
-            let now = shared.now();
+            let now = shared.confirmed_now();
             let mut people = shared.people();
             let people = &mut *people;
             // Frees the former names of members once their 90-day reservation has expired.
@@ -81,6 +84,16 @@ pub async fn run(shared: Arc<Shared>) {
             people.names.forget(&people.presence, now);
         }
     }
+}
+
+fn keep_time(shared: &Shared, own_host: &str) {
+    let health = lock(&shared.health.latest).clone();
+    for node in &health.nodes {
+        if !node.host.is_empty() && node.host != own_host {
+            shared.clock.record_machine(&node.name, &node.host);
+        }
+    }
+    shared.clock.keep();
 }
 
 /// Sends presence updates to clients, and renames users who have lost a name conflict. If `seen` is true, also updates

@@ -54,6 +54,11 @@ pub(crate) fn publish_waiting(
     }
     publish(shared, &batch);
     count_events(shared, &batch);
+    if let Some(newest) = batch.iter().rfind(|it| !it.local) {
+        shared
+            .clock
+            .record_peer_event(newest.event.ts, shared.store.last_written());
+    }
     // Most peers already have this node's own events, because the node sends them just before the commit. This call
     // reaches the remaining peers, and also forwards events that came from other nodes.
     shared.replicator().committed(&batch);

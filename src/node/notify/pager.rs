@@ -8,13 +8,14 @@ mod simulation;
 
 use std::collections::HashMap;
 
-use chat_common::backoff::Backoff;
+use chat_common::backoff::{ASKED_MAX, Backoff};
 use chat_protocol::fact::targets::TargetId;
 use chat_protocol::health::{PagedTarget, PagingNews};
 use chat_protocol::requests::URGENT_ROUNDS;
 use chat_protocol::{MessageId, Ts, Uid};
 
 use super::{FailureKind, Waits};
+use crate::clock::{AGREEMENT_US, unless_future};
 use crate::rota::{Order, Rota, after};
 
 #[derive(Default)]
@@ -35,6 +36,8 @@ pub(crate) struct Page {
 #[derive(Default)]
 struct Paged {
     known_since: Ts,
+    /// The time of the last call of [`Pager::begin`].
+    looked_at: Ts,
     /// An acknowledgement that this node's database may lack.
     acknowledged_by: Option<Uid>,
     is_resolved: bool,
@@ -65,7 +68,9 @@ impl Pager {
         for (target, heard) in news.paged {
             let known = &mut paged.targets.entry(target).or_default().by_all;
             known.rounds = known.rounds.max(heard.rounds);
-            known.not_before = known.not_before.max(heard.not_before);
+            known.not_before = known
+                .not_before
+                .max(unless_future(heard.not_before, after(now, ASKED_MAX)));
         }
     }
 
@@ -95,8 +100,8 @@ impl Pager {
     /// Returns the round that this node has to send now. The caller then reports by [`Pager::finish`].
     pub(crate) fn begin(&mut self, page: &Page, rota: &Rota, waits: Waits, now: Ts) -> Option<u32> {
         let paged = self.entry(&page.id, now);
-        // A message that a wrong clock has dated in the future pages now.
-        let since = page.since.min(paged.known_since);
+        paged.follow_clock(now);
+        let since = page.since;
         let round = round_at(since, waits, now)?;
         let is_over = paged.acknowledged_by.is_some() || paged.is_resolved;
         let progress = paged.targets.entry(page.target.clone()).or_default();
@@ -163,6 +168,17 @@ impl Pager {
             ..Paged::default()
         };
         self.messages.entry(id.clone()).or_insert_with(new)
+    }
+}
+
+impl Paged {
+    /// Ends the pauses if the clock was set back, which would otherwise lengthen them by the size of the step.
+    fn follow_clock(&mut self, now: Ts) {
+        if std::mem::replace(&mut self.looked_at, now).0 - now.0 > AGREEMENT_US {
+            for progress in self.targets.values_mut() {
+                (progress.by_all.not_before, progress.retry) = (Ts(0), None);
+            }
+        }
     }
 }
 

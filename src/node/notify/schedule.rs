@@ -4,6 +4,7 @@
 //! that in a register, and the others drop their notes when their turn comes.
 
 mod attempt;
+mod clock_step;
 #[cfg(test)]
 mod simulation;
 #[cfg(test)]
@@ -195,7 +196,7 @@ impl Schedule {
     fn readiness(&self, key: &QueueKey, entry: &Entry, present_at: Ts, now: Ts) -> Result<Ts, Ts> {
         let waits = &self.waits;
         if key.room.is_none() {
-            return Ok(after(entry.note.ts, waits.mail).max(entry.noted));
+            return Ok(after(entry.note.ts.min(entry.noted), waits.mail).max(entry.noted));
         }
         let earliest = after(entry.noted, waits.idle);
         let latest = after(entry.noted, waits.active).max(earliest);

@@ -47,8 +47,7 @@ impl Shared {
             );
             alarms.push(Alarm::new(AlarmKind::TooManyOrigins, text));
         }
-        let clock = self.clock.alarm();
-        alarms.extend(clock.map(|text| Alarm::new(AlarmKind::Clock, text)));
+        alarms.extend(self.clock.alarms(self.store.last_written()));
         alarms.extend(self.catch_up.alarm());
         alarms.extend(self.files.alarm(disk.free_bytes));
         let too_old = self.accounts.gate.alarms();

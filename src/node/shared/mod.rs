@@ -233,6 +233,11 @@ impl Shared {
         self.clock.now()
     }
 
+    /// Returns the time without unconfirmed forward steps of the clock. Use it for whatever cannot be undone.
+    pub(crate) fn confirmed_now(&self) -> Ts {
+        self.clock.confirmed()
+    }
+
     /// Returns a monotonic time. Use it for durations on this node.
     pub fn steady(&self) -> Ts {
         self.clock.steady()

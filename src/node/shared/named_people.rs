@@ -7,6 +7,7 @@ use chat_protocol::requests::{ExtensionBody, Group, UncalledWord};
 use chat_protocol::{RoomKey, Ts, Uid, UserName};
 
 use super::Shared;
+use crate::clock::is_future;
 
 /// Maximum words that the author of one message is told of.
 const UNCALLED_MAX: usize = 10;
@@ -26,9 +27,14 @@ impl Shared {
 
     /// A group wins against somebody who has taken its name, who could otherwise acknowledge its urgent messages.
     fn people_named(&self, word: &str, ts: Ts) -> Vec<Uid> {
-        let mut named = self
-            .accounts
-            .look(|it| it.groups.members_at(word, ts).to_vec());
+        let mut named = self.accounts.look(|it| {
+            // A change that a wrong clock has dated in the future has been made already.
+            let misdated = it
+                .groups
+                .changed_at(word)
+                .filter(|at| is_future(*at, self.now()));
+            it.groups.members_at(word, misdated.unwrap_or(ts)).to_vec()
+        });
         if named.is_empty() {
             named.extend(self.user_named(word));
         }

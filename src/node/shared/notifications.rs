@@ -4,6 +4,7 @@ use std::collections::BTreeSet;
 use std::sync::Arc;
 
 use crate::SharedTeam;
+use crate::clock::is_future;
 use chat_protocol::TsExt;
 use chat_protocol::accounts::TicketInfo;
 use chat_protocol::fact::Author;
@@ -11,7 +12,7 @@ use chat_protocol::fact::extensions::ExtensionChange;
 use chat_protocol::fact::targets::{Target, TargetAddress, TargetId};
 use chat_protocol::health::is_alarm_message;
 use chat_protocol::notify::{NotifySettings, TargetInfo};
-use chat_protocol::register::{Preference, RoomFlag};
+use chat_protocol::register::{Preference, RoomFlag, Stamped};
 use chat_protocol::requests::{ExtensionBody, IgnoredUser, UserPreferences};
 use chat_protocol::soft::SoftRow;
 use chat_protocol::{ErrorCode, MessageId, Refusal, Ts, Uid};
@@ -74,9 +75,17 @@ impl Shared {
         }
     }
 
+    /// Returns the user's last pause, unless a wrong clock has dated it in the future: it would then last far too long.
+    pub(crate) fn pause_of(&self, uid: &Uid) -> Stamped {
+        let pause = Some(self.notifier.preferences.pause(uid));
+        pause
+            .filter(|it| !is_future(it.changed_at(), self.now()))
+            .unwrap_or_default()
+    }
+
     /// Returns the end of the user's pause, if one is running.
     pub(crate) fn paused_until(&self, uid: &Uid) -> Option<Ts> {
-        let pause = self.notifier.preferences.pause(uid);
+        let pause = self.pause_of(uid);
         // The node that has ended a pause may have a later clock.
         let end = Some(pause.end_of_pause());
         end.filter(|end| *end > self.now().max(pause.changed_at()))

@@ -89,7 +89,7 @@ impl Shared {
                 .map(|(room, limit)| (room.cloned().map(RoomKey::Room), limit.clone()))
                 .collect()
         });
-        let now = self.now();
+        let now = self.confirmed_now();
         let in_force = limits.into_iter();
         let in_force = in_force.filter(|(_, limit)| self.is_in_force(limit, now));
         in_force

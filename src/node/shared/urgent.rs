@@ -27,7 +27,7 @@ pub(crate) struct UrgentState {
 impl Shared {
     /// Returns the urgent messages of the last day.
     pub(crate) fn recent_urgent(&self) -> Vec<Urgent> {
-        let day_ago = Ts(self.now().0 - DAY_US);
+        let day_ago = Ts(self.confirmed_now().0 - DAY_US);
         self.accounts
             .look(|accounts| accounts.urgent.after(day_ago))
     }
@@ -50,8 +50,9 @@ impl Shared {
     fn urgent_state(
         &self,
         reader: &Reader,
-        urgent: Urgent,
+        mut urgent: Urgent,
     ) -> Result<Option<UrgentState>, StoreError> {
+        urgent.since = self.clock.beginning_of(&urgent.id, urgent.since);
         let Some(message) = reader.message(&urgent.id)? else {
             return Ok(None);
         };

@@ -302,7 +302,10 @@ impl AlarmKind {
             K::DuplicateName => "give each node its own --name, and restart it",
             K::LogRolledBack => "systemctl restart chat-node     # on that machine, ends the alarm",
             K::TooManyOrigins => "keep /dev/shm between the starts of the nodes",
-            K::Clock => "timedatectl set-ntp true     # on each machine",
+            K::Clock => {
+                "date -u     # on each machine, shows which clock is wrong\n\
+                 timedatectl set-ntp true     # on that machine; its node follows within a minute"
+            }
             K::CertificateExpired | K::CertificateNotRenewed | K::CertificateExpires => {
                 "with --https, see why renewing fails: journalctl -u chat-web\n\
                  with --tls-cert, replace the files, then: systemctl reload chat-web"

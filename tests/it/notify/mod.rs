@@ -3,6 +3,7 @@
 //!
 //! To see that a message is not pushed, a test writes a later one, and expects that one next.
 
+mod clock_steps;
 pub mod cluster;
 mod failures;
 mod real_ntfy;

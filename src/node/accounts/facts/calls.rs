@@ -60,6 +60,11 @@ impl Groups {
             .map_or(&[], |it| it.members_at(ts))
     }
 
+    /// Returns when the group's members last changed.
+    pub(crate) fn changed_at(&self, name: &str) -> Option<Ts> {
+        Some(self.0.get(&fold_name(name))?.versions.last()?.0)
+    }
+
     /// Returns the groups in which the user has ever been, each with the times of that.
     pub(crate) fn of_user(&self, uid: &Uid) -> Vec<(String, Vec<Range<Ts>>)> {
         let groups = self.0.values().map(|group| {

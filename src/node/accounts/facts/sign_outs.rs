@@ -126,6 +126,19 @@ impl Accounts {
         })
     }
 
+    /// Returns the sign-in time for a new device. If the clock is behind the last sign-out, that is the first time which
+    /// does not identify a signed-out device.
+    pub(crate) fn next_sign_in(&self, uid: &Uid, now: Ts) -> Ts {
+        let mut at = now.max(self.last_sign_out(uid));
+        while self
+            .get(uid)
+            .is_some_and(|it| it.sign_outs.by_user.contains(&at))
+        {
+            at.0 += 1;
+        }
+        at
+    }
+
     /// Returns when the user's current password or token was set; 0 for a guest.
     pub fn password_at(&self, uid: &Uid) -> Ts {
         self.get(uid).map_or(Ts(0), Account::password_at)

@@ -10,7 +10,7 @@ use super::known_nodes::KnownNodes;
 use crate::cluster::replication::Moment;
 
 /// Difference between two nodes' clocks that raises an alarm, in microseconds.
-pub(super) const CLOCK_OFFSET_ALARM_US: i64 = 2_000_000;
+pub(super) const CLOCK_OFFSET_ALARM_US: i64 = crate::clock::AGREEMENT_US;
 
 /// Refused connections per minute that raise an alarm. A node that keeps dialing with a wrong secret exceeds this rate;
 /// a node that only restarts does not.
@@ -78,7 +78,9 @@ impl KnownNodes {
                 alarms.push(Alarm::new(AlarmKind::NoLink, text).about(name));
             }
             let offset_us = known.figures().clock_offset_us;
-            if offset_us.abs() > CLOCK_OFFSET_ALARM_US {
+            // A node whose own clock is outvoted must not blame the others.
+            let offset_us = offset_us.saturating_sub(self.majority_offset_us.unwrap_or(0));
+            if known.is_clock_known() && offset_us.abs() > CLOCK_OFFSET_ALARM_US {
                 let side = if offset_us > 0 { "ahead of" } else { "behind" };
                 let seconds = offset_us.unsigned_abs() as f64 / 1e6;
                 let text = format!("the clock of {name} is {seconds:.1} s {side} this node's");

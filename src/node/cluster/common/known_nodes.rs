@@ -42,6 +42,8 @@ pub struct KnownNodes {
     pub seen: SeenNodes,
     /// Wakes the task that saves the known nodes to the disk, whenever a link opens or `seen` changes.
     pub changed: Arc<Notify>,
+    /// How far the median of three or more clocks is ahead of this node's clock, in microseconds.
+    pub(super) majority_offset_us: Option<i64>,
 }
 
 /// Another node, which has a link to this one or had one recently.
@@ -346,6 +348,11 @@ impl KnownNodes {
 }
 
 impl KnownNode {
+    pub(super) fn is_clock_known(&self) -> bool {
+        let pings = self.links.values().next_back();
+        pings.is_some_and(|pings| pings.clock_offset_us().is_some())
+    }
+
     pub(super) fn is_linked(&self) -> bool {
         !self.links.is_empty()
     }

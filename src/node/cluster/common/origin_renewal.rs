@@ -11,16 +11,11 @@ use tokio_util::task::TaskTracker;
 
 use super::fact_sync;
 use super::known_nodes::KnownNodes;
-use crate::clock::OWN_LOG_AHEAD_US;
 use crate::replicator::NodeHandle;
 use crate::store::Clock;
 
 /// After an attempt to start a new event log, successful or not, the node makes no other attempt for this long.
 const NEW_ORIGIN_PAUSE: Duration = Duration::from_secs(5);
-
-/// A node whose log is dated in the future starts a new log only if it can compare at least this many nodes' clocks,
-/// including its own. With only two clocks, it could not tell which one is wrong.
-const CLOCKS_MIN: usize = 3;
 
 /// Decides when the node needs a new origin, and asks the store for it. The engine notices the result by reading
 /// `NodeHandle::origin`.
@@ -76,8 +71,11 @@ impl OriginRenewal {
             clock.record_offset(node, offset_us);
         }
         clock.keep();
-        let ahead_us = self.node.last_written().0 - clock.now().0;
-        if clock.clock_count() >= CLOCKS_MIN && ahead_us > OWN_LOG_AHEAD_US && self.begin() {
+        let majority_offset_us = clock.majority_offset_us();
+        lock(&self.nodes).majority_offset_us = majority_offset_us;
+        let last_written = self.node.last_written();
+        if clock.needs_new_log(last_written) && self.begin() {
+            let ahead_us = last_written.0 - clock.now().0;
             tracing::warn!(ahead_us, "the node's log is dated ahead of the time");
         }
     }

@@ -154,8 +154,7 @@ impl LinkReader<'_> {
             }
             Ok(Some(PeerFrame::Pong { sent, time })) => {
                 let now = self.shared.elapsed_us();
-                let ours = self.shared.me.clock.own();
-                self.health.note(sent, now, time, ours);
+                self.health.measure(sent, now, time, &self.shared.me.clock);
                 true
             }
             Ok(Some(frame)) => {

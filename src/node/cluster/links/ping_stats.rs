@@ -1,10 +1,12 @@
 //! Measures a link's round-trip time and the other side's clock with pings.
 
 use std::collections::VecDeque;
-use std::sync::Mutex;
+use std::sync::{Arc, Mutex, OnceLock};
 
 use chat_common::lock::lock;
 use chat_protocol::Ts;
+
+use crate::clock::{AGREEMENT_US, NodeClock};
 
 /// Number of pings to remember. The ping with the shortest round trip gives the best estimate of the other side's
 /// clock.
@@ -12,7 +14,7 @@ const PINGS_KEPT: usize = 8;
 
 /// The results of the last pings.
 #[derive(Debug, Default)]
-pub struct PingStats(Mutex<VecDeque<Ping>>);
+pub struct PingStats(Mutex<VecDeque<Ping>>, OnceLock<Arc<NodeClock>>);
 
 #[derive(Clone, Copy, Debug)]
 struct Ping {
@@ -21,6 +23,16 @@ struct Ping {
 }
 
 impl PingStats {
+    /// Like [`PingStats::note`], but the result stays true when this node's clock makes a step.
+    pub(crate) fn measure(&self, sent: u64, now: u64, theirs: Ts, clock: &Arc<NodeClock>) {
+        self.note(
+            sent,
+            now,
+            theirs,
+            self.1.get_or_init(|| Arc::clone(clock)).steady(),
+        );
+    }
+
     /// Records a ping that was sent at `sent` and answered at `now`, both in microseconds of this node's monotonic
     /// clock. `theirs` is the timestamp in the peer's answer; `ours` is this node's timestamp at the answer's arrival.
     pub fn note(&self, sent: u64, now: u64, theirs: Ts, ours: Ts) {
@@ -30,6 +42,11 @@ impl PingStats {
         let half = i64::try_from(rtt_us / 2).unwrap_or(i64::MAX);
         let clock_offset_us = theirs.0.saturating_sub(ours.0.saturating_sub(half));
         let mut pings = lock(&self.0);
+        // If the round trips cannot explain a difference, the other side's clock has made a step.
+        pings.retain(|earlier| {
+            let difference = earlier.clock_offset_us.abs_diff(clock_offset_us);
+            difference.saturating_sub(earlier.rtt_us.max(rtt_us)) <= AGREEMENT_US.unsigned_abs()
+        });
         if pings.len() == PINGS_KEPT {
             pings.pop_front();
         }
@@ -48,7 +65,8 @@ impl PingStats {
     pub fn clock_offset_us(&self) -> Option<i64> {
         let pings = lock(&self.0);
         let quickest = pings.iter().min_by_key(|ping| ping.rtt_us);
-        quickest.map(|ping| ping.clock_offset_us)
+        let adjustment_us = self.1.get().map_or(0, |clock| clock.own_adjustment_us());
+        quickest.map(|ping| ping.clock_offset_us.saturating_sub(adjustment_us))
     }
 }
 
@@ -77,5 +95,19 @@ mod tests {
         health.note(0, 900_000, Ts(5_050), Ts(905_000));
         assert_eq!(health.rtt_us(), 900_000);
         assert_eq!(health.clock_offset_us(), Some(0));
+    }
+
+    #[test]
+    fn a_step_of_either_clock_shows_at_once() {
+        const HOUR_US: i64 = 3_600_000_000;
+        let (pings, clock) = (PingStats::default(), Arc::new(NodeClock::start()));
+        let hours = || (pings.clock_offset_us().unwrap() as f64 / HOUR_US as f64).round() as i64;
+        pings.measure(0, 100, clock.own(), &clock);
+        clock.prepare(std::time::Duration::ZERO, false);
+        clock.set_error(HOUR_US);
+        clock.keep();
+        assert_eq!(hours(), -1);
+        pings.measure(0, 900, clock.own(), &clock);
+        assert_eq!(hours(), 0);
     }
 }

@@ -32,7 +32,6 @@ use crate::cluster::replication::limits::COPIES_WAIT;
 use crate::cluster::replication::{Effect, LinkId, Moment, Replication};
 use crate::replicator::NodeHandle;
 use crate::replicator::direct_frames::DirectLink;
-use crate::store::Clock;
 
 mod fact_frames;
 mod log_reads;
@@ -207,7 +206,7 @@ impl Driver {
             self.broadcast(&beat(&self.node));
             self.update_has_facts();
             let mut nodes = lock(&self.nodes);
-            nodes.update_seen(self.node.clock().now());
+            nodes.update_seen(self.node.clock().confirmed());
             nodes.set_refused(self.node.refusals().links.get());
             nodes.refresh(now, |link| self.core.lag(link));
             for (link, frames) in queued {

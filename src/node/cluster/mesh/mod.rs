@@ -349,7 +349,7 @@ impl Replicator for Mesh {
     }
 
     fn nodes_without_facts(&self) -> Vec<String> {
-        lock(&self.nodes).without_facts(self.clock.now())
+        lock(&self.nodes).without_facts(self.clock.confirmed())
     }
 
     fn has_facts_of_peers(&self, held: &VersionVector) -> Option<bool> {
@@ -361,7 +361,7 @@ impl Replicator for Mesh {
     }
 
     fn nodes_missing_facts(&self, held: &VersionVector) -> Vec<UnconfirmedNode> {
-        lock(&self.nodes).missing_facts(held, self.clock.now())
+        lock(&self.nodes).missing_facts(held, self.clock.confirmed())
     }
 
     fn public_urls(&self) -> Vec<PublicUrl> {

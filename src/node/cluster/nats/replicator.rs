@@ -27,7 +27,7 @@ use crate::cluster::common::alarms::sentences;
 use crate::cluster::common::figures::collect_figures;
 use crate::cluster::common::known_nodes::KnownNodes;
 use crate::replicator::{Later, Replicator, Typist};
-use crate::store::{Clock, Committed, WriteReceipt};
+use crate::store::{Committed, WriteReceipt};
 
 /// Time that the other nodes have to answer a starting node's first heartbeat. Nobody knows how many there are.
 const GREETINGS_WAIT: Duration = Duration::from_millis(150);
@@ -122,7 +122,7 @@ impl Replicator for NatsReplicator {
     }
 
     fn nodes_without_facts(&self) -> Vec<String> {
-        lock(&self.nodes).without_facts(self.clock.now())
+        lock(&self.nodes).without_facts(self.clock.confirmed())
     }
 
     fn has_facts_of_peers(&self, held: &VersionVector) -> Option<bool> {
@@ -134,7 +134,7 @@ impl Replicator for NatsReplicator {
     }
 
     fn nodes_missing_facts(&self, held: &VersionVector) -> Vec<UnconfirmedNode> {
-        lock(&self.nodes).missing_facts(held, self.clock.now())
+        lock(&self.nodes).missing_facts(held, self.clock.confirmed())
     }
 
     fn public_urls(&self) -> Vec<PublicUrl> {

@@ -193,14 +193,18 @@ impl Node {
         };
         let moment = process.uptime(now);
         let own = self.clock_error + self.discipline.slewed_us();
-        self.discipline.slew_towards(moment, self.wall_error - own);
         for (node, error) in others {
             self.discipline.record_offset(moment, node, error - own);
+            self.discipline.record_machine(node, node);
         }
+        // A run is too short for the real wait.
+        self.discipline.set_step_wait(Moment::from_secs(1));
+        self.discipline.follow(moment, self.wall_error - own);
         self.discipline.correct(moment);
+        let own = self.clock_error + self.discipline.slewed_us();
         let time = true_time(now).0 + own + self.discipline.correction_us();
         let ahead = process.store.last_written().0 - time;
-        if self.discipline.clock_count() >= 3 && ahead > OWN_LOG_AHEAD_US {
+        if ahead > OWN_LOG_AHEAD_US && self.discipline.may_date_earlier(moment, false) {
             process.renew_origin();
         }
     }

@@ -148,10 +148,17 @@ pub(super) async fn sign_out(
         if u128::from(shared.now().0.abs_diff(last.0)) < SIGN_OUT_PAUSE.as_micros() {
             tokio::time::sleep(SIGN_OUT_PAUSE).await;
         }
+        let devices = signed_in(&context).await?;
         let now = shared.now();
-        let changes = shared
+        let mut changes = shared
             .accounts
             .look(|it| it.endings(Occasion::SignOut, &uid, Some(this), now));
+        // The sign-out covers only earlier devices, and a clock that was ahead may have dated some in the future.
+        let times = devices.iter().map(|device| device.signed_in_at);
+        for signed_in_at in times.filter(|at| *at > now && *at != this) {
+            let uid = uid.clone();
+            changes.push(Change::DeviceSignedOut { uid, signed_in_at });
+        }
         end_access(shared, by, changes.clone()).await?;
         tell_of_team_link(shared, &uid, &changes).await;
         return Ok(done);

@@ -14,12 +14,14 @@ use chat_protocol::server::Message;
 use chat_protocol::{Body, ErrorCode, MessageId, Refusal, RoomKey, Ts, Uid, UserName};
 
 use crate::accounts::facts::{Accounts, Urgent};
+use crate::clock::NodeClock;
 use crate::dispatch::accounts::wait_for_confirmations;
 use crate::dispatch::message_links::readable_message;
 use crate::dispatch::writes::new_nonce;
 use crate::dispatch::{RequestContext, RequestError};
 use crate::shared::Shared;
 use crate::shared::urgent::UrgentState;
+use crate::store::Clock;
 use crate::store::NewEvent;
 
 const HOUR_US: i64 = 3_600_000_000;
@@ -79,7 +81,7 @@ fn people_to_page(
     let (shared, uid) = (&context.shared, &context.user.uid);
     shared
         .accounts
-        .look(|it| check_sender(it, uid, shared.now()))?;
+        .look(|it| check_sender(it, uid, &shared.clock))?;
     shared.check_may_write(uid, room)?;
     let mut people = match shared.conversation_people(room, uid) {
         Some(others) => others.into_iter().map(|other| other.uid).collect(),
@@ -99,11 +101,13 @@ fn people_to_page(
     }
 }
 
-fn check_sender(accounts: &Accounts, uid: &Uid, now: Ts) -> Result<(), Refusal> {
+fn check_sender(accounts: &Accounts, uid: &Uid, clock: &NodeClock) -> Result<(), Refusal> {
     let maker = accounts
         .get(uid)
         .and_then(|it| it.app.as_ref()?.maker.as_ref());
-    let recent = accounts.urgent.after(Ts(now.0 - HOUR_US));
+    let hour_ago = Ts(clock.now().0 - HOUR_US);
+    let mut recent = accounts.urgent.after(hour_ago);
+    recent.retain(|it| clock.beginning_of(&it.id, it.since) > hour_ago);
     if accounts.is_guest(uid) {
         Err(forbidden(
             "a guest cannot send urgent messages: set a password, or use an app's token",

@@ -36,7 +36,7 @@ pub(super) fn bearer(request: &FileRequest) -> Result<Option<TokenUser>, Refusal
     }
     let now = shared.now();
     let sign_in = shared.accounts.look(|accounts| DeviceSignIn {
-        at: now.max(accounts.last_sign_out(&uid)),
+        at: accounts.next_sign_in(&uid, now),
         password_at: accounts.password_at(&uid),
     });
     let app = TokenUser {

@@ -231,3 +231,13 @@ fn no_bridge_is_missed_while_a_released_node_may_have_it() {
     n1.wait(600);
     assert_eq!(n1.state("a:443"), Some(Awaited));
 }
+
+#[test]
+fn a_stopped_node_is_missed_in_time_although_the_clock_was_set_back() {
+    let mut watcher = Watcher::seeing(&[node("n2", "b")]);
+    watcher.see(&[]);
+    watcher.wait(-900);
+    assert_eq!(watcher.state("n2"), Some(Stopped));
+    watcher.wait(121);
+    assert_eq!(watcher.state("n2"), Some(Down));
+}

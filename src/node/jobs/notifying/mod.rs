@@ -26,6 +26,7 @@ use self::follower::Follower;
 pub(crate) use self::follower::MessageQueue;
 use self::noting::Noting;
 use super::supervision::start_job;
+use crate::clock::AGREEMENT_US;
 use crate::notify::{QuietTime, Schedule};
 use crate::shared::Shared;
 
@@ -66,6 +67,7 @@ async fn notify(shared: &Arc<Shared>, follower: &mut Follower) {
     // Somebody may have lost a room or a device while this node was down.
     shared.accounts.current().await;
     let mut schedule = Schedule::new(&shared.config.name, options.waits, shared.now());
+    let mut last_round = shared.now();
     let mut noting = Noting::new(Arc::clone(shared));
     let (start_attempt, due) = mpsc::channel(ATTEMPTS_QUEUED_MAX);
     let (report, mut finished) = mpsc::channel(ATTEMPTS_QUEUED_MAX);
@@ -76,6 +78,10 @@ async fn notify(shared: &Arc<Shared>, follower: &mut Follower) {
         follower.follow(shared, &mut noting, &mut schedule).await;
         while let Ok(attempt) = finished.try_recv() {
             schedule.finish(attempt, shared.now());
+        }
+        let now = shared.now();
+        if std::mem::replace(&mut last_round, now).0 - now.0 > AGREEMENT_US {
+            schedule.set_back(now);
         }
         let is_present = |uid: &Uid| {
             shared

@@ -10,6 +10,7 @@ use chat_protocol::{
     Body, BodyErasure, Event, MessageId, RoomKey, RoomNameExt, Tombstone, Ts, Uid,
 };
 
+use crate::clock::{is_future, unless_future};
 use crate::dispatch::{ReplyEffect, reply_effect};
 use crate::notify::{Audience, MAIL_FRESH_US, Note, QueueKey, Reason, Recipient, Schedule};
 use crate::shared::Shared;
@@ -144,13 +145,14 @@ impl Noting {
             return false;
         }
         let pause_us = shared.notifier.options().waits.everybody.as_micros() as i64;
+        let ts = event.ts.min(shared.now());
         let last = self.everybody_called.get(&event.room);
-        if last.is_some_and(|last| (event.ts.0 - last.0).abs() < pause_us) {
+        if last.is_some_and(|last| (ts.0 - last.0).abs() < pause_us) {
             return false;
         }
         let oldest = shared.now().0 - MAIL_FRESH_US;
         self.everybody_called.retain(|_, last| last.0 > oldest);
-        self.everybody_called.insert(event.room.clone(), event.ts);
+        self.everybody_called.insert(event.room.clone(), ts);
         true
     }
 
@@ -176,6 +178,7 @@ impl Noting {
         reason: Reason,
     ) -> Vec<(QueueKey, Note)> {
         let (notifier, ts) = (&self.shared.notifier, event.ts);
+        let now = self.shared.now();
         let Some(room) = self.shown_room(&event.room, uid) else {
             return Vec::new();
         };
@@ -194,7 +197,7 @@ impl Noting {
             ts < level.changed_at().max(recipient.settings.notify_changed)
         };
         let message = MessageId::new(&event.uid, &event.nonce);
-        let is_quiet = is_paused_at(&self.shared, uid, ts) || recipient.is_quiet_at(ts);
+        let is_quiet = is_paused_at(&self.shared, uid, ts) || recipient.is_quiet_at(ts.min(now));
         if !is_wanted
             || has_other_settings
             || recipient.ignores(&event.uid, &event.name)
@@ -218,7 +221,8 @@ impl Noting {
                 ts,
                 reaches_outsider: reason == Reason::SignedName,
             };
-            let is_due = ts >= target.added && (is_for_mail || kind != TargetKind::Mail);
+            let is_due = ts >= unless_future(target.added, now.max(ts))
+                && (is_for_mail || kind != TargetKind::Mail);
             (is_due && notifier.options().offers(kind)).then_some((key, note))
         });
         notes.collect()
@@ -239,7 +243,9 @@ impl Noting {
 
 /// A pause also silences the messages that were still waiting when it began.
 pub(super) fn is_paused_at(shared: &Shared, uid: &Uid, ts: Ts) -> bool {
-    ts < shared.notifier.preferences.pause(uid).end_of_pause()
+    let now = shared.now();
+    let written = if is_future(ts, now) { now } else { ts };
+    written < shared.pause_of(uid).end_of_pause()
 }
 
 pub(super) fn is_open(shared: &Shared, room: &RoomKey) -> bool {

@@ -20,6 +20,7 @@ use tokio::sync::{Semaphore, mpsc};
 use super::noting::{is_open, is_paused_at};
 use super::recording::Recording;
 use crate::accounts::facts::Accounts;
+use crate::clock::unless_future;
 use crate::dispatch::{count_calls, is_read_apart};
 use crate::notify::{Attempt, Audience, Content, Excerpt, FailureKind, Note};
 use crate::shared::Shared;
@@ -219,7 +220,10 @@ fn check(
             );
         }
         let position: &Option<Position> = &positions[&note.room];
-        let Some(position) = position.as_ref().filter(|position| position.lacks(note)) else {
+        let Some(position) = position
+            .as_ref()
+            .filter(|position| position.lacks(note, now))
+        else {
             return Ok(false);
         };
         let message = reader.message(&note.id)?;
@@ -241,7 +245,7 @@ fn check(
         messages.insert(note.id.clone(), message);
         let is_paused =
             is_paused_at(shared, &uid, note.ts) && !shared.passes_quiet_hours(&note.id, &uid);
-        Ok(position.lacks(note) && !is_paused)
+        Ok(position.lacks(note, now) && !is_paused)
     };
     let checked = attempt.check(now, |register| reader.register(register), is_wanted)?;
     shared
@@ -300,10 +304,11 @@ fn position(
 
 impl Position {
     /// Returns whether the message concerns the user, who has not seen it.
-    fn lacks(&self, note: &Note) -> bool {
-        let is_member = self.member_since.is_some_and(|since| note.ts >= since);
+    fn lacks(&self, note: &Note, now: Ts) -> bool {
+        let is_after = |marker| note.ts >= unless_future(marker, now.max(note.ts));
+        let is_member = self.member_since.is_some_and(is_after);
         (is_member || note.reaches_outsider)
-            && note.ts >= self.dismissed
+            && is_after(self.dismissed)
             && !self.seen.covers(&note.origin, note.seq)
     }
 }

@@ -3,12 +3,13 @@
 use std::collections::BTreeMap;
 use std::time::Duration;
 
-use chat_common::backoff::Backoff;
+use chat_common::backoff::{ASKED_MAX, Backoff};
 use chat_protocol::register::{Register, Sent};
 use chat_protocol::soft::SoftRow;
 use chat_protocol::{RoomKey, Ts, VersionVector};
 
 use super::{Entry, Note, QueueKey, after};
+use crate::clock::unless_future;
 
 /// Older messages are not pushed, in microseconds: an hour.
 const PUSH_FRESH_US: i64 = 3600 * 1_000_000;
@@ -84,13 +85,14 @@ impl Attempt {
         mut is_wanted: impl FnMut(&mut Note) -> Result<bool, E>,
     ) -> Result<Checked, E> {
         let target = &self.key.target;
-        let mut not_before = read(&Register::whole_target(target))?.held_until();
+        let held = read(&Register::whole_target(target))?.held_until();
+        let mut not_before = unless_future(held, after(now, ASKED_MAX.max(self.gap)));
         let (mut by_room, mut kept, mut stale) = (BTreeMap::new(), Vec::new(), 0);
         for mut entry in self.entries.iter().cloned() {
             let note = &mut entry.note;
             if !by_room.contains_key(&note.room) {
                 let sent = read(&Register::notify_sent(target, note.room.clone()))?;
-                not_before = not_before.max(sent.next_push());
+                not_before = not_before.max(unless_future(sent.next_push(), after(now, self.gap)));
                 by_room.insert(note.room.clone(), sent);
             }
             let sent: &Sent = &by_room[&note.room];

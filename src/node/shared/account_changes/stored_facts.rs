@@ -99,7 +99,14 @@ impl Shared {
 
     /// Without `has_all_facts`, keeps the hashes that only time makes useless: a missing fact may bring them back.
     async fn erase_spent_hashes(&self, users: Option<Vec<Uid>>, has_all_facts: bool) {
-        let (store, now) = (&self.store, if has_all_facts { self.now() } else { Ts(0) });
+        let (store, now) = (
+            &self.store,
+            if has_all_facts {
+                self.confirmed_now()
+            } else {
+                Ts(0)
+            },
+        );
         if let Err(error) = self.accounts.erase_spent_hashes(store, users, now).await {
             tracing::warn!(%error, "cannot erase former password hashes and settings yet");
         }

@@ -63,6 +63,8 @@ const AHEAD_STEPS_MAX: usize = 100_000;
 #[derive(Clone, Debug, Default)]
 pub struct HybridClock {
     last: i64,
+    /// The latest physical time so far.
+    reached: i64,
     /// Times of other nodes' events that the clock still ignores, because they are more than 10 s in the future. The
     /// key is the time in seconds. Only the latest time within each second is kept.
     ahead: BTreeMap<i64, i64>,
@@ -72,7 +74,7 @@ impl HybridClock {
     /// Returns the time of this node's next event. `after` is the time of an event that the new event replies to or
     /// changes. The result is later than `after`, unless `after` is more than 10 s in the future.
     pub fn next(&mut self, now: Ts, after: Option<Ts>) -> Ts {
-        let horizon = now.0.saturating_add(CLOCK_AHEAD_MAX_US);
+        let horizon = self.horizon(now);
         self.catch_up(horizon);
         let after = after.filter(|_| !is_injected(InjectedFault::IgnoresAfter));
         let after = after.map_or(0, |after| after.0);
@@ -91,7 +93,7 @@ impl HybridClock {
         if is_injected(InjectedFault::ClockIgnoresPeers) {
             return;
         }
-        if ts.0 <= now.0.saturating_add(CLOCK_AHEAD_MAX_US) {
+        if ts.0 <= self.horizon(now) {
             self.last = self.last.max(ts.0);
             return;
         }
@@ -106,6 +108,16 @@ impl HybridClock {
     /// if the recorded one is far in the future.
     pub fn resume(&mut self, last: Ts) {
         self.last = self.last.max(last.0);
+        self.reached = self.reached.max(last.0);
+    }
+
+    /// Returns the latest timestamp that counts. After the time was set back, all nodes continue after their last
+    /// events. They must then still count each other's timestamps, or a reply could sort before its question.
+    fn horizon(&mut self, now: Ts) -> i64 {
+        self.reached = self.reached.max(now.0);
+        let is_set_back = self.last > now.0.saturating_add(CLOCK_AHEAD_MAX_US);
+        let time = if is_set_back { self.reached } else { now.0 };
+        time.saturating_add(CLOCK_AHEAD_MAX_US)
     }
 
     fn catch_up(&mut self, horizon: i64) {
@@ -177,6 +189,16 @@ mod tests {
             clock.observe(ahead(CLOCK_AHEAD_MAX_US + (step + 1) * AHEAD_STEP_US), NOW);
         }
         assert_eq!(clock.ahead.len(), AHEAD_STEPS_MAX);
+    }
+
+    #[test]
+    fn nodes_that_were_set_back_together_keep_each_others_order() {
+        let (mut clock, hour_ago) = (HybridClock::default(), ahead(-3_600_000_000));
+        clock.observe(NOW, NOW);
+        clock.observe(ahead(5), hour_ago);
+        assert_eq!(clock.next(hour_ago, None), ahead(6));
+        assert_eq!(clock.next(hour_ago, Some(ahead(9))), ahead(10));
+        assert_eq!(clock.next(hour_ago, Some(ahead(60_000_000))), ahead(11));
     }
 
     proptest! {

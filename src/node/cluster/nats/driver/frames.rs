@@ -155,11 +155,11 @@ impl NatsDriver {
         let (now, is_recent) = (self.now(), self.is_recent(sent));
         if let Some(peer) = self.peers.get_mut(&id).filter(|_| is_recent) {
             peer.pong_at = now;
-            peer.pings.note(
+            peer.pings.measure(
                 sent,
                 now.as_micros() as u64,
                 theirs,
-                self.parts.node.clock().own(),
+                self.parts.node.clock(),
             );
         }
     }

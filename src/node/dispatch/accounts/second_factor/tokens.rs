@@ -32,7 +32,7 @@ pub(in crate::dispatch) fn check_token(
     token: &str,
     last_seen: impl Fn(&Uid) -> Option<Ts>,
 ) -> Result<TokenUser, Refusal> {
-    let (user, vouches) = tokens.open(token, shared.now(), last_seen)?;
+    let (user, vouches) = tokens.open(token, shared.confirmed_now(), last_seen)?;
     let user = check_device(shared, user)?;
     let is_later = factor_since(shared, &user.uid).is_some_and(|since| user.sign_in.at > since);
     if is_later && !vouches.second_factor {

@@ -23,7 +23,7 @@ const WHY: &str = "sign-on has run out";
 /// provider works.
 pub(super) async fn remove_lapsed(shared: &Shared, issuer: &str) {
     while knows_all_sign_ons(shared) {
-        let (revision, now) = (shared.accounts.revision(), shared.now());
+        let (revision, now) = (shared.accounts.revision(), shared.confirmed_now());
         let mut users = shared.accounts.look(|it| it.lapsing(issuer, now));
         if users.is_empty() {
             return;

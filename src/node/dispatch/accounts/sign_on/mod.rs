@@ -165,7 +165,7 @@ fn issue_token(shared: &Shared, request: &SignOn, uid: &Uid) -> Result<String, R
         // devices of the later one. This device has used neither, so it names a time just after its own.
         let after = i64::from(accounts.has_random_password(uid));
         let sign_in = DeviceSignIn {
-            at: now.max(accounts.last_sign_out(uid)),
+            at: accounts.next_sign_in(uid, now),
             password_at: Ts(accounts.password_at(uid).0 + after),
         };
         (accounts.get(uid).and_then(|it| it.name.clone()), sign_in)
