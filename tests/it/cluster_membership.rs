@@ -2,11 +2,12 @@
 
 use chat::node::Tuning;
 use chat::node::cluster::mesh::FILE_NAME;
+use chat::node::config::{Config, PeerPort};
 use serde_json::json;
 
 use crate::cluster::{ClusterNode, linked_pair, wait_linked, wait_same_history, wait_until};
 use crate::programs::Workspace;
-use crate::support::{Client, DEADLINE};
+use crate::support::{Client, DEADLINE, TestNode, reusable_address};
 
 /// Returns the names of the nodes that this node lists, and whether they are up.
 fn listed_nodes(member: &ClusterNode) -> Vec<(String, bool)> {
@@ -219,4 +220,35 @@ async fn a_suspended_node_and_its_users_return_when_the_node_resumes() {
     })
     .await;
     drop(one);
+}
+
+#[tokio::test]
+async fn a_new_node_that_finds_only_itself_at_a_name_waits_for_a_second_one() {
+    let own = reusable_address();
+    let start = async |name: &str, address| {
+        let change = |config: &mut Config| {
+            config.name = name.to_owned();
+            config.peer = Some(PeerPort {
+                address,
+                search: false,
+            });
+            config.join = vec![format!("localhost:{}", own.port())];
+        };
+        TestNode::start_with(change, Tuning::default()).await
+    };
+    let one = start("n1", own).await;
+    let mut client = one.connect().await;
+    wait_until("the node says why it waits", async || {
+        let state = client.request(json!({"type": "node_state"})).await;
+        assert_eq!(state["serves"], false, "{state}");
+        state["note"]
+            .to_string()
+            .contains("another node than itself at localhost")
+    })
+    .await;
+    let two = start("n2", reusable_address()).await;
+    let mut ann = one.user_in("ann", "ops").await;
+    assert_eq!(ann.say("ops", "hello").await["seq"], 1);
+    two.user("bob").await;
+    tokio::join!(one.stop(), two.stop());
 }

@@ -1,6 +1,8 @@
 //! Dials other nodes: at the addresses in `--join`, at the addresses that peers have listed, and at the ports of this
 //! machine on which nodes look for each other.
 
+mod host_names;
+
 use std::collections::{BTreeMap, BTreeSet};
 use std::sync::Arc;
 use std::time::Duration;
@@ -11,6 +13,7 @@ use chat_protocol::Origin;
 use tokio::time::{Instant, sleep, timeout};
 use tracing::Instrument;
 
+pub(super) use self::host_names::look_up_regularly;
 use super::LinksState;
 use super::handshake::{self, LinkDirection, LinkError};
 use super::link;
@@ -44,14 +47,15 @@ const STALE_PAUSE: Duration = Duration::from_secs(30);
 /// Interval at which the node checks which addresses it has to dial.
 const DIAL_INTERVAL: Duration = Duration::from_millis(100);
 
-/// The source of an address. If an address has several sources, `Named` wins over `Searched`, and `Searched` over
-/// `Learned`.
+/// The source of an address. If an address has several sources, the last of these counts.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
 pub(super) enum DialSource {
     /// The address was in the list of nodes that a peer sent.
     Learned,
     /// The address is one of the ports of this machine on which nodes look for each other.
     Searched,
+    /// A host name in `--join` has the address.
+    Resolved,
     /// The operator gave the address with `--join`.
     Named,
 }
@@ -60,6 +64,8 @@ pub(super) enum DialSource {
 #[derive(Debug, Default)]
 pub(super) struct AddressBook {
     entries: BTreeMap<String, DialEntry>,
+    /// The host names in `--join`, each with the addresses of its last successful lookup.
+    names: BTreeMap<String, BTreeSet<String>>,
 }
 
 #[derive(Debug)]
@@ -71,6 +77,8 @@ struct DialEntry {
     /// True if somebody has accepted the last connection, and has not turned out to be unusable.
     is_accepting: bool,
     identity: PeerIdentity,
+    /// True if the address is to be dialed once more, although it has led to this node.
+    is_in_doubt: bool,
 }
 
 impl DialEntry {
@@ -107,13 +115,18 @@ impl AddressBook {
                 is_dialing: false,
                 is_accepting: false,
                 identity: PeerIdentity::Unknown,
+                is_in_doubt: false,
             };
             self.entries.insert(address.to_owned(), entry);
         }
     }
 
     pub(super) fn addresses(&self) -> BTreeSet<String> {
-        self.entries.keys().cloned().collect()
+        self.entries
+            .keys()
+            .chain(self.names.keys())
+            .cloned()
+            .collect()
     }
 
     /// Returns whether the operator gave the address with `--join`, and so should get a warning if no node responds
@@ -121,6 +134,7 @@ impl AddressBook {
     fn is_named(&self, address: &str) -> bool {
         let entry = self.entries.get(address);
         entry.is_some_and(|entry| entry.source == DialSource::Named)
+            || self.unreached_names().any(|(_, all)| all.contains(address))
     }
 
     /// Records that a node of another cluster listens at `address`. This is normal if the address comes from the scan
@@ -154,23 +168,26 @@ impl AddressBook {
         let others = others.filter(|(_, entry)| entry.identity != PeerIdentity::ThisNode);
         let finding = |(address, entry): (&String, &DialEntry)| {
             let mut search = PeerSearch {
-                is_told: entry.source == DialSource::Named,
+                is_told: entry.source >= DialSource::Resolved,
                 ..PeerSearch::default()
             };
             match (entry.is_accepting, entry.source) {
                 (true, DialSource::Searched) => search.silent_nearby.push(address.clone()),
-                (true, DialSource::Named | DialSource::Learned) => {
+                (true, DialSource::Named | DialSource::Resolved | DialSource::Learned) => {
                     search.silent.push(address.clone())
                 }
                 (false, DialSource::Named) => search.unreached.push(address.clone()),
-                (false, DialSource::Searched | DialSource::Learned) => {}
+                (false, DialSource::Resolved | DialSource::Searched | DialSource::Learned) => {}
             }
             match &entry.identity {
                 PeerIdentity::Node(origin) => (Some(origin.clone()), search),
                 _ => (None, search),
             }
         };
-        others.map(finding).collect()
+        others
+            .map(finding)
+            .chain([(None, self.search_by_names())])
+            .collect()
     }
 
     /// Returns the addresses that this node should dial now, and marks them as being dialed.
@@ -179,11 +196,11 @@ impl AddressBook {
         for (address, entry) in &mut self.entries {
             let needed = match &entry.identity {
                 PeerIdentity::Unknown | PeerIdentity::OtherCluster => true,
-                PeerIdentity::ThisNode => false,
+                PeerIdentity::ThisNode => entry.is_in_doubt,
                 PeerIdentity::Node(origin) => !is_linked(origin),
             };
             if needed && !entry.is_dialing && now >= entry.next_attempt {
-                entry.is_dialing = true;
+                (entry.is_dialing, entry.is_in_doubt) = (true, false);
                 due.push(address.clone());
             }
         }

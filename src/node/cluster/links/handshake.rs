@@ -263,6 +263,10 @@ pub(super) fn admit_link(
         &hello.peer_address,
         PeerIdentity::Node(hello.origin.clone()),
     );
+    // A node that has dialed first is not dialed in return, so nobody may wait for that attempt.
+    shared
+        .undialed
+        .send_if_modified(|waiting| waiting.remove(&hello.peer_address));
     Ok((id, stop))
 }
 

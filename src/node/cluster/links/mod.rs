@@ -156,8 +156,8 @@ pub(super) struct LinksState {
     refusals: PeerPortRefusals,
     links: AtomicU64,
     next_dial: AtomicU64,
-    /// The addresses that this node knew at its start and has not dialed yet. [`Links::first_round`] waits until none
-    /// is left.
+    /// The names in `--join` that this node has not looked up yet, and the addresses from them or from its start that
+    /// it has not dialed yet. [`Links::first_round`] waits until none is left. Lock `address_book` first.
     undialed: watch::Sender<BTreeSet<String>>,
     started: Instant,
     stop: CancellationToken,
@@ -222,8 +222,15 @@ impl Links {
             stop,
             tasks: TaskTracker::new(),
         });
-        for address in &search.join {
+        let (addresses, names): (Vec<_>, Vec<_>) = search
+            .join
+            .iter()
+            .partition(|it| it.parse::<SocketAddr>().is_ok());
+        for address in addresses {
             shared.address_book().add(address, DialSource::Named);
+        }
+        for name in &names {
+            shared.address_book().add_name(name);
         }
         for port in search
             .ports
@@ -240,6 +247,11 @@ impl Links {
         let tasks = &shared.tasks;
         tasks.spawn_boxed(listen::accept_all(shared.clone(), listener));
         tasks.spawn_boxed(dial::dial_all(shared.clone()));
+        for name in names {
+            let lookups = dial::look_up_regularly(shared.clone(), name.clone());
+            let stop = shared.stop.clone();
+            tasks.spawn_boxed(async move { stop.run_until_cancelled(lookups).await.unwrap_or(()) });
+        }
         Ok(Links { shared })
     }
 

@@ -423,3 +423,26 @@ async fn a_node_with_decisions_about_people_refuses_an_older_one_that_cannot_sto
     one.shut_down().await;
     two.shut_down().await;
 }
+
+#[tokio::test]
+async fn every_address_of_a_name_is_dialed_also_after_it_has_led_to_the_node_itself() {
+    let (one, mut two, mut three) = (
+        start_node("n1", 'a', &[]).await,
+        start_node("n2", 'a', &[]).await,
+        start_node("n3", 'a', &[]).await,
+    );
+    let resolve_to = async |nodes: &[&TestNode]| {
+        let addresses = nodes.iter().map(|it| it.address.to_string()).collect();
+        one.links
+            .shared
+            .take_addresses("nodes:9999", addresses, true);
+        timeout(DEADLINE, one.links.first_round()).await.unwrap();
+        one.links.search(|_| true)
+    };
+    let alone = resolve_to(&[&one]).await;
+    assert!(alone.is_told && !alone.is_trying);
+    assert_eq!(alone.unreached, ["another node than itself at nodes:9999"]);
+    assert_eq!(resolve_to(&[&one, &two, &three]).await.unreached, [""; 0]);
+    two.wait_up("n1").await;
+    three.wait_up("n1").await;
+}
