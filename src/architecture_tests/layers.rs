@@ -7,7 +7,7 @@ use super::{code_without_comments, source_files};
 const LAYERS: &[(&str, &str)] = &[
     (
         "node",
-        "support config store files clock accounts rota notify online monitoring health rooms shared stats replicator session dispatch jobs transport cluster start",
+        "support config practice store files clock accounts rota notify online monitoring health rooms shared stats replicator session dispatch jobs transport cluster start",
     ),
     (
         "node::accounts",

@@ -283,9 +283,9 @@ fn run_command(command: ChatCommand, files: &FileOptions) -> Result<(), ExitErro
         ChatCommand::Backup(args) => run_async(&args.common, "warn", async {
             backup::save(&args, &files.backup)
         }),
-        ChatCommand::Restore(args) => {
-            run_async(&args.common, "warn", async { backup::restore::run(&args) })
-        }
+        ChatCommand::Restore(args) => run_async(&args.common, "warn", async {
+            backup::restore::run(&args, &files.restore)
+        }),
         ChatCommand::Tui(passed) => run_forwarded(Program::Tui, passed),
         ChatCommand::Node(passed) => run_forwarded(Program::Node, passed),
         ChatCommand::Web(passed) => run_forwarded(Program::Web, passed),

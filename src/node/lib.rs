@@ -30,6 +30,7 @@ pub(crate) mod jobs;
 pub(crate) mod monitoring;
 pub mod notify;
 pub mod online;
+pub mod practice;
 pub mod replicator;
 pub mod rooms;
 mod rota;
@@ -60,6 +61,7 @@ pub use self::config::Config;
 pub use self::monitoring::{busy_rooms, metrics};
 pub use self::online::{names, people, presence};
 use self::replicator::engine::Engine;
+use self::shared::catching_up::ALL_NODES;
 use self::shared::replicator_trait::Alone;
 pub use self::shared::{Shared, SharedCatchUp, SharedTeam, Tuning};
 pub use self::start::Features;
@@ -235,6 +237,14 @@ impl NodeExt for Node {
         nats: Option<&[NatsServer]>,
         features: Features,
     ) -> Result<Node, StartError> {
+        if practice::is_marked(&config.data) {
+            tracing::warn!("{}", practice::NOTICE);
+            let mut features = features;
+            features.notify.is_off = true;
+            let node = start::start(config, tuning, Alone, features).await?;
+            node.shared.forget_node(ALL_NODES).await;
+            return Ok(node);
+        }
         let nats = nats.map(|servers| NatsEngine::new(servers, &config));
         match (config.peer.map(MeshEngine::new), nats) {
             (Some(mesh), Some(nats)) => {

@@ -38,3 +38,12 @@ pub struct Restore {
     #[command(flatten)]
     pub common: Common,
 }
+
+// It has no doc comment, which would replace the help of its command.
+#[derive(Debug, Default, Args)]
+pub(crate) struct RestoreOptions {
+    /// Try the backup in a copy that notifies nobody and connects to no other node; it goes into --data, or else into
+    /// ./chat-practice
+    #[arg(long)]
+    pub practice: bool,
+}

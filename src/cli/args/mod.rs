@@ -38,6 +38,7 @@ use clap::{Args, Parser, Subcommand};
 
 pub(crate) use self::access::{EndAccessArgs, SecondFactorArgs, TestMailArgs};
 pub(crate) use self::acme::AcmeArgs;
+pub(crate) use self::backup::RestoreOptions;
 pub use self::backup::{Backup, Restore};
 pub(crate) use self::doctor::DoctorArgs;
 pub(crate) use self::erase::EraseArgs;
@@ -101,6 +102,7 @@ const AFTER_HELP: &str =
 #[command(mut_subcommand("import", ImportFiles::augment_args))]
 #[command(mut_subcommand("claim", ClaimOptions::augment_args))]
 #[command(mut_subcommand("backup", BackupFiles::augment_args))]
+#[command(mut_subcommand("restore", RestoreOptions::augment_args))]
 pub(crate) struct AnyChat {
     // It comes first, because reading the command consumes its options.
     #[command(flatten)]

@@ -11,7 +11,7 @@ use chat_common::dial::{dialable_address, is_loopback};
 use chat_node::cluster::nats::NatsServer;
 use chat_node::config::{Config, PeerPort};
 use chat_node::store::MARKS;
-use chat_node::{Features, NatsServerExt, Node, NodeExt, Tuning};
+use chat_node::{Features, NatsServerExt, Node, NodeExt, Tuning, practice};
 use chat_protocol::cluster_secret::Secret;
 use chat_protocol::text::clean;
 use chat_web::Bridge;
@@ -146,7 +146,10 @@ async fn warn_join_port(join: &[String], nodes: &[Node]) {
             .iter()
             .any(|other| other.up)
     };
-    if nodes.iter().any(is_linked) {
+    if nodes
+        .iter()
+        .any(|node| node.peer.is_none() || is_linked(node))
+    {
         return;
     }
     for address in join {
@@ -346,7 +349,10 @@ pub(crate) async fn start_nodes(
         match Node::start_built_in(config, Tuning::default(), nats, features.clone()).await {
             Ok(node) => {
                 source.save(&data);
-                local_nodes::register(node.listen, &node.name, &data, &secret);
+                // Commands without --data must keep finding the real node.
+                if !practice::is_marked(&data) {
+                    local_nodes::register(node.listen, &node.name, &data, &secret);
+                }
                 nodes.push(node);
             }
             Err(error) => {

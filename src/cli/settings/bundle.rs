@@ -74,7 +74,7 @@ pub(crate) struct SettingsBundle {
 }
 
 /// A settings file that keeps its comments when it is changed.
-#[derive(Clone)]
+#[derive(Clone, Default)]
 pub(crate) struct Settings(DocumentMut);
 
 impl SettingsSource {

@@ -31,7 +31,7 @@ use crate::cli::process::exit_error::{ExitError, print_notice, usage_error};
 const HIDDEN_IN_HELP: [&str; 6] = ["images", "keys", "plain", "no_joins", "chats", "save_as"];
 
 /// Options that count only on the command line. A script that has its own `$CHAT_FILE` must not upload that file.
-pub(super) const ONLY_TYPED: [&str; 11] = [
+pub(super) const ONLY_TYPED: [&str; 12] = [
     "chats",
     "save-as",
     "download",
@@ -43,6 +43,7 @@ pub(super) const ONLY_TYPED: [&str; 11] = [
     "files",
     "forward",
     "output",
+    "practice",
 ];
 
 /// The sources of the settings of one program.

@@ -83,6 +83,9 @@ impl Notifier {
     /// Returns the service's answer, in the form for users.
     pub async fn send(&self, sending: &Sending<'_>) -> Result<String, Failure> {
         let (options, address) = (self.options(), &sending.target.address);
+        if options.is_off {
+            return Err(Failure::unsendable("notifications are turned off"));
+        }
         if let (TargetAddress::Mail { to, .. }, Some(mail)) = (address, &options.mail) {
             return mail::send(mail, to, sending).await;
         }

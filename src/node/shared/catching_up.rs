@@ -41,7 +41,7 @@ const LATE_REQUEST_WAIT_MAX: Duration = Duration::from_secs(4);
 const BEHIND_EVENTS: u64 = 1000;
 
 /// `chat forget` takes this word for all nodes that are not linked.
-const ALL_NODES: &str = "all";
+pub(crate) const ALL_NODES: &str = "all";
 
 type SearchReport = Box<dyn Fn() -> PeerSearch + Send + Sync>;
 

@@ -6,6 +6,7 @@
 mod clock_steps;
 pub mod cluster;
 mod failures;
+mod practice_restore;
 mod real_ntfy;
 mod rules;
 pub mod service;

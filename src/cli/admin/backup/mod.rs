@@ -2,6 +2,7 @@
 //! `restore` creates a node's data folder from such a file.
 
 pub(crate) mod nightly;
+mod practice;
 pub(crate) mod restore;
 
 use std::io::{IsTerminal, Write};

@@ -9,7 +9,7 @@ use chat_node::store::provenance::PROVENANCE_FILE;
 use chat_protocol::text::clean;
 
 use crate::cli::admin::service::{self, Service, give_all_to_service, give_to_service};
-use crate::cli::args::Restore;
+use crate::cli::args::{Restore, RestoreOptions};
 use crate::cli::process::exit_error::{ExitError, failure, print_notice};
 use crate::cli::process::how_to_run::shell_word;
 use crate::cli::settings::bundle::SettingsBundle;
@@ -20,7 +20,7 @@ const PROGRAM: &str = "chat restore";
 const NO_CHECKSUM: &str = "this backup is of an earlier version and has no checksum, so only its structure was checked. \
     If the chat has other nodes, add --join or --nats";
 
-pub(crate) fn run(args: &Restore) -> Result<(), ExitError> {
+pub(crate) fn run(args: &Restore, options: &RestoreOptions) -> Result<(), ExitError> {
     let label = backup::read_label(&args.file).map_err(failure)?;
     let settings = label
         .settings
@@ -33,6 +33,7 @@ pub(crate) fn run(args: &Restore) -> Result<(), ExitError> {
     };
     let settings = settings.transpose().map_err(unread)?;
     match &args.data {
+        _ if options.practice => super::practice::restore(args, &label, settings.as_ref())?,
         None if service::is_root_with_package() => {
             for_service(&args.file, &label, settings.as_ref())?
         }
@@ -52,6 +53,7 @@ pub(crate) fn run(args: &Restore) -> Result<(), ExitError> {
         );
     }
     match label.others {
+        _ if options.practice => {}
         None => print_notice(PROGRAM, NO_CHECKSUM),
         Some(others) if others.names.is_empty() => {}
         Some(others) => {
@@ -185,7 +187,7 @@ fn for_user(
 }
 
 /// Puts the settings into the data folder, where they affect none of the user's other programs. Returns their file.
-fn write_settings(bundle: &SettingsBundle, folder: &Path) -> Result<PathBuf, ExitError> {
+pub(super) fn write_settings(bundle: &SettingsBundle, folder: &Path) -> Result<PathBuf, ExitError> {
     let folder = std::path::absolute(folder).map_err(failure)?;
     let (mut settings, files) = bundle.unpack(&folder).map_err(failure)?;
     for (path, content) in files {

@@ -31,6 +31,9 @@ pub async fn run(shared: Arc<Shared>, problems: Problems) {
 }
 
 async fn follow_facts(shared: &Arc<Shared>, problems: &Problems) {
+    if crate::practice::is_marked(&shared.config.data) {
+        return std::future::pending().await;
+    }
     // A webhook may have ended while this node was down.
     shared.accounts.current().await;
     let mut running: Vec<(Forward, DropGuard)> = Vec::new();
