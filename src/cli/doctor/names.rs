@@ -173,15 +173,15 @@ async fn check_own_name(
     let Some(origin) = &bridge.own_origin else {
         return Default::default();
     };
-    let (page, name) = (
+    let (page, machine) = (
         url.to_string().replacen(&url.origin(), origin, 1),
-        &bridge.name,
+        &bridge.host,
     );
     let routes = match machines(&page).await {
         Ok((routes, _)) => routes,
         Err(reason) => {
             let text = format!(
-                "{origin}, the own name of {name}: {reason}. Open browsers cannot fail over to it"
+                "{origin}, the own name of {machine}: {reason}. Open browsers cannot fail over to it"
             );
             let fix = format!(
                 "add a DNS record (A or AAAA) for it with the public address of {}",
@@ -201,12 +201,15 @@ async fn check_own_name(
         match query::greeting_at(&page, route).await {
             Ok(greeting) if greeting.node != bridge.node => {
                 let text =
-                    format!("{origin}, the own name of {name}, leads to another bridge at {ip}");
+                    format!("{origin}, the own name of {machine}, leads to another bridge at {ip}");
                 let fix = format!("point its DNS record at {} only", bridge.host);
                 (Finding::problem(Topic::Address, text, fix), None)
             }
             _ => (
-                Finding::ok(Topic::Address, format!("{origin} leads to {name} at {ip}")),
+                Finding::ok(
+                    Topic::Address,
+                    format!("{origin} leads to {machine} at {ip}"),
+                ),
                 Some(ip),
             ),
         }
