@@ -33,6 +33,7 @@ pub(crate) use self::mail::{check_mail_address, check_server, send_now};
 pub use self::options::{MailOptions, NotifyOptions, Waits};
 pub(crate) use self::pager::{Page, Pager, end_of_rounds, round_at};
 pub(crate) use self::preferences::Preferences;
+pub(crate) use self::rejected_pages::nobody_paged;
 pub(crate) use self::schedule::{Attempt, MAIL_FRESH_US, Note, QueueKey, Schedule};
 pub(crate) use self::web_push::{check_subscription, new_push_key};
 

@@ -1,7 +1,6 @@
 //! Remembers the apps whose message could not become urgent. A person sees that error, but an app such as a monitoring
 //! system shows it to nobody.
 
-use std::collections::BTreeMap;
 use std::sync::Mutex;
 use std::time::{Duration, Instant};
 
@@ -12,37 +11,42 @@ use chat_protocol::health::{Alarm, AlarmKind};
 /// The alarm lasts for as long as the message would have paged.
 const ALARM_LASTS: Duration = Duration::from_secs(3600);
 
-/// Maximum alarms, because members can create many apps.
+/// Maximum alarms. The oldest one makes room.
 const ALARMS_MAX: usize = 10;
 
-/// The last rejection of each app, by its name.
 #[derive(Default)]
-pub(crate) struct RejectedPages(Mutex<BTreeMap<String, Rejection>>);
-
-struct Rejection {
-    id: MessageId,
-    reason: String,
-    at: Instant,
-}
+pub(crate) struct RejectedPages(Mutex<Vec<(MessageId, Instant, Alarm)>>);
 
 impl RejectedPages {
-    pub(crate) fn add(&self, app: String, id: MessageId, reason: String) {
-        let at = Instant::now();
-        lock(&self.0).insert(app, Rejection { id, reason, at });
+    pub(crate) fn add(&self, app: &str, id: &MessageId, reason: &str) {
+        self.remove(id);
+        let alarm = nobody_paged(id, &format!("a message of {app}"), reason);
+        let mut all = lock(&self.0);
+        all.insert(0, (id.clone(), Instant::now(), alarm));
+        all.truncate(ALARMS_MAX);
     }
 
     /// Call this when the message has become urgent after all, or is resolved.
     pub(crate) fn remove(&self, id: &MessageId) {
-        lock(&self.0).retain(|_, it| it.id != *id);
+        lock(&self.0).retain(|(rejected, ..)| rejected != id);
     }
 
     pub(crate) fn alarms(&self) -> Vec<Alarm> {
         let mut all = lock(&self.0);
-        all.retain(|_, it| it.at.elapsed() < ALARM_LASTS);
-        let alarms = all.iter().take(ALARMS_MAX).map(|(app, it)| {
-            let text = format!("a message of {app} has paged nobody: {}", it.reason);
-            Alarm::new(AlarmKind::NobodyPaged, text).about(app)
-        });
-        alarms.collect()
+        all.retain(|(_, at, _)| at.elapsed() < ALARM_LASTS);
+        all.iter().map(|(.., alarm)| alarm.clone()).collect()
     }
+}
+
+/// Each message is a trouble of its own, so that the owners hear of each. The id itself would name the author.
+pub(crate) fn nobody_paged(id: &MessageId, message: &str, reason: &str) -> Alarm {
+    let subject = format!(
+        "message {}",
+        &blake3::hash(id.as_str().as_bytes()).to_hex()[..6]
+    );
+    Alarm::new(
+        AlarmKind::NobodyPaged,
+        format!("{message} has paged nobody: {reason}"),
+    )
+    .about(subject)
 }

@@ -140,10 +140,12 @@ impl Rota {
 
     /// Returns whether this node is the first that can do the job. An older node does not stand in for an unfit one.
     pub(crate) fn leads(&self, order: Order<'_>) -> bool {
-        let mut line = self.line(order).into_iter().enumerate();
-        let leader =
-            line.find(|(place, (_, it))| self.is_able(*it) && (*place == 0 || !it.ignores_fitness));
-        leader.is_some_and(|(_, (name, _))| name == self.own)
+        let line = self.line(order);
+        let will_lead = |(place, (_, it)): (usize, &(&str, Candidate))| {
+            self.is_able(*it) && (place == 0 || !it.ignores_fitness)
+        };
+        let place = line.iter().enumerate().position(will_lead);
+        line[place.unwrap_or(0)].0 == self.own
     }
 
     fn is_able(&self, node: Candidate) -> bool {

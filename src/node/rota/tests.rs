@@ -56,6 +56,7 @@ fn the_first_node_that_can_and_will_do_a_job_leads() {
     assert_eq!(leaders([FIT, OLDER, FIT]), [false, true, false]);
     assert_eq!(leaders([FIT, FULL, FIT]), [true, false, false]);
     assert_eq!(leaders([OLDER, FULL, FIT]), [false, false, true]);
+    assert_eq!(leaders([OLDER, FULL, OLDER]), [false, true, false]);
 }
 
 #[test]

@@ -18,7 +18,9 @@ pub enum Fitness {
     Isolated,
     /// The node stores, but it and the nodes that it reaches are no majority.
     Minority,
+    /// Also stands for a state of a later version.
     #[default]
+    #[serde(other)]
     Fit,
 }
 

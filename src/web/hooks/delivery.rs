@@ -136,6 +136,18 @@ impl<'a> Hook<'a> {
         }
     }
 
+    /// Returns whether a message with this nonce exists or has existed. An app that cannot read may still ask for the
+    /// unknown names in its own message.
+    pub(super) async fn has_sent(&self, message: Hash) -> Result<bool, HttpError> {
+        let answer = self
+            .write(&json!({"type": "uncalled", "id": self.id_of(message)}))
+            .await?;
+        match ServerFrame::decode(&answer) {
+            Ok(ServerFrame::Error(error)) if !error.code.is_passing() => Ok(false),
+            _ => error_to_result(answer).map(|_| true),
+        }
+    }
+
     pub(super) fn id_of(&self, message: Hash) -> String {
         format!("{}.{}", self.session.user.uid, as_nonce(message))
     }

@@ -3,7 +3,6 @@
 
 use blake3::Hash;
 use chat_protocol::limits::TEXT_CHARS_MAX;
-use chat_protocol::requests::{AnyFrame, ExtensionBody, ExtensionFrame, URGENT_ROUNDS, Urgency};
 use chat_protocol::{ErrorCode, ServerFrame, UserName};
 use serde_json::json;
 
@@ -13,16 +12,6 @@ use crate::http_error::HttpError;
 /// The people and groups in the address of a webhook, each with its `@`.
 #[derive(Default)]
 pub(super) struct Paged(Vec<String>);
-
-/// Whether the message of a critical alert pages.
-pub(super) enum Paging {
-    NoMessage,
-    /// Another round will come, unless somebody acknowledges it.
-    Repeats,
-    /// It is acknowledged, has had its last round, or could not become urgent.
-    Silent,
-    Resolved,
-}
 
 impl Paged {
     /// # Errors
@@ -70,33 +59,6 @@ impl Paged {
 }
 
 impl Hook<'_> {
-    /// An app cannot list urgent messages, so this repeats the request that has made the message urgent.
-    ///
-    /// # Errors
-    /// If a retry may succeed.
-    pub(super) async fn paging_of(&self, message: Hash) -> Result<Paging, HttpError> {
-        let request = json!({"type": "urgent", "id": self.id_of(message)});
-        Ok(match AnyFrame::decode(&self.write(&request).await?) {
-            Ok(AnyFrame::Extension(ExtensionFrame {
-                body: ExtensionBody::UrgentMessages { messages },
-                ..
-            })) => match messages.first().map(|it| (it.state, it.round)) {
-                Some((Urgency::Open, round)) if round + 1 < URGENT_ROUNDS => Paging::Repeats,
-                Some((Urgency::Resolved, _)) => Paging::Resolved,
-                _ => Paging::Silent,
-            },
-            Ok(AnyFrame::Released(ServerFrame::Error(error))) if error.code.is_passing() => {
-                return Err(HttpError::new(error.code, error.message));
-            }
-            Ok(AnyFrame::Released(ServerFrame::Error(error)))
-                if error.code == ErrorCode::Forbidden =>
-            {
-                Paging::Silent
-            }
-            _ => Paging::NoMessage,
-        })
-    }
-
     /// Makes the message with this nonce urgent, or resolves it. A refusal is told in the room, since the sender of a
     /// webhook reads no answer.
     ///

@@ -136,7 +136,7 @@ async fn the_owner_hears_afterwards_that_the_only_node_has_crashed() {
         let history = olga
             .request(json!({"type": "history", "room": "@alarms"}))
             .await;
-        history.to_string().contains("`n1` has crashed")
+        history.to_string().contains("`n1` is running again")
     })
     .await;
 }

@@ -88,6 +88,7 @@ async fn a_page_for_somebody_without_a_phone_wakes_the_owner_who_lets_alarms_pas
 async fn a_ban_that_empties_a_group_is_an_alarm_and_the_schedule_goes_on_without_that_person() {
     let space = Workspace::new();
     let (n1, mut olga, _ann) = team(&space).await;
+    olga.join("ops").await;
     let app = accepted(
         &mut olga,
         json!({"type": "app", "name": "cron", "rooms": ["ops"]}),

@@ -190,7 +190,6 @@ async fn a_new_critical_alert_pages_beside_an_acknowledged_one_whichever_bridge_
         assert_eq!(request(web, &path, &[], &body).await.status, 200);
     };
     let (on, off) = ("firing", "resolved");
-    report(&[(2, on)]).await;
     report(&[(2, on), (3, on)]).await;
     accepted(&mut scene.ann, json!({"type": "acknowledge"})).await;
     report(&[(2, on), (3, on)]).await;
@@ -341,9 +340,9 @@ async fn a_critical_alert_is_urgent_until_it_resolves_and_so_is_a_body_with_matt
         spread["alerts"].as_array_mut().unwrap().push(later);
     }
     post("?urgent=ann", spread).await;
-    assert_eq!(states(&mut scene.bob).await, ["open"]);
+    assert_eq!(states(&mut scene.bob).await, ["open", "open"]);
     post("?urgent=ann", alert("resolved", "critical")).await;
-    assert_eq!(states(&mut scene.bob).await, ["resolved"]);
+    assert_eq!(states(&mut scene.bob).await, ["resolved", "open"]);
 
     for text in ["@ann the shop is down", "for nobody"] {
         post(
@@ -352,7 +351,7 @@ async fn a_critical_alert_is_urgent_until_it_resolves_and_so_is_a_body_with_matt
         )
         .await;
     }
-    assert_eq!(states(&mut scene.bob).await, ["resolved", "open"]);
+    assert_eq!(states(&mut scene.bob).await, ["resolved", "open", "open"]);
     scene
         .bob
         .next_where("the refusal", |it| {

@@ -8,7 +8,7 @@ use chat_common::lock::lock;
 use chat_common::spawn::SpawnBoxed;
 use chat_protocol::fact::Author;
 use chat_protocol::fact::extensions::ExtensionChange;
-use chat_protocol::health::PagingNews;
+use chat_protocol::health::{NodeFrame, PagingNews};
 use chat_protocol::requests::{ACKNOWLEDGED, ExtensionBody, URGENT_SIGN, Urgency};
 use chat_protocol::server::Message;
 use chat_protocol::{Body, ErrorCode, MessageId, Refusal, RoomKey, Ts, Uid, UserName};
@@ -25,8 +25,11 @@ use crate::store::Clock;
 use crate::store::NewEvent;
 
 const HOUR_US: i64 = 3_600_000_000;
-const PER_HOUR_MAX: usize = 10;
 const PEOPLE_MAX: usize = 50;
+
+/// Maximum urgent messages in an hour. An app gets more, because one outage can fire many alerts.
+const PERSON_PER_HOUR_MAX: usize = 10;
+const APP_PER_HOUR_MAX: usize = 60;
 
 /// Maximum messages in an answer, the newest. A frame holds that many with all their people.
 const LISTED_MAX: usize = 100;
@@ -48,7 +51,14 @@ pub(in crate::dispatch) async fn change(
             let people = people_to_page(context, &room, &message).inspect_err(|refusal| {
                 if shared.accounts.look(|it| it.is_app(&message.uid)) {
                     let rejected = &shared.notifier.rejected_pages;
-                    rejected.add(message.from.clone(), id.clone(), refusal.message.clone());
+                    // The reason may name the room.
+                    let is_open = matches!(&room, RoomKey::Room(name) if !shared.is_private(name));
+                    let reason = if is_open {
+                        &refusal.message
+                    } else {
+                        "it was rejected in a private room"
+                    };
+                    rejected.add(&message.from, &id, reason);
                 }
             })?;
             let (id, room) = (id.clone(), room.clone());
@@ -108,6 +118,11 @@ fn check_sender(accounts: &Accounts, uid: &Uid, clock: &NodeClock) -> Result<(),
     let hour_ago = Ts(clock.now().0 - HOUR_US);
     let mut recent = accounts.urgent.after(hour_ago);
     recent.retain(|it| clock.beginning_of(&it.id, it.since) > hour_ago);
+    let limit = if accounts.is_app(uid) {
+        APP_PER_HOUR_MAX
+    } else {
+        PERSON_PER_HOUR_MAX
+    };
     if accounts.is_guest(uid) {
         Err(forbidden(
             "a guest cannot send urgent messages: set a password, or use an app's token",
@@ -116,9 +131,9 @@ fn check_sender(accounts: &Accounts, uid: &Uid, clock: &NodeClock) -> Result<(),
         Err(forbidden(
             "this app's maker is banned, so it cannot send urgent messages: make the app again",
         ))
-    } else if recent.iter().filter(|it| it.id.uid() == *uid).count() >= PER_HOUR_MAX {
+    } else if recent.iter().filter(|it| it.id.uid() == *uid).count() >= limit {
         Err(forbidden(&format!(
-            "the limit is {PER_HOUR_MAX} urgent messages in an hour"
+            "the limit is {limit} urgent messages in an hour"
         )))
     } else {
         Ok(())
@@ -142,6 +157,8 @@ pub(in crate::dispatch) async fn acknowledge(
     own.retain(|it| {
         it.people.contains(&context.user.uid) && id.as_ref().is_none_or(|id| *id == it.id)
     });
+    // With an `id`, the repeats stop even if the disk cannot be read.
+    let is_first = id.is_none() || own.first().is_some_and(|it| stop_repeats(context, it));
     let mut states = states(context, own).await?;
     states.retain(|it| id.is_some() || it.state == Urgency::Open);
     if states.is_empty() {
@@ -149,24 +166,45 @@ pub(in crate::dispatch) async fn acknowledge(
             Refusal::new(ErrorCode::NoSuchMessage, "no urgent message waits for you").into(),
         );
     }
-    for UrgentState { urgent, .. } in &states {
-        // The repeats stop at once, also if the disk hangs.
-        let news = PagingNews {
-            acknowledged_by: Some(context.user.uid.clone()),
-            ..PagingNews::about(&urgent.id)
-        };
-        lock(&context.shared.notifier.pager).hear(news, context.shared.now());
+    for it in states.iter().filter(|_| id.is_none()) {
+        stop_repeats(context, &it.urgent);
     }
     let mut outcome = Ok(());
     for it in &states {
-        outcome = outcome.and(store_acknowledgement(context, it).await);
+        outcome = outcome.and(store_acknowledgement(context, it, is_first).await);
     }
     outcome?;
     answer(context, states.into_iter().map(|it| it.urgent).collect()).await
 }
 
+/// Tells all nodes without waiting for the disk. Returns false if another acknowledgement is already waiting for it.
+fn stop_repeats(context: &RequestContext, urgent: &Urgent) -> bool {
+    let (shared, uid) = (&context.shared, &context.user.uid);
+    let is_first = lock(&shared.notifier.pager)
+        .news(&urgent.id)
+        .acknowledged_by
+        .is_none();
+    if shared.may_see(&urgent.room, uid) {
+        let news = PagingNews {
+            acknowledged_by: Some(uid.clone()),
+            ..PagingNews::about(&urgent.id)
+        };
+        shared
+            .health
+            .peers
+            .send_to_all(&NodeFrame::Paging(news.clone()));
+        let now = shared.now();
+        lock(&shared.notifier.pager).hear(news, now);
+    }
+    is_first
+}
+
 /// After a failure, the node keeps trying to store the message's first acknowledgement.
-async fn store_acknowledgement(context: &RequestContext, it: &UrgentState) -> Result<(), Refusal> {
+async fn store_acknowledgement(
+    context: &RequestContext,
+    it: &UrgentState,
+    is_first: bool,
+) -> Result<(), Refusal> {
     let (shared, uid, urgent) = (
         Arc::clone(&context.shared),
         context.user.uid.clone(),
@@ -189,7 +227,7 @@ async fn store_acknowledgement(context: &RequestContext, it: &UrgentState) -> Re
             tokio::time::sleep(backoff.fail(None)).await;
         }
     };
-    if it.acknowledged_by.is_none() {
+    if is_first {
         context.shared.tasks.spawn_boxed(
             context
                 .shared

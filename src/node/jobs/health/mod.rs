@@ -58,7 +58,8 @@ pub async fn answer_peers(shared: Arc<Shared>) {
                 continue;
             }
             NodeFrame::Paging(news) => {
-                lock(&shared.notifier.pager).hear(news, shared.now());
+                let now = shared.now();
+                lock(&shared.notifier.pager).hear(news, now);
                 continue;
             }
             NodeFrame::ProbeDisk {} => {

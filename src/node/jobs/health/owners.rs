@@ -75,21 +75,24 @@ pub(super) async fn tell_of_crash(shared: Arc<Shared>) {
         return;
     }
     shared.accounts.current().await;
-    sleep(watch.options().minute).await;
+    sleep(watch.options().minute / 2).await;
     let key = (AlarmKind::NodeDown, name.clone());
     if lock(&watch.record).notices.has_told(&key, watch.started()) {
         return;
     }
+    // A node that keeps crashing sends one message in an hour.
+    let hour = watch.started().0 / (60 * watch.options().minute_us());
     let text = format!(
-        "The node `{name}` has crashed or lost its power, and is running again. To find the cause, run `journalctl -u chat-node` on its machine."
+        "The node `{name}` is running again after an unclean shutdown, such as a crash, a power cut or a disk failure. To find the cause, run `journalctl -u chat-node` on its machine."
     );
-    let nonce =
-        |room: &RoomKey| Nonce::parse(&digest(&format!("{room} {name} {}", watch.started().0)));
-    if let Err(refusal) = post(&shared, text, nonce).await {
+    let nonce = |room: &RoomKey| Nonce::parse(&digest(&format!("{room} {name} {hour}")));
+    let mut backoff = Backoff::new(super::TICK);
+    while let Err(refusal) = post(&shared, text.clone(), nonce).await {
         tracing::warn!(
-            "the owners cannot be told of the crash: {}",
+            "the owners cannot be told of the crash yet: {}",
             refusal.message
         );
+        sleep(backoff.fail(None)).await;
     }
 }
 

@@ -17,6 +17,11 @@ const HUNG: Duration = Duration::from_secs(10);
 /// nothing, or be just small enough for a full disk.
 const RECOVERY: Duration = Duration::from_secs(4);
 
+/// A stall that returns within the first time needs the second to be over. Machines that stall in turn then do not pass
+/// their users around.
+const RELAPSE_WITHIN: Duration = Duration::from_secs(300);
+const RELAPSE_RECOVERY: Duration = Duration::from_secs(30);
+
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub(crate) enum DiskState {
     Well,
@@ -34,6 +39,7 @@ pub(crate) struct DiskWatch {
     stalled_at: Option<Instant>,
     hung_at: Option<Instant>,
     failed_at: Option<Instant>,
+    has_relapsed: bool,
 }
 
 impl DiskWatch {
@@ -43,7 +49,10 @@ impl DiskWatch {
 
     pub(super) fn end(&mut self, has_failed: bool, now: Instant) {
         let took = self.running_for(now);
-        if took >= STALLED || (took >= SLOW && self.is_recent(self.stalled_at, now)) {
+        if took >= STALLED && !self.is_stall_recent(now) {
+            self.has_relapsed = self.is_within(self.stalled_at, RELAPSE_WITHIN, now);
+        }
+        if took >= STALLED || (took >= SLOW && self.is_stall_recent(now)) {
             self.stalled_at = Some(now);
         }
         if took >= HUNG {
@@ -57,9 +66,9 @@ impl DiskWatch {
 
     pub(crate) fn state(&self, now: Instant) -> DiskState {
         match self.running_for(now) {
-            _ if self.is_recent(self.failed_at, now) => DiskState::Failing,
-            wait if wait >= HUNG || self.is_recent(self.hung_at, now) => DiskState::Hung,
-            wait if wait >= STALLED || self.is_recent(self.stalled_at, now) => DiskState::Stalled,
+            _ if self.is_within(self.failed_at, RECOVERY, now) => DiskState::Failing,
+            wait if wait >= HUNG || self.is_within(self.hung_at, RECOVERY, now) => DiskState::Hung,
+            wait if wait >= STALLED || self.is_stall_recent(now) => DiskState::Stalled,
             wait if wait >= SLOW => DiskState::Waiting,
             _ => DiskState::Well,
         }
@@ -69,9 +78,18 @@ impl DiskWatch {
         now.duration_since(self.running_since.unwrap_or(now))
     }
 
+    fn is_stall_recent(&self, now: Instant) -> bool {
+        let recovery = if self.has_relapsed {
+            RELAPSE_RECOVERY
+        } else {
+            RECOVERY
+        };
+        self.is_within(self.stalled_at, recovery, now)
+    }
+
     /// Waiting for a transaction is no recovery.
-    fn is_recent(&self, trouble: Option<Instant>, now: Instant) -> bool {
-        trouble.is_some_and(|at| self.running_since.unwrap_or(now).duration_since(at) < RECOVERY)
+    fn is_within(&self, trouble: Option<Instant>, time: Duration, now: Instant) -> bool {
+        trouble.is_some_and(|at| self.running_since.unwrap_or(now).duration_since(at) < time)
     }
 }
 
@@ -116,6 +134,15 @@ mod tests {
         assert_eq!(
             changes(&[(8, false), QUICK, (4, false), (2, false), QUICK, (8, false)]),
             [(0, Well), (1, Waiting), (5, Stalled)]
+        );
+    }
+
+    #[test]
+    fn a_disk_that_stalls_again_and_again_stays_stalled() {
+        let hiccup = [&[(6, false)], &[QUICK; 20][..]].concat();
+        assert_eq!(
+            changes(&hiccup.repeat(5))[3..],
+            [(10, Well), (28, Waiting), (32, Stalled)]
         );
     }
 

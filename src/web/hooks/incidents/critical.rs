@@ -1,5 +1,5 @@
-//! Chooses the urgent message for a group with critical alerts. A new critical alert joins a message that will page
-//! again. If there is none, it gets a message of its own, which pages.
+//! Chooses the urgent message for a group with critical alerts. A report with new critical alerts gets a new
+//! message, which pages. Adding them to an earlier message would let somebody acknowledge alerts that they never saw.
 //!
 //! An edit records for which critical alerts a message has paged: its nonce follows from them. So another bridge does
 //! not page again for a repeated report. In doubt, it pages.
@@ -8,7 +8,6 @@ use blake3::Hash;
 
 use super::{Incident, MESSAGES_MAX, is_edit_stored, nonces};
 use crate::hooks::formats::alerts::Alert;
-use crate::hooks::urgency::Paging;
 use crate::http_error::HttpError;
 
 /// Maximum alerts for which the bridge looks for a message that it does not remember. The page waits for that.
@@ -22,19 +21,20 @@ impl Incident<'_> {
             self.critical()
                 .filter(|it| it.is_firing() && !self.hook.paged.is_empty()),
         );
-        let (mut silent, mut without_message) = (Vec::new(), Vec::new());
+        let (mut with_message, mut without_message) = (Vec::new(), Vec::new());
         for (at, alert) in firing.iter().copied().enumerate() {
             let is_likely = at + 1 == firing.len() || memory.has_message(&self.key(alert));
-            // The search goes on until it has found an alert that can get a new message.
             if is_likely || without_message.len() < SEARCHED_MAX {
-                match self.paging_of(alert).await? {
-                    Paging::Repeats => return Ok(Some(alert)),
-                    Paging::Silent => silent.push(alert),
-                    Paging::NoMessage | Paging::Resolved => without_message.push(alert),
+                match self.has_message(alert).await? {
+                    true => with_message.push(alert),
+                    false => without_message.push(alert),
                 }
             }
         }
-        for alert in &silent {
+        if with_message.is_empty() {
+            return Ok(firing.last().copied());
+        }
+        for alert in with_message.into_iter().take(SEARCHED_MAX) {
             if without_message.is_empty() || self.has_paged_for_all(alert, &firing).await? {
                 return Ok(Some(alert));
             }
@@ -78,18 +78,18 @@ impl Incident<'_> {
             || is_edit_stored(self.hook, self.paged_nonce(leading, &before)).await?)
     }
 
-    /// Returns the state of the alert's latest message.
-    async fn paging_of(&self, alert: &Alert) -> Result<Paging, HttpError> {
+    /// Returns whether the alert has a message that has not ended.
+    async fn has_message(&self, alert: &Alert) -> Result<bool, HttpError> {
         for number in 0..MESSAGES_MAX {
             let (message, end) = nonces(self.hook, self.key(alert), number);
-            match self.hook.paging_of(message).await? {
-                Paging::Resolved => {}
-                // An acknowledged message stays so when it ends.
-                Paging::Silent if is_edit_stored(self.hook, end).await? => {}
-                state => return Ok(state),
+            if !self.hook.has_sent(message).await? {
+                break;
+            }
+            if !is_edit_stored(self.hook, end).await? {
+                return Ok(true);
             }
         }
-        Ok(Paging::NoMessage)
+        Ok(false)
     }
 
     fn critical(&self) -> impl Iterator<Item = &Alert> {

@@ -27,7 +27,7 @@ const LOOK_INTERVAL: Duration = Duration::from_millis(500);
 /// If a pause between two looks takes this long, the process has stood still, and may have missed an acknowledgement.
 const FROZEN: Duration = Duration::from_secs(5);
 
-/// Maximum alarms about messages that have paged nobody.
+/// Maximum alarms about messages that have paged nobody. The newest count.
 const ALARMS_MAX: usize = 10;
 
 struct Paging {
@@ -101,7 +101,7 @@ impl Paging {
         }
         shared
             .health
-            .set_alarms("paging", alarms.into_iter().take(ALARMS_MAX));
+            .set_alarms("paging", alarms.into_iter().rev().take(ALARMS_MAX));
         Ok(())
     }
 

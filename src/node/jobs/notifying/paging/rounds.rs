@@ -6,13 +6,13 @@ use chat_common::lock::lock;
 use chat_common::spawn::SpawnBoxed;
 use chat_protocol::Uid;
 use chat_protocol::fact::targets::{Target, TargetId};
-use chat_protocol::health::{Alarm, AlarmKind, NodeFrame, PagedTarget, PagingNews};
+use chat_protocol::health::{Alarm, NodeFrame, PagedTarget, PagingNews};
 use chat_protocol::notify::TargetKind;
 use chat_protocol::register::{MessageKey, Register};
 use chat_protocol::requests::UrgentAlert;
 
 use crate::jobs::notifying::noting::is_open;
-use crate::notify::{Content, Excerpt, Page};
+use crate::notify::{Content, Excerpt, Page, nobody_paged};
 use crate::rota::{Rota, after};
 use crate::shared::Shared;
 use crate::shared::urgent::UrgentState;
@@ -148,25 +148,18 @@ async fn send(shared: Arc<Shared>, excerpt: Excerpt, to: Recipient, round: u32) 
 /// Administrators read alarms, so it names nothing of a private room.
 fn alarm(shared: &Shared, it: &UrgentState, has_devices: bool) -> Alarm {
     let (room, author) = (&it.urgent.room, &it.message.from);
-    let (subject, which) = match is_open(shared, room) {
-        true => (
-            author.as_str(),
-            format!(
-                "of {author} in {}",
-                shared.room_label(room, &it.message.uid)
-            ),
+    let which = match is_open(shared, room) {
+        true => format!(
+            "of {author} in {}",
+            shared.room_label(room, &it.message.uid)
         ),
-        false => (
-            "a private room",
-            "in a private room or conversation".to_owned(),
-        ),
+        false => "in a private room or conversation".to_owned(),
     };
     let why = match has_devices {
         true => "no push service or mail server has accepted it",
         false => "the people whom it names have no notification device, or have silenced it",
     };
-    let text = format!("an urgent message {which} has paged nobody: {why}");
-    Alarm::new(AlarmKind::NobodyPaged, text).about(subject)
+    nobody_paged(&it.urgent.id, &format!("an urgent message {which}"), why)
 }
 
 fn excerpt(shared: &Shared, it: &UrgentState, uid: &Uid) -> Excerpt {
