@@ -83,6 +83,7 @@ impl Machine {
 
     pub(super) fn set_fitness(&mut self, fitness: Fitness) {
         let before = std::mem::replace(&mut self.server.fitness, fitness);
+        self.review_unreplicated();
         if fitness > before {
             self.advanced_ms = self.now.ms;
         }

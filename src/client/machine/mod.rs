@@ -17,6 +17,7 @@ mod rooms;
 mod server_frames;
 #[cfg(test)]
 mod tests;
+mod unreplicated;
 
 use std::collections::BTreeMap;
 
@@ -76,6 +77,7 @@ pub struct Machine {
     uid: Option<Uid>,
     rooms: Rooms,
     outbox: WriteOutbox,
+    unreplicated: unreplicated::Unreplicated,
     /// The user's requests about rooms that the client has not yet joined on this connection, oldest first.
     queued_requests: Vec<(i64, AnyRequest)>,
     /// Requests on this connection without a response yet, by id. The state machine's internal requests count down from
@@ -151,6 +153,7 @@ impl Machine {
             nodes: NodeAddresses::new(options.nodes.clone()),
             options,
             discovery: DiscoveryState::default(),
+            unreplicated: Default::default(),
             brief: false,
             has_extensions: false,
             device: None,

@@ -51,6 +51,11 @@ impl WriteOutbox {
         Ok(())
     }
 
+    /// Adds a write that is older than all that wait.
+    pub(super) fn push_front(&mut self, nonce: Nonce, frame: ClientFrame) {
+        self.pending.push_front(PendingWrite { nonce, frame });
+    }
+
     /// Returns the oldest write for whose room `accepts_writes` returns true. `newest(room)` is the time of the latest
     /// event that the client has seen in that room. The write's `after` field is raised to that time, so that the node
     /// orders the write after the event.
@@ -117,15 +122,13 @@ impl WriteOutbox {
     }
 
     /// Removes a write after a node has stored it or refused it for good.
-    pub(super) fn finish(&mut self, nonce: &Nonce) {
-        let Some(at) = self.pending.iter().position(|p| p.nonce == *nonce) else {
-            return;
-        };
-        self.pending.remove(at);
+    pub(super) fn finish(&mut self, nonce: &Nonce) -> Option<ClientFrame> {
+        let at = self.pending.iter().position(|p| p.nonce == *nonce)?;
         if self.in_flight.as_ref() == Some(nonce) {
             self.in_flight = None;
             self.refusals = 0;
         }
+        Some(self.pending.remove(at)?.frame)
     }
 
     /// Holds back all writes for `after_ms` milliseconds, because the node has just refused one. Returns false after

@@ -161,10 +161,16 @@ impl Machine {
                 self.identify_partner(&m.room, &m.uid);
                 self.rooms.take_live(&m.room, &m.origin, m.seq, m.ts);
             }
-            ServerFrame::MessageUpdate(u) => self.rooms.take_live(&u.room, &u.origin, u.seq, u.ts),
+            ServerFrame::MessageUpdate(u) => {
+                self.forget_if_changed(u);
+                self.rooms.take_live(&u.room, &u.origin, u.seq, u.ts);
+            }
             ServerFrame::Topic(t) => self.rooms.take_live(&t.room, &t.origin, t.seq, t.ts),
             // A bridge has moved the session to another node.
-            ServerFrame::Session(session) => self.options.token = Some(session.token.clone()),
+            ServerFrame::Session(session) => {
+                self.options.token = Some(session.token.clone());
+                self.resend_unreplicated(&session.node);
+            }
             ServerFrame::Gap(gap) => self.rooms.take_gap(&gap.room, &gap.since),
             ServerFrame::Renamed(renamed) => {
                 self.rooms.rename_partner(&renamed.uid, &renamed.to);
@@ -196,6 +202,7 @@ impl Machine {
         }
         (self.password, self.ticket, self.fallback) = (None, None, None);
         self.uid = Some(session.uid.clone());
+        self.resend_unreplicated(&session.node);
         self.options.token = Some(session.token.clone());
         if let Ok(name) = UserName::parse(&session.user) {
             self.options.name = name;
@@ -456,7 +463,8 @@ impl Machine {
         if let Ok(room) = RoomRef::parse(&sent.room) {
             self.rooms.note_time(&room, sent.ts);
         }
-        self.outbox.finish(&sent.nonce);
+        let frame = self.outbox.finish(&sent.nonce);
+        self.keep_if_unreplicated(&sent, frame);
         self.emit(ClientEvent::Sent(sent));
     }
 

@@ -153,3 +153,21 @@ fn the_client_changes_nodes_after_repeated_failures_to_store_a_message() {
         if nonce.as_str() == "one" && error.message == "no"))
     );
 }
+
+#[test]
+fn what_only_a_cut_off_node_has_is_sent_again_at_the_next_node() {
+    let mut harness = ClientHarness::at_reporting_server();
+    harness.machine.has_extensions = true;
+    for nonce in ["long-before", "stranded"] {
+        harness.pong_after(crate::machine::unreplicated::DOUBT_MS);
+        harness.send("hello", nonce);
+        let request = harness.take_written("send");
+        harness.respond(&request, sent(nonce, 700));
+    }
+    harness.is_told("isolated");
+    harness.pong_after(600_000);
+    let mut moved = session("alice", "aaaa");
+    moved["node"] = json!("n2");
+    harness.receive(moved);
+    assert_eq!(harness.take_written("send")["nonce"], "stranded");
+}
