@@ -5,6 +5,7 @@ use std::sync::{Mutex, OnceLock};
 use chat_common::lock::lock;
 use chat_protocol::checkup::{AlarmDelivery, Checkup, OwnerReach};
 use chat_protocol::fact::Rank;
+use chat_protocol::notify::TargetKind;
 use chat_protocol::stats::{NodeFigures, NodeInfo, Quantiles, RoomFigures, Stats};
 use chat_protocol::{AccessExt, RoomName};
 use sysinfo::{Pid, ProcessRefreshKind, ProcessesToUpdate, System};
@@ -83,11 +84,14 @@ fn alarm_delivery(shared: &Shared) -> AlarmDelivery {
             .users()
             .filter(|(_, it)| it.rank == Rank::Owner && !it.removed);
         owners
-            .filter_map(|(uid, it)| Some((it.name.as_ref()?.to_string(), accounts.targets(uid))))
+            .filter_map(|(uid, it)| Some((it.name.as_ref()?.to_string(), uid.clone())))
             .collect()
     });
     owners.sort_by(|one, other| one.0.cmp(&other.0));
-    let owners = owners.into_iter().map(|(name, targets)| {
+    let owners = owners.into_iter().map(|(name, uid)| {
+        let mut targets = shared.confirmed_targets(&uid);
+        let has_mail = shared.notifier.options().mail.is_some();
+        targets.retain(|(_, it)| has_mail || it.address.kind() != TargetKind::Mail);
         let problems = targets
             .iter()
             .filter_map(|(id, _)| shared.notifier.health.problem(id));

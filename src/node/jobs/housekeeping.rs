@@ -4,8 +4,7 @@
 use std::sync::Arc;
 use std::time::{Duration, Instant};
 
-use chat_common::host::host_name;
-use chat_common::lock::lock;
+use chat_common::host::clock_id;
 use chat_common::spawn::SpawnBoxed;
 use tokio::time::MissedTickBehavior;
 
@@ -42,7 +41,7 @@ const TICKS_SIGN_ON: u64 = 7_200;
 pub async fn run(shared: Arc<Shared>) {
     let mut interval = tokio::time::interval(TICK);
     interval.set_missed_tick_behavior(MissedTickBehavior::Delay);
-    let host = host_name();
+    let own_clock = clock_id();
     let mut devices_due = TICKS_DEVICES;
     for tick in 1u64.. {
         tokio::select! {
@@ -51,7 +50,7 @@ pub async fn run(shared: Arc<Shared>) {
         }
         // Adjusts the node's clock to the clocks of this machine and of the other nodes. The mesh makes the same call,
         // but a standalone node has no mesh.
-        keep_time(&shared, &host);
+        keep_time(&shared, &own_clock);
         update_people(&shared, tick % TICKS_LAST_SEEN == 0);
         if tick % TICKS_RATES == 0 {
             shared.metrics.tick(Instant::now());
@@ -86,11 +85,14 @@ pub async fn run(shared: Arc<Shared>) {
     }
 }
 
-fn keep_time(shared: &Shared, own_host: &str) {
-    let health = lock(&shared.health.latest).clone();
-    for node in &health.nodes {
-        if !node.host.is_empty() && node.host != own_host {
-            shared.clock.record_machine(&node.name, &node.host);
+fn keep_time(shared: &Shared, own_clock: &str) {
+    for (node, clock) in shared
+        .health
+        .peers
+        .pick(|it| (it.node.name.clone(), it.clock_id.clone()))
+    {
+        if let Some(clock) = clock.filter(|it| it != own_clock) {
+            shared.clock.record_machine(&node, &clock);
         }
     }
     shared.clock.keep();

@@ -5,7 +5,7 @@ use std::sync::{Arc, LazyLock};
 use std::time::Duration;
 
 use chat_common::crashes;
-use chat_common::host::host_name;
+use chat_common::host::{clock_id, host_name};
 use chat_common::lock::lock;
 use chat_protocol::Ts;
 use chat_protocol::extra_figures::ExtraFigures;
@@ -33,6 +33,7 @@ const MEASURING_WAIT_MAX: Duration = Duration::from_millis(200);
 const FIGURES_WAIT_MAX: Duration = Duration::from_secs(5);
 
 static HOST: LazyLock<String> = LazyLock::new(host_name);
+static CLOCK_ID: LazyLock<String> = LazyLock::new(clock_id);
 
 impl Shared {
     /// Returns the troubles that this node itself has found, without the warnings about its load.
@@ -132,6 +133,7 @@ impl Shared {
             bridges: self.metrics.bridges.reports(),
             old_bridges: self.metrics.bridges.without_version(),
             figures: Some(self.extra_figures()),
+            clock_id: Some(CLOCK_ID.clone()),
             disk_bytes: disk.total_bytes,
             last_backup: disk.last_backup,
             has_former_secret: self.config.secret.former().is_some(),

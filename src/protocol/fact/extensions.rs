@@ -158,6 +158,9 @@ pub enum ExtensionChange {
         id: MessageId,
         room: RoomKey,
         people: Vec<Uid>,
+        /// The node's time. That of the fact may be later, after a clock has been ahead.
+        #[serde(default, skip_serializing_if = "Option::is_none")]
+        since: Option<Ts>,
     },
     UrgentResolved {
         id: MessageId,

@@ -30,6 +30,8 @@ pub struct NodeReport {
     pub forgotten: Vec<Forgotten>,
     pub told: Vec<ToldAlarm>,
     pub figures: Option<ExtraFigures>,
+    /// The same for all nodes that read one clock. Nodes up to version 0.4.0 do not tell it.
+    pub clock_id: Option<String>,
     pub disk_bytes: Option<u64>,
     pub last_backup: Option<Ts>,
     /// Whether it runs with `--former-secret-file`.

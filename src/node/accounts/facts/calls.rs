@@ -104,8 +104,13 @@ impl UrgentMessages {
         let (mut first, mut is_resolved) = (None, false);
         for decision in &decisions.additions {
             match decision.change().extension() {
-                Some(ExtensionChange::Urgent { room, people, .. }) => {
-                    first = first.or(Some((room, people, decision.fact.ts)));
+                Some(ExtensionChange::Urgent {
+                    room,
+                    people,
+                    since,
+                    ..
+                }) => {
+                    first = first.or(Some((room, people, since.unwrap_or(decision.fact.ts))));
                 }
                 _ => is_resolved = true,
             }

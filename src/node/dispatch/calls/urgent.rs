@@ -62,7 +62,12 @@ pub(in crate::dispatch) async fn change(
                 }
             })?;
             let (id, room) = (id.clone(), room.clone());
-            Some(ExtensionChange::Urgent { id, room, people })
+            Some(ExtensionChange::Urgent {
+                id,
+                room,
+                people,
+                since: Some(shared.now()),
+            })
         }
         Some(urgent) if !on && !urgent.is_resolved => {
             Some(ExtensionChange::UrgentResolved { id: id.clone() })

@@ -6,7 +6,7 @@ use std::io;
 use std::sync::Arc;
 use std::time::Duration;
 
-use tokio::net::lookup_host;
+use chat_common::resolver::resolve_address;
 use tokio::time::{sleep, timeout};
 
 use super::{AddressBook, DialEntry, DialSource, LinksState, PeerIdentity};
@@ -42,7 +42,8 @@ pub(in crate::cluster::links) async fn look_up_regularly(shared: Arc<LinksState>
 }
 
 async fn look_up(name: &str) -> io::Result<BTreeSet<String>> {
-    let addresses = lookup_host(name).await?.take(ADDRESSES_MAX);
+    let found = resolve_address(name).await?;
+    let addresses = found.addresses.iter().take(ADDRESSES_MAX);
     Ok(addresses.map(|it| it.to_string()).collect())
 }
 
