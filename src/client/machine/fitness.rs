@@ -21,6 +21,9 @@ pub(super) const CONFIRM_AFTER_MS: u64 = 2_000;
 const LOOK_PAUSE_MIN_MS: u64 = 2_000;
 pub(super) const LOOK_PAUSE_MAX_MS: u64 = 15_000;
 
+/// Minimum milliseconds between two moves without a look, because the disks of all nodes may be full.
+const BLIND_MOVE_PAUSE_MS: u64 = 60_000;
+
 /// What the client knows about the server of its connection.
 #[derive(Debug)]
 pub(super) struct ServerState {
@@ -75,9 +78,18 @@ impl Machine {
     pub(super) fn note_pong(&mut self, pong: &Pong) {
         match pong.stores {
             _ if self.server.reports_changes => {}
+            Some(false) if !self.is_racing => self.leave_without_looking(),
             Some(false) => self.set_fitness(Fitness::CannotStore),
             _ if pong.re.is_some() => self.set_fitness(Fitness::Fit),
             _ => {}
+        }
+    }
+
+    /// A program that drives the public [`Machine`] has one connection, so it cannot look at other nodes first.
+    fn leave_without_looking(&mut self) {
+        if self.nodes.all().count() > 1 && self.next_blind_move_ms <= self.now.ms {
+            self.next_blind_move_ms = self.now.ms + BLIND_MOVE_PAUSE_MS;
+            self.connection_lost("it cannot write to its disk".to_owned(), 0);
         }
     }
 

@@ -89,6 +89,7 @@ pub struct Machine {
     server: ServerState,
     /// Whether the caller limits the time for [`Effect::Dial`] itself, for each machine that it tries.
     is_racing: bool,
+    next_blind_move_ms: u64,
     now: Moment,
     rng: Rng,
     /// The effects that the current call of `update` will return.
@@ -174,6 +175,7 @@ impl Machine {
             advanced_ms: 0,
             server: ServerState::default(),
             is_racing: false,
+            next_blind_move_ms: 0,
             now: Moment::default(),
             rng: Rng(seed),
             effects: Vec::new(),

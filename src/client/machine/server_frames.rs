@@ -33,10 +33,14 @@ impl Machine {
                 self.connection_lost(error.message, error.retry_after_ms.unwrap_or(0));
             }
             (ClientPhase::OpeningSession { .. } | ClientPhase::Online { .. }, frame) => {
-                if let ServerFrame::Pong(pong) = &frame {
-                    self.note_pong(pong);
-                }
+                let pong = match &frame {
+                    ServerFrame::Pong(pong) => Some(pong.clone()),
+                    _ => None,
+                };
                 self.handle_response(frame);
+                if let Some(pong) = pong {
+                    self.note_pong(&pong);
+                }
             }
             // Ignores any other frame as long as the client has not requested a session.
             (

@@ -100,6 +100,7 @@ fn a_server_that_recovers_during_the_search_keeps_its_client() {
 #[test]
 fn an_older_node_says_in_its_pongs_whether_it_stores() {
     let mut harness = ClientHarness::in_lobby();
+    harness.machine.is_racing = true;
     assert_eq!(
         harness.hears(json!({"type": "pong", "re": -9, "time": 0, "stores": false})),
         ["look"]
@@ -170,4 +171,19 @@ fn what_only_a_cut_off_node_has_is_sent_again_at_the_next_node() {
     moved["node"] = json!("n2");
     harness.receive(moved);
     assert_eq!(harness.take_written("send")["nonce"], "stranded");
+}
+
+#[test]
+fn the_public_machine_leaves_a_node_with_a_full_disk_only_once() {
+    let mut harness = ClientHarness::in_lobby();
+    harness.advance_time(crate::machine::SILENCE_MS);
+    let ping = harness.take_written("ping");
+    harness.respond(&ping, json!({"type": "pong", "time": 0, "stores": false}));
+    assert_eq!(harness.dialed, ["127.0.0.1:2"]);
+    // The second node has a full disk too. The client stays, because changing nodes again would not help.
+    harness.open_session();
+    harness.advance_time(crate::machine::SILENCE_MS);
+    let ping = harness.take_written("ping");
+    harness.respond(&ping, json!({"type": "pong", "time": 0, "stores": false}));
+    assert!(harness.is_online());
 }
