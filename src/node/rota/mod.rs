@@ -18,6 +18,9 @@ use chat_protocol::{Ts, Uid};
 /// Connections that come and go delay a job by at most this many turns.
 const UNSETTLED_TURNS_MAX: u32 = 3;
 
+/// Changes that are closer together than this count as coming and going.
+const CALM: Duration = Duration::from_secs(60);
+
 /// The nodes that are up, by name, with this node among them.
 pub(crate) type Candidates = BTreeMap<String, Candidate>;
 
@@ -47,8 +50,8 @@ pub(crate) struct Rota {
     changed_at: Ts,
     /// No turn begins before this time.
     settled: Ts,
-    /// When this node has started, or has last missed news.
-    awake_since: Ts,
+    /// When the present series of changes began, or when this node has last missed news.
+    unsettled_since: Ts,
 }
 
 /// This node's turns for one piece of work.
@@ -75,7 +78,7 @@ impl Rota {
             settle,
             changed_at: now,
             settled: after(now, settle),
-            awake_since: now,
+            unsettled_since: now,
         }
     }
 
@@ -90,6 +93,9 @@ impl Rota {
             let stores = |all: &Candidates| all.get(name).map(|it| it.stores);
             stores(&nodes) > stores(&self.nodes)
         };
+        if now > after(self.changed_at, CALM) {
+            self.unsettled_since = now;
+        }
         if has_returned(&self.own) || is_clock_set_back {
             self.wake_up(now);
         } else if nodes.keys().any(has_returned) {
@@ -101,7 +107,7 @@ impl Rota {
 
     /// Waits for news as after a start. Call it when the process has stood still.
     pub(crate) fn wake_up(&mut self, now: Ts) {
-        (self.awake_since, self.changed_at) = (now, now);
+        (self.unsettled_since, self.changed_at) = (now, now);
         self.settled = after(now, self.settle);
     }
 
@@ -113,7 +119,10 @@ impl Rota {
     /// Returns when the first node's turn begins, for work that is due at this time.
     pub(crate) fn first_turn(&self, due: Ts, length: Duration) -> Ts {
         let patience = length.max(self.settle) * UNSETTLED_TURNS_MAX;
-        due.max(self.settled.min(after(due.max(self.awake_since), patience)))
+        due.max(
+            self.settled
+                .min(after(due.max(self.unsettled_since), patience)),
+        )
     }
 
     /// Each turn has this length. Returns `None` if the work is left to fitter nodes.

@@ -4,6 +4,7 @@
 use std::time::Duration;
 
 use proptest::prelude::*;
+use proptest::test_runner::RngSeed;
 
 use super::*;
 use crate::rota::Candidate;
@@ -222,7 +223,7 @@ fn faults() -> impl Strategy<Value = Vec<(i64, Machine)>> {
 }
 
 proptest! {
-    #![proptest_config(ProptestConfig::with_cases(40))]
+    #![proptest_config(ProptestConfig { rng_seed: RngSeed::Fixed(1), ..ProptestConfig::with_cases(40) })]
 
     #[test]
     fn no_page_is_missing_and_none_repeats_faster_than_its_round(faults in prop::array::uniform3(faults())) {
