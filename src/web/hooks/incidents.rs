@@ -74,19 +74,14 @@ impl Incident<'_> {
         let (memory, report, key) = (self.hook.memory, &self.report, self.key(leading));
         let (news, earlier) = (leading.clone(), self.earlier_names(leading));
         let text = self.compose(move |report| report.message(Some(&news), &earlier));
-        let is_urgent = leading.is_critical() && !self.hook.paged.is_empty();
-        let text = if is_urgent {
-            self.hook.paged.before(&text.await?)
-        } else {
-            text.await?
-        };
         let mut group = memory.group(&self.group);
         // A new alert that is left out shows only in the count.
         let last_text = (report.left_out > group.left_out).then(|| report.continued_message());
-        let message = send_or_edit(self.hook, key, &text, last_text.as_deref()).await?;
-        if is_urgent {
-            self.hook.set_urgent(message, true).await?;
-            self.record_paged(leading, message, &text).await?;
+        if leading.is_critical() && !self.hook.paged.is_empty() {
+            self.show_critical(leading, text.await?, last_text.as_deref())
+                .await?;
+        } else {
+            send_or_edit(self.hook, key, &text.await?, last_text.as_deref()).await?;
         }
 
         let others = report.newest_first().filter(|alert| alert.id != leading.id);

@@ -3,6 +3,7 @@
 
 use blake3::Hash;
 use chat_protocol::limits::TEXT_CHARS_MAX;
+use chat_protocol::requests::{ExtensionBody, Urgency};
 use chat_protocol::{ErrorCode, ServerFrame, UserName};
 use serde_json::json;
 
@@ -59,6 +60,15 @@ impl Paged {
 }
 
 impl Hook<'_> {
+    /// Ends the urgency of the message with this nonce, and returns its last state if the node tells it.
+    pub(super) async fn resolve(&self, message: Hash) -> Result<Option<Urgency>, HttpError> {
+        let request = json!({"type": "urgent", "id": self.id_of(message), "on": false});
+        Ok(match serde_json::from_str(&self.write(&request).await?) {
+            Ok(ExtensionBody::UrgentMessages { messages }) => messages.first().map(|it| it.state),
+            _ => None,
+        })
+    }
+
     /// Makes the message with this nonce urgent, or resolves it. A refusal is told in the room, since the sender of a
     /// webhook reads no answer.
     ///

@@ -98,11 +98,18 @@ async fn a_ban_that_empties_a_group_is_an_alarm_and_the_schedule_goes_on_without
     assert_eq!(ban["emptied_groups"], json!(["oncall"]));
     let mut cron = Client::connect(n1.address().parse().unwrap()).await;
     cron.user_join(json!({"token": app["token"]})).await;
-    assert_eq!(page(&mut cron).await["code"], "forbidden");
+    cron.join("ops").await;
+    let urgent =
+        json!({"type": "urgent", "id": cron.say("ops", "@oncall the shop is down").await["id"]});
+    assert_eq!(cron.error_code(urgent.clone()).await, "forbidden");
     wait_for_alarms(&mut olga, &["group_empty", "nobody_paged"]).await;
     assert_eq!(olga.error_code(on_call(&["ann"])).await, "forbidden");
     let set = accepted(&mut olga, on_call(&["ann", "olga"])).await;
     assert_eq!(set["groups"][0]["members"][0]["name"], "olga");
     assert_eq!(set["warning"], "left out, because banned: ann");
     wait_for_alarms(&mut olga, &["nobody_paged"]).await;
+    assert_eq!(
+        accepted(&mut cron, urgent).await["messages"][0]["people"][0]["name"],
+        "olga"
+    );
 }

@@ -205,6 +205,17 @@ async fn a_new_critical_alert_pages_beside_an_acknowledged_one_whichever_bridge_
         states(&mut scene.ann).await,
         ["acknowledged", "acknowledged", "open"]
     );
+    // Another incident pages once, although its alerts resolve one by one.
+    report(&[(5, on), (6, on), (7, on)]).await;
+    accepted(&mut scene.ann, json!({"type": "acknowledge"})).await;
+    report(&[(5, off), (6, on), (7, on)]).await;
+    report(&[(6, off), (7, on)]).await;
+    report(&[(7, on)]).await;
+    assert_eq!(states(&mut scene.ann).await, ["acknowledged"; 4]);
+    // Without an acknowledgement, the remaining alert keeps paging.
+    report(&[(8, on), (9, on)]).await;
+    report(&[(8, off), (9, on)]).await;
+    assert_eq!(states(&mut scene.ann).await[4..], ["resolved", "open"]);
 }
 
 #[tokio::test]

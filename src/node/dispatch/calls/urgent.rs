@@ -98,16 +98,18 @@ fn people_to_page(
         .accounts
         .look(|it| check_sender(it, uid, &shared.clock))?;
     shared.check_may_write(uid, room)?;
+    // An alert that has found its group empty is reported again, and then pages the present members.
+    let now = message.ts.max(shared.now());
     let mut people = match shared.conversation_people(room, uid) {
         Some(others) => others.into_iter().map(|other| other.uid).collect(),
-        None => Vec::from_iter(
-            shared.people_named_in(message.text.as_deref().unwrap_or_default(), message.ts),
-        ),
+        None => {
+            Vec::from_iter(shared.people_named_in(message.text.as_deref().unwrap_or_default(), now))
+        }
     };
     people.retain(|other| other != uid && shared.can_be_called(other, room));
     match people.len() {
         0 => Err(forbidden(
-            "an urgent message has to name somebody else who can read it, such as @ann or @oncall",
+            "an urgent message has to name somebody else who can read it, such as @ann, or a group that has such a member",
         )),
         1..=PEOPLE_MAX => Ok(people),
         _ => Err(forbidden(&format!(

@@ -2,11 +2,13 @@
 //! message, which pages. Adding them to an earlier message would let somebody acknowledge alerts that they never saw.
 //!
 //! An edit records for which critical alerts a message has paged: its nonce follows from them. So another bridge does
-//! not page again for a repeated report. In doubt, it pages.
+//! not page again for a repeated report. In doubt, it pages. Another such edit marks a message that continues an
+//! acknowledged one, so that an incident does not page again while its alerts resolve one by one.
 
 use blake3::Hash;
+use chat_protocol::requests::Urgency;
 
-use super::{Incident, MESSAGES_MAX, is_edit_stored, nonces};
+use super::{Incident, MESSAGES_MAX, is_edit_stored, nonces, send_or_edit};
 use crate::hooks::formats::alerts::Alert;
 use crate::http_error::HttpError;
 
@@ -25,7 +27,7 @@ impl Incident<'_> {
         for (at, alert) in firing.iter().copied().enumerate() {
             let is_likely = at + 1 == firing.len() || memory.has_message(&self.key(alert));
             if is_likely || without_message.len() < SEARCHED_MAX {
-                match self.has_message(alert).await? {
+                match self.message_of(alert).await?.is_some() {
                     true => with_message.push(alert),
                     false => without_message.push(alert),
                 }
@@ -45,20 +47,55 @@ impl Incident<'_> {
         Ok(unseen.or(without_message.first()).copied())
     }
 
-    /// Records that the message of `leading` stands for the critical alerts that fire now.
-    pub(super) async fn record_paged(
+    /// Sends or edits the message of `leading`, and records that it stands for the critical alerts that fire now.
+    pub(super) async fn show_critical(
         &self,
         leading: &Alert,
-        message: Hash,
-        text: &str,
+        text: String,
+        last_text: Option<&str>,
     ) -> Result<(), HttpError> {
-        let firing = Vec::from_iter(self.critical().filter(|it| it.is_firing()));
+        let (hook, firing) = (
+            self.hook,
+            Vec::from_iter(self.critical().filter(|it| it.is_firing())),
+        );
+        let is_quiet = last_text.is_none() && self.continues_acknowledged(leading, &firing).await?;
+        let text = if is_quiet {
+            text
+        } else {
+            hook.paged.before(&text)
+        };
+        let message = send_or_edit(hook, self.key(leading), &text, last_text).await?;
+        if is_quiet {
+            hook.edit(message, self.quiet_nonce(message), &text).await?;
+        } else {
+            hook.set_urgent(message, true).await?;
+        }
         if firing.len() > 1 {
-            self.hook
-                .edit(message, self.paged_nonce(leading, &firing), text)
+            hook.edit(message, self.paged_nonce(leading, &firing), &text)
                 .await?;
         }
         Ok(())
+    }
+
+    async fn continues_acknowledged(
+        &self,
+        leading: &Alert,
+        firing: &[&Alert],
+    ) -> Result<bool, HttpError> {
+        let is_quiet = |message| is_edit_stored(self.hook, self.quiet_nonce(message));
+        if let Some(message) = self.message_of(leading).await? {
+            return is_quiet(message).await;
+        }
+        let resolved = Vec::from_iter(self.critical().filter(|it| !it.is_firing()));
+        for alert in resolved.into_iter().rev().take(SEARCHED_MAX) {
+            if let Some(message) = self.message_of(alert).await?
+                && self.has_paged_for_all(alert, firing).await?
+            {
+                return Ok(is_quiet(message).await?
+                    || self.hook.resolve(message).await? == Some(Urgency::Acknowledged));
+            }
+        }
+        Ok(false)
     }
 
     async fn has_paged_for_all(
@@ -78,24 +115,28 @@ impl Incident<'_> {
             || is_edit_stored(self.hook, self.paged_nonce(leading, &before)).await?)
     }
 
-    /// Returns whether the alert has a message that has not ended.
-    async fn has_message(&self, alert: &Alert) -> Result<bool, HttpError> {
+    /// Returns the nonce of the alert's message, unless that has ended.
+    async fn message_of(&self, alert: &Alert) -> Result<Option<Hash>, HttpError> {
         for number in 0..MESSAGES_MAX {
             let (message, end) = nonces(self.hook, self.key(alert), number);
             if !self.hook.has_sent(message).await? {
                 break;
             }
             if !is_edit_stored(self.hook, end).await? {
-                return Ok(true);
+                return Ok(Some(message));
             }
         }
-        Ok(false)
+        Ok(None)
     }
 
     fn critical(&self) -> impl Iterator<Item = &Alert> {
         self.report
             .newest_first()
             .filter(|alert| alert.is_critical())
+    }
+
+    fn quiet_nonce(&self, message: Hash) -> Hash {
+        self.hook.hash(&[b"quiet", message.as_bytes()])
     }
 
     fn paged_nonce(&self, leading: &Alert, alerts: &[&Alert]) -> Hash {

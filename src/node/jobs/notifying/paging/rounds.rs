@@ -27,7 +27,7 @@ struct Recipient {
     page: Page,
 }
 
-/// Returns an alarm if no service has accepted a page for the message.
+/// Returns an alarm if no service has accepted a page for the message, or if nobody is left to page, as after a ban.
 pub(super) async fn page(
     shared: &Arc<Shared>,
     rota: &Rota,
@@ -63,7 +63,7 @@ pub(super) async fn page(
         Default::default(),
         now,
     );
-    Ok((!is_paged && is_overdue).then(|| alarm(shared, it, has_devices)))
+    Ok((!(is_paged && has_devices) && is_overdue).then(|| alarm(shared, it, has_devices)))
 }
 
 fn recipients(shared: &Shared, it: &UrgentState) -> Vec<Recipient> {
@@ -148,16 +148,22 @@ async fn send(shared: Arc<Shared>, excerpt: Excerpt, to: Recipient, round: u32) 
 /// Administrators read alarms, so it names nothing of a private room.
 fn alarm(shared: &Shared, it: &UrgentState, has_devices: bool) -> Alarm {
     let (room, author) = (&it.urgent.room, &it.message.from);
+    let names = it
+        .urgent
+        .people
+        .iter()
+        .map(|uid| shared.named_user(uid).name);
     let which = match is_open(shared, room) {
         true => format!(
-            "of {author} in {}",
-            shared.room_label(room, &it.message.uid)
+            "of {author} in {} for {}",
+            shared.room_label(room, &it.message.uid),
+            Vec::from_iter(names).join(", ")
         ),
-        false => "in a private room or conversation".to_owned(),
+        false => "for people in a private room or conversation".to_owned(),
     };
     let why = match has_devices {
         true => "no push service or mail server has accepted it",
-        false => "the people whom it names have no notification device, or have silenced it",
+        false => "they have no notification device, are banned, or have silenced it",
     };
     nobody_paged(&it.urgent.id, &format!("an urgent message {which}"), why)
 }
