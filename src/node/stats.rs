@@ -96,10 +96,14 @@ fn alarm_delivery(shared: &Shared) -> AlarmDelivery {
             .iter()
             .filter_map(|(id, _)| shared.notifier.health.problem(id));
         let failing = problems.count();
+        let settings = shared.accounts.look(|it| it.settings(&uid));
+        let has_quiet_times =
+            settings.quiet_hours().is_some() || shared.paused_until(&uid).is_some();
         OwnerReach {
             name,
             working: targets.len() - failing,
             failing,
+            silences_alarms: has_quiet_times && !settings.alarms_when_quiet,
         }
     });
     AlarmDelivery {

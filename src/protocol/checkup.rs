@@ -44,4 +44,6 @@ pub struct OwnerReach {
     pub name: String,
     pub working: usize,
     pub failing: usize,
+    /// Whether the owner has quiet hours or a pause, and does not let alarms pass them.
+    pub silences_alarms: bool,
 }

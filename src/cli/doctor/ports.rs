@@ -10,6 +10,7 @@ use chat_protocol::health::{AlarmKind, Presence};
 use chat_protocol::stats::{NodeInfo, PeerFigures};
 use chat_protocol::text::clean;
 use futures_util::future::join_all;
+use tokio::io::{AsyncReadExt, AsyncWriteExt};
 use tokio::time::timeout;
 
 use super::report::{Finding, Topic};
@@ -97,6 +98,16 @@ fn summary(checkup: &Checkup) -> String {
     }
 }
 
+/// The kernel accepts connections for a frozen process too, but only a running node closes one that has ended.
+async fn is_frozen(address: &str) -> bool {
+    let closing = async {
+        let mut stream = dial::connect(address).await?;
+        stream.shutdown().await?;
+        stream.read_u8().await
+    };
+    timeout(QUERY_TIMEOUT, closing).await.is_err()
+}
+
 /// Finds out why there is no link with the peer port at `address`.
 async fn explain_no_link(who: &str, address: &str) -> Finding {
     let port = port_of(address);
@@ -105,6 +116,10 @@ async fn explain_no_link(who: &str, address: &str) -> Finding {
         Ok(Ok(_)) if query::greeting(address).await.is_ok() => (
             "that is a node's port for clients".to_owned(),
             "give --join that node's --peer port, by default 9999".to_owned(),
+        ),
+        Ok(Ok(_)) if is_frozen(address).await => (
+            "it accepts connections but does not answer, so it is frozen or overloaded".to_owned(),
+            "systemctl restart chat-node     # on that machine".to_owned(),
         ),
         Ok(Ok(_)) => {
             let text =

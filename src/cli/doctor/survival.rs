@@ -47,10 +47,17 @@ fn owners(delivery: &AlarmDelivery) -> Finding {
     } else if delivery.is_push_off {
         (
             "this node sends no notifications",
-            "remove `no-push` from its settings, or watch /ready with your own monitoring",
+            "unless it is a practice copy, remove `no-push` from its settings, or watch /ready with your own monitoring",
         )
     } else if delivery.owners.iter().all(|owner| owner.working == 0) {
         (each.as_str(), TURN_ON)
+    } else if delivery
+        .owners
+        .iter()
+        .all(|owner| owner.working == 0 || owner.silences_alarms)
+    {
+        let text = format!("{each}; but quiet hours or a pause silence alarms");
+        return Finding::warning(Topic::Owners, text, "as an owner, run /notify alarms on");
     } else {
         return Finding::ok(Topic::Owners, each);
     };
@@ -190,6 +197,7 @@ mod tests {
             name: name.to_owned(),
             working,
             failing,
+            silences_alarms: false,
         };
         let mut delivery = AlarmDelivery {
             owners: vec![owner("ann", 0, 1)],
@@ -199,6 +207,9 @@ mod tests {
         delivery.owners.push(owner("bob", 2, 0));
         let text = "notifications to ann fail; bob can be notified on 2 devices";
         assert_eq!(owners(&delivery), Finding::ok(Topic::Owners, text));
+        delivery.owners[1].silences_alarms = true;
+        assert!(owners(&delivery).text.contains("quiet hours"));
+        delivery.owners[1].silences_alarms = false;
         delivery.is_push_off = true;
         assert_eq!(owners(&delivery).level, Level::Warning);
     }

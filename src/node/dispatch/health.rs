@@ -2,7 +2,7 @@
 
 use chat_common::lock::lock;
 use chat_protocol::fact::Rank;
-use chat_protocol::health::AlarmCount;
+use chat_protocol::health::{AlarmCount, AlarmKind};
 use chat_protocol::requests::ExtensionBody;
 use chat_protocol::{ErrorCode, Refusal};
 
@@ -50,10 +50,18 @@ pub(super) async fn extra_figures(context: &RequestContext) -> Result<ExtensionB
 /// Anybody may ask, so the counts are those of the last second, which cost nothing.
 pub(super) fn alarm_counts(shared: &Shared) -> ExtensionBody {
     let alarms = AlarmCount::of(&lock(&shared.health.latest).alarms);
+    let mut own = Vec::from_iter(shared.own_alarms().iter().map(|alarm| alarm.kind));
+    // No report has this alarm, so it is always about the node that has judged.
+    own.extend(
+        alarms
+            .iter()
+            .map(|it| it.kind)
+            .find(|kind| *kind == AlarmKind::Isolated),
+    );
     ExtensionBody::AlarmCounts {
         node: shared.config.name.clone(),
         alarms,
-        own: shared.own_alarms().iter().map(|alarm| alarm.kind).collect(),
+        own,
     }
 }
 

@@ -283,11 +283,11 @@ impl AlarmKind {
             }
             K::NobodyPaged | K::GroupEmpty => {
                 "chat group     # shows who is on call\n\
-                 ask them to run /notify test"
+                 put somebody on call whose /notify test works"
             }
             K::Isolated => {
                 "chat doctor     # on that machine, finds the cause\n\
-                 chat forget-node NAME     # for each node that is gone for good"
+                 only if a node is gone for good: chat forget-node NAME"
             }
             K::NodeDown | K::NoLink => "chat doctor     # on that machine, finds the cause",
             K::NatsRefuses | K::NatsUnreachable | K::NoSecondCopy | K::OneEngineOnly => {

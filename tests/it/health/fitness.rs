@@ -116,6 +116,14 @@ async fn a_lone_survivor_takes_messages_and_says_that_it_may_be_cut_off() {
         told.contains("cut off: `n1`") && !told.contains("node down"),
         "{told}"
     );
+    let status = space.run("chat", &["status", "--node", &n1.address()]);
+    assert!(
+        status
+            .out
+            .lines()
+            .any(|it| it.contains("n1") && it.contains("cut off")),
+        "{status:?}"
+    );
     n1.kill();
     wait_for_ready(web_address(&bridge), 503, "no_node").await;
 }
