@@ -16,6 +16,7 @@ const LIBRARY_FOLDERS: &[(&str, &[&str])] = &[
         "tungstenite::",
         &[
             "src/web/ws.rs",
+            "src/web/ws/",
             "src/web/slack_api/socket/",
             "src/client/bridge_stream.rs",
         ],

@@ -134,6 +134,6 @@ async fn routes_to(address: &str) -> std::io::Result<Vec<Option<Route>>> {
 fn unreachable(address: &str, error: FilesError) -> TransferError {
     match error {
         FilesError::TooOld => TransferError::TooOld,
-        error => TransferError::broken(format!("{address}: {error}")),
+        error @ FilesError::Connection(_) => TransferError::broken(format!("{address}: {error}")),
     }
 }
