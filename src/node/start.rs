@@ -136,21 +136,7 @@ pub(super) async fn start(
     start_upkeep(&shared);
     let problems = forwarding::Problems::default();
     tasks.spawn_boxed(forwarding::run(Arc::clone(&shared), problems.clone()));
-    let catching_up = Arc::clone(&shared);
-    tasks.spawn_boxed(async move {
-        tokio::select! {
-            () = catching_up.catch_up_and_keep_record() => {}
-            () = catching_up.stop.cancelled() => {}
-        }
-    });
-    let tidying = Arc::clone(&shared);
-    tasks.spawn_boxed(async move {
-        let tidy = tidying.tidy_facts_regularly();
-        tokio::join!(
-            tidying.stop.run_until_cancelled(tidy),
-            tidying.take_left_facts_regularly()
-        );
-    });
+    start_account_upkeep(&shared, &tasks);
     tasks.spawn_boxed(accept::run(Arc::clone(&shared), listener));
     match control_socket::bind(&shared.config.data) {
         Ok(listener) => {
@@ -184,6 +170,25 @@ fn start_upkeep(shared: &Arc<Shared>) {
     start_job(shared, "retention", retention::run);
     start_job(shared, "erasing", erasing::run);
     start_job(shared, "files", files::run);
+}
+
+/// Starts the tasks that fetch the other nodes' facts, and tidy the stored ones.
+fn start_account_upkeep(shared: &Arc<Shared>, tasks: &TaskTracker) {
+    let catching_up = Arc::clone(shared);
+    tasks.spawn_boxed(async move {
+        tokio::select! {
+            () = catching_up.catch_up_and_keep_record() => {}
+            () = catching_up.stop.cancelled() => {}
+        }
+    });
+    let tidying = Arc::clone(shared);
+    tasks.spawn_boxed(async move {
+        let tidy = tidying.tidy_facts_regularly();
+        tokio::join!(
+            tidying.stop.run_until_cancelled(tidy),
+            tidying.take_left_facts_regularly()
+        );
+    });
 }
 
 /// Starts the publishing task, and the jobs to which it passes the messages.

@@ -205,7 +205,12 @@ async fn check_own_name(
                 let fix = format!("point its DNS record at {} only", bridge.host);
                 (Finding::problem(Topic::Address, text, fix), None)
             }
-            _ => (
+            Err(error) => {
+                let text = format!("{origin} answers at {ip}, but opens no WebSocket: {error}");
+                let fix = "let its proxy pass WebSockets on: see PROXIES.md";
+                (Finding::warning(Topic::Address, text, fix), Some(ip))
+            }
+            Ok(_) => (
                 Finding::ok(
                     Topic::Address,
                     format!("{origin} leads to {machine} at {ip}"),

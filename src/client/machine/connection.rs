@@ -386,6 +386,7 @@ impl Machine {
             self.emit(ClientEvent::Unanswered { re });
         }
         self.outbox.connection_lost();
+        self.hold_unreplicated();
         for (re, asked) in std::mem::take(&mut self.pending_requests) {
             if matches!(asked.purpose, RequestPurpose::UserRequest) {
                 self.emit(ClientEvent::Unanswered { re });

@@ -27,7 +27,7 @@ struct Kept {
     id: MessageId,
     nonce: Nonce,
     frame: ClientFrame,
-    /// `None` while the node is known to be cut off.
+    /// `None` while the node is unfit or lost.
     until_ms: Option<u64>,
 }
 
@@ -47,12 +47,21 @@ impl Machine {
     }
 
     pub(super) fn review_unreplicated(&mut self) {
-        let (now_ms, is_cut_off) = (self.now.ms, self.is_cut_off());
+        let (now_ms, is_fit) = (self.now.ms, self.server.fitness == Fitness::Fit);
         self.unreplicated.messages.retain_mut(|kept| {
             let until_ms = kept.until_ms.unwrap_or(now_ms + DOUBT_MS);
-            kept.until_ms = (!is_cut_off).then_some(until_ms);
+            kept.until_ms = is_fit.then_some(until_ms);
             now_ms < until_ms
         });
+    }
+
+    /// The time without a connection proves nothing about the node.
+    pub(super) fn hold_unreplicated(&mut self) {
+        self.review_unreplicated();
+        self.unreplicated
+            .messages
+            .iter_mut()
+            .for_each(|kept| kept.until_ms = None);
     }
 
     /// A text that the user has deleted or replaced must not be sent again.
@@ -66,8 +75,8 @@ impl Machine {
 
     /// Call this for each session. The messages of a previous user are dropped.
     pub(super) fn resend_unreplicated(&mut self, node: &str) {
+        self.review_unreplicated();
         if std::mem::replace(&mut self.unreplicated.node, node.to_owned()) != node {
-            self.review_unreplicated();
             let messages = self.unreplicated.messages.drain(..).rev();
             for kept in messages.filter(|kept| Some(kept.id.uid()) == self.uid) {
                 self.outbox.push_front(kept.nonce, kept.frame);

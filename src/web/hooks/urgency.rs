@@ -60,9 +60,9 @@ impl Paged {
 }
 
 impl Hook<'_> {
-    /// Ends the urgency of the message with this nonce, and returns its last state if the node tells it.
-    pub(super) async fn resolve(&self, message: Hash) -> Result<Option<Urgency>, HttpError> {
-        let request = json!({"type": "urgent", "id": self.id_of(message), "on": false});
+    /// Returns the state of an urgent message. An app cannot list those, so this repeats the request that has made it urgent.
+    pub(super) async fn urgency(&self, message: Hash) -> Result<Option<Urgency>, HttpError> {
+        let request = json!({"type": "urgent", "id": self.id_of(message)});
         Ok(match serde_json::from_str(&self.write(&request).await?) {
             Ok(ExtensionBody::UrgentMessages { messages }) => messages.first().map(|it| it.state),
             _ => None,

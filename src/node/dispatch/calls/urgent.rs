@@ -45,22 +45,23 @@ pub(in crate::dispatch) async fn change(
         return Err(forbidden("only its author can make a message urgent, or resolve it").into());
     }
     let (room, message) = readable_message(context, &id).await?;
+    let raise_alarm = |refusal: &Refusal| {
+        if on && shared.accounts.look(|it| it.is_app(&message.uid)) {
+            // The reason may name the room.
+            let reason = match &room {
+                RoomKey::Room(name) if !shared.is_private(name) => &refusal.message,
+                _ => "it was rejected in a private room",
+            };
+            shared
+                .notifier
+                .rejected_pages
+                .add(&message.from, &id, reason);
+        }
+    };
     let alone = shared.redeeming.lock().await;
     let change = match shared.accounts.look(|it| it.urgent.get(&id).cloned()) {
         None if on => {
-            let people = people_to_page(context, &room, &message).inspect_err(|refusal| {
-                if shared.accounts.look(|it| it.is_app(&message.uid)) {
-                    let rejected = &shared.notifier.rejected_pages;
-                    // The reason may name the room.
-                    let is_open = matches!(&room, RoomKey::Room(name) if !shared.is_private(name));
-                    let reason = if is_open {
-                        &refusal.message
-                    } else {
-                        "it was rejected in a private room"
-                    };
-                    rejected.add(&message.from, &id, reason);
-                }
-            })?;
+            let people = people_to_page(context, &room, &message).inspect_err(raise_alarm)?;
             let (id, room) = (id.clone(), room.clone());
             Some(ExtensionChange::Urgent {
                 id,
@@ -74,16 +75,17 @@ pub(in crate::dispatch) async fn change(
         }
         None | Some(_) => None,
     };
-    shared.notifier.rejected_pages.remove(&id);
     if let Some(change) = change {
-        shared.check_facts_possible()?;
+        shared.check_facts_possible().inspect_err(raise_alarm)?;
         shared
             .decide(Author::Machine, "", vec![change.into_change()])
-            .await?;
+            .await
+            .inspect_err(raise_alarm)?;
         drop(alone);
         wait_for_confirmations(shared).await;
         react(shared, &context.user.uid, &room, &id, URGENT_SIGN, on).await?;
     }
+    shared.notifier.rejected_pages.remove(&id);
     let urgent = shared.accounts.look(|it| it.urgent.get(&id).cloned());
     answer(context, Vec::from_iter(urgent)).await
 }
@@ -164,24 +166,27 @@ pub(in crate::dispatch) async fn acknowledge(
     own.retain(|it| {
         it.people.contains(&context.user.uid) && id.as_ref().is_none_or(|id| *id == it.id)
     });
-    // With an `id`, the repeats stop even if the disk cannot be read.
-    let is_first = id.is_none() || own.first().is_some_and(|it| stop_repeats(context, it));
-    let mut states = states(context, own).await?;
-    states.retain(|it| id.is_some() || it.state == Urgency::Open);
-    if states.is_empty() {
+    own.retain(|it| context.shared.may_see(&it.room, &context.user.uid));
+    // With an `id`, nothing is read first, so that the repeats stop even if the disk cannot be read.
+    if id.is_none() {
+        let states = states(context, own).await?.into_iter();
+        own = states
+            .filter(|it| it.state == Urgency::Open)
+            .map(|it| it.urgent)
+            .collect();
+    }
+    if own.is_empty() {
         return Err(
             Refusal::new(ErrorCode::NoSuchMessage, "no urgent message waits for you").into(),
         );
     }
-    for it in states.iter().filter(|_| id.is_none()) {
-        stop_repeats(context, &it.urgent);
-    }
+    let are_first = Vec::from_iter(own.iter().map(|it| stop_repeats(context, it)));
     let mut outcome = Ok(());
-    for it in &states {
-        outcome = outcome.and(store_acknowledgement(context, it, is_first).await);
+    for (urgent, is_first) in own.iter().zip(are_first) {
+        outcome = outcome.and(store_acknowledgement(context, urgent, is_first).await);
     }
     outcome?;
-    answer(context, states.into_iter().map(|it| it.urgent).collect()).await
+    answer(context, own).await
 }
 
 /// Tells all nodes without waiting for the disk. Returns false if another acknowledgement is already waiting for it.
@@ -191,31 +196,29 @@ fn stop_repeats(context: &RequestContext, urgent: &Urgent) -> bool {
         .news(&urgent.id)
         .acknowledged_by
         .is_none();
-    if shared.may_see(&urgent.room, uid) {
-        let news = PagingNews {
-            acknowledged_by: Some(uid.clone()),
-            ..PagingNews::about(&urgent.id)
-        };
-        shared
-            .health
-            .peers
-            .send_to_all(&NodeFrame::Paging(news.clone()));
-        let now = shared.now();
-        lock(&shared.notifier.pager).hear(news, now);
-    }
+    let news = PagingNews {
+        acknowledged_by: Some(uid.clone()),
+        ..PagingNews::about(&urgent.id)
+    };
+    shared
+        .health
+        .peers
+        .send_to_all(&NodeFrame::Paging(news.clone()));
+    let now = shared.now();
+    lock(&shared.notifier.pager).hear(news, now);
     is_first
 }
 
 /// After a failure, the node keeps trying to store the message's first acknowledgement.
 async fn store_acknowledgement(
     context: &RequestContext,
-    it: &UrgentState,
+    urgent: &Urgent,
     is_first: bool,
 ) -> Result<(), Refusal> {
     let (shared, uid, urgent) = (
         Arc::clone(&context.shared),
         context.user.uid.clone(),
-        it.urgent.clone(),
+        urgent.clone(),
     );
     let mut refusal = match react(&shared, &uid, &urgent.room, &urgent.id, ACKNOWLEDGED, true).await
     {

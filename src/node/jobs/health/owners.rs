@@ -34,9 +34,12 @@ const POST_WAIT_MAX: Duration = Duration::from_secs(45);
 pub(super) async fn tell(shared: Arc<Shared>) {
     shared.accounts.current().await;
     let options = shared.health.options();
+    if options.room == AlarmRoom::Off {
+        return;
+    }
     let (mut backoff, mut retry_at) = (Backoff::new(super::TICK), Instant::now());
     let mut fitness = shared.health.fitness();
-    while options.room != AlarmRoom::Off {
+    loop {
         sleep(super::TICK).await;
         if std::mem::replace(&mut fitness, shared.health.fitness()) != fitness {
             retry_at = Instant::now();

@@ -27,19 +27,28 @@ impl Incident<'_> {
         for (at, alert) in firing.iter().copied().enumerate() {
             let is_likely = at + 1 == firing.len() || memory.has_message(&self.key(alert));
             if is_likely || without_message.len() < SEARCHED_MAX {
-                match self.message_of(alert).await?.is_some() {
-                    true => with_message.push(alert),
-                    false => without_message.push(alert),
+                match self.message_of(self.key(alert)).await? {
+                    Some(message) => with_message.push((alert, message)),
+                    None => without_message.push(alert),
                 }
             }
         }
-        if with_message.is_empty() {
+        let Some((newest, _)) = with_message.first() else {
             return Ok(firing.last().copied());
-        }
-        for alert in with_message.into_iter().take(SEARCHED_MAX) {
-            if without_message.is_empty() || self.has_paged_for_all(alert, &firing).await? {
+        };
+        for (alert, _) in with_message.iter().take(SEARCHED_MAX) {
+            if self.has_paged_for_all(self.key(alert), &firing).await? {
                 return Ok(Some(alert));
             }
+        }
+        if without_message.is_empty() {
+            // An earlier attempt may have failed between sending a message and making it urgent.
+            for (_, message) in &with_message {
+                if !self.is_quiet(*message).await? {
+                    self.hook.set_urgent(*message, true).await?;
+                }
+            }
+            return Ok(Some(newest));
         }
         let unseen = without_message
             .iter()
@@ -71,7 +80,7 @@ impl Incident<'_> {
             hook.set_urgent(message, true).await?;
         }
         if firing.len() > 1 {
-            hook.edit(message, self.paged_nonce(leading, &firing), &text)
+            hook.edit(message, self.paged_nonce(self.key(leading), &firing), &text)
                 .await?;
         }
         Ok(())
@@ -82,31 +91,42 @@ impl Incident<'_> {
         leading: &Alert,
         firing: &[&Alert],
     ) -> Result<bool, HttpError> {
-        let is_quiet = |message| is_edit_stored(self.hook, self.quiet_nonce(message));
-        if let Some(message) = self.message_of(leading).await? {
-            return is_quiet(message).await;
+        if let Some(message) = self.message_of(self.key(leading)).await? {
+            return self.is_quiet(message).await;
         }
-        let resolved = Vec::from_iter(self.critical().filter(|it| !it.is_firing()));
-        for alert in resolved.into_iter().rev().take(SEARCHED_MAX) {
-            if let Some(message) = self.message_of(alert).await?
-                && self.has_paged_for_all(alert, firing).await?
+        let resolved = Vec::from_iter(
+            self.critical()
+                .filter(|it| !it.is_firing())
+                .map(|it| self.key(it)),
+        );
+        // An alert that was silenced is missing from the report, so only this bridge's memory has it.
+        let last_shown = self.hook.memory.group(&self.group).with_message.pop();
+        for key in resolved
+            .into_iter()
+            .rev()
+            .take(SEARCHED_MAX)
+            .chain(last_shown)
+        {
+            if let Some(message) = self.message_of(key).await?
+                && self.has_paged_for_all(key, firing).await?
             {
-                return Ok(is_quiet(message).await?
-                    || self.hook.resolve(message).await? == Some(Urgency::Acknowledged));
+                return Ok(self.is_quiet(message).await?
+                    || self.hook.urgency(message).await? == Some(Urgency::Acknowledged));
             }
         }
         Ok(false)
     }
 
-    async fn has_paged_for_all(
-        &self,
-        leading: &Alert,
-        firing: &[&Alert],
-    ) -> Result<bool, HttpError> {
-        let others = self.hook.memory.other_alerts(&self.key(leading));
+    async fn is_quiet(&self, message: Hash) -> Result<bool, HttpError> {
+        is_edit_stored(self.hook, self.quiet_nonce(message)).await
+    }
+
+    async fn has_paged_for_all(&self, leading: Hash, firing: &[&Alert]) -> Result<bool, HttpError> {
+        let others = self.hook.memory.other_alerts(&leading);
         let is_known = |alert: &&Alert| {
             let has_joined = others.iter().any(|(id, _)| *id == alert.id);
-            alert.id == leading.id || (has_joined && self.hook.memory.was_shown(&self.key(alert)))
+            self.key(alert) == leading
+                || (has_joined && self.hook.memory.was_shown(&self.key(alert)))
         };
         // The alerts that have just resolved were firing in the last report.
         let before = Vec::from_iter(self.critical());
@@ -116,9 +136,9 @@ impl Incident<'_> {
     }
 
     /// Returns the nonce of the alert's message, unless that has ended.
-    async fn message_of(&self, alert: &Alert) -> Result<Option<Hash>, HttpError> {
+    async fn message_of(&self, alert: Hash) -> Result<Option<Hash>, HttpError> {
         for number in 0..MESSAGES_MAX {
-            let (message, end) = nonces(self.hook, self.key(alert), number);
+            let (message, end) = nonces(self.hook, alert, number);
             if !self.hook.has_sent(message).await? {
                 break;
             }
@@ -139,10 +159,10 @@ impl Incident<'_> {
         self.hook.hash(&[b"quiet", message.as_bytes()])
     }
 
-    fn paged_nonce(&self, leading: &Alert, alerts: &[&Alert]) -> Hash {
+    fn paged_nonce(&self, leading: Hash, alerts: &[&Alert]) -> Hash {
         let mut ids = Vec::from_iter(alerts.iter().map(|alert| *alert.id.as_bytes()));
         ids.sort_unstable();
         self.hook
-            .hash(&[b"paged", leading.id.as_bytes(), &ids.concat()])
+            .hash(&[b"paged", leading.as_bytes(), &ids.concat()])
     }
 }
