@@ -56,7 +56,7 @@ test("the page works below a path and requests nothing outside of it", async () 
   const alice = await join_as(browser, `${url}#ops`, "alice");
   const sockets = [];
   const bob = await context.newPage();
-  bob.on("websocket", (socket) => sockets.push(socket.url()));
+  bob.on("websocket", (socket) => sockets.push(socket.url().split("?")[0]));
   // The URL without its trailing slash leads to the same page.
   await bob.goto(`${url.slice(0, -1)}#ops`);
   await bob.getByRole("textbox", { name: "Your name" }).fill("bob");
