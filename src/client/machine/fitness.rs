@@ -24,7 +24,7 @@ pub(super) const LOOK_PAUSE_MAX_MS: u64 = 15_000;
 /// Minimum milliseconds between two moves without a look, because the disks of all nodes may be full.
 const BLIND_MOVE_PAUSE_MS: u64 = 60_000;
 
-/// What the client knows about the server of its connection.
+/// The fitness of the connected server, and the search for a fitter one.
 #[derive(Debug)]
 pub(super) struct ServerState {
     pub fitness: Fitness,

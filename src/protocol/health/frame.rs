@@ -48,7 +48,7 @@ pub enum NodeFrame {
     AskFigures {},
 }
 
-/// What a node knows of an urgent message. The databases carry the same, but not to or from a node whose disk fails.
+/// The progress of an urgent message. The databases carry the same, but not to or from a node whose disk fails.
 #[derive(Clone, Debug, PartialEq, Serialize, Deserialize)]
 pub struct PagingNews {
     pub id: MessageId,

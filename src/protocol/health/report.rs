@@ -20,7 +20,7 @@ pub struct NodeReport {
     pub fitness: Option<Fitness>,
     /// The nodes to which it has a link.
     pub linked: Vec<String>,
-    /// What those nodes report, for a node that reaches them only through this one.
+    /// A summary of their reports, for a node that reaches them only through this one.
     pub peers: BTreeMap<String, PeerSummary>,
     pub bridges: Vec<BridgeReport>,
     /// The addresses of the linked bridges that are too old to say their version.

@@ -39,7 +39,7 @@ struct Paging {
     watched: Vec<Urgent>,
     over: HashSet<MessageId>,
     reported: HashSet<MessageId>,
-    /// What the watchers were last told of each.
+    /// The state and round that the watchers last got for each message.
     told: HashMap<MessageId, (Urgency, u32)>,
 }
 
