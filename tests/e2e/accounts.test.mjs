@@ -480,7 +480,8 @@ test("the menu on a person names them by their id, because somebody else may tak
   });
   await account(owner, "People");
   await act_on(owner, person(owner, "ralf"), "Remove from this chat");
-  await owner.getByRole("textbox", { name: "Reason" }).press("Enter");
+  await owner.getByRole("textbox", { name: "Reason" }).press("Tab");
+  await owner.keyboard.press("Enter");
   await owner.getByRole("dialog").getByText("ralf is removed.").waitFor();
   const sent = await owner.evaluate(() => window.sent);
   assert.match(sent.find((text) => text.includes('"ban"')), /"user":"=\w+"/);
@@ -500,6 +501,7 @@ test("an owner removes somebody, lets them in again, and appoints an administrat
   await person(owner, "quentin").waitFor({ state: "detached" });
   await act_on(owner, person(owner, "rudi"), "Remove from this chat");
   await dialog.getByRole("textbox", { name: "Reason" }).fill("<b>advertising</b>");
+  await owner.keyboard.press("Tab");
   await owner.keyboard.press("Enter");
   await dialog.getByText("rudi is removed.").waitFor();
   await dialog.getByText("Only an invite-only chat keeps people out.").waitFor();

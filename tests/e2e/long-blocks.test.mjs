@@ -32,6 +32,7 @@ test("a block of more than 15 lines is folded, and a tap or a key unfolds it", a
   assert.ok((await height(long)) < (await height(short)));
   await long.getByRole("button", { name: "Show all 16 lines" }).tap();
   assert.ok((await height(long)) > (await height(short)));
+  await page.keyboard.press("Tab");
   await long.getByRole("button", { name: "Show less" }).press("Enter");
   assert.ok((await height(long)) < (await height(short)));
 });

@@ -193,12 +193,13 @@ test("deleting a message needs a confirmation, which Escape cancels", async () =
   await composer(page).press("Shift+Tab");
   await until("the bar is there", () => row.getByRole("toolbar").isVisible());
   await row.getByRole("button", { name: "Delete", exact: true }).press("Enter");
-  const sure = row.getByRole("button", { name: "Delete for good" });
-  await until("the second question has the focus", () => has_focus(sure));
+  const keep = row.getByRole("button", { name: "Keep" });
+  await until("the second question has the focus", () => has_focus(keep));
   await page.keyboard.press("Escape");
   await until("the first is back", () => has_focus(row.getByRole("button", { name: "Delete", exact: true })));
   await page.keyboard.press("Enter");
-  await until("the second question has the focus", () => has_focus(sure));
+  await until("the second question has the focus", () => has_focus(keep));
+  await page.keyboard.press("ArrowLeft");
   await page.keyboard.press("Enter");
   const gone = article(page, "This message was deleted.");
   await gone.waitFor();

@@ -200,6 +200,7 @@ test("an administrator deletes a message and mutes its author, who is told until
   await owner.getByRole("menuitem", { name: "Mute for an hour" }).click();
   const dialog = owner.getByRole("dialog");
   await dialog.getByRole("textbox", { name: "Reason" }).fill("advertising");
+  await owner.keyboard.press("Tab");
   await owner.keyboard.press("Enter");
   await dialog.getByText("jan is muted for an hour.").waitFor();
   await owner.keyboard.press("Enter");

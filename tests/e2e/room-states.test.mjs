@@ -3,7 +3,9 @@
 import assert from "node:assert/strict";
 import { test } from "node:test";
 
+import { say, say_and_wait } from "./support/browser.mjs";
 import { account, room_menu } from "./support/page-checks.mjs";
+import { until } from "./support/programs.mjs";
 import { article, composer } from "./support/stack.mjs";
 import { empty_team, PASSWORD, room_link, TOUCH_PHONE } from "./support/team.mjs";
 
@@ -32,6 +34,8 @@ test("a room is renamed, shared with an external member, and archived", { timeou
   const link = await olga.getByLabel("They see only #design").inputValue();
   await olga.keyboard.press("Escape");
   const cleo = await (await team.browser.newContext(TOUCH_PHONE)).newPage();
+  let sent = "";
+  cleo.on("websocket", (socket) => socket.on("framesent", ({ payload }) => (sent += payload)));
   await cleo.goto(link);
   await cleo.getByLabel("Your name").fill("cleo");
   await cleo.getByLabel("New password").fill(PASSWORD);
@@ -39,11 +43,28 @@ test("a room is renamed, shared with an external member, and archived", { timeou
   await article(cleo, "by the former name").waitFor();
   assert.doesNotMatch(await cleo.locator("body").textContent(), /lobby/);
   await olga.getByText("cleo is external and can read this").waitFor();
+  await say_and_wait(cleo, "my phone number");
+  await say_and_wait(cleo, "the logo is ready");
 
   await room_menu(olga, "Archive…");
   await olga.getByRole("button", { name: "Archive", exact: true }).click();
   await cleo.getByText("You can read it, but not write").waitFor();
+  await article(olga, "my phone number").hover();
+  await olga.getByRole("button", { name: "Delete", exact: true }).waitFor();
+  await article(cleo, "my phone number").tap();
+  await cleo.getByRole("button", { name: "Delete", exact: true }).tap();
+  await cleo.getByRole("button", { name: "Delete for good" }).tap();
+  await until("the page sends the deletion", () => sent.includes('"type":"delete"'));
   await olga.getByRole("button", { name: "Unarchive" }).click();
   await composer(cleo).waitFor();
   assert.equal(await composer(olga).inputValue(), "half a thought");
+
+  await say(cleo, "/msg olga goodbye");
+  await room_link(olga, "cleo").waitFor();
+  team.people("ban", "cleo");
+  await olga.getByText("cleo is external and can read this").waitFor({ state: "detached" });
+  await room_link(olga, "cleo").getByText("external").waitFor();
+  await olga.getByRole("log").getByText("external", { exact: true }).first().waitFor();
+  await say(olga, "/search logo");
+  await olga.getByRole("complementary", { name: "Search" }).getByText("external").waitFor();
 });

@@ -2,7 +2,7 @@
 // their rooms, and replaces a subscription that the browser has lost. It stores no messages.
 
 /** The build replaces this line: see `listFilesInWorker` in vite.config.ts. */
-const BUILD = {"hash":"870c7d40d4f3c274","script":"assets/index-BxCAEg49.js","assets":["assets/ClosedLinks-DCesVDd_.js","assets/CodeForm-XPLInROC.js","assets/Dialogs-yCv85rsG.js","assets/EmojiPicker-D7qVlIZh.js","assets/ListPanels-BJ-UEA2g.js","assets/NewPersonForm-B4BK2FF2.js","assets/SearchPanel-ClPd14iP.js","assets/SetupSteps-tEPv2714.js","assets/ShortcutsHelp-DhLnomJZ.js","assets/Switcher-DucHoiZn.js","assets/codeHighlight-DIQW8qjk.js","assets/commandHelp-BItpZCJD.js","assets/emoji-F8K1GuFX.js","assets/index-BxCAEg49.js","assets/index-CjA_za4x.css","assets/qrCode-uTFMRd6U.js","assets/rolldown-runtime-XKyaHtl9.js"]};
+const BUILD = {"hash":"32167927a3f5a509","script":"assets/index-Dz1XYIhr.js","assets":["assets/ClosedLinks-CjpPDDAk.js","assets/CodeForm-CD9Yg5Jn.js","assets/Dialogs-CQjm0MDS.js","assets/EmojiPicker-C3Ulj69a.js","assets/ListPanels-DH7PTG2R.js","assets/NewPersonForm-DTbow6wD.js","assets/SearchPanel-9q-1mS2r.js","assets/SetupSteps-BmKniTws.js","assets/ShortcutsHelp-DzRFHkFZ.js","assets/Switcher-D-9fEyUY.js","assets/codeHighlight-DIQW8qjk.js","assets/commandHelp-BItpZCJD.js","assets/emoji-t3ZkScyw.js","assets/index-CjA_za4x.css","assets/index-Dz1XYIhr.js","assets/qrCode-uTFMRd6U.js","assets/rolldown-runtime-XKyaHtl9.js"]};
 
 /** The page's address. A proxy may serve the chat below a path, beside other chats that share the browser's caches. */
 const PAGE = new URL("./", location.href);

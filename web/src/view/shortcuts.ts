@@ -5,6 +5,7 @@ import type { Overlay } from "../machine/model/state";
 import { setOverlay, setPanel } from "../machine/panels/ui";
 import type { ViewContext } from "./context";
 import { markAsRead, openNextUnread } from "../machine/rooms/catchingUp";
+import { useStrayTyping } from "./strayTyping";
 
 /** The letters that the user has typed while an overlay was loading. The switcher begins with them. */
 let typedAhead = "";
@@ -15,7 +16,9 @@ export function takeTypedAhead(): string {
   return typed;
 }
 
-export function listenForKeys({ state, run }: ViewContext): void {
+export function listenForKeys(chat: ViewContext): void {
+  const { state, run } = chat;
+  const onStrayKey = useStrayTyping(chat);
   const toggle = (kind: "switcher" | "keys" | "search" | "settings") => {
     const overlay: Overlay = state.overlay.kind === kind ? { kind: "none" } : { kind };
     typedAhead = "";
@@ -48,10 +51,13 @@ export function listenForKeys({ state, run }: ViewContext): void {
     else if (!isUnderDialog() && event.shiftKey && key === "escape") run(markAsRead);
     else if (direction !== 0 && event.altKey && !event.ctrlKey && !event.metaKey && !isUnderDialog())
       run(stepRoom, direction, event.shiftKey);
-    // While an overlay is still loading, the typed keys are meant for the overlay and must not reach the composer.
-    else if (isCommandKey || !/^(.|Enter|Backspace)$/u.test(event.key) || !isOverlayLoading()) return;
-    else if (key === "backspace") typedAhead = typedAhead.slice(0, -1);
-    else if (key !== "enter") typedAhead += event.key;
+    else {
+      onStrayKey(event);
+      // While an overlay is still loading, the typed keys are meant for the overlay and must not reach the composer.
+      if (isCommandKey || !/^(.|Enter|Backspace)$/u.test(event.key) || !isOverlayLoading()) return;
+      if (key === "backspace") typedAhead = typedAhead.slice(0, -1);
+      else if (key !== "enter") typedAhead += event.key;
+    }
     event.preventDefault();
     event.stopPropagation();
   };

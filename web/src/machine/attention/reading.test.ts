@@ -5,6 +5,7 @@ import { newMessageFrame, wireMessages } from "../testClient";
 import { entry, only, TestNode } from "../testNode";
 import { onMessagesSeen } from "./reading";
 import { onScrolled } from "./unread";
+import { openRoom } from "../rooms/rooms";
 
 /** Returns a page in the lobby, at the first of its 20 messages, which are all unread. */
 function inBacklog(): TestNode {
@@ -85,3 +86,25 @@ test("a page that folds replies says so, and sends `read` only to an older node"
   node.client.receive(newMessageFrame(2));
   expect([...readsOf(node), ...readsOf(node)]).toEqual(["read_up_to bob.2", "read"]);
 });
+
+test.each(["offline", "offline, with a new message", "just before an outage"])(
+  "a room that is opened %s keeps the unread messages that are not loaded",
+  (when) => {
+    const node = new TestNode();
+    const { client } = node;
+    node.messages = wireMessages(1, 200);
+    node.counted = 200;
+    node.counts = [entry("ops"), entry("lobby", { count: 200, first: { id: "bob.1", ts: 1000 } })];
+    node.start({ rooms: ["lobby", "ops"], current: "ops" });
+    if (when.startsWith("offline")) client.loseConnection();
+    client.run(openRoom, "lobby");
+    client.run(onMessagesSeen, "bob.195", "bob.200");
+    if (when.endsWith("message")) client.submitText("hello", "n1");
+    if (when.endsWith("outage")) client.loseConnection();
+    client.run(onScrolled, "lobby", true);
+    expect(client.lobby.unread).toBe(200);
+    const sent = node.answer(client.signIn(false));
+    expect([...sent.filter(({ type }) => type.startsWith("read")), ...readsOf(node)]).toEqual([]);
+    expect(client.lobby).toMatchObject({ unread: 200, jumpTarget: "bob.1" });
+  },
+);

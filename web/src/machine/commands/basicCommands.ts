@@ -59,7 +59,10 @@ export function sendAction(
 
 export function listPeople(context: UpdateContext, room: Room): ComposerNote | null {
   if (isDirect(room.name)) return warningNote("This is between the two of you.");
-  const people = roomPeople(context.state, room);
+  const people = roomPeople(context.state, room).map(({ name, uid, presence }) => ({
+    name: context.state.directory.markedName(name, uid),
+    presence,
+  }));
   const online = people.filter(({ presence }) => presence !== "offline");
   const names = online.map(({ name, presence }) => (presence === "away" ? `${name} (away)` : name));
   const unlisted = room.total - names.length;

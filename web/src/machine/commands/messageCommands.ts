@@ -1,6 +1,6 @@
 /**
  * The slash commands for catching up, threads, pins and links. Those about one message mean the message that the draft
- * replies to, or else the room's newest.
+ * replies to, or else the target of a jump, or else the room's newest.
  */
 import { linkedMessage } from "../../text/messageLink";
 import { isIgnored } from "../attention/ignoring";
@@ -131,10 +131,10 @@ function onMessage(
 function meantMessage(state: State, room: Room, fits: (message: Message) => boolean): Message | undefined {
   const isMeant = (message: Message) =>
     !message.deleted && !isIgnored(state, message.from, message.uid) && fits(message);
-  if (room.draft.replyTo === null)
-    return room.timeline.findLast((item): item is Message => isSentMessage(item) && isMeant(item));
-  const message = findMessage(room, room.draft.replyTo);
-  return message && isMeant(message) ? message : undefined;
+  const chosen = findMessage(room, room.draft.replyTo ?? room.jumpedTo ?? "");
+  if (chosen && isMeant(chosen)) return chosen;
+  if (room.draft.replyTo !== null) return undefined;
+  return room.timeline.findLast((item): item is Message => isSentMessage(item) && isMeant(item));
 }
 
 export function replies(context: UpdateContext, _room: Room, argument: string): ComposerNote | null {

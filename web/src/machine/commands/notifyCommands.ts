@@ -131,7 +131,7 @@ function noteOf(
   hint: string,
   change: (report: changes.Report) => void,
 ): ComposerNote | null {
-  const line = draft.text;
+  const line = draft.text.trimStart();
   let isReturned = false;
   let immediate: ComposerNote | null = null;
   change(({ text, tone }, context) => {

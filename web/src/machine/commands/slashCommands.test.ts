@@ -1,7 +1,9 @@
 import { describe, expect, test } from "vitest";
 import { changeDraft, closeNote } from "../messages/composer";
 import { openRoom } from "../rooms/rooms";
-import { TestClient } from "../testClient";
+import { MY_UID, TestClient, wireMessages } from "../testClient";
+import { startEdit } from "../messages/editing";
+import { jumpToMessage } from "../rooms/jump";
 
 /** Returns the texts that were sent, each with its room. */
 function sentTexts(client: TestClient): [string, string][] {
@@ -141,4 +143,43 @@ describe("commands", () => {
       expect.objectContaining({ type: "topic", room: "lobby", topic: "deploys on Fridays" }),
     );
   });
+});
+
+test("a command after whitespace is not posted, but an indented path or comment is", () => {
+  const sent = (line: string) => {
+    const client = TestClient.inLobby();
+    client.submitText(line, "n1");
+    return sentTexts(client);
+  };
+  expect(sent(" /msg bo hi")).toEqual([["@bo", "hi"]]);
+  for (const line of [" /mgs bo hi", "\n\t/2fa"]) expect(sent(line)).toEqual([]);
+  for (const line of [" /etc/hosts", "  // comment", " / 2"]) expect(sent(line)).toEqual([["lobby", line]]);
+});
+
+test.each([" /password tea", "/passwd tea"])("%j is not saved as a draft", (line) => {
+  const client = TestClient.inLobby();
+  client.run(changeDraft, line);
+  expect(JSON.stringify([client.effects, [...client.state.drafts]])).not.toContain("tea");
+});
+
+test.each([
+  ["hello", "/msg bo secret", false],
+  ["hello", " /msg bo secret", false],
+  ["hello", "/etc is full", true],
+  ["/msg is a comand", "/msg is a command", true],
+])("an edit from %j to %j is saved: %j", (text, edited, isSaved) => {
+  const id = `${MY_UID}.1`;
+  const client = TestClient.inLobby(wireMessages(1, 1).map((one) => ({ ...one, id, uid: MY_UID, text })));
+  client.run(startEdit, id);
+  client.submitText(edited, "n1");
+  expect(client.outbox().map(({ body }) => body.kind)).toEqual(isSaved ? ["edit"] : []);
+  expect(client.lobby.note?.tone).toBe(isSaved ? undefined : "warn");
+});
+
+test("/reply answers the target of a jump, and afterwards the newest message again", () => {
+  const client = TestClient.inLobby(wireMessages(1, 5));
+  client.run(jumpToMessage, "lobby", "bob.2");
+  client.submitText("/reply yes", "n1");
+  client.submitText("/reply no", "n2");
+  expect(client.outbox().map(({ body }) => body)).toMatchObject([{ replyTo: "bob.2" }, { replyTo: "bob.5" }]);
 });

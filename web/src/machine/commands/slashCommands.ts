@@ -8,22 +8,34 @@ import type { UpdateContext } from "../model/updateContext";
 import { warningNote } from "./commandParts";
 import { COMMANDS, UNLISTED_COMMANDS } from "./commandTable";
 import { takeReusedNameWarning } from "./reusedNames";
+import { findMessage } from "../model/mergeMessages";
 
 /** Submits what the user has typed in the composer of the room or the thread: an edit, a slash command or a message. */
 export function submitComposer(context: UpdateContext, nonce: string, inThread = false): void {
   const room = composerRoom(context.state, inThread);
   if (!room || !context.state.me) return;
-  if (room.draft.editing !== null) return submitDraft(context, nonce, inThread);
+  if (room.draft.editing !== null) return submitEdit(context, room, nonce);
   if (messageTextOf(room.draft.text) === null) return runDraftCommand(context, room, nonce);
   const warning = takeReusedNameWarning(context.state, room.name);
   if (warning) room.note = warning;
   else submitDraft(context, nonce, inThread);
 }
 
+/** Saves an edit, unless the user has typed a command without noticing that they are editing. */
+function submitEdit(context: UpdateContext, room: Room, nonce: string): void {
+  const original = findMessage(room, room.draft.editing ?? "")?.text ?? "";
+  const { name, command } = parseCommand(room.draft.text);
+  if (command && messageTextOf(room.draft.text) === null && !original.trimStart().startsWith("/"))
+    room.note = warningNote(
+      `Not saved: /${name} is a command, and you are editing a message. Cancel the edit to run a command.`,
+    );
+  else submitDraft(context, nonce, room.threadId !== null);
+}
+
 function runDraftCommand(context: UpdateContext, room: Room, nonce: string): void {
   // In a thread, only the commands about a message mean the thread. All others mean its room.
   const isAboutMessage =
-    /^\/(pin|unpin|link|unread|me|urgent|follow|unfollow|save|remind|reply|r|react|edit|e|delete)\b/i.test(
+    /^\s*\/(pin|unpin|link|unread|me|urgent|follow|unfollow|save|remind|reply|r|react|edit|e|delete)\b/i.test(
       room.draft.text,
     );
   const target = isAboutMessage ? room : (currentRoom(context.state) ?? room);
@@ -37,12 +49,15 @@ function runDraftCommand(context: UpdateContext, room: Room, nonce: string): voi
 
 /** Runs a command line and returns the note to show to the user, if any. */
 function runCommand(context: UpdateContext, room: Room, line: string, nonce: string): ComposerNote | null {
-  const [, commandName = "", argument = ""] = /^\/(\S*)\s*([^]*)$/.exec(line) ?? [];
-  const command = [...COMMANDS, ...UNLISTED_COMMANDS].find(({ names }) =>
-    names.includes(commandName.toLowerCase()),
-  );
+  const { name, command, argument } = parseCommand(line);
   if (command) return command.run(context, room, argument.trim(), nonce);
   return warningNote(
-    `Not sent: there is no command /${commandName}. /help lists them; // begins a text with a slash.`,
+    `Not sent: there is no command /${name}. /help lists them; // begins a text with a slash.`,
   );
+}
+
+function parseCommand(line: string) {
+  const [, name = "", argument = ""] = /^\s*\/(\S*)\s*([^]*)$/.exec(line) ?? [];
+  const command = [...COMMANDS, ...UNLISTED_COMMANDS].find(({ names }) => names.includes(name.toLowerCase()));
+  return { name, command, argument };
 }

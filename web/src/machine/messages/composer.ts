@@ -24,9 +24,11 @@ import type { UpdateContext } from "../model/updateContext";
 
 /**
  * Returns the message text for what the user typed, or null for a command such as `/help`. A doubled slash escapes the
- * command: `//help` becomes the message `/help`.
+ * command: `//help` becomes the message `/help`. After whitespace, only a slash with letters or digits is a command,
+ * so that indented paths and comments stay text.
  */
 export function messageTextOf(typed: string): string | null {
+  if (/^\s+\/[a-z0-9]+(\s|$)/i.test(typed)) return null;
   if (!typed.startsWith("/")) return typed;
   return typed.startsWith("//") ? typed.slice(1) : null;
 }
@@ -40,8 +42,7 @@ export function changeDraft(context: UpdateContext, text: string, inThread = fal
   // The list of rooms has the topics for completing `#`, and shows whether a partner's name has passed to another person.
   if (isDirect(room.name) || /^\/|#/.test(text)) refreshRooms(context, ROOMS_STALE_MS);
   if (room.draft.editing !== null) return;
-  // The browser must not save a password that the user types after the command `/password`.
-  saveDraft(context, draftKey(room), /^\/password/i.test(text) ? "" : text);
+  saveDraft(context, draftKey(room), text);
   sendTyping(context, room, text.trim() !== "" && messageTextOf(text) !== null);
 }
 
@@ -97,9 +98,9 @@ export function takeDraft(context: UpdateContext, room: Room): string | null {
   const replyTo = room.draft.replyTo ?? threadReplyTarget(context.state, room);
   clearDraft(context, room);
   room.typingSentAt = 0;
-  room.firstUnread = null;
   // A reply from a thread leaves the reader's position in the room as it is.
   if (room.threadId === null) goToNewest(context, room);
+  if (!room.opensAtUnread) room.firstUnread = null;
   return replyTo;
 }
 

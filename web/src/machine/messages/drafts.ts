@@ -2,7 +2,9 @@
 import { draftKey, type State, type Room } from "../model/state";
 import type { UpdateContext } from "../model/updateContext";
 
-export function saveDraft(context: UpdateContext, room: string, text: string): void {
+export function saveDraft(context: UpdateContext, room: string, typed: string): void {
+  // The browser must not save a password that the user types after the command `/password`.
+  const text = /^\s*\/passw(or)?d/i.test(typed) ? "" : typed;
   context.state.drafts.set(room, text);
   context.addEffect({ type: "save_draft", room, text });
 }

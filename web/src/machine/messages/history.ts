@@ -22,6 +22,7 @@ import { applyRefresh } from "./reloadMessages";
 import { findRoom, isDirect, recount, type PendingRequest, type Room } from "../model/state";
 import { Timeline } from "../model/timeline";
 import {
+  findMessage,
   firstSent,
   insert,
   lastSent,
@@ -124,6 +125,9 @@ export function reopen(context: UpdateContext, room: Room): void {
 }
 
 export function goToNewest(context: UpdateContext, room: Room): void {
+  room.jumpedTo = null;
+  // Writing in a room does not mark messages as read that the page is still waiting for.
+  if (room.opensAtUnread && room.unread > 0 && !findMessage(room, room.firstUnread ?? "")) return;
   room.opensAtUnread = false;
   room.isHeldUnread = false;
   room.hasJumped = false;

@@ -6,7 +6,7 @@ import { PAGE_MESSAGES } from "../../protocol/limits";
 import { markRead } from "../attention/unread";
 import { findMessage } from "../model/mergeMessages";
 import type { Room } from "../model/state";
-import { dropRequests, type UpdateContext } from "../model/updateContext";
+import { dropRequests, hasPendingRequest, type UpdateContext } from "../model/updateContext";
 
 export function jumpInRoom(context: UpdateContext, room: Room, id: string, isQuiet = false): void {
   const { state } = context;
@@ -30,10 +30,12 @@ export function jumpInRoom(context: UpdateContext, room: Room, id: string, isQui
 }
 
 export function setJump(room: Room, id: string, isQuiet: boolean): void {
+  room.opensAtUnread = false;
   room.following = false;
   room.jumpTarget = id;
   room.isQuietJump = isQuiet;
   room.revealed = id;
+  room.jumpedTo = isQuiet ? null : id;
 }
 
 /**
@@ -45,10 +47,12 @@ export function showUnreadOrRead(context: UpdateContext, room: Room): void {
   if (room.opensAtUnread && room.name === current) {
     if (room.phase !== "open" || counts.source === "unknown" || counts.awaitsFirst) return;
     const first = room.unread > 0 ? room.firstUnread : null;
-    // Without a connection, the room stays unread until the page can fetch its first unread message.
-    if (first !== null && connection.phase !== "up" && !findMessage(room, first)) return;
-    room.opensAtUnread = false;
-    if (first !== null) jumpInRoom(context, room, first, true);
+    const canFetch =
+      connection.phase === "up" &&
+      !hasPendingRequest(context.state, (request) => request.kind === "around" && request.room === room.name);
+    // `opensAtUnread` keeps the room unread until its first unread message has arrived.
+    if (first === null) room.opensAtUnread = false;
+    else if (canFetch || findMessage(room, first)) jumpInRoom(context, room, first, true);
   }
   markRead(context, room);
 }

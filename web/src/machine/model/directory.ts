@@ -5,10 +5,12 @@ export class Directory implements Iterable<Person> {
   private constructor(
     private readonly people: ReadonlyMap<string, Person>,
     private readonly apps: ReadonlySet<string>,
+    /** The names of external members by uid. Includes banned and expired ones, because their messages stay. */
+    private readonly externals: ReadonlyMap<string, string>,
   ) {}
 
   static empty(): Directory {
-    return new Directory(new Map(), new Set());
+    return new Directory(new Map(), new Set(), new Map());
   }
 
   get size(): number {
@@ -32,7 +34,15 @@ export class Directory implements Iterable<Person> {
   }
 
   isExternal(uid: string | null | undefined): boolean {
-    return this.people.get(uid ?? "")?.external === true;
+    return this.externals.has(uid ?? "");
+  }
+
+  /** Returns the name for use in a text, with a mark if the person is external. Some frames have no `uid`. */
+  markedName(name: string, uid?: string | null): string {
+    const isExternal = uid
+      ? this.isExternal(uid)
+      : [...this.externals].some(([id, known]) => known === name && (this.byName(name)?.uid ?? id) === id);
+    return isExternal ? `${name} (external)` : name;
   }
 
   isApp(uid: string): boolean {
@@ -46,10 +56,14 @@ export class Directory implements Iterable<Person> {
   /** Returns a copy with these people added, replaced or removed, and these apps added. */
   updated(changed: readonly Person[], apps: readonly string[] = []): Directory {
     const people = new Map(this.people);
+    const externals = new Map(this.externals);
     for (const person of changed) {
+      if (person.external) externals.set(person.uid, person.name);
+      // An older node omits the mark when it removes somebody.
+      else if (person.presence !== "removed") externals.delete(person.uid);
       if (person.presence === "removed") people.delete(person.uid);
       else people.set(person.uid, person);
     }
-    return new Directory(people, new Set([...this.apps, ...apps]));
+    return new Directory(people, new Set([...this.apps, ...apps]), externals);
   }
 }

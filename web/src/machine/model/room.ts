@@ -224,6 +224,8 @@ export interface Room {
   isQuietJump: boolean;
   /** The target of the last jump. It stays visible even if replies are folded. */
   revealed: string | null;
+  /** The highlighted target of the user's last jump. Commands such as `/reply` act on it. */
+  jumpedTo: string | null;
 
   typing: TypingUser[];
   /**
@@ -310,6 +312,7 @@ export function newRoom(name: string, draft = ""): Room {
     jumpTarget: null,
     isQuietJump: false,
     revealed: null,
+    jumpedTo: null,
     typing: [],
     typingSentAt: 0,
     draft: { text: draft, replyTo: null, editing: null, textBeforeEdit: "" },

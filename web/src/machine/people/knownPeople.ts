@@ -76,3 +76,9 @@ export function hasName({ name }: { name: string }, typed: string): boolean {
 export function userRef({ name, uid }: Pick<KnownPerson, "name" | "uid">): string {
   return uid === null ? name : `=${uid}`;
 }
+
+/** Returns the mark of a conversation with an external member, or else an empty text. */
+export function externalLabel({ directory, me }: State, { name, people }: Room): string {
+  if (!people.some(({ uid }) => uid !== me?.uid && directory.isExternal(uid))) return "";
+  return isDirect(name) ? "external" : "with external";
+}

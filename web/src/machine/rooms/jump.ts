@@ -51,6 +51,7 @@ export function onAround(context: UpdateContext, frame: Frame<"history">, reques
   const room = findRoom(context.state, request.room);
   if (!room) return;
   const { id, isQuiet } = request;
+  room.opensAtUnread = false;
   if (findMessage(room, id)) setJump(room, id, isQuiet);
   else if (frame.messages.some((message) => message.id === id)) {
     dropRequests(
@@ -70,5 +71,6 @@ export function onAroundRefused(context: UpdateContext, error: Frame<"error">, r
   const room = findRoom(context.state, request.room);
   if (!room) return;
   applyDeferred(context, room);
+  if (!TRANSIENT_ERRORS.has(error.code)) room.opensAtUnread = false;
   if (isGone) markRead(context, room);
 }

@@ -205,6 +205,7 @@ export function enterRoom(context: UpdateContext, room: Room): void {
     previousRoom.isHeldUnread = false;
     previousRoom.jumpTarget = null;
     previousRoom.hasJumped = false;
+    previousRoom.jumpedTo = null;
     if (state.connection.phase === "up" && previousRoom.readUpTo) sendReadMarker(context, previousRoom);
     if (previousRoom.readUpTo) previousRoom.firstUnread = previousRoom.oldestUnread;
     previousRoom.readUpTo = null;

@@ -99,7 +99,7 @@ export function AppDialog(props: { overlay: Extract<Overlay, { kind: "app" }> })
           <button type="submit" class={MAIN_BUTTON} disabled={isBusy()}>
             Make a token
           </button>
-          <button type="button" class={QUIET_BUTTON} autofocus={revokes} disabled={isBusy()} onClick={end}>
+          <button type="button" class={QUIET_BUTTON} disabled={isBusy()} onClick={end}>
             Only end its token
           </button>
         </div>

@@ -171,6 +171,8 @@ function ChangeForm(props: { change: Change; onAnswer: (answer: Answer | null) =
           autocomplete="off"
           maxlength={200}
           value={props.change.why}
+          // A sentence that was meant for the composer must not ban or mute anybody.
+          onKeyDown={(event) => event.key === "Enter" && event.preventDefault()}
         />
       </Show>
       <Problem class="mt-3" text={problem()} />

@@ -252,7 +252,9 @@ function ExternalForm(props: {
   };
   return (
     <form
-      ref={(form) => queueMicrotask(() => form.querySelector<HTMLElement>("[type=submit]")?.focus())}
+      ref={(form) => queueMicrotask(() => form.focus())}
+      tabindex="-1"
+      class="outline-none"
       onSubmit={submit}
     >
       <Show when={!member}>

@@ -37,7 +37,11 @@ export function GroupsDialog(): JSX.Element {
                     <span class="remote min-w-0 flex-1">
                       <span class="block font-semibold">@{sanitizeLine(group.name)}</span>
                       <span class="text-muted">
-                        {sanitizeLine(group.members.map(({ name }) => name).join(", "))}
+                        {sanitizeLine(
+                          group.members
+                            .map(({ name, uid }) => state.directory.markedName(name, uid))
+                            .join(", "),
+                        )}
                       </span>
                     </span>
                     <Show when={isAdministrator(state.rank)}>

@@ -15,8 +15,8 @@ export function UrgentLine(props: { urgent: UrgentMessage }): JSX.Element {
   const isOpen = () => props.urgent.state === "open";
   const text = () =>
     ({
-      open: `waiting for ${joinNames(props.urgent.people.map(({ name }) => name))}`,
-      acknowledged: `${sanitizeLine(props.urgent.acknowledged_by?.name ?? "somebody")} has acknowledged it`,
+      open: `waiting for ${joinNames(props.urgent.people.map(({ name, uid }) => state.directory.markedName(name, uid)))}`,
+      acknowledged: `${sanitizeLine(state.directory.markedName(props.urgent.acknowledged_by?.name ?? "somebody", props.urgent.acknowledged_by?.uid))} has acknowledged it`,
       resolved: "resolved",
       unanswered: "nobody has acknowledged it",
     })[props.urgent.state];
@@ -60,7 +60,7 @@ export function UrgentBar(): JSX.Element {
           >
             <strong class="block truncate font-semibold text-bad">
               Urgent{waiting().length > 1 && ` (1 of ${waiting().length})`} from{" "}
-              {sanitizeLine(message().from)}
+              {sanitizeLine(state.directory.markedName(message().from, authorOf(message())))}
               {!message().room.startsWith("@") && ` in ${sanitizeLine(placeName(state, message().room))}`}
             </strong>
             <span class="block truncate">{sanitizeLine(message().text)}</span>

@@ -21,7 +21,10 @@ export function CommandsDialog(): JSX.Element {
         role="group"
         aria-label="List of commands"
       >
-        <p class="text-muted">Type / in the message field to choose one. // begins a text with a slash.</p>
+        <p class="text-muted">
+          Type / in the message field to choose one. // begins a text with a slash. After a jump, commands
+          about a message act on the highlighted one.
+        </p>
         <For each={COMMAND_GROUPS}>
           {(group) => (
             <section>

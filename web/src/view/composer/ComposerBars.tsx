@@ -57,7 +57,7 @@ function CommandOutput(props: { room: Room }): JSX.Element {
 
 /** The bar that shows which message the user is answering or editing. */
 function ReplyOrEditBar(props: { room: Room }): JSX.Element {
-  const { run } = useChat();
+  const { state, run } = useChat();
   const messageId = () => props.room.draft.editing ?? props.room.draft.replyTo;
   const message = () => findMessage(props.room, messageId() ?? "");
   return (
@@ -75,7 +75,10 @@ function ReplyOrEditBar(props: { room: Room }): JSX.Element {
               </>
             }
           >
-            Replying to <strong class="font-semibold">{sanitizeLine(message()?.from ?? "a message")}</strong>{" "}
+            Replying to{" "}
+            <strong class="font-semibold">
+              {sanitizeLine(state.directory.markedName(message()?.from ?? "a message", message()?.uid))}
+            </strong>{" "}
             {toPreview(sanitizeText(message()?.text ?? ""))}
           </Show>
         </span>

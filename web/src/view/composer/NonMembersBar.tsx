@@ -32,8 +32,8 @@ export function NonMembersBar(props: { room: Room }): JSX.Element {
     <Show when={names().length > 0}>
       <div class="flex flex-wrap items-center gap-x-3 px-2 py-1 text-[13px]">
         <p role="status" class="remote min-w-0">
-          {joinNames(names())} {names().length > 1 ? "are" : "is"} not in this{" "}
-          {isGroup(room()) ? "conversation" : "room"}
+          {joinNames(names().map((name) => state.directory.markedName(name)))}{" "}
+          {names().length > 1 ? "are" : "is"} not in this {isGroup(room()) ? "conversation" : "room"}
           {isOpen() && !people().some(({ uid }) => state.directory.isExternal(uid))
             ? ", but will see your mention."
             : " and cannot read this."}

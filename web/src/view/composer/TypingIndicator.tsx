@@ -2,10 +2,12 @@
 import { Show, type JSX } from "solid-js";
 import type { Room } from "../../machine/model/state";
 import { joinNames } from "../parts/noticeText";
+import { useChat } from "../context";
 
 export function TypingIndicator(props: { room: Room }): JSX.Element {
+  const { state } = useChat();
   const text = () => {
-    const names = props.room.typing.map((typist) => typist.name);
+    const names = props.room.typing.map((typist) => state.directory.markedName(typist.name, typist.uid));
     if (names.length > 3) return "Several people are typing";
     return `${joinNames(names)} ${names.length > 1 ? "are" : "is"} typing`;
   };

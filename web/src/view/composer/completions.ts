@@ -102,7 +102,9 @@ function completePeople(state: State, room: Room, query: string): CompletionOpti
   const add = (name: string, uid: string, note: string) => {
     if (uid === state.me?.uid || state.directory.isApp(uid) || found.has(name.toLowerCase())) return;
     const person = state.directory.byUid(uid);
-    const description = [person?.external && "external", person?.full_name, note].filter(Boolean).join(" · ");
+    const description = [state.directory.isExternal(uid) && "external", person?.full_name, note]
+      .filter(Boolean)
+      .join(" · ");
     found.set(name.toLowerCase(), { text: `@${name}`, name, description, uid, symbol: "" });
   };
   const here = new Set<string>();

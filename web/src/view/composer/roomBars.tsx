@@ -39,7 +39,9 @@ export function ExternalReadersBar(): JSX.Element {
   const names = createMemo(() => {
     const room = currentRoom(state);
     const readers = room ? [...room.members, ...room.people, ...(room.openMembers ?? [])] : [];
-    const external = readers.filter(({ uid }) => uid !== state.me?.uid && state.directory.isExternal(uid));
+    const external = readers.filter(
+      ({ uid }) => uid !== state.me?.uid && state.directory.byUid(uid)?.external,
+    );
     return [...new Set(external.map(({ name }) => name))];
   });
   return (

@@ -75,7 +75,7 @@ export function FilesPanel(props: { room: Room }): JSX.Element {
 }
 
 function FileRow(props: { file: Attachment; message: WireMessage; view: () => void }): JSX.Element {
-  const { run } = useChat();
+  const { state, run } = useChat();
   const name = () => sanitizeLine(props.file.name);
   const when = () => (formatDay(props.message.ts) === "Today" ? formatClock : formatDay)(props.message.ts);
   const showMessage = () => {
@@ -103,8 +103,10 @@ function FileRow(props: { file: Attachment; message: WireMessage; view: () => vo
         <span class="min-w-0">
           <span class="remote block truncate text-sm font-medium">{name()}</span>
           <span class="block truncate text-xs text-muted">
-            <span class="remote">{sanitizeLine(props.message.from)}</span> · {when()} ·{" "}
-            {formatSize(props.file.size)}
+            <span class="remote">
+              {sanitizeLine(state.directory.markedName(props.message.from, props.message.uid))}
+            </span>{" "}
+            · {when()} · {formatSize(props.file.size)}
           </span>
         </span>
       </a>

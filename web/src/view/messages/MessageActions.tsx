@@ -122,7 +122,7 @@ export function MessageActions(props: { message: Message; own: boolean; inThread
             <Pencil class="size-4.5" />
           </button>
         </Show>
-        <Show when={canDelete() && canWrite()}>
+        <Show when={canDelete()}>
           <button class="tool" aria-label="Delete" title="Delete" onClick={() => setConfirming(true)}>
             <Bin class="size-4.5" />
           </button>
@@ -165,7 +165,7 @@ function laterItems(state: State, message: Message): MenuItem[] {
   ];
 }
 
-/** Asks for confirmation, because a deletion is final. The focus moves to the confirm button, and Escape cancels. */
+/** Asks for confirmation, because a deletion is final. The focus moves to "Keep", so that typing cannot confirm. */
 function ConfirmDelete(props: {
   message: Message;
   own: boolean;
@@ -186,12 +186,14 @@ function ConfirmDelete(props: {
         event.stopPropagation();
         cancel();
       }}
+      // Keeps the focus where it is. Safari does not focus a button on click, so the confirmation would otherwise
+      // lose the focus and close before the `click` event fires.
+      onPointerDown={(event) => event.preventDefault()}
       onFocusOut={(event) => {
         if (!event.currentTarget.contains(event.relatedTarget as Node | null)) props.cancel();
       }}
     >
       <button
-        ref={(element) => queueMicrotask(() => element.focus())}
         class="h-8 rounded-lg bg-bad-soft px-2.5 text-sm font-semibold text-bad pointer-coarse:h-11"
         onClick={() => {
           // Deleting removes the focused button, so the focus moves to the row.
@@ -203,9 +205,7 @@ function ConfirmDelete(props: {
       </button>
       <button
         class="h-8 rounded-lg px-2.5 text-sm hover:bg-hover pointer-coarse:h-11"
-        // Keeps the focus where it is. Safari does not focus a button on click, so the confirmation would otherwise
-        // lose the focus and close before the `click` event fires.
-        onPointerDown={(event) => event.preventDefault()}
+        ref={(element) => queueMicrotask(() => element.focus())}
         onClick={cancel}
       >
         Keep

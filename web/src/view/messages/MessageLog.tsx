@@ -148,7 +148,7 @@ export function MessageLog(props: { room: Room }): JSX.Element {
         onCopy={(event) => copyMessages(event, state, props.room)}
         onKeyDown={(event) => {
           onListKey(event, toNavigableList(props.room, list, view, run, isMessage));
-          leadToComposer(event, "[data-composer]");
+          leadToComposer(event);
         }}
         onPointerOver={(event) => event.pointerType === "mouse" && setActiveId(messageIdOf(event.target))}
         onPointerLeave={(event) => event.pointerType === "mouse" && setActiveId(null)}

@@ -56,6 +56,7 @@ export function MessageRow(props: MessageRowProps): JSX.Element {
     !message().deleted &&
     (callsUser(state, message().text, replyTo()) ||
       (replyTo() !== null && state.calls.replies.includes(message().id)));
+  const isJumpedTo = () => props.room.jumpedTo === message().id && props.room.jumpTarget === null;
   const hasFiles = () => !message().deleted && message().text.includes("files/");
   const grouped = createMemo(
     () => replyTo() === null && !props.isBelowLine && continuesGroup(props.previous, message()),
@@ -64,9 +65,10 @@ export function MessageRow(props: MessageRowProps): JSX.Element {
     <article
       data-message-id={message().id}
       data-status={message().status}
+      aria-current={isJumpedTo() || undefined}
       tabindex={props.isTabStop ? 0 : -1}
-      aria-label={`${sanitizeLine(message().from)}, ${formatClock(message().ts)}${message().late ? ", arrived late" : ""}`}
-      class={`relative pr-3 pl-15 outline-offset-[-2px] sm:pr-4 sm:pl-16 ${grouped() ? "py-0.5" : "pt-2 pb-0.5"} ${urgent()?.state === "open" ? "urgent" : mentionsMe() ? "to-me" : props.active ? "bg-hover/60" : ""}`}
+      aria-label={`${sanitizeLine(state.directory.markedName(message().from, message().uid))}, ${formatClock(message().ts)}${message().late ? ", arrived late" : ""}`}
+      class={`relative pr-3 pl-15 outline-offset-[-2px] sm:pr-4 sm:pl-16 ${grouped() ? "py-0.5" : "pt-2 pb-0.5"} ${urgent()?.state === "open" ? "urgent" : mentionsMe() ? "to-me" : props.active && !isJumpedTo() ? "bg-hover/60" : ""} ${isJumpedTo() ? "jumped-to" : ""}`}
     >
       {quoted() !== null && <ReplyQuote room={props.room} id={quoted() ?? ""} />}
       {grouped() ? (
@@ -121,7 +123,7 @@ function MessageHeader(props: { message: Message; active: boolean; answersAbove:
           {sanitizeLine(message().from)}
         </span>
         {state.directory.isApp(message().uid) && <span class="app-mark">app</span>}
-        {profile()?.external && <span class="app-mark">external</span>}
+        {state.directory.isExternal(message().uid) && <span class="app-mark">external</span>}
         {profile()?.full_name && (
           <span
             class="remote min-w-0 shrink-[4] truncate text-[13px] text-muted"
@@ -204,7 +206,9 @@ function ReplyQuote(props: { room: Room; id: string }): JSX.Element {
         <Show when={original()} fallback="an earlier message">
           {(message) => (
             <>
-              <span class={`font-medium ${colourClass(message().uid)}`}>{sanitizeLine(message().from)}</span>{" "}
+              <span class={`font-medium ${colourClass(message().uid)}`}>
+                {sanitizeLine(state.directory.markedName(message().from, message().uid))}
+              </span>{" "}
               {message().deleted ? "deleted message" : toPreview(sanitizeText(message().text))}
             </>
           )}

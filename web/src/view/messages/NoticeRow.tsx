@@ -7,7 +7,13 @@ import { describeChanges } from "../parts/noticeText";
 
 export function NoticeRow(props: { notice: PresenceNotice }): JSX.Element {
   const { state } = useChat();
-  const changes = () => props.notice.changes.filter(({ user }) => !isIgnored(state, user.name, user.uid));
+  const changes = () =>
+    props.notice.changes
+      .filter(({ user }) => !isIgnored(state, user.name, user.uid))
+      .map(({ user, ...change }) => ({
+        ...change,
+        user: { ...user, name: state.directory.markedName(user.name, user.uid) },
+      }));
   return (
     <p class="remote px-4 py-1 text-center text-[13px] text-muted empty:hidden">
       {describeChanges(changes())}

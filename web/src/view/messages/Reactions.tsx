@@ -2,7 +2,7 @@
 import { For, type JSX } from "solid-js";
 import { newNonce } from "../../browser/nonce";
 import { toggleReaction } from "../../machine/messages/composer";
-import type { Message } from "../../machine/model/state";
+import type { Message, State } from "../../machine/model/state";
 import { setOverlay } from "../../machine/panels/ui";
 import { sanitizeLine } from "../../text/sanitize";
 import { useChat } from "../context";
@@ -24,7 +24,7 @@ export function Reactions(props: { message: Message }): JSX.Element {
       {pinnedBy(props.message).length > 0 && (
         <p class="remote flex items-center gap-1 text-xs text-warn">
           <Pin class="size-3.5 flex-none" />
-          Pinned by {reactorNames(pinnedBy(props.message), state.me?.name)}
+          Pinned by {reactorNames(pinnedBy(props.message), state)}
         </p>
       )}
       {shown().length > 0 && (
@@ -35,8 +35,8 @@ export function Reactions(props: { message: Message }): JSX.Element {
                 class={`flex min-h-6.5 items-center gap-1 rounded-full border px-2 py-px text-[13px] pointer-coarse:min-h-9 ${mine(names) ? "border-accent bg-accent-soft text-accent" : "border-line bg-shade hover:bg-hover"}`}
                 disabled={isArchived(state, state.current)}
                 aria-pressed={mine(names)}
-                aria-label={`${sanitizeLine(emoji)} ${names.length}: ${reactorNames(names, state.me?.name)}`}
-                title={reactorNames(names, state.me?.name)}
+                aria-label={`${sanitizeLine(emoji)} ${names.length}: ${reactorNames(names, state)}`}
+                title={reactorNames(names, state)}
                 onClick={() => run(toggleReaction, props.message.id, emoji, newNonce())}
               >
                 <span class="remote emoji max-w-24 truncate">{sanitizeLine(emoji)}</span>
@@ -60,7 +60,7 @@ export function Reactions(props: { message: Message }): JSX.Element {
 }
 
 /** Returns the names of the people who reacted, with the user first. */
-function reactorNames(names: string[], me: string | undefined): string {
-  const others = names.filter((name) => name !== me);
+function reactorNames(names: string[], { me, directory }: State): string {
+  const others = names.filter((name) => name !== me?.name).map((name) => directory.markedName(name));
   return joinNames(others.length < names.length ? ["you", ...others] : others, REACTORS_NAMED_MAX);
 }

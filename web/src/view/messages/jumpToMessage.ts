@@ -2,8 +2,6 @@
 import { createEffect, onCleanup } from "solid-js";
 import type { Room } from "../../machine/model/state";
 
-const HIGHLIGHT_MS = 2000;
-
 /** Maximum number of animation frames to wait until the list has rendered the message. Usually the list needs one. */
 const FRAMES_MAX = 10;
 
@@ -30,10 +28,7 @@ export function createJumpEffect({ room, ready, show, row, done }: JumpOptions):
         if (room().jumpTarget !== id) return;
         show(room().timeline.indexOf(id));
         if (room().isQuietJump) return done();
-        const found = row(id);
-        if (!found) return left > 0 ? attempt(left - 1) : done();
-        found.classList.add("jumped-to");
-        setTimeout(() => found.classList.remove("jumped-to"), HIGHLIGHT_MS);
+        if (!row(id) && left > 0) return attempt(left - 1);
         done();
       });
     };

@@ -61,6 +61,7 @@ interface PeopleFieldProps {
 }
 
 export function PeopleField(props: PeopleFieldProps): JSX.Element {
+  const { state } = useChat();
   const { choice } = props;
   const [picked, setPicked] = createSignal(0);
   let input!: HTMLInputElement;
@@ -98,7 +99,7 @@ export function PeopleField(props: PeopleFieldProps): JSX.Element {
         <For each={choice.chosen()}>
           {(person) => (
             <span class="flex items-center rounded-lg bg-accent-soft py-0.5 pl-2 text-sm">
-              <span class="remote">{sanitizeLine(person.name)}</span>
+              <span class="remote">{sanitizeLine(state.directory.markedName(person.name, person.uid))}</span>
               <button
                 type="button"
                 class="flex size-6 items-center justify-center rounded-lg hover:bg-hover pointer-coarse:size-9"

@@ -42,7 +42,7 @@ export function PersonCard(props: { name: string; uid: string }): JSX.Element {
               {person()?.guest && " · guest"}
             </p>
           </Show>
-          <Show when={person()?.external}>
+          <Show when={state.directory.isExternal(props.uid)}>
             <p class="text-muted">External: sees only the rooms to which they were added</p>
           </Show>
           <Show when={person()?.status}>{(status) => <p dir="auto">{sanitizeLine(status())}</p>}</Show>

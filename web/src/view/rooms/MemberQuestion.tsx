@@ -56,14 +56,18 @@ export function MemberQuestion(props: {
       <Problem class="mt-3" text={problem()} />
       <div class="mt-3 flex flex-wrap gap-2">
         <button
-          ref={(element) => queueMicrotask(() => element.focus())}
           type="submit"
           class={change.kind === "promote" ? MAIN_BUTTON : WARNING_BUTTON}
           disabled={isBusy()}
         >
           {button}
         </button>
-        <button type="button" class={QUIET_BUTTON} onClick={() => props.close(false)}>
+        <button
+          ref={(element) => queueMicrotask(() => element.focus())}
+          type="button"
+          class={QUIET_BUTTON}
+          onClick={() => props.close(false)}
+        >
           Cancel
         </button>
       </div>

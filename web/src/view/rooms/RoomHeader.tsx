@@ -20,6 +20,7 @@ import { RoomMenu } from "../parts/MoreMenu";
 import { TopicField } from "./TopicField";
 import { countText } from "./UnreadBadge";
 import { isArchived } from "../../machine/model/roomStates";
+import { externalLabel } from "../../machine/people/knownPeople";
 
 export function RoomHeader(props: { room: Room }): JSX.Element {
   const { state, run } = useChat();
@@ -31,7 +32,7 @@ export function RoomHeader(props: { room: Room }): JSX.Element {
       : isArchived(state, props.room.name)
         ? ["archived", props.room.topic].filter(Boolean).join(" · ")
         : [
-            partner()?.external && "external",
+            externalLabel(state, props.room),
             partner()?.full_name,
             partner()?.status,
             partner() && presenceText(state, partner()),

@@ -32,6 +32,7 @@ import { useOneTabStop } from "../parts/tabStop";
 import { DraftMark } from "./DraftMark";
 import { ConversationSign, RoomName } from "./RoomTitle";
 import { UnreadBadge } from "./UnreadBadge";
+import { externalLabel } from "../../machine/people/knownPeople";
 
 export const ROW = "flex min-w-0 flex-1 items-center gap-2 rounded-lg px-2 py-1 pointer-coarse:min-h-11";
 export const QUIET = "text-muted hover:bg-hover hover:text-ink";
@@ -238,6 +239,9 @@ function RoomLink(props: { room: Room }): JSX.Element {
         <span class="remote min-w-0 flex-1 truncate">
           <RoomName title={titleOf(props.room)} />
         </span>
+        <Show when={externalLabel(state, props.room)}>
+          {(label) => <span class="app-mark">{label()}</span>}
+        </Show>
         <DraftMark room={props.room} />
         <UnreadBadge room={props.room} />
       </a>

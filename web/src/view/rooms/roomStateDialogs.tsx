@@ -115,10 +115,10 @@ export function ArchiveRoomDialog(props: { room: string }): JSX.Element {
       </div>
       <Problem class="mt-3" text={problem()} />
       <div class="mt-3 flex gap-2">
-        <button class={WARNING_BUTTON} autofocus onClick={archive}>
+        <button class={WARNING_BUTTON} onClick={archive}>
           {webhooks().length > 0 ? "Archive anyway" : "Archive"}
         </button>
-        <button ref={cancel} class={QUIET_BUTTON} onClick={close}>
+        <button ref={cancel} class={QUIET_BUTTON} autofocus onClick={close}>
           Cancel
         </button>
       </div>

@@ -16,6 +16,7 @@ import { useChat } from "../context";
 import { Close, Magnifier } from "../parts/icons";
 import { toOneLine } from "../../text/oneLine";
 import { UrgentBar } from "../calls/urgent";
+import { ExternalMark } from "../people/ExternalMark";
 
 export function SearchPanel(): JSX.Element {
   const { state, run } = useChat();
@@ -215,7 +216,7 @@ function SearchResult(props: { message: WireMessage; query: string }): JSX.Eleme
     <li>
       <button
         class="flex w-full gap-2.5 rounded-lg px-2 py-2 text-left hover:bg-hover"
-        aria-label={`${sanitizeLine(message.from)} in ${room()}, ${fullTime(message.ts)}: ${toOneLine(sanitizeText(message.text ?? ""))}`}
+        aria-label={`${sanitizeLine(state.directory.markedName(message.from, message.uid))} in ${room()}, ${fullTime(message.ts)}: ${toOneLine(sanitizeText(message.text ?? ""))}`}
         onClick={go}
       >
         <Avatar uid={message.uid} name={message.from} class="mt-0.5 size-7 text-xs leading-7" />
@@ -224,6 +225,7 @@ function SearchResult(props: { message: WireMessage; query: string }): JSX.Eleme
             <span class={`remote min-w-0 truncate font-semibold ${colourClass(message.uid)}`}>
               {sanitizeLine(message.from)}
             </span>
+            <ExternalMark uid={message.uid} />
             <span class="remote min-w-0 truncate text-muted">{room()}</span>
             <time
               class="ml-auto flex-none text-xs text-muted"

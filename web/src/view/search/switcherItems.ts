@@ -4,7 +4,6 @@
  */
 import {
   isExternal,
-  isConversation,
   isDirect,
   isGroup,
   isPrivate,
@@ -13,6 +12,7 @@ import {
   type State,
 } from "../../machine/model/state";
 import { foldText, fuzzyScore } from "../../text/fuzzy";
+import { externalLabel } from "../../machine/people/knownPeople";
 
 export interface SwitcherItem {
   kind: "room" | "person" | "group";
@@ -74,7 +74,7 @@ function describePerson({ directory, me }: State, uid: string | null): string {
   if (uid === me?.uid) return "notes to yourself";
   const person = directory.byUid(uid ?? "");
   return [
-    person?.external && "external",
+    directory.isExternal(uid) && "external",
     person?.full_name,
     person?.status,
     person?.presence === "online" ? "" : person?.presence,
@@ -98,7 +98,11 @@ function allSwitcherItems(state: State): SwitcherItem[] {
       const direct = isDirect(room.name);
       const name = titleOf(room);
       const uid = direct ? (room.people[0]?.uid ?? uids.get(name) ?? null) : null;
-      const description = isConversation(room) ? describePerson(state, uid) : room.topic;
+      const description = direct
+        ? describePerson(state, uid)
+        : isGroup(room)
+          ? externalLabel(state, room)
+          : room.topic;
       return {
         kind: direct ? "person" : isGroup(room) ? "group" : "room",
         room: room.name,

@@ -91,7 +91,6 @@ function Link(props: { invitation: Invitation; end: (action: Ending) => void }):
                   This link stops working. People who have joined stay.
                 </p>
                 <button
-                  ref={(button) => queueMicrotask(() => button.focus())}
                   class={`text-bad ${SMALL_BUTTON}`}
                   aria-describedby="link-ending"
                   onClick={() => props.end(action())}
@@ -99,7 +98,9 @@ function Link(props: { invitation: Invitation; end: (action: Ending) => void }):
                   {action() === "replace" ? "Replace it" : "End it"}
                 </button>
                 <button
+                  ref={(button) => queueMicrotask(() => button.focus())}
                   class={SMALL_BUTTON}
+                  aria-describedby="link-ending"
                   onClick={() => {
                     setEnding();
                     copyButton.focus();

@@ -48,7 +48,8 @@ export function PinsPanel(props: { room: Room }): JSX.Element {
           <>
             <MessageCard message={message} />
             <p class="remote flex items-center gap-1 pl-11.5 text-xs text-muted">
-              Pinned by {joinNames(pinnedBy(fromWire(message)))} ·
+              Pinned by{" "}
+              {joinNames(pinnedBy(fromWire(message)).map((name) => state.directory.markedName(name)))} ·
               <button
                 class="min-h-6 rounded px-1 underline hover:text-ink pointer-coarse:min-h-11"
                 onClick={(event) => {

@@ -25,7 +25,6 @@ import { formatDay, isNewDay } from "../parts/displayTime";
 import { SidePanel } from "../parts/SidePanel";
 import { repliesText } from "./ThreadSummaryLine";
 import { followThread, readThread, requestThreadState } from "../../machine/threads/following";
-import { leadToComposer } from "../messages/list/keyboard";
 import { Divider } from "../messages/Divider";
 
 /** A reader within this many pixels of the end stays at the end when a reply arrives. */
@@ -114,11 +113,7 @@ export function ThreadPanel(props: { thread: Room }): JSX.Element {
         onPointerLeave={(event) => event.pointerType === "mouse" && setActiveId(null)}
         onClick={(event) => event.target.closest("button, a") || activate(event)}
         onFocusIn={(event) => event.target.matches(":focus-visible") && activate(event)}
-        onKeyDown={(event) => {
-          moveFocus(event);
-          // Escape closes the thread.
-          if (event.key !== "Escape") leadToComposer(event, "[data-thread-composer]");
-        }}
+        onKeyDown={moveFocus}
       >
         <div ref={content} class="pt-3 pb-3">
           <For each={[...byKey().keys()]}>

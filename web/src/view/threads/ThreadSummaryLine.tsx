@@ -35,7 +35,9 @@ export function ThreadSummaryLine(props: { room: Room; message: Message }): JSX.
         {repliesText(summary()?.replies ?? 0)}
       </span>
       {unread() > 0 && <span class="count">{countText(unread())} new</span>}
-      <span class="remote truncate text-muted">{joinNames(people().map(({ name }) => name))}</span>
+      <span class="remote truncate text-muted">
+        {joinNames(people().map(({ name, uid }) => state.directory.markedName(name, uid)))}
+      </span>
     </button>
   );
 }

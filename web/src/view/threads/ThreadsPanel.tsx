@@ -41,8 +41,10 @@ export function ThreadsPanel(): JSX.Element {
             onClick={() => run(openThreadIn, thread.room, thread.id)}
           >
             <span class="remote block truncate text-[13px] text-muted">
-              <span class="font-semibold text-ink">{sanitizeLine(thread.from)}</span> in{" "}
-              {sanitizeLine(placeName(state, thread.room))}
+              <span class="font-semibold text-ink">
+                {sanitizeLine(state.directory.markedName(thread.from, thread.id.split(".")[0]))}
+              </span>{" "}
+              in {sanitizeLine(placeName(state, thread.room))}
             </span>
             <span
               class={`remote line-clamp-2 text-sm ${thread.text === "" ? "text-muted italic" : ""}`}

@@ -68,10 +68,10 @@ function nearestMessage(list: NavigableList, from: number, step: 1 | -1): number
   return there >= 0 ? there : nextMessage(list, from, step === 1 ? -1 : 1);
 }
 
-/** Moves the focus from a message to the composer at Escape, and at a letter, which then appears there. */
-export function leadToComposer(event: KeyboardEvent, composer: string): void {
+/** Moves the focus from a message to the composer at Escape. */
+export function leadToComposer(event: KeyboardEvent): void {
   if (event.defaultPrevented || event.ctrlKey || event.metaKey || event.altKey) return;
   if ((event.target as Element).closest("[role=menu], input, textarea, video, audio")) return;
-  if (event.key === "Escape" ? !event.shiftKey : /^\S$/u.test(event.key))
-    document.querySelector<HTMLElement>(composer)?.focus();
+  if (event.key === "Escape" && !event.shiftKey)
+    document.querySelector<HTMLElement>("[data-composer]")?.focus();
 }

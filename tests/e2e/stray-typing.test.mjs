@@ -1,0 +1,95 @@
+// Sentences that are typed while the composer has no focus write text, and do nothing else.
+
+import assert from "node:assert/strict";
+import { test } from "node:test";
+
+import { say } from "./support/browser.mjs";
+import { room_menu } from "./support/page-checks.mjs";
+import { article, composer } from "./support/stack.mjs";
+import { empty_team, room_link } from "./support/team.mjs";
+
+test("typing outside the composer", { timeout: 120_000 }, async (t) => {
+  let sent = [];
+  const record = (socket) => socket.on("framesent", ({ payload }) => sent.push(JSON.parse(payload)));
+  const team = await empty_team(t, { prepare: (context) => context.on("page", (page) => page.on("websocket", record)) });
+  await team.member("olga", "ops");
+  const bo = await team.member("bo", "ops");
+  team.people("owner", "olga");
+  await bo.send("the runbook");
+  const page = await team.sign_in("olga");
+  await room_link(page, "ops").click();
+  t.beforeEach(() => (sent = []));
+  const sent_of = (...types) => sent.filter(({ type }) => types.includes(type));
+  const click = (name) => page.getByRole("button", { name, exact: true }).click();
+  const use_tool = async (name) => {
+    await article(page, "the runbook").first().hover();
+    await click(name);
+  };
+  const write = async (text, before = "") => {
+    await page.keyboard.type(`${before}${text}\n`);
+    await page.locator("article[data-status=sent]", { hasText: text }).first().waitFor();
+  };
+
+  await t.test("presses no button after a click", async () => {
+    for (const name of ["React with party", "Delete", "More actions"]) {
+      await use_tool(name);
+      await write(`typed after ${name}`, " \n ");
+    }
+    await click("Pinned messages");
+    await click("Close pinned messages");
+    await write("typed after a panel", " ");
+    for (const text of ["@olga one", "@olga two"]) await bo.ask({ type: "urgent", id: (await bo.send(text)).id });
+    await page.getByText("1 of 2").waitFor();
+    await click("Acknowledge");
+    await write("I am on it", "\n");
+    assert.deepEqual(
+      sent_of("react", "delete", "acknowledge").map(({ type }) => type),
+      ["react", "acknowledge"],
+    );
+  });
+
+  await t.test("keeps the slash of a command", async () => {
+    const openers = [() => page.keyboard.press("Control+/"), () => click("Keys and formats"), () => say(page, "/help")];
+    for (const [n, open] of [...openers, () => click("More for this room")].entries()) {
+      await open();
+      // The first command begins before the help has loaded.
+      if (n > 0) await page.locator("dialog, [role=menu]").waitFor();
+      await write(`secret ${n}`, "/msg bo ");
+      await room_link(page, "ops").click();
+    }
+    assert.deepEqual(
+      sent_of("send").map(({ room }) => room),
+      Array(4).fill("@bo"),
+    );
+  });
+
+  await t.test("confirms no dialog, and posts no part of the text", async () => {
+    for (const open of [() => room_menu(page, "Archive…"), () => say(page, "/ban bo"), () => say(page, "/app ci off")]) {
+      await open();
+      await page.getByRole("dialog").waitFor();
+      await page.keyboard.type("/msg bo a secret\nyes do it\n");
+      await click("Close");
+      assert.equal(await composer(page).inputValue(), "");
+    }
+    await room_menu(page, "Archive…");
+    await page.getByRole("dialog").waitFor();
+    await write("a space cancels", " ");
+    assert.equal(sent_of("send", "archive_room", "ban", "app").length, 1);
+  });
+
+  await t.test("stays in a thread", async () => {
+    await use_tool("Open thread");
+    const thread = page.getByRole("complementary", { name: "Thread" });
+    await thread.getByText("the runbook").click({ position: { x: 5, y: 5 } });
+    await write("an answer");
+    assert.ok(sent_of("send")[0].reply_to);
+    await click("Close thread");
+  });
+
+  await t.test("leaves the keyboard a way to confirm", async () => {
+    await room_menu(page, "Archive…");
+    await page.getByRole("dialog").waitFor();
+    for (const key of ["x", "Shift+Tab", "Space"]) await page.keyboard.press(key);
+    await page.getByRole("button", { name: "Unarchive" }).waitFor();
+  });
+});
