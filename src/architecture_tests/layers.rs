@@ -17,7 +17,7 @@ const LAYERS: &[(&str, &str)] = &[
     ("node::monitoring", "busy_rooms linked_bridges metrics"),
     (
         "node::jobs",
-        "supervision erasing files retention import forwarding notifying calls publish housekeeping unused_rooms room_changes external_members health",
+        "supervision erasing files retention import forwarding notifying calls publish housekeeping unused_rooms room_changes external_members standing health",
     ),
     (
         "node::transport",
@@ -63,7 +63,7 @@ const LAYERS: &[(&str, &str)] = &[
     ),
     (
         "tui::controls",
-        "completion submit message_actions switcher_list actions selection switcher panel",
+        "completion submit message_actions switcher_list actions selection switcher panel typing",
     ),
     (
         "tui::update",

@@ -154,9 +154,9 @@ fn run_program(program: Program, arguments: Vec<OsString>) -> Result<(), ExitErr
                 return report_valid_config();
             }
             if chats {
-                return programs::tui_chats::print();
+                return discovery::chats::names::print();
             }
-            programs::tui_chats::resolve(&mut tui, &arguments)?;
+            discovery::chats::names::check_spelling(&tui.at)?;
             // `--node` and positional addresses exclude each other, so only one of the lists has values.
             tui.person.node.append(&mut tui.at);
             trust_authority(&tui.person.ca);

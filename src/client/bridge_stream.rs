@@ -10,6 +10,7 @@ use std::net::SocketAddr;
 use std::path::{Path, PathBuf};
 use std::sync::{Arc, OnceLock};
 
+use chat_common::starttls::address_proof::{self, CHALLENGE_HEADER, PROOF_HEADER};
 use chat_common::{dial, starttls};
 use futures_util::stream::{SplitSink, SplitStream};
 use futures_util::{SinkExt, StreamExt};
@@ -27,6 +28,7 @@ use tokio_tungstenite::{WebSocketStream, client_async};
 use url::Url;
 
 use super::dialing::{Progress, Watched};
+use super::node_stream::Expectations;
 use super::node_stream::NodeStream;
 use super::ssh_bridge::SshBridge;
 
@@ -68,11 +70,12 @@ pub fn is_bridge(address: &str) -> bool {
 /// # Errors
 /// If no server answers there, if its certificate is not trusted, or if the server is not a web bridge.
 pub(super) async fn connect(
-    address: &str,
+    expected: &Expectations,
     socket: TcpStream,
     progress: &Progress,
 ) -> io::Result<NodeStream> {
-    let url = Url::parse(address).map_err(io::Error::other)?;
+    let url = Url::parse(&expected.address).map_err(io::Error::other)?;
+    let challenge = challenge(&url, socket.peer_addr()?)?;
     let host = url.host_str().unwrap_or_default();
     let port = url.port_or_known_default().unwrap_or(443);
     let (stream, is_private) = open(&url, socket, progress).await?;
@@ -91,10 +94,17 @@ pub(super) async fn connect(
     let authority = authority.map_err(io::Error::other)?;
     request.headers_mut().insert(header::ORIGIN, origin);
     request.headers_mut().insert(header::HOST, authority);
-    let (socket, _) = client_async(request, stream)
+    if expected.wants_proof {
+        let value = HeaderValue::from_str(&challenge).map_err(io::Error::other)?;
+        request.headers_mut().insert(CHALLENGE_HEADER, value);
+    }
+    let (socket, response) = client_async(request, stream)
         .await
         .map_err(describe_handshake_error)?;
 
+    let proof = response.headers().get(PROOF_HEADER);
+    let proved_keys =
+        proof.and_then(|proof| address_proof::verify(proof.to_str().ok()?, &challenge));
     let (near, far) = tokio::io::duplex(BUFFER_BYTES);
     tokio::spawn(carry(socket, far));
     let (reader, writer) = tokio::io::split(near);
@@ -104,9 +114,27 @@ pub(super) async fn connect(
         received: Vec::new(),
         key: None,
         former_key: None,
+        proved_keys: proved_keys.unwrap_or_default(),
         is_private,
         progress: progress.clone(),
     })
+}
+
+/// Returns the address that the bridge has to prove, and a nonce. `localhost` may stand for two sockets of two programs,
+/// so the challenge names the socket.
+fn challenge(url: &Url, peer: SocketAddr) -> io::Result<String> {
+    let origin =
+        match peer.ip().is_loopback() && url.domain().is_none_or(|name| name == "localhost") {
+            true => format!("{}://{peer}", url.scheme()),
+            false => url.origin().ascii_serialization(),
+        };
+    let mut nonce = [0; 16];
+    getrandom::fill(&mut nonce).map_err(|error| io::Error::other(error.to_string()))?;
+    Ok(format!(
+        "{origin}{} {:032x}",
+        url.path().trim_end_matches('/'),
+        u128::from_le_bytes(nonce)
+    ))
 }
 
 /// Opens the connection below HTTP. Also returns whether nobody can eavesdrop on it.

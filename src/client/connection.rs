@@ -369,7 +369,7 @@ impl ClientTask {
         }
         (self.scout.route, self.scout.chat) = (server.route, server.chat);
         self.lines = LineBuffer::new(SERVER_LINE_BYTES_MAX);
-        self.is_private = node.is_private;
+        (self.is_private, self.keys.proved) = (node.is_private, node.proved_keys);
         self.connection = SocketState::Open {
             reader: node.reader,
             writer: node.writer,
@@ -380,10 +380,7 @@ impl ClientTask {
             return false;
         }
         if let Some(key) = node.key {
-            if let Some(former) = node.former_key {
-                self.replace_key(&former, &key);
-            }
-            self.remember_key(&key);
+            self.pin_key(&key, node.former_key);
             if !self.apply_input(Input::Secured(key)).await {
                 return false;
             }
@@ -405,6 +402,7 @@ impl ClientTask {
                 Some(AnyFrame::Released(ServerFrame::Stats(stats))) => {
                     self.remember_listed_nodes(stats)
                 }
+                Some(AnyFrame::Released(ServerFrame::Session(it))) => self.note_token(&it.token),
                 // The node sets `secure` if the connection is safe from eavesdropping. Without TLS, an attacker could
                 // forge the flag, so the client keeps it only if the connection really is encrypted or local.
                 Some(AnyFrame::Released(ServerFrame::Connect(connect))) => {

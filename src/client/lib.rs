@@ -13,6 +13,7 @@ pub mod extensions;
 pub mod file_transfer;
 pub mod files;
 pub mod fitness_text;
+pub mod keyring;
 pub mod known_keys;
 pub mod machine;
 mod node_stream;

@@ -24,6 +24,8 @@ pub(super) struct NodeStream {
     pub(super) key: Option<String>,
     /// The node's previous key, if the node has presented a new key that the previous one has signed.
     pub(super) former_key: Option<String>,
+    /// As in [`Server::keys`](crate::keyring::Server::keys).
+    pub(super) proved_keys: Vec<String>,
     /// True if the connection is encrypted or stays on this machine, which rules out eavesdropping.
     pub(super) is_private: bool,
     pub(super) progress: Progress,
@@ -37,6 +39,8 @@ pub(super) struct Expectations {
     pub(super) keys: KnownKeys,
     /// The TLS key of the node to which the client was last connected. All nodes of a cluster share that key.
     pub(super) cluster_key: Option<String>,
+    /// Whether bridges, and nodes on this machine too, are asked to prove their chat.
+    pub(super) wants_proof: bool,
 }
 
 impl NodeStream {
@@ -49,6 +53,7 @@ impl NodeStream {
             received,
             key: None,
             former_key: None,
+            proved_keys: Vec::new(),
             is_private,
             progress: progress.clone(),
         }
@@ -67,7 +72,9 @@ impl NodeStream {
         let peer = stream.peer_addr()?.to_string();
         let greeting = starttls::read_greeting(&mut stream).await?;
         progress.note();
-        let known = expected.of(&peer);
+        // The ports of this machine often change hands, so their keys are not pinned.
+        let is_local = starttls::is_local(&stream);
+        let known = expected.of(&peer).filter(|_| !is_local);
         let frame = std::str::from_utf8(&greeting).map(ServerFrame::decode);
         match frame {
             Ok(Ok(ServerFrame::Connect(connect))) if connect.tls.is_some() => {}
@@ -89,6 +96,11 @@ impl NodeStream {
             }
         }
         let (stream, shown) = starttls::secure_any(progress.watch(stream)).await?;
+        let proved_keys = Vec::from_iter(
+            std::iter::once(&shown.fingerprint)
+                .chain(&shown.former)
+                .cloned(),
+        );
         let known_key = known.map(|known| known.key.to_owned());
         let former_key = shown
             .former
@@ -110,6 +122,7 @@ impl NodeStream {
             received: Vec::new(),
             key: Some(shown),
             former_key,
+            proved_keys,
             is_private: true,
             progress: progress.clone(),
         })
@@ -123,6 +136,7 @@ impl Expectations {
             address: address.to_owned(),
             keys: KnownKeys::default(),
             cluster_key: None,
+            wants_proof: false,
         }
     }
 

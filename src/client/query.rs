@@ -15,6 +15,7 @@ use super::bridge_stream::{NO_NODE, is_bridge};
 use super::connection::describe_io_error;
 pub use super::dialing::Route;
 use super::dialing::{self, Purpose, attempt};
+use super::keyring::Server;
 use super::node_stream::{Expectations, Reader, Writer};
 
 /// Maximum time for a node to respond.
@@ -43,6 +44,22 @@ pub async fn greeting(address: &str) -> Result<Connect, QueryError> {
 /// Like [`greeting`], at one of the address's [`machines`].
 pub async fn greeting_at(address: &str, machine: &Route) -> Result<Connect, QueryError> {
     read_greeting(address, Some(machine)).await
+}
+
+/// Asks the server to prove which chat it belongs to. Returns `None` if it does not answer in time.
+pub async fn identify(address: &str, within: Duration) -> Option<Server> {
+    let expected = Expectations {
+        wants_proof: true,
+        ..Expectations::none(address)
+    };
+    let found = timeout(within, dialing::fittest_at(&expected, Purpose::Query))
+        .await
+        .ok()?
+        .ok()?;
+    Some(Server {
+        address: found.address,
+        keys: found.stream.proved_keys,
+    })
 }
 
 /// Returns the machines behind a node's `host:port` or a bridge's URL.

@@ -59,6 +59,7 @@ impl SshBridge {
             received: Vec::new(),
             key: None,
             former_key: None,
+            proved_keys: Vec::new(),
             is_private: true,
             progress: Progress::new(),
         })

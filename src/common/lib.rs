@@ -16,3 +16,4 @@ pub mod socket_path;
 pub mod spawn;
 pub mod starttls;
 pub mod text_file;
+pub mod token_chat;

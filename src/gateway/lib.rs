@@ -21,6 +21,7 @@ use std::sync::Arc;
 use std::time::Duration;
 
 use chat_protocol::Refusal;
+use chat_protocol::bridge::asks::AddressProof;
 use chat_protocol::bridge::asks::ErasedUsers;
 use chat_protocol::bridge::asks::{Ask, SSH_KEY, SignOn, SignOnAnswer, SshKey, SshKeyAnswer};
 use chat_protocol::bridge::ssh_session::KeyFingerprint;
@@ -34,6 +35,9 @@ use self::switchboard::Switchboard;
 
 /// How long a node may take to look an SSH key up. An SSH client offers several keys, and waits meanwhile.
 const SSH_KEY_TIMEOUT: Duration = Duration::from_secs(3);
+
+/// How long a node may take to sign a challenge. The client gives the bridge up after three seconds.
+const PROOF_TIMEOUT: Duration = Duration::from_millis(1500);
 
 /// What an entrance shares with the tasks that keep its link.
 #[derive(Debug)]
@@ -101,6 +105,17 @@ impl Gateway {
     pub async fn erased_users(&self, known: String) -> Option<ErasedUsers> {
         let answer = self.switchboard.ask_node(Ask::Erased { known }).await;
         serde_json::from_str(&answer.ok()?).ok()
+    }
+
+    /// Has the node sign a client's challenge. Only nodes know the previous secret. Returns `None` if no linked node can.
+    pub async fn prove_address(&self, challenge: String) -> Option<String> {
+        let answer = timeout(
+            PROOF_TIMEOUT,
+            self.switchboard.ask_node(Ask::Proof { challenge }),
+        )
+        .await;
+        let AddressProof { proof } = serde_json::from_str(&answer.ok()?.ok()?).ok()?;
+        Some(proof)
     }
 
     async fn ask_about_key(

@@ -42,6 +42,7 @@ use super::store::provenance::{FolderRecord, Provenance};
 use super::store::{Clock, Commits, SoftRow, Store, StoreError};
 use super::support::critical_task;
 use super::transport::{accept, control_socket};
+use crate::jobs::standing;
 
 /// How long a starting node waits, at most, to synchronize its clock with the other nodes. The node serves clients only
 /// after this wait, so that their messages get correct timestamps.
@@ -137,6 +138,7 @@ pub(super) async fn start(
     let problems = forwarding::Problems::default();
     tasks.spawn_boxed(forwarding::run(Arc::clone(&shared), problems.clone()));
     start_account_upkeep(&shared, &tasks);
+    shared.apply_end_dates();
     tasks.spawn_boxed(accept::run(Arc::clone(&shared), listener));
     match control_socket::bind(&shared.config.data) {
         Ok(listener) => {
@@ -167,6 +169,7 @@ fn start_upkeep(shared: &Arc<Shared>) {
     start_job(shared, "unused rooms", unused_rooms::run);
     start_job(shared, "room changes", room_changes::run);
     start_job(shared, "external members", external_members::run);
+    start_job(shared, "standing", standing::run);
     start_job(shared, "retention", retention::run);
     start_job(shared, "erasing", erasing::run);
     start_job(shared, "files", files::run);

@@ -2,6 +2,7 @@
 //! `telnet` and a shell.
 
 use super::Ts;
+use super::Uid;
 use super::accounts::{
     Access, AccountAnswer, AuditEntry, DeviceInfo, PersonInfo, TicketInfo, UnconfirmedNode,
 };
@@ -312,6 +313,21 @@ fn looked_up_ticket_lines(ticket: &TicketInfo, to_team: &str, until: &str) -> Ve
     vec![format!(
         "{does} Type the same line again; the code works until {until}"
     )]
+}
+
+/// Marks the external members in the lines of a list of people, whose released entries have no field for that.
+pub fn mark_external(
+    lines: &mut [String],
+    answer: &AccountAnswer,
+    is_external: impl Fn(&Uid) -> bool,
+) {
+    if let AccountAnswer::People { people, .. } = answer {
+        let external = lines
+            .iter_mut()
+            .zip(people)
+            .filter(|(_, person)| is_external(&person.uid));
+        external.for_each(|(line, _)| line.push_str("  external"));
+    }
 }
 
 fn person_lines(people: &[PersonInfo], time: impl Fn(Ts) -> String) -> Vec<String> {

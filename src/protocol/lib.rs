@@ -48,6 +48,7 @@ pub mod stats;
 mod telnet;
 pub mod text;
 pub mod ticket_code;
+pub mod typed_line;
 #[cfg(test)]
 mod typescript;
 pub mod version;

@@ -1,10 +1,12 @@
 //! The table of slash commands.
 
 use chat_common::nearest_word::nearest;
+use chat_protocol::typed_line::TypedLine;
 
 use self::support::{reject, split_word};
 pub use crate::deprecated_aliases::shared_type_names::commands::*;
 pub use crate::model::outcome::Outcome;
+use crate::model::state::Overlay;
 use crate::model::state::State;
 mod account_security;
 
@@ -45,7 +47,7 @@ pub const COMMANDS: &[SlashCommand] = &[
     command(&["read"], "[ROOM]", "mark a room as read", reading::read),
     command(&["readall"], "", "mark all rooms as read", reading::read_all),
     command(&["unread"], "", "mark the newest message as unread", reading::unread),
-    command(&["reply", "r"], "TEXT", "reply to the newest message of somebody else", messages::reply),
+    command(&["reply", "r"], "TEXT", "reply to the marked message, or to the newest of somebody else", messages::reply),
     command(&["thread"], "", "open the newest thread", reading::thread),
     command(&["threads"], "", "the threads that you follow", calls::threads),
     command(&["follow"], "", "follow this thread: each reply calls you", calls::follow),
@@ -123,8 +125,16 @@ pub const COMMANDS: &[SlashCommand] = &[
     command(&["access"], "[open|invite-only]", "for owners: let everybody in, or make the chat invite-only", administration::access),
     command(&["audit"], "[older]", "for administrators: the audit log", administration::audit),
     command(&["health"], "", "for administrators: alarms, nodes and bridges", administration::health),
-    command(&["help", "h", "?"], "", "keys and commands", settings::help),
+    command(&["help", "h", "?"], "[WORD]", "keys and commands", help),
     command(&["quit", "exit"], "", "quit; unsent messages are kept", settings::quit),
+];
+
+/// The commands that delete something or change somebody's access. They run only after a typed slash, so that no
+/// sentence in the switcher can pick them.
+#[rustfmt::skip]
+pub(crate) const GUARDED_COMMANDS: &[&str] = &[
+    "access", "add", "app", "ban", "delete", "discard", "erase", "expel", "external", "manager", "private", "rank",
+    "remove", "rename", "reset", "retain", "room", "signout", "silence", "unban",
 ];
 
 /// The headings under which help lists the commands, each with the first command below it.
@@ -184,10 +194,37 @@ pub fn run(state: &mut State, line: &str) -> Outcome {
 /// Returns whether the line may contain a password. `/password` asks for the password in a separate field, but a user
 /// may type it directly after the command.
 pub fn may_contain_password(line: &str) -> bool {
-    let name = line
-        .strip_prefix('/')
-        .and_then(|line| line.split_whitespace().next());
-    name.is_some_and(|name| find(name).is_some_and(|command| command.names.contains(&"password")))
+    named_in(line).is_some_and(|command| command.names.contains(&"password"))
+}
+
+/// Returns the command that a typed line would run.
+pub(crate) fn named_in(line: &str) -> Option<&'static SlashCommand> {
+    match TypedLine::parse(line) {
+        TypedLine::Command(line) => find(split_word(line).0),
+        TypedLine::Message(_) => None,
+    }
+}
+
+/// Handles `/help`. With a word, lists only the commands that mention it.
+fn help(state: &mut State, word: &str) -> Outcome {
+    let room = state.room().map(|room| room.name.clone());
+    let Some(room) = room.filter(|_| !word.is_empty()) else {
+        state.overlay = Overlay::Help { row: 0 };
+        return Ok(Vec::new());
+    };
+    let word = word.trim_start_matches('/').to_lowercase();
+    let matches = |it: &&SlashCommand| it.names.contains(&word.as_str()) || it.help.contains(&word);
+    let found = Vec::from_iter(COMMANDS.iter().filter(matches));
+    if found.is_empty() {
+        return reject(format!(
+            "no command mentions {word}; /help lists all commands and keys"
+        ));
+    }
+    for command in found {
+        let usage = format!("/{} {}", command.names[0], command.arguments);
+        state.add_note(&room, format!("{}: {}", usage.trim_end(), command.help));
+    }
+    Ok(Vec::new())
 }
 
 /// Finds a command by its name without the slash, ignoring case.

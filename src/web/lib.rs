@@ -166,7 +166,7 @@ impl Bridge {
         let guard = OriginGuard::new(address, https, &origins);
         let guard = guard.map_err(StartError::BadOrigin)?;
         let learns = options.other_nodes.is_some();
-        let addresses = Addresses::new(&config.secret, features.former_urls);
+        let addresses = Addresses::new(&config.secret, address, features.former_urls);
         let mut app = App::new(options, guard, addresses, &config.nodes, config.tls);
         app.ssh_host_key = features.ssh_host_key;
         app.file_keys = files::FileKeys::of(&config.secret);

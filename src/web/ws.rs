@@ -11,6 +11,7 @@ use axum::extract::{Request, State};
 use axum::http::{HeaderMap, HeaderName, HeaderValue, Method, Response, StatusCode, header};
 use axum::response::IntoResponse;
 use chat_common::spawn::SpawnBoxed;
+use chat_common::starttls::address_proof::PROOF_HEADER;
 use chat_gateway::switchboard::outbox::{BrowserOutbox, Frame, encode_frame};
 use chat_gateway::switchboard::{BrowserSession, RequestError};
 use chat_protocol::limits::LINE_BYTES_MAX;
@@ -34,6 +35,7 @@ use super::app::App;
 use super::http_error::HttpError;
 use super::send::open_session;
 use super::trusted_proxies::{AddressSource, Caller};
+use crate::addresses::challenge;
 
 /// The web bridge reads at most this many bytes from a WebSocket at a time. Each WebSocket keeps a buffer of this size,
 /// which grows only for longer messages.
@@ -58,7 +60,11 @@ pub async fn upgrade(
     Extension(caller): Extension<Caller>,
     mut request: Request,
 ) -> Result<Response<Body>, HttpError> {
-    let (upgraded, response) = accept(&app, &caller, &mut request)?;
+    let (upgraded, mut response) = accept(&app, &caller, &mut request)?;
+    let headers = request.headers();
+    if let Some(proof) = challenge::answer(&app, &caller, headers).await {
+        response.headers_mut().insert(PROOF_HEADER, proof);
+    }
     let secure = caller.is_secure(app.tls.is_some());
     let framing = Framing::asked_by(request.uri());
     let session = open_session(&app, &caller)?;

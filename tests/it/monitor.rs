@@ -240,8 +240,8 @@ const RATE_LIMITED: &str =
 
 #[test]
 fn the_monitor_ends_with_the_nodes_error_if_statistics_are_forbidden() {
-    let space = Workspace::new();
     for how in ["--once", "--json"] {
+        let space = Workspace::new();
         let (address, asked) = fake_node(&[FORBIDDEN]);
         let ended = space.run("chat-tui", &["--node", &address, "--monitor", how]);
         ended.assert_error(1, &["n1", "not for you"]);

@@ -181,3 +181,31 @@ fn a_node_given_a_client_address_to_join_logs_the_mistake() {
     }
     assert_eq!(joining.stop().code(), Some(0));
 }
+
+#[test]
+fn a_server_names_the_settings_that_it_ignores_and_where_they_belong() {
+    let space = Workspace::new();
+    let file = space.path("config.toml");
+    let settings =
+        "[chat]\npassword-min = 12\n[node]\nteam = 'Acme'\npeer = '9101'\n[web]\nssh = '2222'\n";
+    std::fs::write(&file, settings).unwrap();
+    let check = ["--check-config", "--config", path_str(&file)];
+    let up = space
+        .command("chat", &check)
+        .env("CHAT_NODE_TEAM", "Acme")
+        .output()
+        .unwrap();
+    assert_eq!(
+        Vec::from_iter(String::from_utf8(up.stderr).unwrap().lines()),
+        [
+            r#"warning: chat up ignores "peer" under [node]: only chat-node has this setting"#,
+            r#"warning: chat up ignores "team" under [node]: put it under [chat]"#,
+            r#"warning: chat up ignores "ssh" under [web]: put it under [chat]"#,
+            "warning: chat up ignores $CHAT_NODE_TEAM: set $CHAT_TEAM",
+        ]
+    );
+    assert_eq!(
+        space.run("chat-node", &check).err,
+        "warning: chat-node ignores \"password-min\" under [chat]: put it under [node]\n"
+    );
+}

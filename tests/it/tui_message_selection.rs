@@ -57,8 +57,8 @@ async fn a_message_is_answered_reacted_to_copied_edited_and_deleted_by_single_ke
 
     alice.press(SELECT_MESSAGE);
     alice.press("d");
-    alice.wait_for_text("d again deletes it for good");
-    alice.press("d");
+    alice.wait_for_text("Ctrl+Y deletes it for good");
+    alice.press("\x19");
     bob.next_where("the deletion", |f| f["deleted"] == true)
         .await;
     alice.wait_for_text("message deleted");
@@ -85,6 +85,8 @@ async fn single_keys_resend_or_discard_a_failed_message() {
     alice.press(SELECT_MESSAGE);
     alice.wait_for_text("not sent: you are another user now");
     alice.press("x");
+    alice.wait_for_text("for good");
+    alice.press("\x19");
     alice.wait_for_text("1 failed");
     alice.press(SELECT_MESSAGE);
     alice.wait_for_text("R send again");
@@ -118,6 +120,8 @@ async fn a_click_chooses_a_message() {
     let row = screen.lines().position(|line| line.contains("click me"));
     let row = row.unwrap() + 1;
     alice.press(&format!("\x1b[<0;40;{row}M\x1b[<0;40;{row}m"));
+    alice.wait_for_text("the marked message");
+    alice.press(SELECT_MESSAGE);
     alice.wait_for_text("r reply");
     alice.press("r");
     alice.wait_for_text("↱ bob: click me");

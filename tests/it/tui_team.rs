@@ -47,6 +47,10 @@ async fn after_a_break_the_client_shows_what_was_missed_and_opens_where_it_begin
     ann.wait_for_text("#ops");
     ann.say("/next");
     ann.wait_for_text("can you take over?");
+    ann.wait_until("the mention as read", |screen| {
+        let mut rooms = screen.lines().filter_map(|it| it.split('│').next());
+        rooms.any(|it| it.trim_end().ends_with("#ops"))
+    });
     ann.press(ALT_A);
     ann.wait_for_text("only on arm");
     ann.wait_for_text("new ↓");

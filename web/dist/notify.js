@@ -2,7 +2,7 @@
 // their rooms, and replaces a subscription that the browser has lost. It stores no messages.
 
 /** The build replaces this line: see `listFilesInWorker` in vite.config.ts. */
-const BUILD = {"hash":"32167927a3f5a509","script":"assets/index-Dz1XYIhr.js","assets":["assets/ClosedLinks-CjpPDDAk.js","assets/CodeForm-CD9Yg5Jn.js","assets/Dialogs-CQjm0MDS.js","assets/EmojiPicker-C3Ulj69a.js","assets/ListPanels-DH7PTG2R.js","assets/NewPersonForm-DTbow6wD.js","assets/SearchPanel-9q-1mS2r.js","assets/SetupSteps-BmKniTws.js","assets/ShortcutsHelp-DzRFHkFZ.js","assets/Switcher-D-9fEyUY.js","assets/codeHighlight-DIQW8qjk.js","assets/commandHelp-BItpZCJD.js","assets/emoji-t3ZkScyw.js","assets/index-CjA_za4x.css","assets/index-Dz1XYIhr.js","assets/qrCode-uTFMRd6U.js","assets/rolldown-runtime-XKyaHtl9.js"]};
+const BUILD = {"hash":"eadc680f79853421","script":"assets/index-CrPE_MGX.js","assets":["assets/ClosedLinks-7NI8MqCP.js","assets/CodeForm-BwAFJlCi.js","assets/Dialogs-9Wd8x2RD.js","assets/EmojiPicker-Bio1NbJh.js","assets/ListPanels-BIXIktWW.js","assets/NewPersonForm-DCTqTsxL.js","assets/SearchPanel-C1SuWdjK.js","assets/SetupSteps-BTE0ie2D.js","assets/ShortcutsHelp-qgMOFEPA.js","assets/Switcher-0UaPGOgR.js","assets/codeHighlight-DIQW8qjk.js","assets/commandHelp-BItpZCJD.js","assets/emoji-BlED4ItA.js","assets/index-CjA_za4x.css","assets/index-CrPE_MGX.js","assets/qrCode-uTFMRd6U.js","assets/rolldown-runtime-XKyaHtl9.js"]};
 
 /** The page's address. A proxy may serve the chat below a path, beside other chats that share the browser's caches. */
 const PAGE = new URL("./", location.href);

@@ -1,8 +1,10 @@
 //! The commands of `chat` that manage people, such as `chat people`, `chat owner` and `chat close`. They send their
 //! requests to a node through the Unix socket in the node's data folder.
 
+use std::collections::HashSet;
 use std::io::{ErrorKind, Write};
 
+use chat_protocol::Uid;
 use chat_protocol::accounts::{Access, AccountAnswer, AccountRequest, AuditEntry, NewTicket};
 use chat_protocol::audit::AuditRecord;
 use chat_protocol::fact::Rank;
@@ -38,7 +40,9 @@ pub(crate) async fn run(command: &PeopleCommand) -> Result<(), ExitError> {
         && let Some(ban) = as_ban(request(command))
         && let Some(answer) = node.ask_extension(ban).await?
     {
-        return print_lines(&answer.body.lines(local_time));
+        print_lines(&answer.body.lines(local_time))?;
+        warn_if_no_owner_is_left(&mut node).await;
+        return Ok(());
     }
     let before = match command {
         PeopleCommand::Forget { .. } => node.checkup().await.ok(),
@@ -70,7 +74,11 @@ pub(crate) async fn run(command: &PeopleCommand) -> Result<(), ExitError> {
                 PeopleCommand::Invite { .. } => super::team::name(&mut node).await,
                 _ => None,
             };
-            let lines = account_text::lines_in_team(answer, team.as_deref(), local_time);
+            let mut lines = account_text::lines_in_team(answer, team.as_deref(), local_time);
+            if matches!(command, PeopleCommand::People { .. }) {
+                let externals = external_members(&mut node).await?;
+                account_text::mark_external(&mut lines, answer, |uid| externals.contains(uid));
+            }
             lines.iter().map(|line| clean(line, false) + "\n").collect()
         }
         _ => match &before {
@@ -113,6 +121,44 @@ fn as_ban(request: AccountRequest) -> Option<ExtensionRequest> {
     };
     let why = Some(why);
     Some(ExtensionRequest::Ban { user, why })
+}
+
+/// A node that does not know the request has no external members.
+async fn external_members(node: &mut ControlClient) -> Result<HashSet<Uid>, ExitError> {
+    let (mut all, mut after) = (HashSet::new(), None);
+    loop {
+        let answer = node
+            .ask_extension(ExtensionRequest::ExternalMembers { after })
+            .await?;
+        let Some(ExtensionBody::ExternalMembers { people, next }) = answer.map(|it| it.body) else {
+            return Ok(all);
+        };
+        all.extend(people.into_iter().map(|it| it.uid));
+        if next.is_none() {
+            return Ok(all);
+        }
+        after = next;
+    }
+}
+
+async fn warn_if_no_owner_is_left(node: &mut ControlClient) {
+    let Ok(ServerFrame::Account(AccountAnswer::People { mut people, .. })) =
+        node.ask_about_people(AccountRequest::People).await
+    else {
+        return;
+    };
+    people.retain(|it| it.rank == Rank::Owner);
+    if let Some(owner) = people
+        .first()
+        .filter(|_| people.iter().all(|it| it.removed))
+    {
+        let name = &owner.name;
+        let warning = format!(
+            "the chat has no owner now, so nobody gets its alarms. Appoint one with `chat owner NAME`, \
+             or run `chat ban {name} --undo`"
+        );
+        print_notice("chat", &warning);
+    }
 }
 
 async fn has_nobody(node: &mut ControlClient) -> bool {

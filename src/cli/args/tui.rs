@@ -8,7 +8,7 @@ use chat_tui::tty::graphics::ImageSetting;
 use clap::Parser;
 
 use super::{Common, Person};
-use crate::cli::programs::tui_chats;
+use crate::cli::discovery::chats::names;
 use crate::cli::settings::value_parsers::{highlight, node_or_bridge_address, room};
 
 /// The chat in a terminal.
@@ -79,6 +79,6 @@ pub(crate) struct AnyTui {
     #[arg(long)]
     pub chats: bool,
     /// The name by which chat-tui CHAT opens this chat [default: the team's name]
-    #[arg(long, value_name = "CHAT", value_parser = tui_chats::parse_name)]
+    #[arg(long, value_name = "CHAT", value_parser = names::parse_name)]
     pub save_as: Option<String>,
 }

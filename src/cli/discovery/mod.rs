@@ -1,9 +1,9 @@
 //! Finds the nodes to connect to, and remembers their keys and who the user is there.
 
 pub(super) mod address_prompt;
+pub(super) mod chats;
 pub(super) mod identity;
 pub(super) mod known_nodes;
 pub(super) mod local_nodes;
 pub(super) mod node_choice;
 pub(super) mod node_keys;
-pub(super) mod token_issuers;

@@ -6,20 +6,23 @@
 
 use std::collections::BTreeSet;
 use std::io;
-use std::net::SocketAddr;
 use std::path::PathBuf;
 use std::time::Duration;
 
+use chat_client::keyring::{Keyring, Server};
 use chat_client::{Found, KnownKeys, Seek, query};
 use chat_common::{resolver, text_file};
+use chat_protocol::UserName;
 use chat_web::config::NODES_DEFAULT;
 use futures_util::StreamExt;
 use futures_util::stream::FuturesOrdered;
 use tokio::time::timeout;
 
+use super::chats::{KnownChats, add_new, names};
+use super::identity::SavedIdentity;
 use super::known_nodes::{self, SavedNodes};
 use super::local_nodes::{self, LocalNode};
-use super::{address_prompt, identity, node_keys, token_issuers};
+use super::{address_prompt, node_keys};
 use crate::cli::process::exit_error::{ExitError, print_notice};
 use crate::cli::settings::{dirs, value_parsers};
 
@@ -45,6 +48,9 @@ pub(crate) struct NodeSearch {
     is_default: bool,
     /// Whether the search also returns the admin tokens of the OS user's nodes.
     pub(crate) admin: bool,
+    pub(crate) identity: Option<SavedIdentity>,
+    /// The chat whose name the user has given in place of an address.
+    named_chat: Option<names::NamedChat>,
     reached: Option<String>,
     /// The cluster fingerprints and the data folders of the local nodes that the client has connected to. A local node
     /// belongs to the client's cluster if its fingerprint or its data folder is listed here. The data folder serves for
@@ -58,7 +64,10 @@ pub(crate) async fn choose_nodes(named: &[String]) -> NodeSearch {
     if let Ok(state) = dirs::state_dir() {
         resolver::keep_in(state.join(ADDRESSES_FILE));
     }
-    let start_nodes = if !named.is_empty() {
+    let named_chat = names::typed_as(named);
+    let start_nodes = if let Some(chat) = &named_chat {
+        chat.name.addresses.clone()
+    } else if !named.is_empty() {
         named.to_vec()
     } else if let Some(node) = SavedNodes::read().default_nodes().first() {
         vec![node.clone()]
@@ -67,6 +76,7 @@ pub(crate) async fn choose_nodes(named: &[String]) -> NodeSearch {
     };
     NodeSearch {
         start_nodes,
+        named_chat,
         is_explicit: !named.is_empty(),
         is_default: named.is_empty(),
         ..NodeSearch::default()
@@ -158,16 +168,27 @@ impl NodeSearch {
         nodes
     }
 
-    /// Returns the cluster's TLS key if the first node is on this machine, where ports change often. The key in a
-    /// greeting from elsewhere proves nothing.
-    pub(crate) async fn local_cluster_key(&self) -> Option<String> {
+    /// Asks the first node which chat it belongs to, unless the address is known. Ports on this machine change too often
+    /// for that.
+    pub(crate) async fn identify(&self) -> Option<Server> {
         let address = self.start_nodes.first()?;
-        let here = address.replacen("localhost:", "127.0.0.1:", 1);
-        here.parse()
-            .ok()
-            .filter(|at: &SocketAddr| at.ip().is_loopback())?;
-        let greeting = timeout(GREETING_TIMEOUT, query::greeting(address)).await;
-        greeting.ok()?.ok()?.tls
+        let is_known = KnownChats::read(&dirs::state_dir().ok()?)
+            .last_at(address)
+            .is_some();
+        let here = address.trim_start_matches("http://");
+        let is_local = ["localhost:", "127.", "[::1]:"]
+            .iter()
+            .any(|it| here.starts_with(it));
+        match (is_known, is_local) {
+            (true, false) => None,
+            (true, true) => query::identify(address, GREETING_TIMEOUT).await,
+            (false, _) => query::identify(address, query::QUERY_TIMEOUT).await,
+        }
+    }
+
+    /// Returns the user's name in the chat that was chosen by its name.
+    pub(crate) fn saved_user(&self) -> Option<UserName> {
+        Some(self.named_chat.as_ref()?.name.user.clone())
     }
 
     /// Returns all nodes to try, in order.
@@ -210,6 +231,16 @@ impl NodeSearch {
             None => &self.start_nodes,
         };
         let mut nodes = known.with_cluster_nodes(begun_at);
+        // A chat's name stands for all of its addresses, but a client must not fail over from https to plain http.
+        let is_plain = |address: &String| address.starts_with("http://");
+        let of_chat = self
+            .named_chat
+            .iter()
+            .flat_map(|chat| chat.signed_in_at.clone());
+        add_new(
+            &mut nodes,
+            of_chat.filter(|it| !is_plain(it) || self.start_nodes.iter().any(is_plain)),
+        );
         if self.is_explicit {
             return nodes;
         }
@@ -261,21 +292,17 @@ impl Seek for NodeSearch {
 
     fn learnt(&mut self, nodes: &[String]) {
         known_nodes::save_nodes(nodes);
+        if let Some(identity) = &self.identity {
+            identity.note_listed(nodes);
+        }
     }
 
     fn keys(&mut self, read: &mut dyn FnMut(&mut KnownKeys)) -> io::Result<()> {
         node_keys::change(read)
     }
 
-    fn token_issued(&mut self, token: &str, chat: &str) {
-        if !chat.is_empty() {
-            token_issuers::save(&identity::token_user(token), chat);
-        }
-    }
-
-    fn may_show_token(&self, token: &str, chat: &str) -> bool {
-        let issuer = token_issuers::find(&identity::token_user(token));
-        issuer.is_none_or(|issuer| issuer == chat)
+    fn keyring(&self) -> Option<&dyn Keyring> {
+        Some(self.identity.as_ref()?)
     }
 
     fn seek(&mut self) -> Found {

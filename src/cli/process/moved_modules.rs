@@ -13,10 +13,7 @@ const INTO_FOLDERS: Moves = &[
         "chat::cli::local_nodes",
         "chat::cli::discovery::local_nodes",
     ),
-    (
-        "chat::cli::token_issuers",
-        "chat::cli::discovery::token_issuers",
-    ),
+    ("chat::cli::token_issuers", "chat::cli::discovery::chats"),
     (
         "chat::cli::service_notice",
         "chat::cli::process::service_notice",

@@ -2,14 +2,13 @@
 
 mod access_notice;
 mod bridge_setup;
-mod chat_folders;
+
 mod entrances;
 pub(super) mod monitor_output;
 pub(super) mod node;
 mod start_text;
 pub(super) mod tls;
 pub(super) mod tui;
-pub(crate) mod tui_chats;
 pub(super) mod tui_state;
 pub(super) mod up;
 pub(super) mod web;

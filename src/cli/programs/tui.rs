@@ -10,8 +10,9 @@ use chat_tui::input::keymap::Keymap;
 use chat_tui::runtime::Confinement;
 use chat_tui::tty::graphics::ImageSetting;
 
-use super::{chat_folders, monitor_output, tui_chats, tui_state};
+use super::{monitor_output, tui_state};
 use crate::cli::args::Tui;
+use crate::cli::discovery::chats::{folders, names};
 use crate::cli::discovery::identity::{SavedIdentity, login_name};
 use crate::cli::discovery::{local_nodes, node_choice};
 use crate::cli::process::exit_error::{ExitError, failure, usage_error};
@@ -30,13 +31,20 @@ pub(crate) async fn run(
         return monitor_output::run(args).await;
     }
     let keys = check_terminal_and_keys(args)?;
+    let earlier = node_choice::usual_nodes();
+    let mut search = node_choice::choose_nodes(&args.person.node).await;
     // Determines the user's name first, because the paths of the saved files contain it.
-    let name = match args.person.name.clone().or_else(login_name) {
+    let name = match args
+        .person
+        .name
+        .clone()
+        .or(search.saved_user())
+        .or_else(login_name)
+    {
         Some(name) => name,
         None => prompt_name(&mut std::io::stdin().lock(), std::io::stdin().is_terminal())?,
     };
-    let earlier = node_choice::usual_nodes();
-    let mut search = node_choice::choose_nodes(&args.person.node).await;
+
     let mut identity = SavedIdentity::find(Some(name.clone()), &search.cluster_nodes());
     // Only a new user is asked for an address if no node answers. For a returning user, the client starts anyway, and
     // sends messages once a node answers.
@@ -46,18 +54,23 @@ pub(crate) async fn run(
     }
     search.admin = true;
     let key = identity.saved_as.key();
-    let mut addresses = Vec::from_iter(search.local_cluster_key().await);
-    addresses.extend(search.cluster_nodes());
-    let folder = chat_folders::find(&dirs::state_dir()?, &addresses, &earlier);
+    let server = search.identify().await;
+    let folder = folders::find(
+        &dirs::state_dir()?,
+        server.as_ref(),
+        &search.cluster_nodes(),
+        &earlier,
+    );
     let saved = tui_state::load(&folder, key.as_str(), name, &args.room);
-    let keep_chat = tui_chats::keeper(&folder, &search.start_nodes, &identity.saved_as, save_as)?;
+    let keep_chat = names::keeper(&identity, &search.start_nodes, save_as)?;
+    search.identity = Some(identity.clone());
     let mut keeper = identity.clone();
     let config = chat_tui::Config {
         nodes: search.start_nodes.clone(),
         seek: Some(Box::new(search)),
         token: identity.token,
         admin: local_nodes::admin_tokens(),
-        keep_session: Box::new(move |session| keeper.store_token(&session.token).map(drop)),
+        keep_session: Box::new(move |session| keeper.store_token(&session.token)),
         words: args.highlight.clone(),
         plain: args.plain,
         hides_joins: args.no_joins,

@@ -26,7 +26,7 @@ use tokio::time::timeout;
 use tokio_util::sync::CancellationToken;
 
 use crate::cli::args::Person;
-use crate::cli::discovery::identity::{SavedIdentity, TokenStored, token_user};
+use crate::cli::discovery::identity::{SavedIdentity, token_user};
 use crate::cli::discovery::{address_prompt, local_nodes, node_choice};
 use crate::cli::process::exit_error::{ExitError, failure, print_notice, usage_error};
 use crate::cli::process::stop_signal;
@@ -96,9 +96,15 @@ impl ScriptClient {
     ) -> Result<ScriptClient, ExitError> {
         let mut search = node_choice::choose_nodes(&person.node).await;
         let identity = match &sign_in {
-            SignIn::App(token_file) => SavedIdentity::of_app(read_app_token(token_file)?),
-            _ => SavedIdentity::find(person.name.clone(), &search.cluster_nodes()),
+            SignIn::App(token_file) => {
+                SavedIdentity::of_app(read_app_token(token_file)?, &person.node)
+            }
+            _ => SavedIdentity::find(
+                person.name.clone().or(search.saved_user()),
+                &search.cluster_nodes(),
+            ),
         };
+        search.identity = Some(identity.clone());
         let admin = match sign_in {
             SignIn::Admin | SignIn::UnseenAdmin => local_nodes::admin_tokens(),
             SignIn::Brief | SignIn::Exact | SignIn::App(_) | SignIn::SshKey => BTreeMap::new(),
@@ -262,6 +268,7 @@ impl ScriptClient {
                 return Err(failure(&error.message));
             }
             ClientEvent::NameRefused { error, .. } if error.code == ErrorCode::BadPassword => {
+                self.explain_withheld_token();
                 return Err(failure(format!(
                     "{}; give the --name of somebody who has signed in here with chat-tui. chat send and chat tail also \
                      take a token: chat app NAME --room ROOM makes one for --token-file",
@@ -443,6 +450,12 @@ impl ScriptClient {
         nearest(&typed, others).map(str::to_owned)
     }
 
+    fn explain_withheld_token(&self) {
+        if let Some(line) = self.identity.take_withheld_notice() {
+            print_notice(self.program, &line);
+        }
+    }
+
     /// Saves the session's token, and reports the user's name if it differs from the requested one.
     fn save_session(&mut self, session: &Session) {
         let asked = &self.identity.name;
@@ -453,14 +466,7 @@ impl ScriptClient {
         }
         match self.identity.store_token(&session.token) {
             _ if self.sign_in == SignIn::UnseenAdmin => {}
-            Ok(TokenStored::InPlace) => {}
-            Ok(TokenStored::Separately(file)) => {
-                let line = format!(
-                    "the token in {} is not accepted here: you are another user in this system",
-                    file.display()
-                );
-                print_notice(self.program, &line);
-            }
+            Ok(()) => self.explain_withheld_token(),
             Err(error) => {
                 let line = format!(
                     "cannot keep the session's token, the next call is another user: {error}"

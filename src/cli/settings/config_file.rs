@@ -79,6 +79,21 @@ pub(super) fn read_settings(path: &Path, program: Program) -> Result<Vec<Setting
     Ok(settings)
 }
 
+/// Returns all keys of the file, valid or not, each with the program whose table has it.
+pub(super) fn all_keys(path: &Path) -> Vec<(Program, String)> {
+    let text = text_file::read(path).unwrap_or_default();
+    let mut all = Vec::new();
+    for (name, value) in DeTable::parse(&text).iter().flat_map(|it| it.get_ref()) {
+        let program = Program::ALL
+            .into_iter()
+            .find(|it| it.table() == name.get_ref());
+        if let (Some(program), DeValue::Table(keys)) = (program, value.get_ref()) {
+            all.extend(keys.keys().map(|key| (program, key.get_ref().to_string())));
+        }
+    }
+    all
+}
+
 /// Checks the whole configuration file, which has a table for each program.
 ///
 /// # Errors
@@ -214,7 +229,10 @@ fn without_credentials(text: &str) -> Cow<'_, str> {
     }
 }
 
-fn find_option<'a>(key: &str, commands: &[&'a Command]) -> Option<(&'a Command, &'a Arg)> {
+pub(super) fn find_option<'a>(
+    key: &str,
+    commands: &[&'a Command],
+) -> Option<(&'a Command, &'a Arg)> {
     if EXCLUDED_OPTIONS.contains(&key) || ONLY_TYPED.contains(&key) {
         return None;
     }

@@ -10,6 +10,7 @@ use std::os::unix::ffi::OsStrExt;
 use std::os::unix::fs::PermissionsExt;
 use std::path::{Path, PathBuf};
 
+use super::ignored_settings::Server;
 use crate::cli::args::ExportFiles;
 use clap::builder::ValueParser;
 use clap::error::{ContextKind, ContextValue, ErrorKind};
@@ -129,6 +130,9 @@ impl ConfigLayers {
                 config_file::check_all(&path)?;
             }
         }
+        if part == Some("up") || matches!(self.program, Program::Node | Program::Web) {
+            self.name_ignored(command, &given, source.file.as_deref());
+        }
         let whole = merged_arguments(arguments.first(), part, &given);
         P::try_parse_from(whole).map_err(|error| match self.value_error(&error, &given) {
             Some(stop) => stop,
@@ -140,6 +144,21 @@ impl ConfigLayers {
                 usage(own.unwrap_or(error))
             }
         })
+    }
+
+    fn name_ignored(&self, command: &Command, given: &[LayerValue<'_>], file: Option<&Path>) {
+        let server = Server {
+            program: self.program,
+            command,
+            given: given.iter().filter_map(|it| it.arg.get_long()).collect(),
+            is_checking: !values_of(given, "check_config").is_empty(),
+        };
+        let mut lines = server.ignored_keys(&file.map_or(Vec::new(), config_file::all_keys));
+        lines.extend(
+            server
+                .ignored_variables(|name| std::env::var_os(name).is_some_and(|it| !it.is_empty())),
+        );
+        lines.iter().for_each(|line| print_notice("warning", line));
     }
 
     /// Warns if the file has a URL with a login, and all users of the machine can read it.
@@ -304,7 +323,7 @@ impl ConfigLayers {
     }
 
     /// Returns the name of the environment variable for an option.
-    fn variable_name(&self, long: &str) -> String {
+    pub(super) fn variable_name(&self, long: &str) -> String {
         let name = format!("{}_{long}", self.program.name());
         name.to_uppercase().replace('-', "_")
     }

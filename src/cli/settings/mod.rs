@@ -6,6 +6,7 @@ mod command_groups;
 pub(super) mod config_file;
 pub(super) mod config_layers;
 pub(super) mod dirs;
+mod ignored_settings;
 mod option_groups;
 pub(super) mod option_values;
 pub(super) mod path_expansion;

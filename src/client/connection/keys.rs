@@ -8,6 +8,7 @@ use chat_protocol::stats::Stats;
 
 use super::ClientTask;
 use crate::bridge_stream::is_bridge;
+use crate::keyring::Server;
 use crate::known_keys::KnownKeys;
 use crate::machine::is_reachable;
 use crate::node_stream::Expectations;
@@ -24,6 +25,8 @@ pub(super) struct SeenKeys {
     /// Identifies the current node's cluster: by the TLS key that all its nodes share, or by the dialed address if the
     /// key is unknown. Empty if the node is on this machine and its greeting contains no key.
     pub(super) chat: String,
+    /// The keys that the current server has proved.
+    pub(super) proved: Vec<String>,
     /// The key of the last node that has opened a session over TLS.
     cluster: Option<String>,
     /// Holds the known keys in memory if the client has no [`Seek`](crate::Seek) to save them in a file.
@@ -33,7 +36,23 @@ pub(super) struct SeenKeys {
     listed: Vec<(String, bool)>,
 }
 
+impl SeenKeys {
+    fn server(&self) -> Server {
+        Server {
+            address: self.address.clone(),
+            keys: self.proved.clone(),
+        }
+    }
+}
+
 impl ClientTask {
+    /// Tells the keyring which server a token comes from, before the program gets to save it.
+    pub(super) fn note_token(&self, token: &str) {
+        if let Some(keyring) = self.discovery.as_ref().and_then(|seek| seek.keyring()) {
+            keyring.issued(token, &self.keys.server());
+        }
+    }
+
     /// Forgets the keys of the last connection.
     pub(super) fn turn_to(&mut self, address: &str) {
         self.keys.address = address.to_owned();
@@ -48,10 +67,26 @@ impl ClientTask {
             address: self.keys.address.clone(),
             keys,
             cluster_key: self.keys.cluster.clone(),
+            wants_proof: self
+                .discovery
+                .as_ref()
+                .is_some_and(|seek| seek.keyring().is_some()),
         })
     }
 
-    pub(super) fn remember_key(&mut self, key: &str) {
+    /// Remembers the key of a node on another machine. `former` is the known key that has signed it.
+    pub(super) fn pin_key(&mut self, key: &str, former: Option<String>) {
+        if self
+            .scout
+            .route
+            .as_ref()
+            .is_some_and(|it| it.peer.ip().to_canonical().is_loopback())
+        {
+            return;
+        }
+        if let Some(former) = former {
+            self.replace_key(&former, key);
+        }
         self.keys.current = Some(key.to_owned());
         self.keys.listed.clear();
         let address = self.keys.address.clone();
@@ -59,7 +94,7 @@ impl ClientTask {
     }
 
     /// Handles a key rotation: replaces the cluster's old TLS key `former` by `key`, which is signed with the old key.
-    pub(super) fn replace_key(&mut self, former: &str, key: &str) {
+    fn replace_key(&mut self, former: &str, key: &str) {
         if self.keys.cluster.as_deref() == Some(former) {
             self.keys.cluster = Some(key.to_owned());
         }
@@ -71,6 +106,13 @@ impl ClientTask {
     /// node's operator could use the token to impersonate the user in that other cluster.
     pub(super) fn check_token_issuer(&mut self, greeting: &Connect) {
         self.keys.chat = self.current_chat(greeting);
+        // Over TLS, the chat has listed this address as one of its nodes that is too old for TLS.
+        if !self.is_private && self.keys.chat != self.keys.address {
+            self.keys.proved = vec![self.keys.chat.clone()];
+        }
+        if let Some(keyring) = self.discovery.as_ref().and_then(|seek| seek.keyring()) {
+            return self.machine.choose_token(keyring, &self.keys.server());
+        }
         let (Some(seek), Some(token)) = (&self.discovery, self.machine.token()) else {
             return;
         };

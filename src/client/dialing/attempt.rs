@@ -33,8 +33,10 @@ pub(crate) async fn at(
     let socket = open_socket(route.peer).await?;
     let opening = async {
         let stream = if is_bridge(address) {
-            bridge_stream::connect(address, socket, &progress).await?
-        } else if purpose == Purpose::Query || starttls::is_local(&socket) {
+            bridge_stream::connect(expected, socket, &progress).await?
+        } else if !expected.wants_proof
+            && (purpose == Purpose::Query || starttls::is_local(&socket))
+        {
             NodeStream::plain(socket, Vec::new(), &progress)
         } else {
             NodeStream::secure(socket, expected.clone(), &progress).await?

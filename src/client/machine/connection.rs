@@ -15,6 +15,7 @@ use chat_protocol::{Claim, ClientFrame, ErrorCode, Refusal};
 use super::{ClientPhase, Machine, RequestPurpose, ServerState};
 use crate::bridge_stream::{NO_NODE, is_bridge};
 use crate::event::{ClientEvent, Effect, Moment};
+use crate::keyring::{Keyring, Server};
 
 /// Time limit in milliseconds for opening the socket, and the same limit again for the server's first line.
 pub const DIAL_TIMEOUT_MS: u64 = 3_000;
@@ -181,6 +182,28 @@ impl Machine {
         self.phase = ClientPhase::Greeting { since_ms };
     }
 
+    /// Takes the saved token of the server's chat, unless the user is signing in another way, and decides whether the
+    /// server may get the token. Call this before passing on the server's greeting.
+    pub(crate) fn choose_token(&mut self, keyring: &dyn Keyring, server: &Server) {
+        let is_first_sign_in =
+            self.uid.is_none() && self.password.is_none() && self.fallback.is_none();
+        if is_first_sign_in
+            && !self.nodes.is_discovered()
+            && let Some(token) = keyring.saved_token(server)
+        {
+            self.options.token = Some(token);
+        }
+        // A former guest of another chat cannot sign in here, so the present user stays.
+        if self.token().is_some_and(|it| !keyring.may_send(it, server))
+            && let Some(present) = self.fallback.take()
+        {
+            (self.options.name, self.options.token) = present;
+        }
+        let fallback = self.fallback.iter().flat_map(|(_, token)| token);
+        let mut tokens = self.options.token.iter().chain(fallback);
+        self.is_token_foreign = !tokens.all(|token| keyring.may_send(token, server));
+    }
+
     /// Handles the server's greeting and opens the session.
     pub(super) fn handle_greeting(&mut self, connect: &Connect) {
         if connect.protocol != PROTOCOL_VERSION {
@@ -200,13 +223,18 @@ impl Machine {
             let refusal = Refusal::new(ErrorCode::Forbidden, message);
             return self.report_name_refused(ErrorFrame::new(None, refusal));
         }
-        if self.is_app() && self.is_token_foreign {
-            let message = "the token was not sent, because another chat has issued it";
-            let refusal = Refusal::new(ErrorCode::BadToken, message);
-            return self.report_name_refused(ErrorFrame::new(None, refusal));
+        // A bridge can prove its chat only once it has a node.
+        if self.is_token_foreign && connect.node.is_empty() {
+            return self.connection_lost(NO_NODE.to_owned(), 0);
         }
         if self.is_token_foreign && self.leave_foreign_node() {
             return;
+        }
+        if self.is_app() && self.is_token_foreign {
+            let message = "the token was not sent, because this server has not proved to be the token's chat: \
+                check --node, or create a new token if the chat's secret was rotated";
+            let refusal = Refusal::new(ErrorCode::BadToken, message);
+            return self.report_name_refused(ErrorFrame::new(None, refusal));
         }
         self.open_session(connect.node.clone(), 0);
     }
@@ -260,7 +288,7 @@ impl Machine {
     /// same name.
     pub(super) fn admin_token_key(&self, node: &str) -> Option<String> {
         let address = self.nodes.current().replacen("localhost:", "127.0.0.1:", 1);
-        let by_name = self.nodes.is_local().then(|| node.to_owned());
+        let by_name = (self.nodes.is_local() && !self.is_token_foreign).then(|| node.to_owned());
         let mut keys = [Some(format!("{address} {node}")), by_name]
             .into_iter()
             .flatten();

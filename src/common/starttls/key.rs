@@ -116,12 +116,16 @@ pub(super) fn former_fingerprint(chain: &[CertificateDer<'_>]) -> Option<String>
 /// # Errors
 /// If the certificate cannot be parsed.
 pub(super) fn fingerprint(certificate: &CertificateDer<'_>) -> Result<String, Error> {
-    let hash = digest(&SHA256, &public_key(certificate)?);
+    Ok(fingerprint_of_key(&public_key(certificate)?))
+}
+
+pub(super) fn fingerprint_of_key(key_info: &[u8]) -> String {
+    let hash = digest(&SHA256, key_info);
     let mut digits = String::with_capacity(64);
     for byte in hash.as_ref() {
         let _ = write!(digits, "{byte:02x}");
     }
-    Ok(digits)
+    digits
 }
 
 #[cfg(test)]

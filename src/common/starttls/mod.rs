@@ -6,6 +6,7 @@
 //! recognises all of them. There are no certificates to issue or to renew: the certificate is only a container for the
 //! key. The links between nodes check their key with the same code.
 
+pub mod address_proof;
 mod client;
 mod key;
 mod verifier;

@@ -231,7 +231,8 @@ fn person_line(person: &Person) -> String {
     line += match person.presence {
         PersonPresence::Online => ", online",
         PersonPresence::Away => ", away",
-        PersonPresence::Offline | PersonPresence::Removed => ", offline",
+        PersonPresence::Offline => ", offline",
+        PersonPresence::Removed => ", has no access",
     };
     line.extend(person.guest.then_some(", guest"));
     line.extend(person.external.then_some(", external"));

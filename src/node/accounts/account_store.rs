@@ -4,6 +4,7 @@
 mod affected_users;
 mod fact_repair;
 
+use std::collections::BTreeSet;
 use std::future::Future;
 use std::sync::atomic::{AtomicBool, AtomicU64, Ordering};
 use std::sync::{Arc, Mutex};
@@ -11,11 +12,13 @@ use std::sync::{Arc, Mutex};
 use affected_users::{AffectedUsers, affects_nobody};
 use chat_common::lock::lock;
 use chat_protocol::cluster_secret::Secret;
+use chat_protocol::cluster_secret::SecretKeys;
 use chat_protocol::fact::extensions::ExtensionChange;
 use chat_protocol::fact::index::IndexedFact;
 use chat_protocol::fact::{Author, Change, Fact};
 use chat_protocol::{ChangeExt, Origin, Ts, Uid, VersionVector};
 
+use super::facts::StricterCause;
 use crate::support::version_gate::VersionGate;
 pub(crate) use fact_repair::DAMAGED_FACTS;
 use fact_repair::{FactPool, FactRepair};
@@ -142,6 +145,30 @@ impl AccountStore {
     /// Names the secret of this node. From then on, only the ways in count that it trusts.
     pub(crate) fn set_secret(&self, secret: &Secret) {
         lock(&self.facts).set_secret(secret);
+    }
+
+    /// Compares the end dates with this time, which needs no disk. Returns the users whose access has changed.
+    pub(crate) fn set_time(&self, now: Ts) -> BTreeSet<Uid> {
+        let mut facts = lock(&self.facts);
+        let users = facts.set_time(now);
+        if !users.is_empty() {
+            self.announce(None);
+        }
+        users
+    }
+
+    /// Returns the next stricter outcome that no fact states yet.
+    pub(crate) fn unstored_outcome(
+        &self,
+        now: Ts,
+        secret: &Secret,
+    ) -> Option<(StricterCause, Vec<Change>)> {
+        let keys = Vec::from_iter(
+            std::iter::once(secret)
+                .chain(secret.former())
+                .map(Secret::sign_on_key),
+        );
+        lock(&self.facts).unstored_outcome(now, &keys)
     }
 
     fn raise_gate(&self, facts: &[Arc<Fact>]) {

@@ -7,6 +7,8 @@
 
 use base64::Engine;
 use base64::engine::general_purpose::URL_SAFE_NO_PAD;
+use chat_common::starttls::cluster_fingerprint;
+use chat_common::token_chat;
 use chat_protocol::cluster_secret::Secret;
 use chat_protocol::names::UserName;
 use chat_protocol::presence::UserRecord;
@@ -14,13 +16,14 @@ use chat_protocol::{ErrorCode, Refusal, SecretKeys, Ts, Uid};
 use serde::{Deserialize, Serialize};
 
 use super::facts::DeviceSignIn;
+use super::facts::KnownFactor;
 
 /// A token's lifetime in microseconds. It counts from when the token was issued or its user was last online, whichever
 /// is later.
 pub const TOKEN_VALID_US: i64 = 30 * 24 * 3600 * 1_000_000;
 
-/// Maximum length of a token in bytes. The longest real token, whose user name has 32 four-byte characters, is about
-/// 400 bytes long.
+/// Maximum length of a token in bytes. The longest real token, whose user name has 32 four-byte characters,
+/// is about 520 bytes long.
 pub const TOKEN_BYTES_MAX: usize = 1024;
 
 /// The version of the payload's format.
@@ -32,6 +35,8 @@ pub struct Tokens {
     /// The key derived from the cluster's previous secret. Tokens signed with this key stay valid as long as the
     /// configuration contains that secret.
     former_key: Option<[u8; 32]>,
+    /// Tells clients to which chat they may send a token.
+    chat: Option<String>,
 }
 
 /// The user to whom a token was issued, with the name that the user had when it was issued.
@@ -45,13 +50,6 @@ pub struct TokenUser {
     /// Two timestamps: when the device signed in, and when the user had set the password that was valid at that
     /// sign-in. A node uses them to check whether the device has since been signed out. Renewing a token keeps both.
     pub sign_in: DeviceSignIn,
-}
-
-/// What the node that issued a token knew of its device.
-#[derive(Clone, Copy, Debug, Default)]
-pub(crate) struct Vouches {
-    /// The user had a second factor, and the device did not get around it.
-    pub second_factor: bool,
 }
 
 #[derive(Serialize, Deserialize)]
@@ -70,6 +68,11 @@ struct Payload {
     password: Option<Ts>,
     #[serde(default, skip_serializing_if = "std::ops::Not::not")]
     factor: bool,
+    /// See [`KnownFactor::Newest`]. Nodes of 0.4.0 read `factor` instead.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    factor_at: Option<Ts>,
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    chat: Option<String>,
 }
 
 impl Tokens {
@@ -77,6 +80,9 @@ impl Tokens {
         Tokens {
             key: secret.token_key(),
             former_key: secret.former().map(Secret::token_key),
+            chat: cluster_fingerprint(secret)
+                .ok()
+                .map(|key| token_chat::id_of(&key).to_owned()),
         }
     }
 
@@ -85,6 +91,7 @@ impl Tokens {
         Tokens {
             key: secret.file_pass_key(),
             former_key: secret.former().map(Secret::file_pass_key),
+            chat: None,
         }
     }
 
@@ -99,7 +106,15 @@ impl Tokens {
 
     /// Returns a token for `user`, valid from `now` on, for a device that has signed in earlier.
     pub fn renew(&self, user: &UserRecord, now: Ts, sign_in: DeviceSignIn) -> String {
-        self.sign(user, now, sign_in, Vouches::default())
+        self.sign(
+            user,
+            now,
+            sign_in,
+            KnownFactor::Unnamed {
+                had_one: false,
+                issued_at: now,
+            },
+        )
     }
 
     pub(crate) fn sign(
@@ -107,8 +122,12 @@ impl Tokens {
         user: &UserRecord,
         now: Ts,
         sign_in: DeviceSignIn,
-        vouches: Vouches,
+        known: KnownFactor,
     ) -> String {
+        let (factor, factor_at) = match known {
+            KnownFactor::Newest { at, is_on } => (is_on, Some(at)),
+            KnownFactor::Unnamed { had_one, .. } => (had_one, None),
+        };
         let payload = Payload {
             v: VERSION,
             uid: user.uid.clone(),
@@ -117,7 +136,9 @@ impl Tokens {
             issued: now,
             signed_in: Some(sign_in.at),
             password: Some(sign_in.password_at),
-            factor: vouches.second_factor,
+            factor,
+            factor_at,
+            chat: self.chat.clone(),
         };
         let payload = serde_json::to_vec(&payload).expect("plain data always becomes JSON");
         let mac = blake3::keyed_hash(&self.key, &payload);
@@ -142,14 +163,14 @@ impl Tokens {
         self.open(token, now, last_seen).map(|(user, _)| user)
     }
 
-    /// Like [`Tokens::check`], with what the token vouches for.
+    /// Like [`Tokens::check`], with what the token's node knew of the second factor.
     pub(crate) fn open(
         &self,
         token: &str,
         now: Ts,
         last_seen: impl Fn(&Uid) -> Option<Ts>,
-    ) -> Result<(TokenUser, Vouches), Refusal> {
-        let (user, vouches) = self.verify(token, now).ok_or_else(|| {
+    ) -> Result<(TokenUser, KnownFactor), Refusal> {
+        let (user, known) = self.verify(token, now).ok_or_else(|| {
             bad_token("the token does not belong to this cluster: join with a name instead")
         })?;
         let used_at = last_seen(&user.uid).map_or(user.issued_at, |at| at.max(user.issued_at));
@@ -158,10 +179,10 @@ impl Tokens {
                 "the token was not used for 30 days: join with a name instead",
             ));
         }
-        Ok((user, vouches))
+        Ok((user, known))
     }
 
-    fn verify(&self, token: &str, now: Ts) -> Option<(TokenUser, Vouches)> {
+    fn verify(&self, token: &str, now: Ts) -> Option<(TokenUser, KnownFactor)> {
         if token.len() > TOKEN_BYTES_MAX {
             return None;
         }
@@ -190,8 +211,17 @@ impl Tokens {
             issued_at: payload.issued,
             sign_in: DeviceSignIn { at, password_at },
         };
-        let second_factor = payload.factor;
-        Some((user, Vouches { second_factor }))
+        let known = match payload.factor_at {
+            Some(at) => KnownFactor::Newest {
+                at,
+                is_on: payload.factor,
+            },
+            None => KnownFactor::Unnamed {
+                had_one: payload.factor,
+                issued_at: payload.issued,
+            },
+        };
+        Some((user, known))
     }
 }
 

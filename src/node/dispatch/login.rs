@@ -16,6 +16,8 @@ use super::accounts::{
     WRONG_TICKET_PAUSE, app_of_token, check_secure, look_up, make_room_for_device, random_uid,
     redeem, return_to_guest, returning_guest, second_factor, undo_until, when_queue_has_room,
 };
+use crate::accounts::facts::Denial;
+use crate::accounts::facts::KnownFactor;
 use crate::accounts::facts::{Accounts, DeviceSignIn, SignedOut};
 use crate::accounts::tokens::TokenUser;
 use crate::online::names::{Stay, UID_CHARS};
@@ -266,9 +268,12 @@ async fn admit_member(
         at: Ts(i64::MAX),
         password_at: member.password_at,
     };
-    check_sign_in(shared, uid, sign_in)?;
+    let known = second_factor::known(shared, uid);
+    check_session(shared, uid, sign_in, known)?;
     let mut changes = second_factor::at_sign_in(shared, uid, &member.name, exchange).await?;
     changes.extend(make_room_for_device(shared, uid).await?);
+    // A factor may have arrived from another node meanwhile.
+    check_session(shared, uid, sign_in, known)?;
     if !changes.is_empty() {
         shared
             .decide(Author::Self_ { uid: uid.clone() }, "", changes)
@@ -323,7 +328,8 @@ fn open(session: &mut NodeSession, request: SignIn) -> Result<Answer, Refusal> {
             .accounts
             .look(|accounts| rights_of(accounts, &record.uid)),
     };
-    let user = session.open(device, request.admin, stay, sign_in, rights);
+    let known = second_factor::known(&shared, &record.uid);
+    let user = session.open(device, request.admin, stay, (sign_in, known), rights);
     let frame = server::Session {
         re: request.re,
         rooms,
@@ -399,7 +405,9 @@ pub(super) fn session_frame(shared: &Shared, record: &UserRecord, user: &User) -
         guest: rank == Rank::Guest,
         rank,
         role: if user.admin { Role::Admin } else { Role::User },
-        token: second_factor::issue_token(shared, &shared.tokens, record, user.sign_in()),
+        token: shared
+            .tokens
+            .sign(record, shared.now(), user.sign_in(), user.known_factor()),
         node: shared.config.name.clone(),
         rooms: Vec::new(),
         former,
@@ -496,27 +504,35 @@ fn signed_for_address(shared: &Shared, uid: &Uid, from: IpAddr) -> Uid {
     Uid::parse(&format!("{random}{}", &signature.to_hex()[..6])).unwrap_or_else(|_| uid.clone())
 }
 
-/// Checks that the user was not removed, and that the device was not signed out.
+/// Checks a user who has just shown a password, a code or the token of an app or a guest.
 pub(super) fn check_device(shared: &Shared, user: TokenUser) -> Result<TokenUser, Refusal> {
-    check_sign_in(shared, &user.uid, user.sign_in).map(|()| user)
+    let known = second_factor::known(shared, &user.uid);
+    check_session(shared, &user.uid, user.sign_in, known).map(|()| user)
 }
 
-fn check_sign_in(shared: &Shared, uid: &Uid, sign_in: DeviceSignIn) -> Result<(), Refusal> {
-    match shared.accounts.look(|it| it.check_device(uid, sign_in)) {
-        Ok(()) => Ok(()),
-        Err(why) => {
-            let code = match why {
-                SignedOut::Removed => ErrorCode::Forbidden,
-                SignedOut::NewPassword
-                | SignedOut::Closed
-                | SignedOut::TicketUsedTwice
-                | SignedOut::ByUser
-                | SignedOut::PasswordUndone
-                | SignedOut::AppRevoked => ErrorCode::BadToken,
-            };
-            let advice = shared.accounts.look(|it| it.sign_on_advice(uid, why));
-            let message = advice.unwrap_or_else(|| signed_out_message(why).to_owned());
-            Err(Refusal::new(code, message))
-        }
-    }
+/// Turns the verdict of [`Accounts::check_session`] into an error for the client.
+pub(super) fn check_session(
+    shared: &Shared,
+    uid: &Uid,
+    sign_in: DeviceSignIn,
+    known: KnownFactor,
+) -> Result<(), Refusal> {
+    let checked = shared
+        .accounts
+        .look(|it| it.check_session(uid, sign_in, known));
+    checked.map_err(|Denial { kind, message }| {
+        let code = match kind {
+            SignedOut::Removed => ErrorCode::Forbidden,
+            SignedOut::NewPassword
+            | SignedOut::Closed
+            | SignedOut::TicketUsedTwice
+            | SignedOut::ByUser
+            | SignedOut::PasswordUndone
+            | SignedOut::AppRevoked => ErrorCode::BadToken,
+        };
+        Refusal::new(
+            code,
+            message.unwrap_or_else(|| signed_out_message(kind).to_owned()),
+        )
+    })
 }

@@ -31,6 +31,18 @@ async fn remove_room(context: RequestContext, name: RoomName) -> Result<Answer, 
             format!("new members land in {label}: an administrator has to change that first");
         return Err(Refusal::new(ErrorCode::Forbidden, message).into());
     }
+    let now = context.shared.now();
+    if context
+        .shared
+        .accounts
+        .look(|it| it.is_shared_with_externals(&name, now))
+    {
+        let message = format!(
+            "{label} has external members or an invitation for them, and they could read a new room of that name: an \
+             administrator has to remove them from the room first"
+        );
+        return Err(Refusal::new(ErrorCode::Forbidden, message).into());
+    }
     if let Some(other) = other_user_in(&context, &name) {
         let message = format!("{other} is in {label}: a room is removed when nobody else is in it");
         return Err(Refusal::new(ErrorCode::Forbidden, message).into());

@@ -43,7 +43,8 @@ pub(super) fn write_event(
         Ok(room) => room,
         Err(denied) => return context.deny(denied),
     };
-    if let Err(refusal) = context.shared.check_may_write(&context.user.uid, &room) {
+    let claimed = claimed_people(&context, &body);
+    if let Err(refusal) = check_may_change(&context, &room, &body, &claimed) {
         return context.refuse(refusal);
     }
     if matches!(body, Body::Message { .. })
@@ -52,7 +53,6 @@ pub(super) fn write_event(
         return context.refuse(refusal);
     }
     let nonce = nonce.unwrap_or_else(new_nonce);
-    let claimed = claimed_people(&context, &body);
     if let Body::Delete { id } = &body
         && id.uid() != context.user.uid
         && !claimed.contains(&id.uid())
@@ -96,6 +96,21 @@ pub(super) fn write_event(
         });
     }
     submit(context, event, elsewhere, kind)
+}
+
+/// A pasted password must be removable wherever it can be read. So only a moderator who is muted may not delete.
+fn check_may_change(
+    context: &RequestContext,
+    room: &RoomKey,
+    body: &Body,
+    claimed: &[Uid],
+) -> Result<(), Refusal> {
+    let (shared, uid) = (&context.shared, &context.user.uid);
+    match (body, room) {
+        (Body::Delete { id }, _) if id.uid() == *uid || claimed.contains(&id.uid()) => Ok(()),
+        (Body::Delete { .. }, RoomKey::Room(name)) => shared.check_not_muted(uid, Some(name)),
+        _ => shared.check_may_write(uid, room),
+    }
 }
 
 fn submit(

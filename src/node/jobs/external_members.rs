@@ -1,23 +1,14 @@
-//! Ends the access of external members at their end date, and tells them of the people who come into their rooms.
+//! Tells external members of the people who come into their rooms.
 
 use std::collections::{BTreeSet, HashMap};
 use std::sync::Arc;
 use std::time::Duration;
 
 use chat_protocol::Uid;
-use chat_protocol::fact::Change;
-use chat_protocol::fact::extensions::ExtensionChange;
 
-use crate::accounts::facts::Occasion;
 use crate::shared::Shared;
 
 const CHECK_EVERY: Duration = Duration::from_secs(2);
-
-/// The nodes take turns of this length, so that the audit log has the end only once.
-const TURN: Duration = Duration::from_secs(5);
-
-/// The reason that the audit log gives.
-const WHY: &str = "the end date has come";
 
 pub async fn run(shared: Arc<Shared>) {
     let (mut known, mut read_at) = (HashMap::new(), None);
@@ -31,9 +22,7 @@ pub async fn run(shared: Arc<Shared>) {
             introduce_people(&shared, &mut known);
             read_at = state;
         }
-        if has_externals && shared.accounts.is_current() {
-            end_access(&shared).await;
-        }
+
         tokio::time::sleep(CHECK_EVERY).await;
     }
 }
@@ -59,40 +48,5 @@ fn introduce_people(shared: &Shared, known: &mut HashMap<Uid, BTreeSet<Uid>>) {
         let new = &now - &before.remove(&uid).unwrap_or_default();
         shared.show_persons(&new, std::slice::from_ref(&uid));
         known.insert(uid, now);
-    }
-}
-
-async fn end_access(shared: &Shared) {
-    let rota = shared.rota();
-    let (now, revision) = (shared.confirmed_now(), shared.accounts.revision());
-    let changes = shared.accounts.look(|accounts| {
-        let mut all = accounts.externals();
-        let (uid, external) = all.find(|(uid, it)| {
-            !accounts.is_banned(uid)
-                && it
-                    .until
-                    .is_some_and(|until| rota.has_turn(until, TURN, now))
-        })?;
-        // The repeated decision marks the removal as one that a later end date lifts.
-        let (until, on, removed) = (external.until, true, true);
-        let mut changes = vec![
-            Change::Removed {
-                uid: uid.clone(),
-                removed,
-            },
-            ExtensionChange::External {
-                uid: uid.clone(),
-                on,
-                until,
-            }
-            .into_change(),
-        ];
-        changes.extend(accounts.endings(Occasion::Ban, uid, None, now));
-        Some(changes)
-    });
-    if let Some(changes) = changes
-        && let Err(error) = shared.decide_unless_changed(revision, WHY, changes).await
-    {
-        tracing::warn!(%error, "cannot end the access of an external member");
     }
 }

@@ -13,5 +13,6 @@ pub(super) mod notifying;
 pub(crate) mod publish;
 pub(super) mod retention;
 pub(super) mod room_changes;
+pub(crate) mod standing;
 pub(super) mod supervision;
 pub(super) mod unused_rooms;

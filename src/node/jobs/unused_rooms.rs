@@ -54,11 +54,10 @@ pub async fn run(shared: Arc<Shared>) {
         let mut empty: Vec<RoomName> = rooms.into_iter().filter(is_empty).collect();
         let of_team = shared.landing_rooms();
         empty.retain(|room| !of_team.contains(room) && !shared.is_archived(room));
-        shared.accounts.look(|accounts| {
-            let is_shared =
-                |room: &RoomName| accounts.externals().any(|(_, it)| it.rooms.contains(room));
-            empty.retain(|room| !is_shared(room));
-        });
+        let now = shared.now();
+        shared
+            .accounts
+            .look(|it| empty.retain(|room| !it.is_shared_with_externals(room, now)));
         for room in unused.update(empty, kept, Instant::now()) {
             remove_room(&shared, room).await;
         }

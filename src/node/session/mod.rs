@@ -44,6 +44,8 @@ use super::online::names::Stay;
 use super::online::presence::{Notice, SessionId};
 use super::rooms::{ChannelKey, Except};
 use super::shared::Shared;
+use crate::accounts::facts::Denial;
+use crate::accounts::facts::KnownFactor;
 pub use crate::deprecated_aliases::shared_type_names::session::*;
 
 /// Maximum entries in a session's `known_former_users`. When a user first writes to a guest who has moved to another
@@ -107,6 +109,8 @@ pub struct User {
     #[deprecated = "always false: the node no longer treats a new user differently"]
     pub new: bool,
     sign_in: Mutex<DeviceSignIn>,
+    /// What this node knew of the user's second factor when it last found the session in order.
+    known_factor: Mutex<KnownFactor>,
     /// Set while this session runs a request that signs out devices. If the request signs out this device too, the
     /// session stays open until the client has the response.
     is_signing_out: AtomicBool,
@@ -288,8 +292,10 @@ impl NodeSession {
         if user.rights == Rights::Figures || !self.shared.accounts.may_affect(&user.uid, checked) {
             return Ok(Vec::new());
         }
-        let check = |accounts: &Accounts| accounts.check_device(&user.uid, user.sign_in());
-        self.shared.accounts.look(check)?;
+        self.shared
+            .accounts
+            .look(|it| user.check(it))
+            .map_err(|denial| denial.kind)?;
         let lost = user.rooms_where(|channel, room| {
             let is_lost = !self.shared.may_read_channel(channel, &user.uid);
             is_lost.then(|| LostRoom::new(channel, self.shared.visible_channel(room, &user.uid)))
@@ -299,7 +305,7 @@ impl NodeSession {
 
     /// Returns the last frame for this session, whose device was signed out.
     pub(crate) fn signed_out_answer(&self, why: SignedOut) -> Answer {
-        let advice = |accounts: &Accounts| accounts.sign_on_advice(self.uid()?, why);
+        let advice = |accounts: &Accounts| self.user()?.check(accounts).err()?.message;
         match self.shared.accounts.look(advice) {
             Some(advice) => Answer::close(response::close_reason(why), &advice),
             None => signed_out_answer(why),
@@ -356,7 +362,7 @@ impl NodeSession {
         device: DeviceRecord,
         admin: bool,
         stay: Stay,
-        sign_in: DeviceSignIn,
+        (sign_in, known_factor): (DeviceSignIn, KnownFactor),
         rights: Rights,
     ) -> Arc<User> {
         let user = Arc::new(User {
@@ -367,6 +373,7 @@ impl NodeSession {
             #[allow(deprecated)]
             new: false,
             sign_in: Mutex::new(sign_in),
+            known_factor: Mutex::new(known_factor),
             is_signing_out: AtomicBool::new(false),
             device,
             rights,
@@ -440,6 +447,16 @@ impl Drop for NodeSession {
 }
 
 impl User {
+    fn check(&self, accounts: &Accounts) -> Result<(), Denial> {
+        accounts.check_session(&self.uid, self.sign_in(), self.known_factor())?;
+        *lock(&self.known_factor) = accounts.second_factors.known(&self.uid);
+        Ok(())
+    }
+
+    pub(crate) fn known_factor(&self) -> KnownFactor {
+        *lock(&self.known_factor)
+    }
+
     /// Returns when this device signed in, and when the password that it used was set.
     pub fn sign_in(&self) -> DeviceSignIn {
         *lock(&self.sign_in)

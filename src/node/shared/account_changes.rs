@@ -2,6 +2,7 @@
 //! out.
 
 mod stored_facts;
+mod stricter_outcomes;
 
 use std::cmp::Reverse;
 use std::collections::HashSet;
@@ -183,9 +184,10 @@ impl Shared {
                     | Change::RoomClosed { .. }
                     | Change::Removed { .. }
                     | Change::Successor { .. }
+                    | Change::Rank { .. }
             ) || matches!(
                 change.extension(),
-                Some(ExtensionChange::RoomRenamed { .. })
+                Some(ExtensionChange::RoomRenamed { .. } | ExtensionChange::SecondFactor { .. })
             )
         };
         let mut changes = facts.iter().flat_map(|fact| &fact.changes);
@@ -194,6 +196,7 @@ impl Shared {
             // name. Closing the chat to strangers signs out guests. Making a room private expels non-members. Removing
             // a person signs out the apps through which that person could still read. A rename may take a
             // name from another room, and a claim may replace a conversation.
+            // A demotion may void an invitation, and a second factor signs out the sessions that skipped it.
             self.hub.wake_all();
         }
         for uid in users {
@@ -369,6 +372,15 @@ impl Shared {
     /// `name_taken`, which suggests a free name.
     pub fn check_name_free(&self, uid: &Uid, name: &UserName) -> Result<(), Refusal> {
         let (people, now) = (self.people(), self.now());
+        let is_group = self
+            .accounts
+            .look(|it| !it.groups.members_at(name.as_str(), Ts(i64::MAX)).is_empty());
+        if is_group && people.name(uid).is_none_or(|own| own.key() != name.key()) {
+            return Err(Refusal::new(
+                ErrorCode::NameTaken,
+                format!("@{name} is a group: choose another name"),
+            ));
+        }
         people.names.check_free(uid, name, &people.presence, now)
     }
 

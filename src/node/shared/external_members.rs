@@ -14,13 +14,25 @@ use super::Shared;
 use crate::accounts::facts::Accounts;
 use crate::store::StoreError;
 
-/// The members of the open rooms that have external members.
 #[derive(Default)]
-pub(super) struct SharedRooms(Mutex<HashMap<RoomName, HashSet<Uid>>>);
+pub(super) struct SharedRooms {
+    /// The members of the open rooms that have external members.
+    members: Mutex<HashMap<RoomName, HashSet<Uid>>>,
+    /// The people with whom each external member has had direct messages while being external.
+    partners: Mutex<HashMap<Uid, HashSet<Uid>>>,
+}
 
 impl SharedRooms {
+    pub(super) fn has_talked(&self, uid: &Uid, partner: &Uid) -> bool {
+        lock(&self.partners)
+            .get(uid)
+            .is_some_and(|it| it.contains(partner))
+    }
+
     pub(super) fn has_member(&self, room: &RoomName, uid: &Uid) -> bool {
-        lock(&self.0).get(room).is_some_and(|it| it.contains(uid))
+        lock(&self.members)
+            .get(room)
+            .is_some_and(|it| it.contains(uid))
     }
 }
 
@@ -103,14 +115,46 @@ impl Shared {
                 .flat_map(|(_, it)| it.rooms.iter().cloned())
                 .collect()
         });
+        self.read_partners(uid).await?;
         for room in &rooms {
             let members = self.open_room_members(room).await?;
-            lock(&self.shared_rooms.0).insert(room.clone(), HashSet::from_iter(members));
+            lock(&self.shared_rooms.members).insert(room.clone(), HashSet::from_iter(members));
         }
         if uid.is_none() {
-            lock(&self.shared_rooms.0).retain(|room, _| rooms.contains(room));
+            lock(&self.shared_rooms.members).retain(|room, _| rooms.contains(room));
         }
         Ok(())
+    }
+
+    async fn read_partners(&self, only: Option<&Uid>) -> Result<(), StoreError> {
+        let externals = self.accounts.look(|accounts| {
+            let all = accounts.externals().filter(|(uid, _)| {
+                only.is_none_or(|only| only == *uid) && !accounts.is_removed(uid)
+            });
+            Vec::from_iter(all.map(|(uid, it)| (uid.clone(), it.since)))
+        });
+        for (uid, since) in externals {
+            let asked = uid.clone();
+            let conversations = self
+                .store
+                .read(move |reader| reader.directs(&asked))
+                .await?;
+            let recent = conversations.iter().filter(|it| it.last >= since);
+            let partners = recent
+                .filter_map(|it| it.room.other_side(&uid).cloned())
+                .collect();
+            lock(&self.shared_rooms.partners).insert(uid, partners);
+        }
+        Ok(())
+    }
+
+    /// Ends the sessions of the people whose end date has come. It does not touch the disk.
+    pub(crate) fn apply_end_dates(&self) {
+        let users = self.accounts.set_time(self.now());
+        if !users.is_empty() {
+            self.hub.wake_all();
+            self.announce_persons(&users);
+        }
     }
 
     /// Tells the people whose rooms these facts change, and shows everybody who is external.

@@ -26,7 +26,7 @@ impl Shared {
             RoomKey::Direct(..) => {
                 let people = self.people();
                 let partner = people.partner(room, uid);
-                partner.is_some_and(|partner| self.may_know_with(&people, uid, partner))
+                partner.is_some_and(|partner| self.may_read_conversation(&people, uid, partner))
             }
         }
     }
@@ -41,6 +41,11 @@ impl Shared {
             .accounts
             .look(|it| it.is_external(it.maker_or_self(uid)));
         !is_restricted || self.may_know_with(&self.people(), uid, other)
+    }
+
+    /// An external member keeps a direct conversation when the other person leaves their rooms, but cannot add to it.
+    fn may_read_conversation(&self, people: &People, uid: &Uid, partner: &Uid) -> bool {
+        self.may_know_with(people, uid, partner) || self.shared_rooms.has_talked(uid, partner)
     }
 
     fn may_know_with(&self, people: &People, uid: &Uid, other: &Uid) -> bool {
@@ -156,7 +161,8 @@ impl Shared {
             RoomRef::DirectUid(other) => self.people().name(other).map(|_| other.clone()),
         };
         let partner = partner.map(|it| self.people().names.holder(&it).clone());
-        let partner = partner.filter(|partner| self.may_know(uid, partner));
+        let partner =
+            partner.filter(|partner| self.may_read_conversation(&self.people(), uid, partner));
         let partner = partner.ok_or_else(|| {
             let name = room.to_string();
             let name = name.trim_start_matches(['@', '=']);
@@ -234,6 +240,15 @@ impl Shared {
                 self.check_not_muted(uid, Some(name))
             }
             RoomKey::Room(name) => self.check_not_muted(uid, Some(name)),
+            RoomKey::Direct(..)
+                if room
+                    .other_side(uid)
+                    .is_some_and(|other| !self.may_know(uid, other)) =>
+            {
+                let message = "you no longer share a room with this person: you can read the conversation and delete your \
+                    messages, but not write";
+                Err(Refusal::new(ErrorCode::Forbidden, message))
+            }
             RoomKey::Direct(..) => self.check_not_muted(uid, None),
         }
     }
@@ -390,7 +405,7 @@ impl Shared {
         users.extend(people.successors_in(room));
         users.retain(|uid| {
             let partner = people.partner(room, uid);
-            partner.is_none_or(|partner| self.may_know_with(&people, uid, partner))
+            partner.is_none_or(|partner| self.may_read_conversation(&people, uid, partner))
         });
         let with_view = |uid: Uid| {
             let view = people.direct_view(room, &uid);

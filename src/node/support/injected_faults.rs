@@ -41,6 +41,10 @@ pub enum InjectedFault {
     LaterDecisionWins,
     /// Applies the decisions that a demoted administrator makes on a node that has not yet learned of the demotion.
     KeepsLostRanks,
+    /// Forgets how somebody has come in, once their invitation turns out void.
+    ForgetsVoidEntries,
+    /// Lets the invitations that a closing has revoked work again when the chat is opened.
+    RevivesInvitations,
     /// Applies another node's decisions about people without storing them on the disk.
     TakesUnstoredFacts,
 }

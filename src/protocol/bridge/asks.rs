@@ -25,9 +25,10 @@ const SIGN_ON_EXTERNAL: &str = "sign_on_external";
 pub const SSH_KEY: &str = "ssh_key";
 const REPORT: &str = "report";
 const ERASED: &str = "erased";
+const PROOF: &str = "proof";
 
 /// The questions that this version answers.
-pub(crate) const ASKS: [&str; 5] = [SIGN_ON, SSH_KEY, REPORT, ERASED, SIGN_ON_EXTERNAL];
+pub(crate) const ASKS: [&str; 6] = [SIGN_ON, SSH_KEY, REPORT, ERASED, SIGN_ON_EXTERNAL, PROOF];
 
 /// Maximum questions of one link that wait for their answers.
 pub const OPEN_ASKS_MAX: usize = 256;
@@ -56,6 +57,10 @@ pub enum Ask {
         /// The `digest` of the last answer.
         known: String,
     },
+    /// Asks the node to sign a client's challenge, whose address the bridge has checked. The answer is an [`AddressProof`].
+    Proof {
+        challenge: String,
+    },
 }
 
 /// Somebody has signed with this SSH key. With a token, the key is tied to the token's device. Without one, the answer has
@@ -78,6 +83,11 @@ pub struct ErasedUsers {
     pub digest: String,
     /// Empty if the bridge knows them already.
     pub users: Vec<Uid>,
+}
+
+#[derive(Serialize, Deserialize)]
+pub struct AddressProof {
+    pub proof: String,
 }
 
 /// A provider or a proxy has vouched for a person, who needs a token.
@@ -167,6 +177,7 @@ impl Ask {
             Ask::SignOn(it) if it.external == Some(true) => SIGN_ON_EXTERNAL,
             Ask::SignOn(_) => SIGN_ON,
             Ask::SshKey(_) => SSH_KEY,
+            Ask::Proof { .. } => PROOF,
             Ask::Report { .. } => REPORT,
             Ask::Erased { .. } => ERASED,
         }

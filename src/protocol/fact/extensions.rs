@@ -92,6 +92,13 @@ pub enum ExtensionChange {
     SignOnUnlinked {
         uid: Uid,
     },
+    /// The user was banned and erased. `hashes` recognise the people who signed on as the user. They are keyed with
+    /// `key`, so the ban outlasts the cluster's secret.
+    SignOnBarred {
+        uid: Uid,
+        key: [u8; 32],
+        hashes: Vec<String>,
+    },
     /// The removal of the user in the same fact is a lapse, which their next sign-on lifts.
     Lapsed {
         uid: Uid,

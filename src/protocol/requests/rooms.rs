@@ -65,6 +65,14 @@ pub struct ExternalSet {
     pub external: Option<ExternalMember>,
     /// The invitations that have ended, because the person could have come back by them as a full member.
     pub invitations: EndedInvitations,
+    /// The person's apps and webhooks that this change has stopped.
+    #[serde(skip_serializing_if = "Vec::is_empty", default)]
+    #[cfg_attr(test, ts(as = "Option<Vec<String>>", optional))]
+    pub stopped_apps: Vec<String>,
+    /// The private rooms that the person has moderated until now, as far as the asking user is in them.
+    #[serde(skip_serializing_if = "Vec::is_empty", default)]
+    #[cfg_attr(test, ts(as = "Option<Vec<String>>", optional))]
+    pub no_longer_moderates: Vec<String>,
 }
 
 impl RoomState {
@@ -139,6 +147,15 @@ impl ExternalSet {
             None => format!("{} is a full member", self.user),
         }];
         lines.extend(self.invitations.lines(&self.user));
+        let (user, apps, rooms) = (
+            &self.user,
+            self.stopped_apps.join(", "),
+            self.no_longer_moderates.join(", "),
+        );
+        lines.extend(
+            (!apps.is_empty()).then(|| format!("apps of {user} that have stopped: {apps}")),
+        );
+        lines.extend((!rooms.is_empty()).then(|| format!("{user} no longer moderates {rooms}")));
         lines
     }
 }

@@ -8,6 +8,7 @@ use super::rooms;
 use super::support::reject;
 use crate::dialogs::message_list;
 use crate::files::{attaching, forwarding};
+use crate::input::keys::Action;
 use crate::model::event::Effect;
 use crate::model::outcome::Outcome;
 use crate::model::state::{State, same_name};
@@ -48,6 +49,9 @@ pub(super) fn reply(state: &mut State, arguments: &str) -> Outcome {
     if arguments.is_empty() {
         return reject("what do you reply? /reply TEXT");
     }
+    if let Some(id) = picked(state)? {
+        return sending::send(state, arguments, Some(id));
+    }
     let answered = sending::newest_first(state)?
         .find(|message| !state.is_me(&message.uid) && !message.deleted)
         .map(|message| message.id.clone());
@@ -56,7 +60,7 @@ pub(super) fn reply(state: &mut State, arguments: &str) -> Outcome {
 }
 
 pub(super) fn edit(state: &mut State, arguments: &str) -> Outcome {
-    let id = sending::last_own(state)?;
+    let id = last_own_unless_marked(state)?;
     if arguments.is_empty() {
         sending::edit_in_composer(state, id);
         return Ok(Vec::new());
@@ -73,8 +77,20 @@ pub(super) fn delete(state: &mut State, arguments: &str) -> Outcome {
     if !arguments.is_empty() {
         return delete_all_of(state, arguments);
     }
-    let id = sending::last_own(state)?;
+    let id = last_own_unless_marked(state)?;
     sending::delete(state, id)
+}
+
+/// Returns the user's last message. Fails if the screen points at another one, because the user may mean either.
+fn last_own_unless_marked(state: &State) -> Result<MessageId, String> {
+    let id = sending::last_own(state)?;
+    if picked(state)?.is_some_and(|picked| picked != id) {
+        let key = state.keys.first(Action::Select).unwrap_or_default();
+        return Err(format!(
+            "this command is for your last message, but another is marked: {key} selects that one"
+        ));
+    }
+    Ok(id)
 }
 
 /// Handles `/delete NAME`: deletes all loaded messages by NAME in the shown room, after the user has confirmed with a

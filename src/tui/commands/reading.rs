@@ -106,12 +106,16 @@ pub(super) fn open(state: &mut State, arguments: &str) -> Outcome {
     )
 }
 
-/// Returns the message that the user has selected or is answering.
+/// Returns the message that the user has selected, is answering, or has marked.
 pub(super) fn picked(state: &State) -> Result<Option<MessageId>, String> {
     match selection::chosen(state) {
         Some(SelectedMessage::Post(post)) => Ok(Some(post.message.id.clone())),
         Some(SelectedMessage::Pending(_)) => Err("no node has it yet".to_owned()),
-        None => Ok(state.links.answered.clone()),
+        None => Ok(state
+            .links
+            .answered
+            .clone()
+            .or_else(|| selection::marked(state))),
     }
 }
 

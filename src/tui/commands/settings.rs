@@ -10,7 +10,7 @@ use super::support::reject;
 use crate::dialogs::password_prompt;
 use crate::model::event::Effect;
 use crate::model::outcome::Outcome;
-use crate::model::state::{Overlay, PendingRequest, State};
+use crate::model::state::{PendingRequest, State};
 use crate::personal::preferences;
 use crate::text::theme::Ground;
 
@@ -93,11 +93,6 @@ pub(super) fn theme(state: &mut State, arguments: &str) -> Outcome {
         (true, _) => format!("for good: theme = \"{ground}\" under [tui] in config.toml"),
     });
     Ok(vec![Effect::Redraw])
-}
-
-pub(super) fn help(state: &mut State, _: &str) -> Outcome {
-    state.overlay = Overlay::Help { row: 0 };
-    Ok(Vec::new())
 }
 
 pub(super) fn quit(_: &mut State, _: &str) -> Outcome {

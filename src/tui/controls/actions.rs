@@ -35,6 +35,8 @@ fn perform_feature(state: &mut State, action: FeatureAction) -> Vec<Effect> {
             folding::toggle(state);
             Ok(Vec::new())
         }
+        // Only a deletion that has asked for it takes this key.
+        FeatureAction::Confirm => Ok(Vec::new()),
         FeatureAction::Mentions => message_list::open_mentions(state),
         FeatureAction::Pins => message_list::open_pins(state),
         FeatureAction::MarkRead => commands::run(state, "read"),

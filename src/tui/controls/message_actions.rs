@@ -60,9 +60,7 @@ pub fn perform(state: &mut State, message_action: MessageAction) -> Outcome {
         MessageAction::Edit => return edit(state),
         MessageAction::Delete => {
             deletable_message(state)?;
-            if let Some(selection) = &mut state.selection {
-                selection.deleting = true;
-            }
+            ask_for_confirmation(state);
         }
         MessageAction::Resend => {
             let nonce = failed_message(state)?;
@@ -71,10 +69,8 @@ pub fn perform(state: &mut State, message_action: MessageAction) -> Outcome {
             return Ok(effects);
         }
         MessageAction::Discard => {
-            let nonce = failed_message(state)?;
-            let mut effects = leave(state);
-            effects.extend(outbox::discard(state, |own| own.nonce == nonce));
-            return Ok(effects);
+            failed_message(state)?;
+            ask_for_confirmation(state);
         }
     }
     Ok(Vec::new())
@@ -206,8 +202,19 @@ fn edit(state: &mut State) -> Outcome {
     Ok(leave(state))
 }
 
-/// Deletes the selected message. The user has already pressed the delete key twice to confirm this.
+fn ask_for_confirmation(state: &mut State) {
+    if let Some(selection) = &mut state.selection {
+        selection.deleting = true;
+    }
+}
+
+/// Deletes the selected message, or drops it if it has failed. The user has already confirmed this.
 pub fn delete(state: &mut State) -> Outcome {
+    if let Ok(nonce) = failed_message(state) {
+        let mut effects = leave(state);
+        effects.extend(outbox::discard(state, |own| own.nonce == nonce));
+        return Ok(effects);
+    }
     let id = deletable_message(state)?;
     let mut effects = sending::delete(state, id)?;
     effects.extend(leave(state));

@@ -9,3 +9,4 @@ pub mod selection;
 mod submit;
 pub mod switcher;
 mod switcher_list;
+pub(super) mod typing;

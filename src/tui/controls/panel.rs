@@ -2,10 +2,47 @@
 
 use crate::dialogs::{card, factor_prompt, key_question, message_list, thread_list};
 use crate::files::{opening, reading};
+use crate::input::bindings::{FeatureAction, KeyAction};
 use crate::input::keys::{Action, ListAction};
+use crate::input::keys::{MessageAction, typed};
 use crate::model::event::Effect;
+use crate::model::message_list::ListKind;
 use crate::model::panel::{Panel, PanelInput};
 use crate::model::state::State;
+
+/// Returns whether the open panel has a use for this input. Other text closes the panel, and goes to the composer.
+pub(crate) fn takes(state: &State, input: PanelInput<'_>) -> bool {
+    use FeatureAction as F;
+    use MessageAction as M;
+    let (character, action) = match input {
+        PanelInput::Key(key) if typed(key).is_some() => (typed(key), state.keys.on_message(key)),
+        PanelInput::Paste(_) => (None, None),
+        PanelInput::Key(_) | PanelInput::Wheel(_) | PanelInput::Click(_) => return true,
+    };
+    let is_among = |released: &[M], features: &[F]| match action {
+        Some(KeyAction::Released(Action::Deed(action))) => {
+            matches!(action, M::Up | M::Down) || released.contains(&action)
+        }
+        Some(KeyAction::Feature(action)) => features.contains(&action),
+        Some(KeyAction::Released(_)) | None => false,
+    };
+    match &state.panel {
+        Some(Panel::SecondFactor(_) | Panel::Links(_)) => true,
+        Some(Panel::KeyQuestion(..)) => matches!(character, Some('y' | 'Y' | 'n' | 'N')),
+        Some(Panel::Image(_)) => is_among(&[M::Leave], &[F::Save, F::View]),
+        Some(Panel::Text(..)) => {
+            let released = [M::Leave, M::First, M::Last, M::PageUp, M::PageDown];
+            character == Some(' ') || is_among(&released, &[F::Save, F::View, F::Bare])
+        }
+        Some(Panel::Threads(_)) => is_among(&[], &[F::Follow]),
+        Some(Panel::Messages(list)) => match list.kind {
+            ListKind::Pins(_) if is_among(&[], &[F::Pin]) => true,
+            ListKind::Saved if is_among(&[], &[F::SaveForLater]) => true,
+            _ => is_among(&[], &[F::Save, F::View, F::Open]),
+        },
+        Some(Panel::Card(_)) | None => false,
+    }
+}
 
 /// Handles the keys that close, quit and redraw in every panel, and leaves all other input to the panel's handler.
 pub(crate) fn handle(state: &mut State, input: PanelInput<'_>) -> Vec<Effect> {

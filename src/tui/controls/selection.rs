@@ -13,6 +13,8 @@ pub use crate::model::selection::{MessageTarget, SelectedMessage, Selection};
 use crate::model::state::State;
 pub use crate::reading::selection::{begin, chosen, click, follow, keep_visible, leave, rows};
 
+pub(crate) use crate::reading::selection::leave_marked;
+
 const LEAVE: Action = Action::Deed(MessageAction::Leave);
 
 /// Handles a key while a message is selected.
@@ -23,9 +25,7 @@ pub fn press(state: &mut State, key: &KeyEvent) -> Vec<Effect> {
     };
     let sure = std::mem::take(&mut selection.deleting);
     let outcome = match action {
-        Some(Released(Action::Deed(MessageAction::Delete))) if sure => {
-            message_actions::delete(state)
-        }
+        Some(Feature(FeatureAction::Confirm)) if sure => message_actions::delete(state),
         // While a deletion waits for confirmation, any other key only cancels it.
         _ if sure => Ok(Vec::new()),
         Some(Released(Action::Deed(message_action))) => {

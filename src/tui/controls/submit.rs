@@ -3,6 +3,7 @@
 use chat_common::private_file::OnDisk;
 use chat_protocol::MessageId;
 use chat_protocol::password::Password;
+use chat_protocol::typed_line::TypedLine;
 
 use crate::commands;
 use crate::files::attaching;
@@ -48,7 +49,7 @@ pub fn submit(state: &mut State) -> Vec<Effect> {
     let outcome = match purpose {
         Purpose::New => send_or_run(state, &text, None),
         Purpose::Reply(id) => send_or_run(state, &text, Some(id)),
-        Purpose::Edit(id) => sending::edit(state, id, &text),
+        Purpose::Edit(id) => edit(state, id, &text),
     };
     match outcome {
         Ok(mut effects) => {
@@ -74,7 +75,8 @@ pub fn submit(state: &mut State) -> Vec<Effect> {
         }
         Err(why) => {
             *state.composer_mut() = previous;
-            state.refused = text.starts_with('/').then_some(text);
+            state.refused =
+                matches!(TypedLine::parse(&text), TypedLine::Command(_)).then_some(text);
             state.flash_error(why);
             Vec::new()
         }
@@ -84,14 +86,24 @@ pub fn submit(state: &mut State) -> Vec<Effect> {
 /// Runs a line that starts with a slash as a command. To send a message that starts with a slash, the user types
 /// two slashes.
 fn send_or_run(state: &mut State, text: &str, reply_to: Option<MessageId>) -> Outcome {
-    match text.strip_prefix('/') {
-        None => attaching::send(state, text, reply_to),
-        Some(rest) if rest.starts_with('/') => attaching::send(state, rest, reply_to),
-        Some(line) => {
+    match TypedLine::parse(text) {
+        TypedLine::Message(text) => attaching::send(state, text, reply_to),
+        TypedLine::Command(line) => {
             state.links.answered = reply_to;
             let outcome = commands::run(state, line);
             state.links.answered = None;
             outcome
         }
     }
+}
+
+/// The Up key begins an edit, which the user may not have noticed. So a command does not become the message's text.
+fn edit(state: &mut State, id: MessageId, text: &str) -> Outcome {
+    let before = state
+        .room()
+        .and_then(|room| room.timeline.message(&id)?.text.as_deref());
+    if commands::named_in(text).is_some() && before.and_then(commands::named_in).is_none() {
+        return Err("you are editing a message: cancel the edit to run a command".to_owned());
+    }
+    sending::edit(state, id, text)
 }

@@ -11,6 +11,7 @@ use ratatui::layout::Position;
 use super::actions::perform;
 use super::switcher_list::update_switcher;
 pub use super::switcher_list::{apply_rooms, in_sight, open, open_with};
+use crate::commands::GUARDED_COMMANDS;
 pub use crate::deprecated_aliases::shared_type_names::switcher::*;
 pub use crate::deprecated_aliases::tui::switcher::*;
 use crate::input::bindings::KeyAction;
@@ -78,6 +79,12 @@ fn accept(state: &mut State) -> Vec<Effect> {
     let target = entry.target.clone();
     let line = switcher.list.input.text();
     if let EntryTarget::Command(name) = target {
+        if GUARDED_COMMANDS.contains(&name) && !line.starts_with('/') {
+            state.show_flash(format!(
+                "to run this command, type it with its slash: /{name}"
+            ));
+            return Vec::new();
+        }
         let arguments = arguments(&line, name);
         if arguments.is_none() && wants_arguments(name) {
             switcher.list.input.set_text(&format!("/{name} "));

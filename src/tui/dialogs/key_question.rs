@@ -13,7 +13,7 @@ pub(crate) fn ask(state: &mut State, key: KeyFingerprint, uid: Uid) {
     state.panel = Some(Panel::KeyQuestion(key, uid));
 }
 
-/// Only `y` agrees, and any other character declines, since the user may have begun a message. Enter does nothing,
+/// Only `y` agrees. Enter does nothing,
 /// because the user has just pressed it behind the password.
 pub(crate) fn handle(state: &mut State, input: PanelInput<'_>) -> Vec<Effect> {
     let (PanelInput::Key(key), Some(Panel::KeyQuestion(_, uid))) = (input, &state.panel) else {

@@ -5,6 +5,7 @@ use std::fmt;
 use chat_common::nearest_word::nearest;
 use crossterm::event::{KeyCode, KeyEvent};
 
+use super::bindings::FeatureAction;
 use super::bindings::{ALL_BINDINGS, KeyAction, KeyBinding};
 pub use super::key::Key;
 use super::keys::{Action, BINDINGS, Binding, HelpSection, ListAction};
@@ -218,7 +219,7 @@ impl Rebinding {
         let writes = matches!(
             context_of(ALL_BINDINGS[at].topic),
             KeyContext::Chat | KeyContext::List
-        );
+        ) || ALL_BINDINGS[at].action == KeyAction::Feature(FeatureAction::Confirm);
         let mut parsed: Vec<Key> = Vec::new();
         for text in keys {
             let key = Key::parse(text)?;

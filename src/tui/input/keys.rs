@@ -271,7 +271,7 @@ pub const BINDINGS: &[Binding] = {
         bind(Selecting, "message-copy", &[plain(K::Char('y'))], Deed(self::MessageAction::Copy), "copy its text to the clipboard (OSC 52)"),
         bind(Selecting, "message-copy-links", &[plain(K::Char('l'))], Deed(self::MessageAction::CopyLinks), "copy the links in it"),
         bind(Selecting, "message-edit", &[plain(K::Char('e'))], Deed(self::MessageAction::Edit), "edit it, if it is yours"),
-        bind(Selecting, "message-delete", &[plain(K::Char('d')), plain(K::Delete)], Deed(self::MessageAction::Delete), "delete it, if you may; press twice"),
+        bind(Selecting, "message-delete", &[plain(K::Char('d')), plain(K::Delete)], Deed(self::MessageAction::Delete), "delete it, if you may; asks first"),
         bind(Selecting, "message-resend", &[plain(K::Char('R'))], Deed(self::MessageAction::Resend), "send it again, if it failed"),
         bind(Selecting, "message-discard", &[plain(K::Char('x'))], Deed(self::MessageAction::Discard), "drop it, if it failed"),
         bind(Selecting, "message-leave", &[plain(K::Esc), plain(K::Enter), plain(K::Char('q'))], Deed(self::MessageAction::Leave), "back to writing"),

@@ -9,6 +9,8 @@ use chat_protocol::{Ts, Uid, UserName};
 pub(crate) struct Directory {
     pub people: HashMap<Uid, Person>,
     pub apps: HashSet<Uid>,
+    /// The external members who have lost their access. Their messages keep the mark.
+    pub removed_externals: HashSet<Uid>,
     /// The signed-in user's former names, which still count as mentions.
     pub own_former_names: Vec<String>,
     /// When the node last listed everybody.
@@ -43,7 +45,10 @@ impl Directory {
     }
 
     pub fn is_external(&self, uid: &Uid) -> bool {
-        self.people.get(uid).is_some_and(|person| person.external)
+        self.people.get(uid).map_or_else(
+            || self.removed_externals.contains(uid),
+            |person| person.external,
+        )
     }
 
     pub fn set_presence(&mut self, uid: &Uid, presence: PersonPresence) {

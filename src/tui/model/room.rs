@@ -302,6 +302,21 @@ impl TuiRoom {
             && self.timeline.messages_newest_first().next().is_none()
     }
 
+    /// Returns how many unread messages are older than all loaded ones.
+    pub(crate) fn unread_not_loaded(&self) -> u32 {
+        let (oldest_loaded, first) = (self.timeline.oldest_ts(), self.count.oldest());
+        let has_first = oldest_loaded
+            .zip(first.as_ref())
+            .is_some_and(|(oldest, first)| oldest <= first.ts);
+        if has_first || self.timeline.older == HistoryEdge::End {
+            return 0;
+        }
+        let loaded = self.timeline.messages_newest_first().count() as u32;
+        self.unread
+            .saturating_sub(loaded)
+            .max(u32::from(first.is_some()))
+    }
+
     pub fn mark_received(&mut self, origin: &Origin, seq: Seq) {
         self.held.advance(origin, seq);
     }

@@ -26,7 +26,7 @@ pub struct Selection {
     pub target: MessageTarget,
     /// When the client last checked that the message is visible, so that it does not check again at every clock tick.
     pub(crate) checked_at: Ts,
-    /// Whether the user has pressed the delete key once. Pressed again, it deletes the message.
+    /// Whether the user has pressed the delete key, and the client waits for the confirmation.
     pub deleting: bool,
     /// The position at which the view was pinned for the selection, so that new messages do not scroll it. If the
     /// position is unchanged when the selection ends, the view follows new messages again.

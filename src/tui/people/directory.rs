@@ -50,6 +50,14 @@ pub fn look_for(state: &mut State, people: Vec<Uid>) {
 
 /// Replaces the directory with the node's whole list.
 pub fn replace(state: &mut State, people: Vec<Person>) -> Vec<Effect> {
+    let (removed, people): (Vec<_>, Vec<_>) = people
+        .into_iter()
+        .partition(|it| it.presence == PersonPresence::Removed);
+    state.directory.removed_externals = removed
+        .into_iter()
+        .filter(|it| it.external)
+        .map(|it| it.uid)
+        .collect();
     let former = std::mem::take(&mut state.directory.people);
     for person in people.iter().filter(|person| !person.guest) {
         if let Some(known) = former
@@ -93,6 +101,8 @@ pub fn update(state: &mut State, people: Vec<Person>) -> Vec<Effect> {
         }
         if !is_removed {
             state.directory.people.insert(person.uid.clone(), person);
+        } else if person.external {
+            state.directory.removed_externals.insert(person.uid);
         }
     }
     effects

@@ -28,6 +28,10 @@ pub fn open_room(state: &mut State) -> Vec<Effect> {
     }
     if !is_looking {
         room.count.opening = Opening::Due;
+        // An old click must not keep the room from opening at the messages that have come since.
+        if room.unread > 0 && !room.count.has_jumped && room.position == ScrollPosition::Newest {
+            reader::forget_found(room);
+        }
         // The window may be visible without having the focus.
         if let Some(place) = room
             .count
@@ -40,7 +44,9 @@ pub fn open_room(state: &mut State) -> Vec<Effect> {
     }
     let is_ready = room.is_entered() && room.caught_up && !room.is_loading();
     let waits = (awaits_count && !room.count.is_known) || (is_online && !is_ready);
-    let has_moved = room.position != ScrollPosition::Newest || room.found.is_some();
+    let is_at_mark =
+        room.found.is_some() && (room.count.has_jumped || room.unread_not_loaded() == 0);
+    let has_moved = room.position != ScrollPosition::Newest || is_at_mark;
     let stays = has_moved || is_seeking || room.jump_after_join.is_some() || room.count.is_marked;
     let is_loading = room.timeline.older == HistoryEdge::Requested;
     match room.count.opening {

@@ -21,7 +21,7 @@ pub(crate) fn toggle(state: &mut State) {
 }
 
 /// Shows the long blocks of the selected message in full. Returns whether any was folded.
-pub(crate) fn unfold(state: &mut State) -> bool {
+fn unfold(state: &mut State) -> bool {
     let target = state.selection.as_ref().map(|it| it.target.clone());
     let Some(MessageTarget::Post(id)) = target else {
         return false;

@@ -98,7 +98,11 @@ pub fn show_found(state: &mut State, id: &MessageId, place: &ItemPosition) {
     let above = isize::try_from(message_rows(state) / 3).unwrap_or(0);
     scroll(state, -above);
     // Set the mark last, because scrolling to the newest message clears it, and the code above may scroll that far.
-    state.rooms[at].found = Some(id.clone());
+    mark(&mut state.rooms[at], id.clone());
+}
+
+pub(crate) fn mark(room: &mut TuiRoom, id: MessageId) {
+    room.found = Some(id);
 }
 
 pub fn forget_found(room: &mut TuiRoom) {

@@ -5,7 +5,7 @@
 
 use chat_protocol::{MessageId, Ts};
 
-use super::{folding, reader};
+use super::reader;
 use crate::model::event::Effect;
 use crate::model::room::ScrollPosition;
 use crate::model::selection::{MessageTarget, SelectedMessage, Selection};
@@ -21,24 +21,49 @@ use self::targets::{find_selected, is_above, is_selectable, step_from};
 /// flood of messages cheap. It applies only to checks after incoming messages and clock ticks.
 const CHECK_INTERVAL_US: i64 = 200_000;
 
-/// Selects the newest visible message.
+/// Selects the marked message, or else the newest visible one.
 pub fn begin(state: &mut State) {
-    let mut targets = rows(state).into_iter().flatten().rev();
-    let Some(target) = targets.find(|target| is_selectable(state, target)) else {
+    let mut visible = rows(state).into_iter().flatten().rev();
+    let marked = marked(state).map(MessageTarget::Post);
+    let Some(target) = marked.or_else(|| visible.find(|target| is_selectable(state, target)))
+    else {
         return state.show_flash("there is no message in sight");
     };
     choose(state, target);
 }
 
-/// Selects and unfolds the clicked message; a click outside all messages ends the selection.
+/// Returns the message that a jump or a click has marked with `▸`, while it is on the screen.
+pub(crate) fn marked(state: &State) -> Option<MessageId> {
+    let id = state.room()?.found.clone()?;
+    let target = MessageTarget::Post(id.clone());
+    (is_selectable(state, &target) && rows(state).contains(&Some(target))).then_some(id)
+}
+
+/// Marks and unfolds the clicked message; a click outside all messages removes the mark. Keys go to the composer
+/// afterwards, because people also click just to focus the window.
 pub fn click(state: &mut State, row: usize) -> Vec<Effect> {
     let clicked = rows(state).into_iter().nth(row).flatten();
-    match clicked.filter(|target| is_selectable(state, target)) {
-        Some(target) => choose(state, target),
-        None => return leave(state),
+    let clicked = clicked.filter(|target| is_selectable(state, target));
+    leave_marking(state, clicked)
+}
+
+/// Like [`leave`], but the message stays marked, so that commands and the next selection still take it.
+pub(crate) fn leave_marked(state: &mut State) -> Vec<Effect> {
+    match state.selection.as_ref().map(|it| it.target.clone()) {
+        Some(target) => leave_marking(state, Some(target)),
+        None => Vec::new(),
     }
-    folding::unfold(state);
-    Vec::new()
+}
+
+fn leave_marking(state: &mut State, target: Option<MessageTarget>) -> Vec<Effect> {
+    let effects = leave(state);
+    match (state.room_mut(), target) {
+        (Some(room), Some(MessageTarget::Post(id))) => reader::mark(room, id),
+        // After a jump, the mark also keeps the skipped messages unread.
+        (Some(room), _) if !room.count.has_jumped => reader::forget_found(room),
+        _ => {}
+    }
+    effects
 }
 
 /// Returns the message of each row in the message area, or `None` for a row without one.
@@ -149,6 +174,12 @@ fn visible_edge(state: &State, first: bool) -> Option<MessageTarget> {
 }
 
 pub(crate) fn choose(state: &mut State, target: MessageTarget) {
+    // The mark moves with the selection, so that the screen never points at two messages.
+    if let (Some(room), MessageTarget::Post(id)) = (state.room_mut(), &target)
+        && room.found.is_some()
+    {
+        reader::mark(room, id.clone());
+    }
     let held = state
         .selection
         .take()

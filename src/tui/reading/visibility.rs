@@ -14,6 +14,7 @@ pub fn is_reading(state: &State, at: usize) -> bool {
             room.position == ScrollPosition::Newest
                 && room.count.opening == Opening::Done
                 && !room.count.is_marked
+                && (state.is_online() || room.unread_not_loaded() == 0)
                 && !(room.count.has_jumped && room.found.is_some())
         })
 }

@@ -75,22 +75,27 @@ fn an_own_message_is_edited_and_a_draft_comes_back_afterwards() {
 }
 
 #[test]
-fn deleting_wants_the_key_twice_and_any_other_key_keeps_the_message() {
+fn deleting_wants_a_confirmation_and_any_other_key_keeps_the_message() {
     let mut alice = sample_story(80, 24);
     select(&mut alice);
     keys(&mut alice, "d");
     assert!(alice.screen().contains("it is carol's, not yours"));
     keys(&mut alice, "kd");
     let screen = alice.screen();
-    assert!(screen.contains("d again deletes it for good"), "{screen}");
-    for key in [KeyCode::Esc, KeyCode::Char('j'), KeyCode::Char('r')] {
+    assert!(screen.contains("Ctrl+Y deletes it for good"), "{screen}");
+    for key in [
+        KeyCode::Esc,
+        KeyCode::Char('d'),
+        KeyCode::Char('y'),
+        KeyCode::Enter,
+    ] {
         alice.press(key);
         has_row_starting(&alice, "nearly");
         assert!(!alice.screen().contains("for good"));
         assert_eq!(alice.sent_writes(), []);
         keys(&mut alice, "d");
     }
-    keys(&mut alice, "d");
+    alice.ctrl('y');
     let frames = alice.sent_writes();
     assert!(
         matches!(&frames[..], [ClientFrame::Delete { id, .. }] if *id == message(2, "alice", "").id),
@@ -143,7 +148,7 @@ fn a_reaction_can_be_chosen_by_number_or_by_name() {
     alice.press(KeyCode::Enter);
     assert_eq!(alice.sent_writes(), []);
     alice.press(KeyCode::Esc);
-    has_row_starting(&alice, "at four");
+    assert!(alice.state.panel.is_none() && alice.state.selection.is_none());
 }
 
 #[test]
@@ -260,6 +265,7 @@ fn a_failed_message_can_be_resent_discarded_or_edited() {
     fail_message(&mut alice, "three");
     select(&mut alice);
     keys(&mut alice, "x");
+    alice.ctrl('y');
     assert_eq!(alice.pending_messages(0).len(), 1);
     let keeps = |effect: &Effect| matches!(effect, Effect::Keep(kept) if kept.len() == 1);
     assert!(alice.take_effects().iter().any(keeps));

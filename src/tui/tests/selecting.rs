@@ -340,29 +340,32 @@ fn a_selected_unsent_message_stays_selected_once_it_is_stored() {
 }
 
 #[test]
-fn a_click_selects_a_message_and_a_click_elsewhere_ends_the_selection() {
+fn a_click_marks_a_message_and_a_click_elsewhere_removes_the_mark() {
     let mut alice = sample_story(80, 24);
     click(&mut alice, "is the deploy done?");
+    assert!(
+        alice
+            .screen()
+            .contains("Alt+M: reply to the marked message")
+    );
+    select(&mut alice);
     has_row_starting(&alice, "is the deploy done?");
-    click(&mut alice, "review?");
-    has_row_starting(&alice, "nearly");
+    keys(&mut alice, "h");
+    assert!(alice.screen().contains("h does nothing here: Esc goes"));
     click(&mut alice, "message deleted");
-    assert!(alice.state.selection.is_none());
-    // A click that gives the terminal window the focus selects no message.
+    assert!(alice.state.selection.is_none() && !alice.screen().contains('▸'));
+    // A click that gives the terminal window the focus marks no message.
     for on in [false, true] {
         alice.handle_event(TuiEvent::Focus(on));
     }
     click(&mut alice, "review?");
-    assert!(alice.state.selection.is_none());
-    alice.wait(1);
-    click(&mut alice, "review?");
-    keys(&mut alice, "h");
-    let screen = alice.screen();
-    assert!(screen.contains("h does nothing here: Esc goes"), "{screen}");
+    assert!(!alice.screen().contains('▸'));
+
     let mut long = TestClient::in_lobby(40, 12, sample_messages(0..60));
     long.press(KeyCode::PageUp);
     let row = long.message_rows()[3].clone();
     click(&mut long, row.trim());
+    select(&mut long);
     assert!(chosen(&long).contains(row.trim().rsplit("  ").next().unwrap().trim()));
 }
 
@@ -405,13 +408,11 @@ fn a_selected_message_taller_than_the_screen_can_be_scrolled() {
 }
 
 #[test]
-fn changing_rooms_ends_the_selection_but_opening_help_does_not() {
+fn changing_rooms_ends_the_selection() {
     let mut alice = sample_story(80, 24);
     alice.submit("/join ops");
     alice.alt(KeyCode::Char('1'));
     select(&mut alice);
-    alice.press(KeyCode::F(1));
-    alice.press(KeyCode::Esc);
     has_row_starting(&alice, "at four");
     alice.alt(KeyCode::Char('2'));
     assert!(alice.state.selection.is_none());

@@ -14,6 +14,7 @@ mod room_states;
 mod second_factor;
 mod sign_on;
 mod threads;
+mod typing;
 mod urgent;
 mod welcome;
 

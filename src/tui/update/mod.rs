@@ -22,12 +22,15 @@ use chat_protocol::limits::NAME_CHARS_MAX;
 use chat_protocol::requests::ExtensionFrame;
 use chat_protocol::server::ServerFrame;
 use chat_protocol::{ClientFrame, NameProposal, Ts, UserName};
+use crossterm::event::KeyCode;
 use crossterm::event::{KeyEvent, KeyEventKind, KeyModifiers};
 
 use super::controls::actions::{interrupt_twice, perform};
 use super::input::keys::{Action, ListAction, typed};
 use super::model::event::{Effect, TuiEvent};
 use super::view::help;
+use crate::commands;
+use crate::controls::typing;
 use crate::controls::{completion, message_actions, panel, selection, switcher};
 pub use crate::deprecated_aliases::tui::update::*;
 use crate::dialogs::{password_prompt, reaction_picker, search};
@@ -70,23 +73,32 @@ pub fn update(state: &mut State, event: TuiEvent) -> Vec<Effect> {
         seen::confirm(state);
     }
     let adds_alt = is_input && std::mem::take(&mut state.adds_alt);
+    let covered_selection = state.has_dialog() && state.selection.is_some();
     let mut effects = match event {
         TuiEvent::Key(key) if key.kind == KeyEventKind::Release => Vec::new(),
         TuiEvent::Key(key) if is_alt_prefix(state, &key) => {
             perform(state, Feature(FeatureAction::AltPrefix))
         }
+        // On a slow line, Esc and a slash arrive together, and look like Alt+/.
+        TuiEvent::Key(key)
+            if (key.code, key.modifiers) == (KeyCode::Char('/'), KeyModifiers::ALT)
+                && (state.has_dialog() || state.selection.is_some()) =>
+        {
+            let mut effects = handle_key(state, &KeyCode::Esc.into());
+            effects.extend(handle_key(state, &key.code.into()));
+            effects
+        }
         TuiEvent::Key(mut key) => {
             if adds_alt {
                 key.modifiers |= KeyModifiers::ALT;
             }
-            state.touched.get_or_insert(state.now);
-            let mut effects = before_key(state, &key);
-            effects.extend(press(state, &key));
-            effects
+            handle_key(state, &key)
         }
         TuiEvent::Paste(text) => {
             state.touched.get_or_insert(state.now);
-            paste(state, &text)
+            let mut effects = typing::make_way(state, PanelInput::Paste(&text));
+            effects.extend(paste(state, &text));
+            effects
         }
         TuiEvent::Mouse(mouse) => mouse::handle_mouse(state, &mouse),
         TuiEvent::Resize(columns, rows) => {
@@ -110,7 +122,23 @@ pub fn update(state: &mut State, event: TuiEvent) -> Vec<Effect> {
         }
         TuiEvent::Tick(now) => tick(state, now),
     };
+    if covered_selection && !state.has_dialog() {
+        effects.extend(selection::leave_marked(state));
+    }
     follow_up(state, is_frequent, &mut effects);
+    effects
+}
+
+fn handle_key(state: &mut State, key: &KeyEvent) -> Vec<Effect> {
+    state.touched.get_or_insert(state.now);
+    let may_only_close = state.has_dialog() && state.composer().is_empty();
+    let mut effects = typing::make_way(state, PanelInput::Key(key));
+    effects.extend(before_key(state, key));
+    effects.extend(press(state, key));
+    // People close a panel with any letter, such as `q`. A slash replaces that letter, as it does a failed command.
+    if may_only_close && let Some(c) = typed(key).filter(|c| *c != '/') {
+        state.refused = Some(c.to_string());
+    }
     effects
 }
 
@@ -234,7 +262,7 @@ fn press(state: &mut State, key: &KeyEvent) -> Vec<Effect> {
     match &state.overlay {
         Overlay::Help { .. } => press_in_help(state, action),
         Overlay::LostRoom { .. } => press_at_lost_room(state, action),
-        Overlay::Link(_) => press_at_link(state, key, action),
+        Overlay::Link(_) => press_at_link(state, action),
         Overlay::Name { .. } => press_in_name(state, key, action),
         Overlay::Password(_) => {
             let is_taken = state.keys.choice(key) == Some(ListAction::Take);
@@ -248,13 +276,25 @@ fn press(state: &mut State, key: &KeyEvent) -> Vec<Effect> {
         Overlay::None if state.selection.is_some() => selection::press(state, key),
         Overlay::None => match (bound, typed(key)) {
             (Some(action), _) => perform(state, action),
-            (None, Some('/')) if refused.is_some_and(|line| line == state.composer().text()) => {
+            (None, Some('/'))
+                if refused
+                    .as_ref()
+                    .is_some_and(|line| *line == state.composer().text()) =>
+            {
                 // The composer still holds a failed command. Typing a slash replaces it with a new command.
                 state.composer_mut().set_text("/");
                 Vec::new()
             }
             // A completed word already ends with a space, so ignore the space that the user types.
             (None, Some(' ')) if completed => Vec::new(),
+            (None, Some(' '))
+                if refused
+                    .as_ref()
+                    .is_some_and(|line| line.chars().count() == 1) =>
+            {
+                state.refused = refused.map(|letter| letter + " ");
+                type_char(state, ' ')
+            }
             (None, Some(c)) => type_char(state, c),
             (None, None) => Vec::new(),
         },
@@ -343,16 +383,11 @@ fn press_at_lost_room(state: &mut State, action: Option<Action>) -> Vec<Effect> 
     Vec::new()
 }
 
-/// Handles a key in the panel that shows a sign-in or invitation link. Every key closes the panel. A typed character
-/// goes into the composer, because the node's answer may have opened the panel while the user was typing.
-fn press_at_link(state: &mut State, key: &KeyEvent, action: Option<Action>) -> Vec<Effect> {
-    let Overlay::Link(link) = std::mem::take(&mut state.overlay) else {
-        return Vec::new();
-    };
-    match (action, typed(key)) {
-        (Some(Action::Send), _) => vec![Effect::Copy(link.url)],
-        (Some(Action::Quit), _) => vec![Effect::Quit],
-        (None, Some(c)) if is_writing(state, None) => type_char(state, c),
+/// Handles a key in the panel that shows a sign-in or invitation link. Every key closes the panel.
+fn press_at_link(state: &mut State, action: Option<Action>) -> Vec<Effect> {
+    match (std::mem::take(&mut state.overlay), action) {
+        (Overlay::Link(link), Some(Action::Send)) => vec![Effect::Copy(link.url)],
+        (_, Some(Action::Quit)) => vec![Effect::Quit],
         _ => Vec::new(),
     }
 }
@@ -430,8 +465,14 @@ fn insert_text(state: &mut State, text: &str) -> Vec<Effect> {
 
 fn paste(state: &mut State, text: &str) -> Vec<Effect> {
     reader::stop_seeking(state);
-    state.completion = None;
+    (state.completion, state.to_confirm) = (None, None);
     flash::key_pressed(state, true);
+    if state.refused.take() == Some(state.composer().text())
+        && !state.has_dialog()
+        && commands::named_in(text).is_some()
+    {
+        state.composer_mut().set_text("");
+    }
     match &mut state.overlay {
         Overlay::Name {
             input,
@@ -461,12 +502,10 @@ fn paste(state: &mut State, text: &str) -> Vec<Effect> {
             Vec::new()
         }
         Overlay::Reactions(_) => reaction_picker::paste(state, text),
-        Overlay::LostRoom { .. } => Vec::new(),
+        Overlay::LostRoom { .. } | Overlay::Help { .. } | Overlay::Link(_) => Vec::new(),
         Overlay::None if state.panel.is_some() => panel::handle(state, PanelInput::Paste(text)),
-        Overlay::Help { .. } | Overlay::Link(_) if state.panel.is_some() => Vec::new(),
-        Overlay::Help { .. } | Overlay::Link(_) | Overlay::None if state.monitor.open => Vec::new(),
-        Overlay::Help { .. } | Overlay::Link(_) | Overlay::None => {
-            state.overlay = Overlay::None;
+        Overlay::None if state.monitor.open => Vec::new(),
+        Overlay::None => {
             let mut effects = selection::leave(state);
             let fits = state.composer().has_room_for(text);
             effects.extend(insert_text(state, text));

@@ -22,7 +22,7 @@ use crate::{monitor, view};
 /// The rows that one step of the wheel scrolls.
 const WHEEL_ROWS: isize = 3;
 
-/// A click within this many microseconds after the window gains the focus selects no message, because the user only
+/// A click within this many microseconds after the window gains the focus marks no message, because the user only
 /// clicked to focus the window.
 const FOCUS_CLICK_US: i64 = 300_000;
 
@@ -79,13 +79,15 @@ pub(super) fn handle_mouse(state: &mut State, mouse: &MouseEvent) -> Vec<Effect>
     Vec::new()
 }
 
-/// Handles a click: shows the clicked room or selects the clicked message.
+/// Handles a click: shows the clicked room or marks the clicked message.
 fn handle_click(state: &mut State, mouse: &MouseEvent) -> Vec<Effect> {
     let at = Cell::new(mouse.column, mouse.row);
     flash::key_pressed(state, false);
     reader::stop_seeking(state);
     let mut effects: Vec<Effect> = read_marker::mark_before_hiding(state).into_iter().collect();
     effects.extend(click_target(state, mouse, at));
+    // Wherever the user has clicked, typing writes text afterwards.
+    effects.extend(selection::leave_marked(state));
     effects
 }
 

@@ -353,7 +353,10 @@ fn show_account_answer(state: &mut State, answer: &AccountAnswer) {
 /// Returns an answer as lines of text, with times in the user's time zone. The lines are not sanitized.
 pub fn account_lines(state: &State, answer: &AccountAnswer) -> Vec<String> {
     let team = state.directory.team.name.as_deref();
-    account_text::lines_in_team(answer, team, |ts| state.format_time(ts, "%Y-%m-%d %H:%M"))
+    let mut lines =
+        account_text::lines_in_team(answer, team, |ts| state.format_time(ts, "%Y-%m-%d %H:%M"));
+    account_text::mark_external(&mut lines, answer, |uid| state.directory.is_external(uid));
+    lines
 }
 
 fn room_removed(state: &mut State, room: &str) -> Vec<Effect> {
@@ -476,6 +479,8 @@ fn room_request_failed(
         (RoomRequest::AddMember, _) => state.add_note(name, error.message),
         (RoomRequest::Around { .. }, room) => {
             if let Some(room) = room {
+                // The unread messages were not shown, so they stay unread.
+                room.count.is_marked |= matches!(room.count.opening, Opening::Loading(_));
                 room.count.opening = Opening::Done;
             }
             state.flash_news(error.message);

@@ -14,6 +14,7 @@ use crate::model::selection::MessageTarget;
 use crate::model::state::{Completion, ConnectionState, State};
 use crate::model::timeline::HistoryEdge;
 use crate::reading::first_unread;
+use crate::reading::selection;
 use crate::rows::screen::{timeline_view, view_beside_thread};
 use crate::rows::viewport::Row;
 use crate::text::sanitize::{truncate, width};
@@ -109,6 +110,21 @@ fn draw_empty(text: &str, state: &State, area: Rect, buffer: &mut Buffer) {
 
 /// Returns what a writer has to know about the shown room.
 fn standing_notice(state: &State) -> Option<String> {
+    let not_loaded = state
+        .room()
+        .filter(|_| !state.is_online())
+        .map(TuiRoom::unread_not_loaded);
+    if let Some(count @ 1..) = not_loaded {
+        return Some(format!("{count} more unread when connected"));
+    }
+    if state.composer().is_idle()
+        && selection::marked(state).is_some()
+        && let Some(key) = state.keys.first(Action::Select)
+    {
+        return Some(format!(
+            "{key}: reply to the marked message, react, and more"
+        ));
+    }
     if state.shows_archived_room() {
         return (!state.composer().is_empty()).then(|| "this room is archived".to_owned());
     }

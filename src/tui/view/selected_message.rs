@@ -111,8 +111,11 @@ pub fn keys(state: &State, cells: usize) -> Line<'static> {
     };
     let key = |message_action| state.keys.first(Action::Deed(message_action));
     if selection.deleting {
-        let key = key(MessageAction::Delete).unwrap_or_default();
-        let mut words = format!("{key} again deletes it for good · any other key keeps it");
+        let key = state
+            .keys
+            .first_key(KeyAction::Feature(FeatureAction::Confirm))
+            .unwrap_or_default();
+        let mut words = format!("{key} deletes it for good · any other key keeps it");
         if let Some(SelectedMessage::Post(post)) = chosen(state)
             && let Some(text) = with_names(&post.message)
         {
@@ -205,7 +208,7 @@ fn hints(state: &State) -> Vec<Hint> {
         hints.push((format!("{up}/{down}"), "move"));
     }
     if state.shows_archived_room() {
-        let writes = ["reply", "react", "edit", "delete", "pin", "unpin"];
+        let writes = ["reply", "react", "edit", "pin", "unpin"];
         hints.retain(|(_, words)| !writes.contains(words));
     }
     hints

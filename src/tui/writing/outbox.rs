@@ -5,6 +5,7 @@
 use chat_client::Command;
 use chat_protocol::{ClientFrame, Nonce, RoomRef, Text, Ts};
 
+use crate::model::event::OutboxChange;
 use crate::model::event::{Effect, OutboxContent, OutboxEntry};
 use crate::model::files::Files;
 use crate::model::state::State;
@@ -70,7 +71,14 @@ pub(crate) fn submit_as(
     what: OutboxContent,
 ) -> Result<Vec<Effect>, String> {
     let room = state.room().ok_or("there is no room")?;
-    if state.shows_archived_room() {
+    if state.shows_archived_room()
+        && !matches!(
+            what,
+            OutboxContent::Change {
+                change: OutboxChange::Delete { .. }
+            }
+        )
+    {
         return Err(format!("{} is archived: nobody writes here", room.title()));
     }
     let mut own = OutboxEntry {

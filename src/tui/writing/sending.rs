@@ -3,6 +3,7 @@
 use chat_protocol::error::ErrorCode;
 use chat_protocol::outgoing_text::messages;
 use chat_protocol::server::{ErrorFrame, Message, Sent};
+use chat_protocol::typed_line::TypedLine;
 use chat_protocol::{ClientFrame, MessageId, Nonce, Text};
 
 use super::changes;
@@ -281,7 +282,7 @@ pub fn send_typing(state: &mut State) -> Vec<Effect> {
         room.composer.before_cursor(),
         room.composer.purpose == Purpose::New,
     );
-    let command = text.starts_with('/') && !text.starts_with("//");
+    let command = matches!(TypedLine::parse(&text), TypedLine::Command(_));
     let due = room
         .typing_sent
         .is_none_or(|sent| now.0 - sent.0 >= TYPING_INTERVAL_US);

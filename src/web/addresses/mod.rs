@@ -4,9 +4,11 @@
 //! The page gets the own names in its HTML, so they always agree with its security policy, also in a browser's copy.
 //! `web/src/transport/bridges.ts` is the other side.
 
+pub mod challenge;
 mod former;
 mod proof;
 
+use std::net::SocketAddr;
 use std::sync::Arc;
 
 use axum::body::Body;
@@ -37,6 +39,7 @@ const NONCE_BYTES_MAX: usize = 64;
 #[derive(Debug)]
 pub struct Addresses {
     key: ProofKey,
+    listen: SocketAddr,
     pub former: FormerAddresses,
 }
 
@@ -46,9 +49,10 @@ struct BridgeQuery {
 }
 
 impl Addresses {
-    pub fn new(secret: &Secret, former: Vec<PublicUrl>) -> Addresses {
+    pub fn new(secret: &Secret, listen: SocketAddr, former: Vec<PublicUrl>) -> Addresses {
         Addresses {
             key: ProofKey::of(secret),
+            listen,
             former: FormerAddresses(former),
         }
     }

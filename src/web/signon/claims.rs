@@ -49,7 +49,7 @@ pub struct Person {
     pub email: Option<String>,
     /// `None` if sign-on changes no rank.
     pub admin: Option<bool>,
-    /// `None` if no rule is about external members.
+    /// `None` if no rule says whether the person is an external or a full member.
     pub external: Option<bool>,
 }
 
@@ -89,12 +89,23 @@ impl Rules {
             tracing::info!(subject, user = name, has, "no --signon-allow matches");
             return Err(Failure::not_allowed(&name));
         }
+        // `any`, or a rule for the whole domain, also matches a contractor who was taken out of their group. So only a
+        // rule for another group promotes.
+        let names_group = |rule: &Rule| {
+            self.external
+                .iter()
+                .any(|it| [it.claim(), Some("groups")].contains(&rule.claim()))
+        };
+        let is_staff = self
+            .allow
+            .iter()
+            .any(|rule| names_group(rule) && rule.matches(claims));
         Ok(Person {
             subject: subject.to_owned(),
             name,
             full_name: claims.proposal("name"),
             email: claims.verified_email().filter(|_| self.claims_imported),
-            external: (!self.external.is_empty()).then_some(is_external),
+            external: (is_external || is_staff).then_some(is_external),
             // An unknown list is not an empty one, and demotes nobody.
             admin: Some(matches(&self.admin))
                 .filter(|is| *is || (!self.admin.is_empty() && left_out(&self.admin).is_none())),
@@ -354,6 +365,27 @@ mod tests {
             set.remove(missing);
             assert!(!rules.can_judge(&set), "{missing}");
         }
+    }
+
+    #[test]
+    fn a_named_group_promotes_an_external_member_and_any_does_not() {
+        let rules = Rules {
+            allow: ["any", "hd=example.org", "groups=staff"]
+                .map(|it| it.parse().unwrap())
+                .into(),
+            admin: Vec::new(),
+            external: vec!["groups=contractors".parse().unwrap()],
+            claims_imported: false,
+        };
+        let external = |groups: &[&str]| {
+            let set = json!({"sub": "1", "hd": "example.org", "groups": groups})
+                .as_object()
+                .cloned();
+            rules.admit(&Claims(Vec::from_iter(set))).unwrap().external
+        };
+        assert_eq!(external(&["contractors", "staff"]), Some(true));
+        assert_eq!(external(&["staff"]), Some(false));
+        assert_eq!([external(&[]), external(&["renamed"])], [None, None]);
     }
 
     #[test]

@@ -1,7 +1,10 @@
 //! Tests of the ways into an account, and of how access ends.
 
 mod ending;
+mod own_chat;
+mod partitions;
 mod second_factor;
+mod standing;
 mod table;
 mod version_gate;
 
@@ -11,9 +14,12 @@ use std::process::Command;
 use serde_json::{Value, json};
 
 use crate::bridge_link::Link;
+use crate::cluster::wait_until;
 use crate::people_support::{PASSWORD, accepted, sign_in};
 use crate::programs::ProgramOutput;
+use crate::programs::Workspace;
 use crate::support::Client;
+use crate::support::test_secret_text;
 
 const NEW_PASSWORD: &str = "coffee at five";
 
@@ -89,6 +95,46 @@ async fn member(node: SocketAddr, name: &str) -> Client {
     client
 }
 
+/// Returns the fields with which `name` joins by a new invitation. `request` creates that.
+async fn invitation(by: &mut Client, name: &str, request: Value) -> Value {
+    let made = accepted(by, request).await;
+    let ticket = made["ticket"].get("ticket").unwrap_or(&made["ticket"]);
+    json!({"ticket": ticket, "name": name, "password": PASSWORD})
+}
+
+fn for_member() -> Value {
+    json!({"type": "ticket", "for": "invite"})
+}
+
+fn for_external(room: &str) -> Value {
+    json!({"type": "invite_external", "rooms": [room]})
+}
+
+fn by_token(client: &Client) -> Value {
+    json!({"token": client.session["token"]})
+}
+
+fn set_access(access: &str) -> Value {
+    json!({"type": "access", "access": access})
+}
+
+fn set_end_date(user: &str, in_seconds: i64) -> Value {
+    let until = jiff::Timestamp::now().as_microsecond() + in_seconds * 1_000_000;
+    json!({"type": "set_external", "user": user, "until": until})
+}
+
+async fn is_told(client: &mut Client, words: &str) {
+    let history = json!({"type": "history", "room": "@alarms"});
+    wait_until(words, async || {
+        client
+            .request(history.clone())
+            .await
+            .to_string()
+            .contains(words)
+    })
+    .await;
+}
+
 /// Asks as a bridge of this version does. `secret` is the letter of the test's secret.
 pub async fn ask_as_bridge(node: SocketAddr, secret: u8, question: Value) -> Value {
     let name = concat!("web-test+v", env!("CARGO_PKG_VERSION"));
@@ -109,4 +155,11 @@ pub fn sign_on(subject: &str, days: u32, choice: Value) -> Value {
 fn assert_says(frame: &Value, words: &str) {
     let message = frame["message"].as_str().unwrap_or_default();
     assert!(message.contains(words), "{frame}");
+}
+
+/// Writes the test secret with this letter to a file, and returns its path.
+fn secret_file(space: &Workspace, letter: u8) -> String {
+    let file = space.path(&format!("secret-{letter}"));
+    std::fs::write(&file, test_secret_text(letter)).unwrap();
+    file.to_str().unwrap().to_owned()
 }

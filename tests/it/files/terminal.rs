@@ -154,7 +154,7 @@ fn each_kind_of_terminal_gets_its_own_encoding_and_no_byte_of_a_file() {
         assert!(!has_printed(&terminal, in_viewer), "{name}");
         terminal.press(&format!("{SELECT}v"));
         terminal.wait_for_output(in_viewer);
-        terminal.press("qqback");
+        terminal.press("qback");
         terminal.wait_for_text("> back");
         for bytes in ["\x1b]52", "\x1b[31;41m", "\u{9b}", "\x1b[c", "\x1b[16t"] {
             assert!(!has_printed(&terminal, bytes), "{name}: {bytes:?}");

@@ -268,3 +268,18 @@ async fn people_who_are_still_to_come_have_their_names_and_full_names() {
         ["=Carl, Jr.", "Ann Ash", "Bob Berg", "Gus Guest"]
     );
 }
+
+#[tokio::test]
+async fn an_external_member_does_not_get_an_employees_rooms_by_their_name() {
+    let chat = Move::start().await;
+    let _carl = chat.member("carl").await;
+    chat.import(&export(), &[]).await;
+    chat.run(&["invite-only"]).await;
+    chat.run(&["external", "carl", "--add", "ops"]).await;
+    assert!(!chat.run(&["claim", "--joined"]).await.contains("handed to"));
+    chat.run(&["external", "carl", "--off"]).await;
+    assert_contains(
+        &chat.run(&["claim", "--joined"]).await,
+        &["carl: handed to carl"],
+    );
+}

@@ -24,7 +24,6 @@ async fn an_archived_room_is_out_of_the_lists_and_comes_back_with_its_members() 
     for mut write in [
         json!({"type": "send", "text": "more"}),
         json!({"type": "edit", "id": id, "text": "more"}),
-        json!({"type": "delete", "id": id}),
         json!({"type": "react", "id": id, "emoji": "🎉", "on": true}),
         json!({"type": "topic", "topic": "more"}),
         json!({"type": "unpin", "id": id}),

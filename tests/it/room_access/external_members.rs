@@ -488,11 +488,12 @@ async fn access_ends_at_the_end_date_and_a_later_one_gives_it_back() {
     })
     .await;
     assert_eq!(cleo.next("disconnect").await["reason"], "banned");
-    assert!(
+    wait_until("the end is in the audit log", async || {
         audit_log(&mut olga)
             .await
             .contains("removed cleo: the end date has come")
-    );
+    })
+    .await;
     let unban = json!({"type": "remove", "user": "cleo", "on": false});
     assert_refused(&olga.request(unban).await, "forbidden", "end date");
 

@@ -29,7 +29,14 @@ async fn ask(node: &Node, subject: &str, more: Value) -> Value {
     let (mut link, ready) = Link::open_at(node.listen, b's', "web-test").await;
     assert_eq!(
         ready["asks"],
-        json!(["sign_on", "ssh_key", "report", "erased", "sign_on_external"])
+        json!([
+            "sign_on",
+            "ssh_key",
+            "report",
+            "erased",
+            "sign_on_external",
+            "proof"
+        ])
     );
     link.send(&format!("k7 {question}")).await;
     serde_json::from_str(&link.next_line_starting("k7 ").await[3..]).unwrap()

@@ -570,7 +570,15 @@ external?: ExternalMember,
 /**
  * The invitations that have ended, because the person could have come back by them as a full member.
  */
-invitations: EndedInvitations, };
+invitations: EndedInvitations, 
+/**
+ * The person's apps and webhooks that this change has stopped.
+ */
+stopped_apps?: Array<string>, 
+/**
+ * The private rooms that the person has moderated until now, as far as the asking user is in them.
+ */
+no_longer_moderates?: Array<string>, };
 
 export type ExtraFigures = { node: string, files: number, bytes: number, 
 /**
@@ -1723,7 +1731,7 @@ export const FRAME_CHECKS = {
   room_archived: check.objectOf({ room: check.text, archived: check.boolean, webhooks: check.arrayOf(check.text), re: check.optional(isRe) }),
   external_invitation: check.objectOf({ ticket: isTicketInfo, rooms: check.arrayOf(check.text), until: check.optional(check.number), re: check.optional(isRe) }),
   external_members: check.objectOf({ people: check.arrayOf(isExternalMember), next: check.optional(check.text), re: check.optional(isRe) }),
-  external_set: check.objectOf({ user: check.text, external: check.optional(isExternalMember), invitations: isEndedInvitations, re: check.optional(isRe) }),
+  external_set: check.objectOf({ user: check.text, external: check.optional(isExternalMember), invitations: isEndedInvitations, stopped_apps: check.optional(check.arrayOf(check.text)), no_longer_moderates: check.optional(check.arrayOf(check.text)), re: check.optional(isRe) }),
   people_page: check.objectOf({ people: check.arrayOf(isPersonInfo), access: check.text, next: check.optional(check.text), re: check.optional(isRe) }),
   devices_page: check.objectOf({ devices: check.arrayOf(isDeviceInfo), undo_until: check.optional(check.number), next: check.optional(check.text), re: check.optional(isRe) }),
   node_state: check.objectOf({ node: check.text, serves: check.boolean, note: check.optional(check.text), behind: check.arrayOf(check.text), re: check.optional(isRe) }),

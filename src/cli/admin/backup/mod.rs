@@ -29,10 +29,16 @@ struct Saved {
     notices: Vec<String>,
 }
 
+const NEEDS_SAME_SECRET: &str = "this backup does not contain the chat's secret. Under another secret, everybody has to sign \
+    in again, and authenticator apps, SSH keys, invitations and webhooks stop working";
+
 pub(crate) fn save(args: &Backup, options: &BackupFiles) -> Result<(), ExitError> {
     let data = local_nodes::node_data(args.data.as_ref())?;
     let secret = match args.without_secret {
-        true => None,
+        true => {
+            print_notice("chat backup", NEEDS_SAME_SECRET);
+            None
+        }
         false => Some(find_secret(&data, args.secret_file.as_deref())?),
     };
     let shows_progress = std::io::stderr().is_terminal();

@@ -46,6 +46,9 @@ pub(crate) fn run(args: &Restore, options: &RestoreOptions) -> Result<(), ExitEr
         let notice = "the backup was made --without-secret: add the passwords to the settings, and bring the files that they name";
         print_notice(PROGRAM, notice);
     }
+    if label.info.secret.is_none() && !options.practice {
+        print_notice(PROGRAM, super::NEEDS_SAME_SECRET);
+    }
     for unread in settings.iter().flat_map(|settings| &settings.unread) {
         print_notice(
             PROGRAM,

@@ -58,8 +58,6 @@ pub(super) fn affects_nobody(change: &Change) -> bool {
                 | ExtensionChange::CodeNotMailed { .. }
                 | ExtensionChange::MadeWithSecret { .. }
                 | ExtensionChange::SecondFactorUsed { .. }
-                | ExtensionChange::SecondFactor { .. }
-                | ExtensionChange::SecondFactorRemoved { .. }
         )
     )
 }
@@ -69,6 +67,13 @@ fn only_user(change: &Change) -> Option<Uid> {
     match change {
         // The first role in an open room makes it private.
         Change::RoomRole { room, .. } if !room.is_of_private_room() => None,
+        _ if let Some(
+            ExtensionChange::SecondFactor { uid, .. }
+            | ExtensionChange::SecondFactorRemoved { uid },
+        ) = change.extension() =>
+        {
+            Some(uid)
+        }
         _ => change.uid().cloned().or_else(|| change.sign_on_user()),
     }
 }

@@ -3,6 +3,7 @@
 use std::collections::{BTreeMap, BTreeSet, HashMap};
 use std::sync::Arc;
 
+use chat_protocol::AccessExt;
 use chat_protocol::accounts::Access;
 use chat_protocol::fact::extensions::ExtensionChange;
 use chat_protocol::fact::targets::PushKey;
@@ -62,6 +63,8 @@ pub struct Account {
     pub removed: bool,
     /// Whether the user is removed only because their sign-on has run out.
     pub(super) has_lapsed: bool,
+    /// Whether a stored ban removes the user, and not only an end date or a sign-on that has run out.
+    pub(super) has_ban: bool,
     /// Whether the user is erased, and was banned before that.
     pub(super) was_banned_when_erased: bool,
     /// When the user's last removal was lifted; 0 if never, and while they are removed.
@@ -125,9 +128,13 @@ pub struct Accounts {
     pub(super) by_name: HashMap<NameKey, Uid>,
     /// The names that each member has given up, the oldest first.
     pub(super) former_names: HashMap<Uid, Vec<FormerName>>,
-    access: Access,
+    pub(super) access: Access,
+    /// The fact that has opened the chat, while that is the newest decision about it.
+    pub(super) opening: Option<Arc<Fact>>,
+    /// The time with which end dates are compared.
+    pub(super) time: Ts,
     /// Guests who stay signed in while the chat is closed.
-    kept: BTreeSet<Uid>,
+    pub(super) kept: BTreeSet<Uid>,
     pub(super) tickets: HashMap<TicketId, Ticket>,
     pub(super) ticket_endings: HashMap<TicketEnding, Vec<Arc<Fact>>>,
     pub rooms: PrivateRooms,
@@ -195,6 +202,7 @@ impl Accounts {
         match decision.change() {
             Change::Access { access, kept } => {
                 self.access = *access;
+                self.opening = access.is_open().then(|| Arc::clone(&decision.fact));
                 self.kept = kept.iter().cloned().collect();
             }
             Change::Ticket { .. } => self.add_ticket(decision),

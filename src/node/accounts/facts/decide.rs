@@ -451,7 +451,7 @@ pub(super) fn latest<'a>(decisions: impl Iterator<Item = &'a Decision>) -> Vec<&
     all.iter().copied().filter(is_latest).collect()
 }
 
-fn register_of(change: &Change) -> Option<Register> {
+pub(super) fn register_of(change: &Change) -> Option<Register> {
     match change {
         Change::Password { uid, .. } => Some(Register::Password(uid.clone())),
         Change::Name { uid, .. } => Some(Register::Name(uid.clone())),

@@ -6,9 +6,11 @@ use std::sync::Arc;
 
 use chat_markup::fold_name;
 use chat_protocol::fact::extensions::{ExtensionChange, SignedOn};
+use chat_protocol::fact::{Author, RoomRole};
 use chat_protocol::fact::{Change, Fact, TicketId};
 use chat_protocol::{ChangeExt, MessageId, RoomName, Uid};
 
+use super::decide::register_of;
 use super::decide::{Decision, Decisions, decisions};
 use super::team::makes_owner;
 
@@ -50,26 +52,80 @@ pub(super) struct History {
     /// Each list is sorted by [`Fact::position`].
     counted: HashMap<Subject, Vec<Decision>>,
     void_passwords: HashMap<Uid, Vec<Decision>>,
+    void_revocations: Vec<Decision>,
 }
 
 impl History {
     pub(super) fn add(&mut self, fact: &Arc<Fact>) {
+        decisions(fact).for_each(|decision| self.count(&decision));
+    }
+
+    fn count(&mut self, decision: &Decision) {
+        for subject in subjects(decision.change()) {
+            let list = self.counted.entry(subject).or_default();
+            let at =
+                list.partition_point(|other| other.fact.position() <= decision.fact.position());
+            list.insert(at, decision.clone());
+        }
+    }
+
+    /// A void fact grants nothing, but what it has revoked stays revoked: the link or the token may have leaked.
+    pub(super) fn add_void(&mut self, fact: &Arc<Fact>) {
         for decision in decisions(fact) {
-            for subject in subjects(decision.change()) {
-                let list = self.counted.entry(subject).or_default();
-                let at = list.partition_point(|other| other.fact.position() <= fact.position());
-                list.insert(at, decision.clone());
+            let revokes = match decision.change() {
+                Change::Password { uid, .. } => {
+                    self.void_passwords
+                        .entry(uid.clone())
+                        .or_default()
+                        .push(decision.clone());
+                    false
+                }
+                Change::TicketRevoked { .. } | Change::Forward { to: None, .. } => true,
+                Change::App {
+                    uid, token: None, ..
+                } => self.has_known(Subject::User(uid.clone()), fact),
+                Change::RoomRole {
+                    room,
+                    role: RoomRole::None,
+                    ..
+                } => {
+                    matches!(fact.by, Author::Rank { .. })
+                        && self.has_known(Subject::Room(room.clone()), fact)
+                }
+                // A promotion clears the list of rooms, but revokes nothing.
+                change => {
+                    matches!(
+                        change.extension(),
+                        Some(ExtensionChange::ExternalRoom { on: false, .. })
+                    ) && !fact.changes.iter().any(|it| {
+                        matches!(
+                            it.extension(),
+                            Some(ExtensionChange::External { on: false, .. })
+                        )
+                    })
+                }
+            };
+            if revokes {
+                self.count(&decision);
+                self.void_revocations.push(decision);
             }
         }
     }
 
-    pub(super) fn add_void(&mut self, fact: &Arc<Fact>) {
-        for decision in decisions(fact) {
-            if let Change::Password { uid, .. } = decision.change() {
-                let list = self.void_passwords.entry(uid.clone()).or_default();
-                list.push(decision);
-            }
-        }
+    fn has_known(&self, subject: Subject, fact: &Fact) -> bool {
+        self.counted(&subject).iter().any(|it| fact.knew(&it.fact))
+    }
+
+    /// Returns the revocations in void facts that no later decision has repeated or replaced.
+    pub(super) fn standing_void_revocations(&self) -> impl Iterator<Item = &Change> {
+        let standing = self.void_revocations.iter().filter(|revocation| {
+            let mut related =
+                subjects(revocation.change()).flat_map(|subject| self.counted(&subject));
+            !related.any(|it| {
+                it.fact.knew(&revocation.fact) && replaces(it.change(), revocation.change())
+            })
+        });
+        standing.map(Decision::change)
     }
 
     /// Puts another copy of a fact in the place of the one that is here.
@@ -172,7 +228,9 @@ fn subject_of_extension(change: ExtensionChange) -> Option<Subject> {
         E::Urgent { id, .. } | E::UrgentResolved { id } => Subject::Urgent(id),
         E::SshKey { uid, .. } => Subject::SshKeys(uid),
         E::PushKey(_) => Subject::PushKeys,
-        E::SignOn(SignedOn { uid, .. }) | E::SignOnUnlinked { uid } => Subject::SignOns(uid),
+        E::SignOn(SignedOn { uid, .. })
+        | E::SignOnUnlinked { uid }
+        | E::SignOnBarred { uid, .. } => Subject::SignOns(uid),
         E::SecondFactor { uid, .. }
         | E::SecondFactorUsed { uid, .. }
         | E::SecondFactorRemoved { uid } => Subject::SecondFactor(uid),
@@ -196,4 +254,19 @@ fn subject_of_extension(change: ExtensionChange) -> Option<Subject> {
         | E::MadeWithSecret { .. }
         | E::VersionRequired(_) => return None,
     })
+}
+
+/// Returns whether a later change of the same subject decides about the same thing as a revocation.
+fn replaces(later: &Change, revocation: &Change) -> bool {
+    let room_of = |change: &Change| match change.extension()? {
+        ExtensionChange::ExternalRoom { room, .. } => Some(room),
+        _ => None,
+    };
+    match revocation {
+        Change::RoomRole { .. } | Change::App { .. } | Change::Forward { .. } => {
+            register_of(later) == register_of(revocation)
+        }
+        Change::TicketRevoked { .. } => later == revocation,
+        _ => room_of(later) == room_of(revocation),
+    }
 }

@@ -1,6 +1,7 @@
 //! A member who has not signed on for too long *lapses*: a node removes them, and their next sign-on lifts that. Only
 //! somebody else's sign-on causes a lapse, so nobody is removed while the provider is down.
 
+use chat_protocol::fact::extensions::ChangeExt;
 use chat_protocol::fact::extensions::ExtensionChange;
 use chat_protocol::fact::{Change, Rank};
 use chat_protocol::{ChangeErasure, Ts, Uid};
@@ -108,7 +109,7 @@ impl Accounts {
     }
 
     /// Returns what a signed-out device is told, if sign-on is the way back and the usual text would mislead.
-    pub(crate) fn sign_on_advice(&self, uid: &Uid, why: SignedOut) -> Option<String> {
+    pub(super) fn sign_on_advice(&self, uid: &Uid, why: SignedOut) -> Option<String> {
         let place = || match self.sign_on_limit(uid).and_then(|limit| limit.url) {
             Some(url) => format!("at {url}"),
             None => "in the chat's page".to_owned(),
@@ -130,15 +131,27 @@ impl Accounts {
 /// Returns whether the user is removed by lapses alone. `all` has the decisions about the user. A ban beside a concurrent
 /// lapse stays a ban, whichever of them is the earlier.
 pub(super) fn is_only_lapsed(uid: &Uid, all: &[Decision]) -> bool {
-    let is_removal = |it: &&Decision| matches!(it.change(), Change::Removed { .. });
-    let removals: Vec<&Decision> = all.iter().filter(is_removal).collect();
-    let is_in_force = |it: &&Decision| {
-        matches!(it.change(), Change::Removed { removed: true, .. })
-            && !removals.iter().any(|later| later.fact.knew(&it.fact))
-    };
+    removals_in_force(all).all(|removal| is_lapse(uid, removal))
+}
+
+/// Returns whether somebody has banned or erased the user. The removal at an end date repeats that date in its fact.
+pub(super) fn has_ban(uid: &Uid, all: &[Decision]) -> bool {
+    let is_status = |it: &Change| matches!(it.extension(), Some(ExtensionChange::External { .. }));
+    removals_in_force(all).any(|it| !is_lapse(uid, it) && !it.fact.changes.iter().any(is_status))
+}
+
+fn is_lapse(uid: &Uid, removal: &Decision) -> bool {
     let mark = ExtensionChange::Lapsed { uid: uid.clone() }.into_change();
-    let mut in_force = removals.iter().copied().filter(is_in_force);
-    in_force.all(|removal| removal.fact.changes.contains(&mark))
+    removal.fact.changes.contains(&mark)
+}
+
+fn removals_in_force(all: &[Decision]) -> impl Iterator<Item = &Decision> {
+    let with = |wanted: bool| {
+        all.iter().filter(
+            move |it| matches!(it.change(), Change::Removed { removed, .. } if *removed == wanted),
+        )
+    };
+    with(true).filter(move |removal| !with(false).any(|lifting| lifting.fact.knew(&removal.fact)))
 }
 
 /// Returns whether a ban was in force when the user was erased. `all` has the decisions about the user.

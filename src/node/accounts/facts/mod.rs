@@ -28,6 +28,7 @@ mod sign_ons;
 mod sign_outs;
 mod spent_passwords;
 mod ssh_keys;
+mod standing;
 mod team;
 #[cfg(test)]
 mod tests;
@@ -55,10 +56,12 @@ pub(crate) use personal_settings::PersonalSettings;
 pub use private_rooms::{PrivateRoom, PrivateRoomMember, PrivateRooms};
 pub use retention::{Retention, RetentionLimit};
 pub(crate) use room_access::external_members::External;
-pub(crate) use second_factors::SecondFactor;
+pub(crate) use second_factors::{KnownFactor, SecondFactor};
 pub(crate) use secrets::{SeedKey, name_secret};
-pub(crate) use sign_ons::is_same_issuer;
+pub(crate) use sign_ons::{is_same_issuer, person_hash};
 pub use sign_outs::{DeviceSignIn, SignedOut};
+pub(crate) use standing::sessions::Denial;
+pub(crate) use standing::stricter_outcomes::StricterCause;
 pub use team::AccountsExt;
 pub use tickets::Ticket;
 pub(crate) use ways_in::{Occasion, Way, app_ending, link_ending};
@@ -257,7 +260,9 @@ impl Facts {
     pub(super) fn add_calculated(&mut self, new: &[IndexedFact], mut state: State) -> State {
         self.insert(new);
         state.accounts.secrets.copy_own(&self.accounts().secrets);
-        std::mem::replace(&mut self.state, state)
+        let former = std::mem::replace(&mut self.state, state);
+        self.set_time(former.accounts.time);
+        former
     }
 
     /// Returns the facts that the user has made without using a rank, the oldest first.

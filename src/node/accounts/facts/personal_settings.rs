@@ -132,7 +132,11 @@ impl Accounts {
         let all = self.settings.get(uid).into_iter();
         let all = all.flat_map(|settings| &settings.targets);
         let live = all.filter(|(_, target, made)| {
-            self.check_device_of(uid, target).is_ok() && self.secrets.trusts(made)
+            self.check_device_of(uid, target).is_ok()
+                && self.secrets.trusts(made)
+                && !self
+                    .second_factors
+                    .was_missed_by(uid, &made.fact, target.signed_in_at)
         });
         live.map(|(id, target, _)| (id.clone(), Arc::clone(target)))
             .collect()

@@ -3,19 +3,43 @@
 use std::collections::HashMap;
 use std::sync::Arc;
 
+use chat_protocol::Ts;
 use chat_protocol::fact::Fact;
 use chat_protocol::fact::extensions::{ExtensionChange, UsedCode};
 use chat_protocol::{ChangeExt, Uid};
 
 use super::accounts::Accounts;
 use super::decide::Decisions;
+use super::decide::latest;
 use super::secrets::Made;
 use super::ways_in::Way;
 
 #[derive(Debug, Default, PartialEq)]
 pub(crate) struct SecondFactors {
     by_user: HashMap<Uid, SecondFactor>,
+    past: HashMap<Uid, FactorHistory>,
     pub is_required: bool,
+    /// Whether a concurrent decision against the requirement has the later time, and so wins at a node of 0.4.0.
+    pub(super) is_requirement_contested: bool,
+}
+
+/// The facts that have given a member a second factor, the oldest first.
+#[derive(Debug, Default, PartialEq)]
+struct FactorHistory {
+    counted: Vec<Arc<Fact>>,
+    /// The times of those that have lost against an older factor, which their node did not know.
+    lost: Vec<Ts>,
+    /// When factors were removed.
+    removals: Vec<Ts>,
+}
+
+/// What the node that admitted a device knew of the member's second factors.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub(crate) enum KnownFactor {
+    /// The time of the newest factor, even if that was removed since; 0 if there was none.
+    Newest { at: Ts, is_on: bool },
+    /// A token of 0.4.0 says only whether the member had a factor.
+    Unnamed { had_one: bool, issued_at: Ts },
 }
 
 #[derive(Clone, Debug, PartialEq)]
@@ -49,10 +73,12 @@ impl SecondFactors {
     /// replace it at a node that was cut off.
     pub(super) fn update(&mut self, uid: &Uid, decisions: &Decisions) {
         let mut factors: Vec<SecondFactor> = Vec::new();
+        let mut past = FactorHistory::default();
         for decision in &decisions.additions {
             let fact = &decision.fact;
             match decision.change().extension() {
                 Some(ExtensionChange::SecondFactor { salt, recovery, .. }) => {
+                    past.lost.push(fact.ts);
                     factors.push(SecondFactor {
                         salt,
                         recovery,
@@ -65,20 +91,78 @@ impl SecondFactors {
                         factor.uses.push((code.clone(), Arc::clone(fact)));
                     }
                 }
-                _ => factors.retain(|factor| !fact.knew(&factor.made.fact)),
+                _ => {
+                    factors.retain(|factor| !fact.knew(&factor.made.fact));
+                    past.removals.push(fact.ts);
+                }
+            }
+            if let Some(made) = factors.first().map(|it| &it.made.fact)
+                && past.lost.contains(&made.ts)
+            {
+                past.lost.retain(|ts| *ts != made.ts);
+                past.counted.push(Arc::clone(made));
             }
         }
+        self.past.insert(uid.clone(), past);
         self.by_user.remove(uid);
         self.by_user
             .extend(factors.into_iter().next().map(|it| (uid.clone(), it)));
     }
 
+    /// Of concurrent decisions, the one that requires a factor wins.
     pub(super) fn update_requirement(&mut self, decisions: &Decisions) {
-        let last = decisions
-            .additions
-            .last()
-            .and_then(|it| it.change().extension());
-        self.is_required = last == Some(ExtensionChange::SecondFactorRequired { on: true });
+        let required = ExtensionChange::SecondFactorRequired { on: true }.into_change();
+        let latest = latest(decisions.additions.iter());
+        self.is_required = latest.iter().any(|it| *it.change() == required);
+        self.is_requirement_contested =
+            self.is_required && latest.last().is_some_and(|it| *it.change() != required);
+    }
+
+    /// Returns what this node knows of the member's factors.
+    pub(crate) fn known(&self, uid: &Uid) -> KnownFactor {
+        KnownFactor::Newest {
+            at: self.counted(uid).last().map_or(Ts(0), |made| made.ts),
+            is_on: self.by_user.contains_key(uid),
+        }
+    }
+
+    /// Returns whether a device has signed in after a factor was set up, at a node that did not know that factor.
+    pub(super) fn was_skipped(&self, uid: &Uid, signed_in_at: Ts, known: KnownFactor) -> bool {
+        match known {
+            KnownFactor::Unnamed { had_one, issued_at } => {
+                let removals = || self.past.get(uid).into_iter().flat_map(|it| &it.removals);
+                let was_on = |made: &Fact| !removals().any(|at| made.ts < *at && *at <= issued_at);
+                !had_one
+                    && self
+                        .counted(uid)
+                        .iter()
+                        .any(|made| made.ts < signed_in_at && was_on(made))
+            }
+            KnownFactor::Newest { at: known, .. } => {
+                let has_lost = self
+                    .past
+                    .get(uid)
+                    .is_some_and(|it| it.lost.contains(&known));
+                self.counted(uid)
+                    .iter()
+                    .any(|made| made.ts < signed_in_at && (has_lost || known < made.ts))
+            }
+        }
+    }
+
+    /// Like [`SecondFactors::was_skipped`], for a fact that such a device has caused.
+    pub(super) fn was_missed_by(&self, uid: &Uid, fact: &Fact, signed_in_at: Ts) -> bool {
+        self.counted(uid)
+            .iter()
+            .any(|made| made.ts < signed_in_at && fact.is_concurrent_with(made))
+    }
+
+    pub(super) fn users(&self) -> impl Iterator<Item = &Uid> {
+        self.past.keys()
+    }
+
+    fn counted(&self, uid: &Uid) -> &[Arc<Fact>] {
+        self.past.get(uid).map_or(&[], |it| &it.counted)
     }
 }
 

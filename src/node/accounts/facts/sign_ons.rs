@@ -2,8 +2,10 @@
 //! subject. [`lapses`](super::lapses) says how long a sign-on lasts.
 
 use std::collections::{BTreeMap, BTreeSet};
+use std::sync::Arc;
 
 use chat_protocol::fact::Change;
+use chat_protocol::fact::Fact;
 use chat_protocol::fact::extensions::{ExtensionChange, SignedOn};
 use chat_protocol::{ChangeExt, Ts, Uid};
 
@@ -17,10 +19,15 @@ pub(crate) struct SignOns {
     pub(super) links: BTreeMap<Uid, Vec<SignOnLink>>,
     /// The hashes of all people who were ever linked with each member.
     person_hashes: BTreeMap<Uid, Vec<String>>,
+    /// For each member who was banned and erased, such hashes with their key.
+    barred: BTreeMap<Uid, Vec<KeyedHashes>>,
     terms: BTreeMap<String, IssuerTerms>,
     /// Each issuer from which links were moved, with the one that got them.
     moves: BTreeSet<(String, String)>,
 }
+
+/// A key, and the hashes of people that were made with it.
+type KeyedHashes = ([u8; 32], Vec<String>);
 
 /// The sign-ons of one person as one member.
 #[derive(Clone, Debug, PartialEq)]
@@ -36,6 +43,8 @@ pub(crate) struct SignOnLink {
     pub is_ended: bool,
     /// Whether the member lapses without a further sign-on. Only the operator ends that.
     runs_out: bool,
+    /// The fact that has linked the member, unless the operator has moved the link here.
+    made: Option<Arc<Fact>>,
 }
 
 /// What the bridge said at the newest sign-on of an issuer. So a new `--signon-days` applies to everybody.
@@ -88,6 +97,7 @@ impl SignOns {
             } = signed_on;
             let sets_password = |change: &Change| matches!(change, Change::Password { .. });
             let mut by_password = !fact.changes.iter().any(sets_password);
+            let made = moved_from.is_none().then(|| Arc::clone(fact));
             if let Some(from) = moved_from {
                 for moved in links
                     .iter_mut()
@@ -116,9 +126,15 @@ impl SignOns {
                     by_password,
                     is_ended,
                     runs_out,
+                    made,
                 }),
             }
         }
+        let barred = all.iter().filter_map(|it| match it.change().extension()? {
+            ExtensionChange::SignOnBarred { key, hashes, .. } => Some((key, hashes)),
+            _ => None,
+        });
+        self.barred.insert(uid.clone(), barred.collect());
         self.links.insert(uid.clone(), links);
         self.person_hashes.insert(uid.clone(), person_hashes);
     }
@@ -164,6 +180,13 @@ impl SignOns {
     }
 }
 
+/// Returns a hash that recognises the person.
+pub(crate) fn person_hash(key: &[u8; 32], issuer: &str, subject: &str) -> String {
+    blake3::keyed_hash(key, format!("{issuer}\n{subject}").as_bytes())
+        .to_hex()
+        .to_string()
+}
+
 pub(crate) fn is_same_issuer(one: &str, other: &str) -> bool {
     one.trim_end_matches('/') == other.trim_end_matches('/')
 }
@@ -197,6 +220,15 @@ impl Accounts {
         links.into_iter().flatten().filter(|link| !link.is_ended)
     }
 
+    /// Returns whether the password alone has linked the member, at a node that did not know their second factor.
+    pub(crate) fn has_link_around_factor(&self, uid: &Uid) -> bool {
+        let mut made = self
+            .sign_on_links(uid)
+            .filter(|it| it.by_password)
+            .flat_map(|it| &it.made);
+        made.any(|fact| self.second_factors.was_missed_by(uid, fact, fact.ts))
+    }
+
     pub(crate) fn sign_on_link(&self, uid: &Uid, issuer: &str) -> Option<&SignOnLink> {
         self.sign_on_links(uid).find(|link| link.issuer == issuer)
     }
@@ -221,6 +253,61 @@ impl Accounts {
         self.sign_ons.person_hashes.iter().any(|(uid, hashes)| {
             hashes.iter().any(|hash| hash == person_hash) && self.bars_linked_people(uid)
         })
+    }
+
+    /// Like [`Accounts::was_linked_with_banned`], by what does not depend on the cluster's secret.
+    pub(crate) fn is_barred(&self, issuer: &str, subject: &str) -> bool {
+        let (mut links, mut barred) = (self.sign_ons.links.iter(), self.sign_ons.barred.iter());
+        let names =
+            |(key, hashes): &KeyedHashes| hashes.contains(&person_hash(key, issuer, subject));
+        links.any(|(uid, all)| {
+            all.iter().any(|it| it.is_of(issuer, subject)) && self.bars_linked_people(uid)
+        }) || barred.any(|(uid, all)| all.iter().any(names) && self.bars_linked_people(uid))
+    }
+
+    /// Returns the change that keeps a banned member's people out once their subjects are erased.
+    pub(crate) fn barring(&self, uid: &Uid) -> Option<Change> {
+        let links = self
+            .sign_ons
+            .links
+            .get(uid)
+            .filter(|_| self.is_banned(uid) && !self.erased.contains(uid))?;
+        let key = blake3::derive_key("chat 2026 barred person v1", uid.as_str().as_bytes());
+        let hashes = BTreeSet::from_iter(
+            links
+                .iter()
+                .map(|it| person_hash(&key, &it.issuer, &it.subject)),
+        );
+        Some(
+            ExtensionChange::SignOnBarred {
+                uid: uid.clone(),
+                key,
+                hashes: Vec::from_iter(hashes),
+            }
+            .into_change(),
+        )
+    }
+
+    /// Like [`Accounts::barring`], for those whom 0.4.0 has erased. Only hashes by one of the secrets' `keys`
+    /// are left of them.
+    pub(super) fn late_barrings(&self, keys: &[[u8; 32]]) -> Vec<Change> {
+        let due = self.erased.iter().filter_map(|(uid, _)| {
+            let hashes = self
+                .sign_ons
+                .person_hashes
+                .get(uid)
+                .filter(|it| !it.is_empty())?;
+            (self.bars_linked_people(uid) && self.sign_ons.barred.get(uid)?.is_empty())
+                .then_some((uid, hashes))
+        });
+        let changes = due.flat_map(|(uid, hashes)| {
+            keys.iter().map(|key| ExtensionChange::SignOnBarred {
+                uid: uid.clone(),
+                key: *key,
+                hashes: hashes.clone(),
+            })
+        });
+        changes.map(ExtensionChange::into_change).collect()
     }
 
     /// Erasing removes every user, but only an earlier ban keeps the person from getting a new account.

@@ -93,6 +93,9 @@ impl Accounts {
     fn is_signed_in(&self, tie: &Tie) -> bool {
         !self.is_guest(&tie.uid)
             && self.secrets.trusts(&tie.made)
+            && !self
+                .second_factors
+                .was_missed_by(&tie.uid, &tie.made.fact, tie.sign_in.at)
             && self.check_device(&tie.uid, tie.sign_in).is_ok()
     }
 }

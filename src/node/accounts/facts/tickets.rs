@@ -8,9 +8,12 @@ use chat_protocol::fact::{Change, Fact, Rank, TicketId, TicketPurpose};
 use chat_protocol::{AccessExt, RoomName, TicketIdExt, Ts, Uid};
 
 use super::accounts::Accounts;
+use super::decide::winner;
 use super::decide::{Decision, Decisions, author_of};
 use super::secrets::Made;
+use super::team::is_closing_start;
 use super::ways_in::Way;
+use crate::support::injected_faults::{InjectedFault, is_injected};
 
 /// A ticket: a secret with which somebody can sign in another device, join the chat, or choose a new password.
 #[derive(Clone, Debug, PartialEq)]
@@ -32,6 +35,7 @@ pub(super) enum TicketEnding {
     /// The user's tickets for signing in another device or for choosing a new password.
     OfUser(Uid),
     OfInvitations,
+    OfExternalInvitations,
     Of(TicketId),
 }
 
@@ -110,7 +114,7 @@ impl Accounts {
     }
 
     /// Finds the decisions that invalidate tickets. For example, a new password invalidates the user's earlier tickets,
-    /// because strangers may have them, and closing the chat invalidates all invitations.
+    /// because strangers may have them.
     pub(super) fn find_ticket_endings(&mut self, decisions: &Decisions) {
         let mut endings: HashMap<TicketEnding, Vec<Arc<Fact>>> = HashMap::new();
         for decision in decisions.current.values().chain(&decisions.additions) {
@@ -119,7 +123,7 @@ impl Accounts {
                 | Change::PasswordUndone { uid, .. }
                 | Change::DeviceSignedOut { uid, .. }
                 | Change::OtherDevicesSignedOut { uid, .. } => TicketEnding::OfUser(uid.clone()),
-                Change::Access { access, .. } if !access.is_open() => TicketEnding::OfInvitations,
+
                 Change::TicketRevoked { id } => TicketEnding::Of(id.clone()),
                 _ => continue,
             };
@@ -127,6 +131,65 @@ impl Accounts {
             facts.push(Arc::clone(&decision.fact));
         }
         self.ticket_endings.extend(endings);
+    }
+
+    /// Closing the chat revokes all invitations, and opening it revokes those for external members. A later decision does
+    /// not bring them back. `all` has every decision about the access to the chat.
+    pub(super) fn find_invitation_endings(&mut self, all: &[Decision]) {
+        let facts = |open: bool| {
+            let found = all.iter().filter(|it| match it.change() {
+                Change::Access { access, .. } => access.is_open() == open,
+                _ => false,
+            });
+            Vec::from_iter(found.map(|it| Arc::clone(&it.fact)))
+        };
+        if !(is_injected(InjectedFault::RevivesInvitations) && self.opening.is_some()) {
+            // Each node that starts with `--team` closes a new chat, and only the winner among those closings revokes.
+            let last = winner(all.iter().collect()).map(|it| it.fact.position());
+            let mut closings = facts(false);
+            closings.retain(|it| !is_closing_start(it) || Some(it.position()) == last);
+            self.ticket_endings
+                .insert(TicketEnding::OfInvitations, closings);
+        }
+        self.ticket_endings
+            .insert(TicketEnding::OfExternalInvitations, facts(true));
+    }
+
+    /// Returns the tickets that are dead here, but that a node of 0.4.0 accepts, or that would work again if their creator
+    /// got a role back. `closing` is the fact that keeps the chat closed.
+    pub(super) fn tickets_to_revoke(&self, closing: Option<&Fact>, now: Ts) -> Vec<TicketId> {
+        let is_due = |(id, ticket): &(&TicketId, &Ticket)| {
+            if now >= ticket.expires
+                || ticket.uses_left == 0
+                || self
+                    .ticket_endings
+                    .contains_key(&TicketEnding::Of((*id).clone()))
+            {
+                return false;
+            }
+            match self.is_ended(id, ticket) {
+                true => {
+                    ticket.user().is_none() && closing.is_none_or(|it| ticket.made.fact.knew(it))
+                }
+                false => {
+                    self.bypasses_second_factor(ticket)
+                        || (!self.may_still(ticket)
+                            && ticket.by.as_ref().is_some_and(|by| !self.is_removed(by)))
+                }
+            }
+        };
+        let mut ids = Vec::from_iter(self.tickets.iter().filter(is_due).map(|(id, _)| id.clone()));
+        ids.sort_unstable();
+        ids
+    }
+
+    /// A session that has skipped the second factor must not pass its access on by a code or a link.
+    fn bypasses_second_factor(&self, ticket: &Ticket) -> bool {
+        let made = &ticket.made.fact;
+        ticket
+            .by
+            .as_ref()
+            .is_some_and(|by| self.second_factors.was_missed_by(by, made, made.ts))
     }
 
     /// Returns whether a decision has invalidated the ticket. A ticket stays valid only if its node had already
@@ -141,7 +204,13 @@ impl Accounts {
             TicketPurpose::Invite { .. } => TicketEnding::OfInvitations,
         };
         let endings = [TicketEnding::Of(id.clone()), of_purpose];
-        let facts = endings.iter().filter_map(|it| self.ticket_endings.get(it));
+        let of_external = ticket
+            .external_terms()
+            .map(|_| TicketEnding::OfExternalInvitations);
+        let facts = endings
+            .iter()
+            .chain(&of_external)
+            .filter_map(|it| self.ticket_endings.get(it));
         facts.flatten().any(|fact| !ticket.made.fact.knew(fact))
     }
 
@@ -207,19 +276,22 @@ impl Accounts {
                 .external_terms()
                 .is_none_or(|terms| self.terms_hold(ticket, &terms))
             && self.secrets.can_recognise(&ticket.made)
+            && !self.bypasses_second_factor(ticket)
             && (!id.is_of_owner_link() || self.awaits_owner(&ticket.made.fact))
     }
 
-    /// Returns whether an invitation for external members may still lead into its rooms. It may not once one of them has
-    /// become private, its maker no longer moderates a private one, or one of its users is out of one and could come back.
+    /// Returns whether an invitation for external members may still lead into its rooms. It may not once the chat is
+    /// open, a room has become private, its maker no longer moderates a private one, or one of its users is out of one and
+    /// could come back.
     fn terms_hold(&self, ticket: &Ticket, terms: &ExternalTerms) -> bool {
-        terms.rooms.iter().all(|room| {
-            let is_allowed = self.rooms.get(room).is_none_or(|private| {
-                terms.private.contains(room)
-                    && ticket.by.as_ref().is_none_or(|by| private.is_manager(by))
-            });
-            is_allowed && ticket.uses.iter().all(|(uid, _)| self.may_see(room, uid))
-        })
+        !self.access().is_open()
+            && terms.rooms.iter().all(|room| {
+                let is_allowed = self.rooms.get(room).is_none_or(|private| {
+                    terms.private.contains(room)
+                        && ticket.by.as_ref().is_none_or(|by| private.is_manager(by))
+                });
+                is_allowed && ticket.uses.iter().all(|(uid, _)| self.may_see(room, uid))
+            })
     }
 
     /// Returns whether the creator of the ticket would still be allowed to create it now.

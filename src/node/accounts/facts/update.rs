@@ -12,11 +12,13 @@ use super::erasures::Erasures;
 use super::former_users::FormerUserRecords;
 use super::history::{History, Subject};
 use super::imported_people::{ImportedPeople, undoes_claim};
+use super::lapses::has_ban;
 use super::lapses::{is_only_lapsed, was_banned_when_erased};
 use super::personal_settings::{PersonalSettings, push_keys};
 use super::retention::Retention;
 use super::room_access::external_members::External;
 use super::secrets::Made;
+use super::standing::void_entries::void_entry;
 use super::team::Team;
 
 /// The work that is left of an update.
@@ -37,16 +39,14 @@ impl Accounts {
             let decisions = history.decide(&subject);
             match &subject {
                 Subject::User(uid) => {
-                    self.update_user(uid, &decisions, &mut pending);
+                    self.update_user(uid, &decisions, history, &mut pending);
                     self.update_rooms_of_app(uid, history.counted(&subject));
-                    if let Some(account) = self.users.get_mut(uid) {
-                        let all = history.counted(&subject);
-                        account.has_lapsed = account.removed && is_only_lapsed(uid, all);
-                        account.was_banned_when_erased =
-                            account.removed && was_banned_when_erased(uid, all);
-                    }
                 }
-                Subject::Access | Subject::Ticket(_) | Subject::Mutes(_) => {
+                Subject::Access => {
+                    self.apply_chat_decisions(&decisions);
+                    self.find_invitation_endings(history.counted(&subject));
+                }
+                Subject::Ticket(_) | Subject::Mutes(_) => {
                     self.apply_chat_decisions(&decisions);
                 }
                 Subject::Settings(uid) => {
@@ -103,6 +103,7 @@ impl Accounts {
                 }
             }
         }
+        self.judge_opening(history);
         if pending.has_name_conflict {
             self.assign_all_names();
         }
@@ -126,12 +127,29 @@ impl Accounts {
         self.find_ticket_endings(decisions);
     }
 
-    fn update_user(&mut self, uid: &Uid, decisions: &Decisions, pending: &mut Pending) {
+    fn update_user(
+        &mut self,
+        uid: &Uid,
+        decisions: &Decisions,
+        history: &History,
+        pending: &mut Pending,
+    ) {
         let (was_guest, was_away) = (self.is_guest(uid), self.is_away(uid));
         let before = self.users.remove(uid).unwrap_or_default();
         let (mut account, wanted) = current_values(decisions);
         self.externals.remove(uid);
-        if let Some(external) = External::new(decisions) {
+        if account.removed {
+            let all = history.counted(&Subject::User(uid.clone()));
+            account.has_lapsed = is_only_lapsed(uid, all);
+            account.has_ban = has_ban(uid, all);
+            account.was_banned_when_erased = was_banned_when_erased(uid, all);
+        }
+        let external = External::new(decisions, || void_entry(uid, history));
+        if let Some(mut external) = external {
+            external.is_removal_stored = account.removed && !account.has_lapsed;
+            if external.has_expired(self.time) {
+                (account.removed, account.has_lapsed) = (true, false);
+            }
             account.rank = account.rank.min(Rank::Member);
             self.externals.insert(uid.clone(), external);
         }

@@ -7,6 +7,7 @@ use std::sync::Arc;
 use chat_protocol::fact::{Author, Change, Fact, Rank, RoomRole};
 use chat_protocol::{RoomName, Ts, Uid, VersionVector};
 
+use super::access;
 use super::people::ROOM_NAMES;
 use super::world::World;
 use crate::accounts::account_store::AccountStore;
@@ -73,6 +74,10 @@ impl FactOracle {
         }
         self.revisions[node] = revision;
         self.stored[node] = accounts.held();
+        let facts = all_facts(accounts);
+        for violation in accounts.look(|it| access::violations(&facts, it)) {
+            self.report(format!("on n{node}, {violation}"));
+        }
         for uid in wrongly_let_in(accounts) {
             self.report(format!(
                 "n{node} has the removal of {uid}, and lets {uid} in"

@@ -10,8 +10,10 @@
 //!
 //! Reading order: `world` (time and events), `node` (a process: store and core), `accounts` (its accounts), `network`
 //! (links), `faults` (the plan of faults), `writers`, `readers` and `people` (users), `oracle` and `fact_oracle` (the
-//! checks that nothing acknowledged gets lost), `trace` (a text log for debugging a failure).
+//! checks that nothing acknowledged gets lost), `trace` (a text log for debugging a failure). `access` checks
+//! that access widens only by a valid grant.
 
+mod access;
 mod accounts;
 mod fact_oracle;
 mod faults;

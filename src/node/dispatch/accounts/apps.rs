@@ -2,6 +2,8 @@
 
 use std::sync::Arc;
 
+use chat_common::starttls::cluster_fingerprint;
+use chat_common::token_chat;
 use chat_protocol::accounts::{APP_TOKEN_PREFIX, AccountAnswer, TicketCode, UserRef};
 use chat_protocol::fact::{Author, Change, Rank, TokenId};
 use chat_protocol::limits::APP_ROOMS_MAX;
@@ -15,9 +17,6 @@ use super::tickets::{hash_of, hashes_of, random_code, random_uid};
 use super::{AccountOutcome, Actor, find_user, forbidden};
 use crate::accounts::facts::app_ending;
 use crate::shared::Shared;
-
-/// Number of characters of a token after [`APP_TOKEN_PREFIX`]. Each character contains 5 random bits.
-const TOKEN_CHARS: usize = 32;
 
 /// Creates a token for an app, and creates the app too if it does not exist yet. The app's previous token becomes
 /// invalid. The response is the only place where the token appears, because the nodes store just its hash.
@@ -70,7 +69,9 @@ pub(super) async fn make(
     if is_new {
         shared.check_name_free(&uid, &name)?;
     }
-    let code = random_code(TOKEN_CHARS)?;
+    let key = cluster_fingerprint(&shared.config.secret)
+        .map_err(|error| Refusal::new(ErrorCode::Internal, error.to_string()))?;
+    let code = token_chat::app_code(&random_code(token_chat::APP_RANDOM_CHARS)?, &key);
     let app = Change::App {
         uid: uid.clone(),
         token: Some(TokenId(hash_of(shared, &code))),

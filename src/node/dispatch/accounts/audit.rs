@@ -484,6 +484,7 @@ fn describe_extension(
         | ExtensionChange::NotifySettings { .. }
         | ExtensionChange::NotifyTarget { .. }
         | ExtensionChange::SshKey { .. }
+        | ExtensionChange::SignOnBarred { .. }
         | ExtensionChange::PushKey(_) => None,
     }
 }

@@ -51,7 +51,8 @@ pub(in crate::dispatch) async fn erase(
         .await?;
     let (mut nodes, mut invitations) = (Vec::new(), None);
     if is_confirmed {
-        let (endings, ended) = removal_endings(shared, Occasion::Erase, &uid);
+        let (mut endings, ended) = removal_endings(shared, Occasion::Erase, &uid);
+        endings.extend(shared.accounts.look(|it| it.barring(&uid)));
         decide_and_erase(shared, actor, accounts, endings).await?;
         invitations = Some(ended).filter(|it| *it != EndedInvitations::default());
         nodes = wait_for_confirmations(shared).await;

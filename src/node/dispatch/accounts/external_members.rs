@@ -2,9 +2,10 @@
 
 use std::sync::Arc;
 
+use chat_protocol::RoomNameExt;
 use chat_protocol::accounts::{NewTicket, UserRef};
+use chat_protocol::fact::Rank;
 use chat_protocol::fact::extensions::{ExtensionChange, ExternalTerms};
-use chat_protocol::fact::{Change, Rank};
 use chat_protocol::limits::INVITATION_ROOMS_MAX;
 use chat_protocol::requests::{
     EndedInvitations, ExtensionBody, ExternalInvitation, ExternalMember, ExternalSet,
@@ -102,6 +103,13 @@ pub(in crate::dispatch) async fn set(
 ) -> Result<ExtensionBody, Refusal> {
     let (uid, name, before) = find_member(shared, actor, user)?;
     shared.check_external_possible().await?;
+    if before.is_none() && add.is_empty() && !remove.is_empty() {
+        return Err(forbidden(format!(
+            "{name} is a full member, and can read every open room. To make {name} an external member, add the rooms \
+             that they keep: chat external {name} --add ROOM"
+        )));
+    }
+    let held = Holdings::of(shared, actor, &uid);
     let end_date = until.map_or(before.as_ref().and_then(|it| it.until), |it| {
         (it.0 > 0).then_some(it)
     });
@@ -129,7 +137,7 @@ pub(in crate::dispatch) async fn set(
             }
             .into_change(),
         );
-        changes.extend(before.as_ref().and_then(|it| lifted_end(shared, &uid, it)));
+        changes.extend(shared.accounts.look(|it| it.lifting_end(&uid)));
     }
     let ended = shared
         .accounts
@@ -155,7 +163,8 @@ pub(in crate::dispatch) async fn set(
         shared.read_shared_rooms(Some(&uid)).await?;
         wait_for_confirmations(shared).await;
     }
-    Ok(answer(shared, actor, &uid, &name, invitations))
+    let lost = held.without(&Holdings::of(shared, actor, &uid));
+    Ok(answer(shared, actor, (&uid, &name), invitations, lost))
 }
 
 pub(in crate::dispatch) async fn make_full_member(
@@ -166,16 +175,16 @@ pub(in crate::dispatch) async fn make_full_member(
     let (uid, name, before) = find_member(shared, actor, user)?;
     if let Some(before) = before {
         let mut changes = before.ending(&uid);
-        changes.extend(lifted_end(shared, &uid, &before));
+        changes.extend(shared.accounts.look(|it| it.lifting_end(&uid)));
         shared.decide(actor.author(), "", changes).await?;
         shared.land(&uid, &shared.landing_rooms()).await;
     }
     Ok(answer(
         shared,
         actor,
-        &uid,
-        &name,
+        (&uid, &name),
         EndedInvitations::default(),
+        Holdings::default(),
     ))
 }
 
@@ -245,15 +254,6 @@ fn find_member(
     }
 }
 
-/// Returns the change that lets somebody in again whom their end date has removed.
-fn lifted_end(shared: &Shared, uid: &Uid, before: &External) -> Option<Change> {
-    let is_lifted = before.has_ended && !shared.accounts.look(|it| it.erased.contains(uid));
-    is_lifted.then(|| Change::Removed {
-        uid: uid.clone(),
-        removed: false,
-    })
-}
-
 fn check_end_date(shared: &Shared, until: Option<Ts>) -> Result<(), Refusal> {
     match until.is_some_and(|until| until <= shared.now()) {
         true => Err(Refusal::new(
@@ -292,10 +292,7 @@ fn describe(shared: &Shared, actor: &Actor, uid: &Uid) -> Option<ExternalMember>
         let rooms = Vec::from_iter(it.rooms_of_external(uid).cloned());
         Some((rooms, it.external(uid)?.until, it.is_removed(uid)))
     })?;
-    let name = |room: &RoomName| match actor.uid() {
-        Some(own) => shared.visible_channel(room, own)?.room_label(),
-        None => Some(room_states::state(shared, actor, room).room),
-    };
+    let name = |room| room_name(shared, actor, room);
     Some(ExternalMember {
         name: shared.named_user(uid).name,
         uid: uid.clone(),
@@ -308,13 +305,64 @@ fn describe(shared: &Shared, actor: &Actor, uid: &Uid) -> Option<ExternalMember>
 fn answer(
     shared: &Shared,
     actor: &Actor,
-    uid: &Uid,
-    name: &UserName,
+    (uid, name): (&Uid, &UserName),
     invitations: EndedInvitations,
+    lost: Holdings,
 ) -> ExtensionBody {
     ExtensionBody::ExternalSet(Box::new(ExternalSet {
         user: name.to_string(),
         external: describe(shared, actor, uid),
         invitations,
+        stopped_apps: lost.apps,
+        no_longer_moderates: lost.moderated_rooms,
     }))
+}
+
+/// The things that a person can lose as a side effect of becoming external, or of losing a room.
+#[derive(Default)]
+struct Holdings {
+    /// The person's apps that work.
+    apps: Vec<String>,
+    /// Only the rooms that the actor is in, because administrators do not learn of other private rooms.
+    moderated_rooms: Vec<String>,
+}
+
+impl Holdings {
+    fn of(shared: &Shared, actor: &Actor, uid: &Uid) -> Holdings {
+        let (apps, rooms) = shared.accounts.look(|it| {
+            let working = it
+                .apps_made_by(uid)
+                .filter(|(id, app)| it.why_stopped(id, app).is_none());
+            let moderates = |room: &&RoomName| {
+                !room.is_of_conversation()
+                    && it.rooms.get(room).is_some_and(|room| room.is_manager(uid))
+            };
+            (
+                working.map(|(id, _)| it.name_of(id)).collect(),
+                Vec::from_iter(it.rooms.rooms_of(uid).filter(moderates).cloned()),
+            )
+        });
+        Holdings {
+            apps,
+            moderated_rooms: rooms
+                .iter()
+                .filter_map(|room| room_name(shared, actor, room))
+                .collect(),
+        }
+    }
+
+    fn without(mut self, kept: &Holdings) -> Holdings {
+        self.apps.retain(|it| !kept.apps.contains(it));
+        self.moderated_rooms
+            .retain(|it| !kept.moderated_rooms.contains(it));
+        self
+    }
+}
+
+/// Returns `None` if the actor may not know of the room.
+fn room_name(shared: &Shared, actor: &Actor, room: &RoomName) -> Option<String> {
+    match actor.uid() {
+        Some(own) => shared.visible_channel(room, own)?.room_label(),
+        None => Some(room_states::state(shared, actor, room).room),
+    }
 }

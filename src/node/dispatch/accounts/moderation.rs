@@ -154,6 +154,7 @@ pub(super) async fn set_rank(
         shared.check_facts_possible()?;
         let change = Change::Rank { uid, rank };
         shared.decide(actor.author(), "", vec![change]).await?;
+        shared.store_stricter_outcomes().await;
         if rank < current {
             wait_for_confirmations(shared).await;
         }
@@ -212,6 +213,7 @@ pub(in crate::dispatch) async fn remove(
         },
     );
     shared.decide(actor.author(), why, changes).await?;
+    shared.store_stricter_outcomes().await;
     appoint_in_rooms_of(shared, std::slice::from_ref(&uid)).await;
     let apps_that = |stop: bool| {
         shared.accounts.look(|accounts| {
@@ -268,6 +270,7 @@ pub(super) async fn set_access(
     let earlier_guests: Vec<Uid> = guests(shared).into_iter().map(|guest| guest.uid).collect();
     let change = Change::Access { access, kept };
     shared.decide(actor.author(), "", vec![change]).await?;
+    shared.store_stricter_outcomes().await;
     appoint_in_rooms_of(shared, &earlier_guests).await;
     let nodes = wait_for_confirmations(shared).await;
     // The change is made, so its answer must not fail for its length. Those who were named to be kept always fit.

@@ -74,11 +74,16 @@ pub(super) async fn undo(context: RequestContext) -> Result<Answer, RequestError
             let factor = shared.accounts.look(|it| it.second_factor(uid).cloned());
             let factor = factor.filter(|it| it.made.fact.ts > replacement.since);
             let removal = factor.map(|_| second_factor::removal(uid));
+            let removes_factor = removal.is_some();
             let (uid, device) = (uid.clone(), replacement.device);
             let changes = [Change::PasswordUndone { uid, device }]
                 .into_iter()
                 .chain(removal);
             end_access(shared, by, changes.collect()).await?;
+            if removes_factor {
+                second_factor::tell(shared, &context.user.uid, second_factor::TURNED_OFF_NOTICE)
+                    .await;
+            }
         }
         // The reset is already undone: by another device, or by an earlier attempt whose answer was lost.
         None if is_undone => {}

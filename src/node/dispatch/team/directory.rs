@@ -36,6 +36,13 @@ pub(in crate::dispatch) async fn page(
             let mut users = Vec::from_iter(accounts.members().cloned());
             users.extend(guests(&people, accounts, now));
             users.extend(expected(&people, accounts));
+            // Clients need the external members without access too, to keep marking their messages.
+            let externals = accounts.externals().map(|(uid, _)| uid);
+            users.extend(
+                externals
+                    .filter(|uid| accounts.is_removed(uid) && !accounts.erased.contains(uid))
+                    .cloned(),
+            );
             let apps = after
                 .is_none()
                 .then(|| accounts.apps_seen_by(&context.user.uid));

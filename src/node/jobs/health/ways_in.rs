@@ -58,7 +58,7 @@ fn stopped_apps(accounts: &Accounts) -> Vec<Alarm> {
         let (stop, name) = (accounts.why_stopped(uid, app)?, accounts.name_of(uid));
         let (why, fix) = match stop {
             AppStop::Maker => (
-                "its maker is banned, or no longer in its private room",
+                "its creator is banned, has become external, or is no longer in its room",
                 "let a member of that room make a webhook with another name, then end this one:",
             ),
             AppStop::FormerSecret => (

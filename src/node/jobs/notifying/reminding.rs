@@ -70,7 +70,7 @@ async fn remind_if_due(shared: &Shared, row: &ListedRow) -> Result<Ts, Refusal> 
     if !shared.accounts.look(|it| it.is_banned(&uid)) {
         // Push services may read these messages, so a private room is not named. No text is copied, as it may be deleted.
         let text = match id {
-            Some(id) if is_open(shared, &row.room) => {
+            Some(id) if is_open(shared, &row.room) && shared.may_see(&row.room, &uid) => {
                 let (author, room) = (
                     shared.named_user(&id.uid()).name,
                     shared.room_label(&row.room, &uid),

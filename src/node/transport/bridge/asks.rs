@@ -7,6 +7,8 @@ use std::task::Poll;
 
 use chat_common::lock::lock;
 use chat_common::spawn::SpawnBoxed;
+use chat_common::starttls::address_proof;
+use chat_protocol::bridge::asks::AddressProof;
 use chat_protocol::bridge::asks::{
     Ask, AskLine, ErasedUsers, OPEN_ASKS_MAX, encode_refusal, too_many_asks,
 };
@@ -73,11 +75,15 @@ async fn answer(shared: Arc<Shared>, ask: Ask, is_link_secure: bool) -> Result<S
             request.secure &= is_link_secure;
             Ok(dispatch::sign_on(&shared, &request).await?.encode())
         }
-        Ask::SshKey(_) if !is_link_secure => Err(Refusal::new(
+        Ask::SshKey(_) | Ask::Proof { .. } if !is_link_secure => Err(Refusal::new(
             ErrorCode::Forbidden,
             "others could read a token on the way between the bridge and this node",
         )),
         Ask::SshKey(request) => Ok(dispatch::ssh_key(&shared, &request).await?.encode()),
+        Ask::Proof { challenge } => {
+            let proof = address_proof::prove(&shared.config.secret, &challenge);
+            Ok(serde_json::json!(AddressProof { proof }).to_string())
+        }
         Ask::Erased { known } => {
             let mut users = Vec::from_iter(shared.people_to_erase().iter().cloned());
             users.sort_unstable();

@@ -4,6 +4,7 @@ use chat_protocol::accounts::{AccountRequest, NewTicket, UserRef};
 use chat_protocol::limits::HISTORY_MAX;
 use chat_protocol::names::{RoomRef, UserName};
 use chat_protocol::text::{act, parse_topic};
+use chat_protocol::typed_line::TypedLine;
 use chat_protocol::{ClientFrame, HistoryRange, Refusal, Text, dates};
 
 use super::line_editing::apply_edits;
@@ -75,11 +76,12 @@ pub(super) fn handle_line(mode: &mut TextMode, line: &str, out: &mut Vec<u8>) {
     if line.trim().is_empty() {
         return;
     }
-    let done = match line.strip_prefix('/') {
-        Some(text) if text.starts_with('/') && mode.user.is_some() => send_text(mode, text),
-        Some(command) => run_command(mode, line, command, out),
-        None if mode.user.is_none() => return name_claim::handle_line(mode, line, out),
-        None => send_text(mode, line),
+    let done = match TypedLine::parse(line) {
+        TypedLine::Command(command) => run_command(mode, line.trim_start(), command, out),
+        TypedLine::Message(_) if mode.user.is_none() => {
+            return name_claim::handle_line(mode, line, out);
+        }
+        TypedLine::Message(text) => send_text(mode, text),
     };
     if let Err(InputError(why)) = done {
         write_notice(out, &why);

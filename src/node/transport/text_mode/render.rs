@@ -60,7 +60,9 @@ pub(super) fn frame(mode: &mut TextMode, frame: &ServerFrame, out: &mut Vec<u8>)
                 return;
             }
             let time = |ts| line_parts::date_time(ts, &mode.zone);
-            for line in account_text::lines(answer, time) {
+            let mut lines = account_text::lines(answer, time);
+            account_text::mark_external(&mut lines, answer, |uid| mode.is_external(uid));
+            for line in lines {
                 write_notice(out, &line);
             }
         }

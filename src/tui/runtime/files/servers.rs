@@ -3,6 +3,7 @@
 use std::io;
 
 use chat_client::file_transfer::{FileServers, TransferError};
+use chat_client::keyring::Keyring;
 use chat_client::{ClientEvent, Found, KnownKeys, Seek};
 use chat_protocol::ServerFrame;
 use tokio::sync::watch;
@@ -48,6 +49,10 @@ impl KnownServers {
                     known.token.clone_from(&session.token);
                 }
             }
+            // Without TLS, nothing tells a transfer that another program has taken the port.
+            (ClientEvent::Offline { .. }, known) => {
+                known.take_if(|it| it.address.starts_with("http://"));
+            }
             _ => {}
         }
     }
@@ -83,6 +88,10 @@ impl Seek for WatchedSeek {
 
     fn token_issued(&mut self, token: &str, chat: &str) {
         self.inner.token_issued(token, chat);
+    }
+
+    fn keyring(&self) -> Option<&dyn Keyring> {
+        self.inner.keyring()
     }
 
     fn may_show_token(&self, token: &str, chat: &str) -> bool {

@@ -247,8 +247,11 @@ function ExternalForm(props: {
     const result = external ? rooms : "is a full member";
     const ended =
       invitations.team_link || invitations.others > 0 ? " The invitations that they knew have ended." : "";
+    const { stopped_apps: stopped, no_longer_moderates: moderated } = answer;
+    const apps = stopped ? ` Their apps that have stopped: ${stopped.join(", ")}.` : "";
+    const roles = moderated ? ` They no longer moderate ${moderated.join(", ")}.` : "";
     close();
-    run((context) => context.showToast(`${user} ${result} now.${ended}`));
+    run((context) => context.showToast(`${user} ${result} now.${ended}${apps}${roles}`));
   };
   return (
     <form

@@ -3,6 +3,7 @@
 
 use std::collections::{BTreeMap, BTreeSet};
 
+use chat_protocol::fact::Rank;
 use chat_protocol::fact::extensions::{ExtensionChange, ExternalTerms};
 use chat_protocol::fact::{Change, Fact, RoomRole};
 use chat_protocol::{ChangeExt, FactExt, RoomName, RoomNameExt, Ts, Uid};
@@ -16,15 +17,25 @@ pub(crate) struct External {
     /// The open rooms, by their names in the log.
     pub rooms: BTreeSet<RoomName>,
     pub until: Option<Ts>,
-    /// Whether a node has removed the person because `until` has come.
-    pub has_ended: bool,
+    /// When the person last became external.
+    pub since: Ts,
+    /// Whether a fact bans the person, or removes them for their end date.
+    pub is_removal_stored: bool,
+    /// Whether a node of 0.4.0 would lift any removal together with the end date.
+    pub is_marked_as_ended: bool,
+    /// Whether no valid fact makes the person external, but their way in was void.
+    pub is_implied: bool,
     /// Whether a rule of single sign-on has decided it, and so may undo it.
     pub is_by_sign_on: bool,
 }
 
 impl External {
-    /// Reads the decisions about one user. Of two concurrent ones, the stricter wins.
-    pub(in crate::accounts::facts) fn new(decisions: &Decisions) -> Option<External> {
+    /// Reads the decisions about one user. Of two concurrent ones, the stricter wins. Without any, the fact that `void_entry`
+    /// returns makes the user external.
+    pub(in crate::accounts::facts) fn new<'a>(
+        decisions: &Decisions,
+        void_entry: impl FnOnce() -> Option<&'a Fact>,
+    ) -> Option<External> {
         let (mut status, mut by_room) = (Vec::new(), BTreeMap::<RoomName, Vec<&Decision>>::new());
         for decision in &decisions.additions {
             match decision.change().extension() {
@@ -35,16 +46,19 @@ impl External {
                 _ => {}
             }
         }
-        let limits = latest(status.into_iter()).into_iter().filter_map(|it| {
-            match it.change().extension()? {
-                ExtensionChange::External {
-                    on: true, until, ..
-                } => Some((until, &it.fact)),
-                _ => None,
-            }
-        });
-        let (until, fact) =
-            limits.min_by_key(|(until, fact)| (until.unwrap_or(Ts(i64::MAX)), !removes(fact)))?;
+        let limits = latest(status.iter().copied())
+            .into_iter()
+            .filter_map(|it| Some((end_date_in(it.change())?, &*it.fact)));
+        let (until, fact) = match status.is_empty() {
+            true => void_entry()
+                .map(|fact| (fact.changes.iter().find_map(end_date_in).flatten(), fact))?,
+            false => limits
+                .min_by_key(|(until, fact)| (until.unwrap_or(Ts(i64::MAX)), !removes(fact)))?,
+        };
+        let unbroken = status
+            .iter()
+            .rev()
+            .take_while(|it| end_date_in(it.change()).is_some());
         let adds = |it: &&Decision| {
             matches!(
                 it.change().extension(),
@@ -55,9 +69,26 @@ impl External {
         Some(External {
             rooms: by_room.into_keys().collect(),
             until,
-            has_ended: removes(fact),
+            since: unbroken.last().map_or(fact.ts, |it| it.fact.ts),
+            is_removal_stored: false,
+            is_marked_as_ended: removes(fact),
+            is_implied: status.is_empty(),
             is_by_sign_on: fact.is_of_sign_on(),
         })
+    }
+
+    pub(crate) fn has_expired(&self, now: Ts) -> bool {
+        self.until.is_some_and(|until| until <= now)
+    }
+
+    /// Returns the change that repeats the person's status and end date.
+    pub(crate) fn restated(&self, uid: &Uid) -> Change {
+        ExtensionChange::External {
+            uid: uid.clone(),
+            on: true,
+            until: self.until,
+        }
+        .into_change()
     }
 
     /// Returns the changes that make the person a full member. Their rooms end too, because they would otherwise come
@@ -94,6 +125,25 @@ impl Accounts {
         self.externals.iter()
     }
 
+    /// Returns the change that lets somebody in again whom only their end date has removed.
+    pub(crate) fn lifting_end(&self, uid: &Uid) -> Option<Change> {
+        let is_lifted = self.external(uid)?.is_removal_stored && !self.get(uid)?.has_ban;
+        is_lifted.then(|| Change::Removed {
+            uid: uid.clone(),
+            removed: false,
+        })
+    }
+
+    /// Returns whether an external member has this open room, or would get it by an invitation or by being let in again.
+    pub(crate) fn is_shared_with_externals(&self, room: &RoomName, now: Ts) -> bool {
+        let mut invitations = self
+            .unspent_tickets(now)
+            .filter_map(|(_, it)| it.external_terms());
+        self.externals()
+            .any(|(uid, it)| it.rooms.contains(room) && !self.erased.contains(uid))
+            || invitations.any(|terms| terms.rooms.contains(room))
+    }
+
     /// Returns the changes that make somebody external, and no moderator. The invitations that they know end as by a ban, because they could
     /// come back by one as a full member.
     pub(crate) fn making_external(&self, uid: &Uid, until: Option<Ts>, now: Ts) -> Vec<Change> {
@@ -121,6 +171,23 @@ impl Accounts {
         changes
     }
 
+    /// Returns the changes that the rules of single sign-on ask for. A rule undoes only what a rule has decided,
+    /// and leaves owners alone.
+    pub(crate) fn external_by_sign_on(
+        &self,
+        uid: &Uid,
+        wanted: Option<bool>,
+        now: Ts,
+    ) -> Vec<Change> {
+        match (wanted, self.external(uid)) {
+            (Some(true), None) if self.rank(uid) < Rank::Owner => {
+                self.making_external(uid, None, now)
+            }
+            (Some(false), Some(external)) if external.is_by_sign_on => external.ending(uid),
+            _ => Vec::new(),
+        }
+    }
+
     /// Returns the open and private rooms that an external member may see, without conversations.
     pub(crate) fn rooms_of_external<'a>(
         &'a self,
@@ -144,6 +211,16 @@ pub(in crate::accounts::facts) fn terms_of(fact: &Fact) -> Option<ExternalTerms>
             ExtensionChange::ExternalInvitation(terms) => Some(terms),
             _ => None,
         })
+}
+
+/// Returns the end date, which may be absent, if the change makes somebody external.
+pub(in crate::accounts::facts) fn end_date_in(change: &Change) -> Option<Option<Ts>> {
+    match change.extension()? {
+        ExtensionChange::External {
+            on: true, until, ..
+        } => Some(until),
+        _ => None,
+    }
 }
 
 fn removes(fact: &Fact) -> bool {

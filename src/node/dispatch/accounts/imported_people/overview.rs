@@ -139,6 +139,15 @@ impl<'a> Joined<'a> {
         let member = by_name
             .filter(|it| self.members.contains(it))
             .or_else(by_full_name)?;
+        // People choose their own names, so an outsider must not get an employee's rooms by one.
+        let was_guest = self
+            .accounts
+            .imported
+            .profile(&person.uid)
+            .is_some_and(|it| it.guest);
+        if self.accounts.is_external(member) && !was_guest {
+            return None;
+        }
         let is_disputed = self.accounts.imported.is_disputed(&person.uid);
         self.accounts
             .get(member)?

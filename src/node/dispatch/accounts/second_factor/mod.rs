@@ -18,7 +18,7 @@ use chat_protocol::requests::{ExtensionBody, FactorAction, FactorPolicy, FactorS
 use chat_protocol::version::FOR_SECOND_FACTOR;
 use chat_protocol::{ErrorCode, Refusal, Uid};
 pub(in crate::dispatch) use checking::{at_sign_in, check};
-pub(in crate::dispatch) use tokens::{check_token, issue_token};
+pub(in crate::dispatch) use tokens::{check_token, issue_token, known};
 
 use super::moderation::{end_access, wait_for_confirmations};
 use super::{Actor, find_user, forbidden};
@@ -30,6 +30,12 @@ const FEATURE: &str = "two-factor authentication";
 
 const TURNED_ON_NOTICE: &str = "Two-factor authentication is on for your account now. If that was not you, type \
     `/signout all`, and ask the operator to type `chat 2fa --reset` with your name.";
+
+pub(super) const TURNED_OFF_NOTICE: &str = "Two-factor authentication was turned off for your account. If that was not you, \
+    type `/signout all`, and then `/2fa on`.";
+
+const RESET_NOTICE: &str = "The operator has reset two-factor authentication for your account, so your password alone signs \
+    you in. Type `/2fa on` to set it up again. If you did not ask for the reset, tell the operator.";
 
 /// Maximum names in the answer to `second_factor_policy`.
 const NAMES_MAX: usize = 200;
@@ -70,6 +76,7 @@ pub(in crate::dispatch) async fn change(
                 vec![removal(uid)],
             )
             .await?;
+            tell(shared, uid, TURNED_OFF_NOTICE).await;
         }
     }
     let status = shared.accounts.look(|accounts| {
@@ -120,10 +127,16 @@ async fn turn_on(
         .await?;
     drop(alone);
     wait_for_confirmations(shared).await;
-    if let Err(error) = shared.tell_member(uid, &id, TURNED_ON_NOTICE).await {
-        tracing::warn!(%uid, %error, "cannot tell a member of their new second factor");
-    }
+    tell(shared, uid, TURNED_ON_NOTICE).await;
     Ok(())
+}
+
+/// The change is made, so its answer does not fail with the notice.
+pub(super) async fn tell(shared: &Shared, uid: &Uid, notice: &str) {
+    let topic = format!("second factor {}", shared.now().0);
+    if let Err(error) = shared.tell_member(uid, &topic, notice).await {
+        tracing::warn!(%uid, %error, "cannot tell a member that their second factor has changed");
+    }
 }
 
 /// A factor whose seed has ended can be replaced.
@@ -162,8 +175,9 @@ pub(in crate::dispatch) async fn policy(
                 .users()
                 .filter(|(_, it)| !it.removed)
                 .map(|(uid, _)| uid);
-            let (with, others): (Vec<_>, Vec<_>) =
-                members.partition(|uid| accounts.second_factor(uid).is_some());
+            let (with, others): (Vec<_>, Vec<_>) = members.partition(|uid| {
+                accounts.second_factor(uid).is_some() && !accounts.is_second_factor_due(uid)
+            });
             let without = others
                 .into_iter()
                 .filter(|uid| accounts.has_chosen_password(uid));
@@ -192,7 +206,9 @@ async fn reset_factor(shared: &Shared, actor: &Actor, user: &UserRef) -> Result<
     if shared.accounts.look(|it| it.second_factor(&uid).is_none()) {
         return Err(forbidden(format!("{name} has no {FEATURE}")));
     }
-    end_access(shared, Author::Machine, vec![removal(&uid)]).await
+    end_access(shared, Author::Machine, vec![removal(&uid)]).await?;
+    tell(shared, &uid, RESET_NOTICE).await;
+    Ok(())
 }
 
 async fn set_required(shared: &Shared, actor: &Actor, on: bool) -> Result<(), Refusal> {

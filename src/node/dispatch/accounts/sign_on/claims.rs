@@ -9,6 +9,7 @@ use chat_protocol::fact::{ImportedPerson, PasswordHash};
 use chat_protocol::password::Password;
 use chat_protocol::{ErrorCode, NameProposal, Refusal, SecretKeys, Ts, Uid, UserName};
 
+use crate::accounts::facts;
 use crate::accounts::facts::Accounts;
 use crate::dispatch::accounts::password::when_queue_has_room;
 use crate::dispatch::accounts::second_factor;
@@ -71,6 +72,14 @@ pub(super) async fn verify(
             let (name, password) = (UserName::parse(name)?, Password::parse(password)?);
             let member = check_password(shared, name, password, from).await?;
             let (uid, password_at) = (member.uid, member.password_at);
+            if shared
+                .accounts
+                .look(|it| it.second_factors.is_required && it.second_factor(&uid).is_none())
+            {
+                let message = "this chat requires two-factor authentication: sign in with your password and \
+                    set it up first, then link the account";
+                return Err(Refusal::new(ErrorCode::Forbidden, message));
+            }
             second_factor::check(shared, &uid, exchange).await?;
             return Ok(Claim::Member { uid, password_at });
         }
@@ -120,9 +129,7 @@ fn uid_of_new(shared: &Shared, request: &SignOn) -> Uid {
 
 /// Returns a hash that recognises the person, but names them only to somebody who has the cluster's secret.
 pub(super) fn person_hash(secret: &Secret, issuer: &str, subject: &str) -> String {
-    let person = format!("{issuer}\n{subject}");
-    let hash = blake3::keyed_hash(&secret.sign_on_key(), person.as_bytes());
-    hash.to_hex().to_string()
+    facts::person_hash(&secret.sign_on_key(), issuer, subject)
 }
 
 async fn random_password(shared: &Shared, from: IpAddr) -> Result<PasswordHash, Refusal> {

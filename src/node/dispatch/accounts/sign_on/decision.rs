@@ -29,8 +29,27 @@ pub(super) fn linked_member(
     person_hash: &str,
 ) -> Result<Option<Uid>, Refusal> {
     match accounts.signs_on_as(&request.issuer, &request.subject) {
-        Some(uid) if accounts.is_banned(uid) => Err(banned()),
+        Some(uid) if accounts.is_banned(uid) => {
+            let checked =
+                accounts.check_session(uid, Default::default(), accounts.second_factors.known(uid));
+            Err(checked
+                .err()
+                .and_then(|denial| denial.message)
+                .map_or_else(banned, forbidden))
+        }
+        None if accounts
+            .sign_ons
+            .names_of(&request.issuer)
+            .iter()
+            .any(|issuer| accounts.is_barred(issuer, &request.subject)) =>
+        {
+            Err(banned())
+        }
         None if accounts.was_linked_with_banned(person_hash) => Err(banned()),
+        Some(uid) if accounts.has_link_around_factor(uid) => {
+            let message = "this account was linked without its second factor: try again in a minute, to link it again";
+            Err(forbidden(message.to_owned()))
+        }
         linked => Ok(linked.cloned()),
     }
 }
@@ -59,7 +78,7 @@ pub(super) fn decide(
         let (uid, removed) = (uid.clone(), false);
         changes.push(Change::Removed { uid, removed });
     }
-    let external = external_changes(accounts, uid, request.external, now);
+    let external = accounts.external_by_sign_on(uid, request.external, now);
     if !external.is_empty() {
         why.push_str(", by --signon-external");
         changes.extend(external);
@@ -159,17 +178,6 @@ fn profile(uid: &Uid, request: &SignOn) -> Option<Change> {
         status: None,
     };
     Some(profile.into_change())
-}
-
-/// A rule undoes only what a rule has decided, and leaves owners alone.
-fn external_changes(accounts: &Accounts, uid: &Uid, wanted: Option<bool>, now: Ts) -> Vec<Change> {
-    match (wanted, accounts.external(uid)) {
-        (Some(true), None) if accounts.rank(uid) < Rank::Owner => {
-            accounts.making_external(uid, None, now)
-        }
-        (Some(false), Some(external)) if external.is_by_sign_on => external.ending(uid),
-        _ => Vec::new(),
-    }
 }
 
 fn new_rank(current: Rank, admin: Option<bool>) -> Option<Rank> {

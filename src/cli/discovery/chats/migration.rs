@@ -1,0 +1,91 @@
+//! Makes the chats' records from the three files of 0.4.0, which stay as they are:
+//!
+//! - `chats/index` has an address or a key, and a folder, on each line.
+//! - `chats/names` has a name, a folder, the user's name and the addresses.
+//! - `token_issuers` has a user's id, and the key or the address that has issued their tokens.
+
+use std::path::Path;
+
+use chat_client::keyring::Server;
+use chat_common::text_file;
+use chat_protocol::UserName;
+
+use super::{ChatName, KnownChat, KnownChats, TokenEntry};
+use crate::cli::discovery::identity::token_files;
+
+pub(super) fn read(state: &Path) -> KnownChats {
+    let text = |file: &str| text_file::read(&state.join(file)).unwrap_or_default();
+    let mut chats = KnownChats::default();
+    for (place, folder) in pairs(&text("chats/index")) {
+        let chat = with_folder(&mut chats, folder);
+        match is_key(place) {
+            true => chat.key = Some(place.to_owned()),
+            false => chat.addresses.push(place.to_owned()),
+        }
+    }
+    for line in text("chats/names").lines() {
+        if let [name, folder, user, ref addresses @ ..] =
+            Vec::from_iter(line.split_whitespace())[..]
+        {
+            let folder = folder.strip_prefix("./").filter(|it| !it.is_empty());
+            let chat = with_folder(&mut chats, folder.unwrap_or("."));
+            let (name, addresses) = (
+                name.to_owned(),
+                addresses.iter().map(|it| (*it).to_owned()).collect(),
+            );
+            chat.names
+                .extend(UserName::parse(user).map(|user| ChatName {
+                    name,
+                    user,
+                    addresses,
+                }));
+        }
+    }
+    let files = Vec::from_iter(
+        token_files::all(state, |_| true)
+            .iter()
+            .map(|it| it.entry()),
+    );
+    for (user, issuer) in pairs(&text("token_issuers")) {
+        let chat = if is_key(issuer) {
+            let chat = find_or_add(&mut chats, |it| it.key.as_deref() == Some(issuer));
+            chat.key = Some(issuer.to_owned());
+            chat
+        } else {
+            chats.enter(&Server {
+                address: issuer.to_owned(),
+                keys: Vec::new(),
+            })
+        };
+        chat.tokens
+            .extend(files.iter().filter(|it| it.user == user).cloned());
+        // The terminal client keeps the token of a former guest in its own files.
+        chat.tokens.push(TokenEntry {
+            file: None,
+            user: user.to_owned(),
+        });
+    }
+    chats
+}
+
+fn pairs(text: &str) -> impl Iterator<Item = (&str, &str)> {
+    text.lines().filter_map(|line| line.trim().split_once(' '))
+}
+
+fn is_key(place: &str) -> bool {
+    !place.contains(':')
+}
+
+fn with_folder<'a>(chats: &'a mut KnownChats, folder: &str) -> &'a mut KnownChat {
+    let chat = find_or_add(chats, |it| it.folders == [folder]);
+    chat.folders = vec![folder.to_owned()];
+    chat
+}
+
+fn find_or_add(chats: &mut KnownChats, is_it: impl Fn(&KnownChat) -> bool) -> &mut KnownChat {
+    let at = chats.0.iter().position(is_it).unwrap_or_else(|| {
+        chats.0.push(KnownChat::default());
+        chats.0.len() - 1
+    });
+    &mut chats.0[at]
+}

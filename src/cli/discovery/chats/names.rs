@@ -1,0 +1,217 @@
+//! The names by which `chat-tui CHAT` and `--node CHAT` open one of several chats. A chat gets its team's
+//! name, or the one of `--save-as`.
+
+use chat_common::nearest_word::nearest;
+use chat_tui::runtime::KeepChat;
+
+use super::{ChatName, KnownChat, KnownChats};
+use crate::cli::discovery::identity::SavedIdentity;
+use crate::cli::discovery::known_nodes;
+use crate::cli::process::exit_error::{ExitError, print_output, usage_error};
+use crate::cli::settings::{dirs, value_parsers};
+
+/// Maximum characters of a name.
+const NAME_CHARS_MAX: usize = 32;
+
+#[derive(Debug)]
+pub(crate) struct NamedChat {
+    pub name: ChatName,
+    /// See [`KnownChat::signed_in_at`].
+    pub signed_in_at: Vec<String>,
+}
+
+/// Parses the value of `--save-as`. A name has no dot or colon, so it hides no address but a host of the local network.
+pub(crate) fn parse_name(text: &str) -> Result<String, String> {
+    let name = text.to_lowercase();
+    match name_of(text) {
+        Some(simple) if simple == name => Ok(name),
+        Some(_) | None => Err(format!(
+            "a chat's name has at most {NAME_CHARS_MAX} letters, digits and hyphens, and is no port or localhost"
+        )),
+    }
+}
+
+/// Returns `acme-ops` for the team "ACME Ops".
+fn name_of(team: &str) -> Option<String> {
+    let team = team.to_lowercase();
+    let words = team.split(|c: char| !c.is_alphanumeric());
+    let name = Vec::from_iter(words.filter(|word| !word.is_empty())).join("-");
+    let name: String = name.chars().take(NAME_CHARS_MAX).collect();
+    (name != "localhost" && !name.chars().all(|c| c.is_ascii_digit())).then_some(name)
+}
+
+/// Returns whether the word is a host at which the user has had a node. It then stays that host.
+fn is_known_host(word: &str) -> bool {
+    value_parsers::address(word).is_ok_and(|address| known_nodes::is_known(&address))
+}
+
+/// Returns the chat whose name the user has typed in place of an address. `addresses` have the default port already.
+pub(crate) fn typed_as(addresses: &[String]) -> Option<NamedChat> {
+    let word = typed_word(addresses)?;
+    all().into_iter().find(|chat| chat.name.name == word)
+}
+
+/// Fails if the typed address is nearly the name of a chat.
+pub(crate) fn check_spelling(addresses: &[String]) -> Result<(), ExitError> {
+    let names = Vec::from_iter(all().into_iter().map(|chat| chat.name.name));
+    if let Some(word) = typed_word(addresses).filter(|word| !names.contains(word))
+        && let Some(near) = nearest(&word, names.iter().map(String::as_str))
+    {
+        return Err(usage_error(format!(
+            "there is no chat {word}, but {near}; for a host of that name, write {}",
+            addresses[0]
+        )));
+    }
+    Ok(())
+}
+
+fn typed_word(addresses: &[String]) -> Option<String> {
+    let arguments = std::env::args_os()
+        .skip(1)
+        .filter_map(|it| it.into_string().ok());
+    let mut words = arguments.filter_map(|it| {
+        let word = it.strip_prefix("--node=").unwrap_or(&it);
+        (addresses == [value_parsers::address(word).ok()?]).then(|| parse_name(word).ok())
+    });
+    // `acme:9001` is a host, even if `acme` is a word of the message too.
+    let word = words.next()??;
+    (words.all(|other| other.is_some()) && !is_known_host(&word)).then_some(word)
+}
+
+fn all() -> Vec<NamedChat> {
+    let chats = dirs::state_dir().map_or(Vec::new(), |state| KnownChats::read(&state).0);
+    let mut named = Vec::from_iter(chats.iter().flat_map(|chat| {
+        chat.names.iter().map(|name| NamedChat {
+            name: name.clone(),
+            signed_in_at: chat.signed_in_at.clone(),
+        })
+    }));
+    named.retain(|chat| !chat.name.addresses.is_empty());
+    named.sort_by(|one, other| one.name.name.cmp(&other.name.name));
+    named
+}
+
+/// Handles `--chats`.
+pub(crate) fn print() -> Result<(), ExitError> {
+    let chats = Vec::from_iter(all().into_iter().map(|chat| chat.name));
+    let cells = chats.iter().map(|chat| chat.name.chars().count()).max();
+    let Some(cells) = cells else {
+        return print_output(
+            "no chat has a name yet: chat-tui ADDRESS --save-as CHAT gives it one\n",
+        )
+        .map(drop);
+    };
+    let line = |chat: &ChatName| {
+        let identity = SavedIdentity::find(Some(chat.user.clone()), &chat.addresses);
+        let user = identity.name_in_token().unwrap_or(identity.name);
+        format!(
+            "{:cells$}  {} as {user}\n",
+            chat.name,
+            chat.addresses.join(" ")
+        )
+    };
+    print_output(&String::from_iter(chats.iter().map(line))).map(drop)
+}
+
+/// Returns the function that names the chat once the client has reached it.
+pub(crate) fn keeper(
+    identity: &SavedIdentity,
+    addresses: &[String],
+    chosen: Option<String>,
+) -> Result<KeepChat, ExitError> {
+    if let Some(name) = chosen.as_deref().filter(|name| is_known_host(name)) {
+        return Err(usage_error(format!(
+            "--save-as: {name} is the host of a node; choose another name"
+        )));
+    }
+    let (state, identity, addresses) = (dirs::state_dir()?, identity.clone(), addresses.to_vec());
+    Ok(Box::new(move |team| {
+        let Some(server) = identity.first_server() else {
+            return Ok(());
+        };
+        let team = team.and_then(name_of).filter(|name| !is_known_host(name));
+        KnownChats::change(&state, |chats| {
+            if let Some(at) = chats.position(&server) {
+                let opened = ChatName {
+                    name: chosen.clone().unwrap_or_default(),
+                    user: identity.saved_as.clone(),
+                    addresses: addresses.clone(),
+                };
+                give_name(&mut chats.0, at, opened, team);
+            }
+            Ok(())
+        })
+    }))
+}
+
+/// Only the user changes what a name opens. Without a chosen name in `opened`, a new chat gets that of its team, with a
+/// number if it is taken.
+fn give_name(chats: &mut [KnownChat], at: usize, opened: ChatName, team: Option<String>) {
+    if !opened.name.is_empty() {
+        chats
+            .iter_mut()
+            .for_each(|chat| chat.names.retain(|it| it.name != opened.name));
+        chats[at].names.retain(|it| it.user != opened.user);
+        chats[at].names.push(opened);
+    } else if let Some(team) = team.filter(|_| chats[at].names.is_empty()) {
+        let stem: String = team.chars().take(NAME_CHARS_MAX - 4).collect();
+        let numbered = (2..).map(|number| format!("{}-{number}", stem.trim_end_matches('-')));
+        let mut names = std::iter::once(team.trim_end_matches('-').to_owned()).chain(numbered);
+        let free = names.find(|name| {
+            chats
+                .iter()
+                .flat_map(|chat| &chat.names)
+                .all(|it| it.name != *name)
+        });
+        chats[at]
+            .names
+            .extend(free.map(|name| ChatName { name, ..opened }));
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn a_chat_keeps_its_name_and_no_team_takes_it() {
+        let mut chats = vec![KnownChat::default(); 2];
+        let mut visit = |at: usize, chosen: &str, team: &str| {
+            let opened = ChatName {
+                name: chosen.to_owned(),
+                user: chat_protocol::UserName::parse("alice").unwrap(),
+                addresses: Vec::new(),
+            };
+            give_name(&mut chats, at, opened, name_of(team));
+            Vec::from_iter(
+                chats
+                    .iter()
+                    .flat_map(|chat| &chat.names)
+                    .map(|it| it.name.as_str()),
+            )
+            .join(" ")
+        };
+        assert_eq!(visit(0, "", ""), "");
+        assert_eq!(visit(0, "", "ACME Ops!"), "acme-ops");
+        assert_eq!(visit(0, "", "Renamed"), "acme-ops");
+        assert_eq!(visit(1, "", "acme.ops"), "acme-ops acme-ops-2");
+        assert_eq!(visit(1, "club", "acme.ops"), "acme-ops club");
+    }
+
+    #[test]
+    fn a_name_hides_no_address() {
+        assert_eq!(parse_name("Büro-2").unwrap(), "büro-2");
+        for address in [
+            "localhost",
+            "9001",
+            "chat.example",
+            "a:1",
+            "",
+            "a b",
+            "-a",
+            "\x1b[2J",
+        ] {
+            assert!(parse_name(address).is_err(), "{address}");
+        }
+    }
+}

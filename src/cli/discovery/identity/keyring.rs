@@ -1,0 +1,227 @@
+//! Decides which server may get a token. The operator of another chat could use it to impersonate the user.
+
+use chat_client::keyring::{Keyring, Server};
+use chat_common::lock::lock;
+use chat_common::token_chat;
+
+use super::token_files::TokenFile;
+use super::{SavedIdentity, Source, token_user};
+use crate::cli::discovery::chats::{KnownChat, KnownChats, TokenEntry};
+
+/// Maximum tokens whose origin a program remembers. It gets a new one with each connection.
+const HELD_MAX: usize = 32;
+
+/// The tokens that this program has had.
+#[derive(Default)]
+pub(super) struct Held {
+    /// The newest last.
+    tokens: Vec<(String, Origin)>,
+    /// The server of the program's first session.
+    first_server: Option<Server>,
+    /// The nodes that the server of the newest session has listed.
+    listed: Vec<String>,
+    /// The last server, if it was not given the token.
+    withheld_from: Option<Server>,
+}
+
+#[derive(Clone)]
+enum Origin {
+    Read(TokenEntry),
+    Issued(Server),
+}
+
+impl Held {
+    pub(super) fn issuer(&self, token: &str) -> Option<&Server> {
+        self.tokens
+            .iter()
+            .rev()
+            .find_map(|(held, origin)| match origin {
+                Origin::Issued(server) if held == token => Some(server),
+                Origin::Issued(_) | Origin::Read(_) => None,
+            })
+    }
+
+    pub(super) fn has_user(&self, user: &str) -> bool {
+        self.tokens
+            .iter()
+            .any(|(token, _)| token_user(token) == user)
+    }
+
+    pub(super) fn has_signed_in_as(&self, user: &str) -> bool {
+        self.tokens
+            .iter()
+            .any(|(token, origin)| matches!(origin, Origin::Issued(_)) && token_user(token) == user)
+    }
+
+    /// A token that the program has got elsewhere, such as that of a former guest, belongs to the first session's chat,
+    /// unless a record says otherwise.
+    fn origin(&self, token: &str, chats: &KnownChats) -> Option<Origin> {
+        let entry = TokenEntry {
+            file: None,
+            user: token_user(token),
+        };
+        match self.tokens.iter().rfind(|(held, _)| held == token) {
+            Some((_, origin)) => Some(origin.clone()),
+            None if chats.issuer_of(&entry).is_some() => Some(Origin::Read(entry)),
+            None => {
+                let keys = chats
+                    .0
+                    .iter()
+                    .filter_map(|chat| Some(vec![chat.key.clone()?]));
+                let mut named = keys.filter(|keys| token_chat::is_for(token, keys) == Some(true));
+                let issuer = named.next().map(|keys| Server {
+                    address: String::new(),
+                    keys,
+                });
+                issuer
+                    .or_else(|| self.first_server.clone())
+                    .map(Origin::Issued)
+            }
+        }
+    }
+
+    fn add(&mut self, token: &str, origin: Origin) {
+        self.tokens.retain(|(held, _)| held != token);
+        if self.tokens.len() == HELD_MAX {
+            self.tokens.remove(0);
+        }
+        self.tokens.push((token.to_owned(), origin));
+    }
+}
+
+impl Keyring for SavedIdentity {
+    fn saved_token(&self, server: &Server) -> Option<String> {
+        let (chats, mut files) = (self.chats(), self.files());
+        files.retain(|file| {
+            self.is_candidate(file, &chats)
+                && self.allows(&file.token, chats.issuer_of(&file.entry()), server)
+        });
+        // A file that the user has just copied here counts most, and one whose chat is only a guess counts least.
+        let file = files
+            .into_iter()
+            .min_by_key(|file| match chats.issuer_of(&file.entry()) {
+                None if names_chat(&file.token) => 0,
+                Some(chat) if chat.includes(server) => 1,
+                Some(_) => 2,
+                None => 3 + u8::from(!file.name.contains('@')),
+            })?;
+        self.hold(&file.token, file.entry());
+        Some(file.token)
+    }
+
+    fn may_send(&self, token: &str, server: &Server) -> bool {
+        let (chats, mut held) = (self.chats(), lock(&self.held));
+        let may_send = match held.origin(token, &chats) {
+            Some(Origin::Read(entry)) => self.allows(token, chats.issuer_of(&entry), server),
+            // Nodes of 0.1.0 have no key, so only their own list says which others belong to their chat.
+            Some(Origin::Issued(by))
+                if by.keys.is_empty()
+                    && !names_chat(token)
+                    && held.listed.contains(&server.address) =>
+            {
+                true
+            }
+            Some(Origin::Issued(by)) => {
+                let saved = chats.position(&by).map(|at| &chats.0[at]);
+                saved
+                    .into_iter()
+                    .chain([&KnownChat::of(&by)])
+                    .any(|chat| self.allows(token, Some(chat), server))
+            }
+            None => false,
+        };
+        held.withheld_from = (!may_send).then(|| server.clone());
+        may_send
+    }
+
+    fn issued(&self, token: &str, server: &Server) {
+        let mut held = lock(&self.held);
+        held.first_server.get_or_insert_with(|| server.clone());
+        held.listed.clear();
+        held.add(token, Origin::Issued(server.clone()));
+    }
+}
+
+impl SavedIdentity {
+    /// The rule. `issuer` is the chat at which the token has worked on this machine.
+    pub(super) fn allows(&self, token: &str, issuer: Option<&KnownChat>, server: &Server) -> bool {
+        let has_proof = !server.keys.is_empty();
+        let is_given =
+            matches!(&self.source, Source::App { given, .. } if given.contains(&server.address));
+        match (token_chat::is_for(token, &server.keys), issuer) {
+            (Some(is_own_chat), _) if has_proof => is_own_chat,
+            (_, Some(chat)) if has_proof && chat.key.is_some() => chat.includes(server),
+            (_, Some(chat)) => chat.includes(server) || is_given,
+            (Some(_), None) => is_given,
+            // Nothing tells where a copied token of 0.4.0 belongs, and it has to keep working.
+            (None, None) => true,
+        }
+    }
+
+    /// Returns the token of the chat that was last at these addresses, or else any other one. A client that has a token
+    /// does not join a chat that it has only come across.
+    pub(super) fn likeliest_token(&self, nodes: &[String]) -> Option<String> {
+        let (chats, mut files) = (self.chats(), self.files());
+        files.retain(|file| self.is_candidate(file, &chats));
+        let last = Vec::from_iter(nodes.iter().filter_map(|it| chats.last_at(it)));
+        let file = files.into_iter().min_by_key(|file| {
+            let place = last
+                .iter()
+                .position(|at| chats.0[*at].tokens.contains(&file.entry()));
+            (
+                place.unwrap_or(usize::MAX),
+                !self.is_named_after_node(file),
+                file.name.contains('@'),
+            )
+        })?;
+        self.hold(&file.token, file.entry());
+        Some(file.token)
+    }
+
+    /// Leaves out a file `NAME@ADDRESS` of an earlier version, if only that other address tells its chat.
+    fn is_candidate(&self, file: &TokenFile, chats: &KnownChats) -> bool {
+        !file.name.contains('@')
+            || names_chat(&file.token)
+            || chats.issuer_of(&file.entry()).is_some()
+            || self.is_named_after_node(file)
+    }
+
+    fn is_named_after_node(&self, file: &TokenFile) -> bool {
+        let (Source::Saved { nodes }, Some((_, address))) =
+            (&self.source, file.name.split_once('@'))
+        else {
+            return false;
+        };
+        nodes.iter().any(|node| node.replace('/', "_") == address)
+    }
+
+    pub(super) fn hold(&self, token: &str, entry: TokenEntry) {
+        lock(&self.held).add(token, Origin::Read(entry));
+    }
+
+    pub(crate) fn note_listed(&self, nodes: &[String]) {
+        lock(&self.held).listed = nodes.to_vec();
+    }
+
+    pub(crate) fn first_server(&self) -> Option<Server> {
+        lock(&self.held).first_server.clone()
+    }
+
+    /// Says once why the last server was not given the saved token.
+    pub(crate) fn take_withheld_notice(&self) -> Option<String> {
+        let Server { address, keys } = lock(&self.held).withheld_from.take()?;
+        Some(match keys.is_empty() {
+            true => format!(
+                "your saved sign-in was not sent to {address}, which cannot prove that it is the same chat. A bridge proves \
+                 its --public-url, from version 0.5.0 on"
+            ),
+            false => {
+                format!("your saved sign-in is for another chat, so it was not sent to {address}")
+            }
+        })
+    }
+}
+
+fn names_chat(token: &str) -> bool {
+    token_chat::is_for(token, &[]).is_some()
+}

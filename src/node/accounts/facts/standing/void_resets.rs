@@ -1,0 +1,136 @@
+//! An administrator who was demoted on the other side of a network partition can still reset a member's password. The
+//! reset turns out void, but whoever has used it may have added another way in meanwhile. Such an account is locked until
+//! its member gets a valid reset link.
+
+use chat_protocol::fact::extensions::{ChangeExt, ExtensionChange};
+use chat_protocol::fact::{Author, Change, Fact, PasswordHash, TicketId};
+use chat_protocol::{Ts, Uid};
+
+use crate::accounts::facts::decide::author_of;
+use crate::accounts::facts::history::Subject;
+use crate::accounts::facts::{Facts, Occasion};
+
+struct VoidReset<'a> {
+    uid: &'a Uid,
+    /// The fact by which the link was used.
+    fact: &'a Fact,
+    /// The decisions that make the link void. A node that knows one has signed out whoever used it.
+    demotions: Vec<&'a Fact>,
+    /// The later locks and valid resets of the account.
+    settlements: Vec<&'a Fact>,
+}
+
+impl VoidReset<'_> {
+    /// Returns whether the fact was made where the link's user was still signed in.
+    fn covers(&self, fact: &Fact) -> bool {
+        let mut endings = self.demotions.iter().chain(&self.settlements);
+        fact.knew(self.fact) && !endings.any(|it| fact.knew(it))
+    }
+}
+
+impl Facts {
+    /// Returns the members whose accounts have to be locked, each with the changes that do so.
+    pub(super) fn lockings(&self, now: Ts) -> impl Iterator<Item = (&Uid, Vec<Change>)> {
+        let resets = self
+            .accounts()
+            .void()
+            .iter()
+            .filter_map(|it| self.void_reset(it));
+        resets
+            .filter(move |it| self.has_left_way_in(it, now))
+            .map(move |it| (it.uid, self.locking(&it, now)))
+    }
+
+    fn void_reset<'a>(&'a self, fact: &'a Fact) -> Option<VoidReset<'a>> {
+        let void = self.accounts().void();
+        let about = |uid: &Uid| self.state.history.counted(&Subject::User(uid.clone()));
+        let (id, uid) = used_ticket(fact)?;
+        let passwords = about(uid)
+            .iter()
+            .filter(|it| matches!(it.change(), Change::Password { .. }))
+            .map(|it| &*it.fact);
+        passwords.clone().find(|it| fact.knew(it))?;
+        let creates_link =
+            |it: &Change| matches!(it, Change::Ticket { id: made, .. } if made == id);
+        let link = void.iter().find(|it| it.changes.iter().any(creates_link))?;
+        // The link's creator may have got their role from somebody who was demoted.
+        let causes = void.iter().filter(|it| link.knew(it)).chain([link]);
+        let demotions = causes
+            .filter_map(|it| author_of(it))
+            .flat_map(about)
+            .filter(|it| {
+                matches!(it.change(), Change::Rank { .. } | Change::Removed { .. })
+                    && it.fact.is_concurrent_with(link)
+            });
+        let settles =
+            |it: &&Fact| it.knew(fact) && (it.by == Author::Machine || used_ticket(it).is_some());
+        Some(VoidReset {
+            uid,
+            fact,
+            demotions: demotions.map(|it| &*it.fact).collect(),
+            settlements: passwords.filter(settles).collect(),
+        })
+    }
+
+    fn has_left_way_in(&self, reset: &VoidReset<'_>, now: Ts) -> bool {
+        let (accounts, uid) = (self.accounts(), reset.uid);
+        let still_works = |change: &Change| match change {
+            Change::Password { .. } => true,
+            Change::Ticket { id, .. } => {
+                let mut uses = accounts
+                    .tickets
+                    .get(id)
+                    .into_iter()
+                    .flat_map(|it| it.uses());
+                accounts.ticket(id, now).is_some() || uses.any(|(_, used)| !reset.covers(used))
+            }
+            Change::App { uid: app, .. } => accounts.is_bot(app),
+            _ => match change.extension() {
+                Some(ExtensionChange::SignOn(it)) => {
+                    it.links && accounts.sign_on_links(uid).any(|link| link.by_password)
+                }
+                Some(ExtensionChange::SecondFactor { .. }) => self.has_factor_from(reset),
+                _ => false,
+            },
+        };
+        let subjects =
+            [Subject::SignOns, Subject::SecondFactor].map(|subject| subject(uid.clone()));
+        let by_nodes = subjects
+            .iter()
+            .flat_map(|it| self.state.history.counted(it))
+            .map(|it| &it.fact);
+        self.made_by(uid).iter().chain(by_nodes).any(|fact| {
+            reset.covers(fact)
+                && used_ticket(fact).is_none()
+                && !reset.settlements.iter().any(|it| it.knew(fact))
+                && fact.changes.iter().any(still_works)
+        })
+    }
+
+    fn has_factor_from(&self, reset: &VoidReset<'_>) -> bool {
+        let factor = self.accounts().second_factor(reset.uid);
+        factor.is_some_and(|it| reset.covers(&it.made.fact))
+    }
+
+    /// Returns the changes that revoke all ways into the account. No password has an empty hash.
+    fn locking(&self, reset: &VoidReset<'_>, now: Ts) -> Vec<Change> {
+        let uid = reset.uid.clone();
+        let mut changes = self.accounts().endings(Occasion::Secure, &uid, None, now);
+        if self.has_factor_from(reset) {
+            changes.push(ExtensionChange::SecondFactorRemoved { uid: uid.clone() }.into_change());
+        }
+        changes.push(Change::Password {
+            uid,
+            hash: PasswordHash(String::new()),
+            replaces_lost_on: None,
+        });
+        changes
+    }
+}
+
+fn used_ticket(fact: &Fact) -> Option<(&TicketId, &Uid)> {
+    fact.changes.iter().find_map(|change| match change {
+        Change::TicketUsed { id, uid } => Some((id, uid)),
+        _ => None,
+    })
+}

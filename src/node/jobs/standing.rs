@@ -1,0 +1,51 @@
+//! Applies end dates on time, and stores the outcomes that are stricter than the facts say.
+
+use std::sync::Arc;
+use std::time::Duration;
+
+use tokio::time::sleep;
+
+use crate::shared::Shared;
+
+/// An end date takes effect at most this late.
+const CLOCK_INTERVAL: Duration = Duration::from_millis(250);
+
+const STORE_INTERVAL: Duration = Duration::from_secs(1);
+
+/// The nodes take turns of this length, so that the audit log has each outcome only once.
+const TURN: Duration = Duration::from_secs(3);
+
+/// The two loops are separate, so that a hung disk delays no end date.
+pub async fn run(shared: Arc<Shared>) {
+    tokio::join!(follow_clock(&shared), store_outcomes(&shared));
+}
+
+async fn follow_clock(shared: &Shared) {
+    loop {
+        shared.apply_end_dates();
+        sleep(CLOCK_INTERVAL).await;
+    }
+}
+
+async fn store_outcomes(shared: &Shared) {
+    let (mut settled_revision, mut due_since) = (None, None);
+    loop {
+        sleep(STORE_INTERVAL).await;
+        let (revision, now) = (Some(shared.accounts.facts_revision()), shared.now());
+        if settled_revision == revision {
+            continue;
+        }
+        if shared
+            .accounts
+            .unstored_outcome(now, &shared.config.secret)
+            .is_none()
+        {
+            (settled_revision, due_since) = (revision, None);
+            continue;
+        }
+        let since = now.min(*due_since.get_or_insert(now));
+        if shared.rota().has_turn(since, TURN, now) {
+            shared.store_stricter_outcomes().await;
+        }
+    }
+}

@@ -1,0 +1,80 @@
+//! Stores the outcomes that are stricter than the facts say, and tells the owners of those that would surprise them.
+
+use chat_protocol::Refusal;
+use chat_protocol::fact::Rank;
+use chat_protocol::version::FOR_ROOM_ACCESS;
+
+use crate::accounts::facts::StricterCause;
+use crate::shared::Shared;
+
+/// Maximum facts that one call stores. The job goes on with the others.
+const FACTS_MAX: usize = 50;
+
+impl Shared {
+    /// The outcomes hold on this node already, and the job `standing` tries again. So a failure is only logged.
+    pub(crate) async fn store_stricter_outcomes(&self) {
+        if let Err(error) = self.try_storing_outcomes().await {
+            tracing::warn!(%error, "cannot store the end of somebody's access yet");
+        }
+    }
+
+    async fn try_storing_outcomes(&self) -> Result<(), Refusal> {
+        for _ in 0..FACTS_MAX {
+            let (revision, now) = (self.accounts.revision(), self.confirmed_now());
+            let outcome = self.accounts.unstored_outcome(now, &self.config.secret);
+            let Some((cause, changes)) = outcome.filter(|_| self.accounts.is_current()) else {
+                break;
+            };
+            if self
+                .decide_unless_changed(revision, cause.reason(), changes)
+                .await?
+            {
+                self.tell_owners_of(&cause).await?;
+                if matches!(cause, StricterCause::VoidEntry(_)) {
+                    self.require_versions(FOR_ROOM_ACCESS, "an external member")
+                        .await?;
+                }
+            }
+        }
+        Ok(())
+    }
+
+    async fn tell_owners_of(&self, cause: &StricterCause) -> Result<(), Refusal> {
+        let text = match cause {
+            StricterCause::VoidEntry(uid) => {
+                let name = self.named_user(uid).name;
+                format!(
+                    "`{name}` joined during a network partition, and the invitation has turned out \
+                     to be invalid. They are now an external member without open rooms. To let them \
+                     in, type `/external {name} add ROOM`, or `/external {name} off` for a full member."
+                )
+            }
+            StricterCause::VoidReset(uid) => {
+                let name = self.named_user(uid).name;
+                format!(
+                    "The account of `{name}` is locked. During a network partition, somebody used it \
+                     with a reset link from an administrator who had already lost that role. Type \
+                     `/reset {name}`, and give the new link to the real `{name}`."
+                )
+            }
+            StricterCause::OpenedBesideExternal => String::from(
+                "The chat is invite-only again, and its invitations are revoked. During a network \
+                 partition, one side opened it while the other admitted an external member, who \
+                 could have read everything. `/people` shows who has joined meanwhile.",
+            ),
+            _ => return Ok(()),
+        };
+        let owners = self.accounts.look(|it| {
+            Vec::from_iter(
+                it.members()
+                    .filter(|uid| it.rank(uid) == Rank::Owner)
+                    .cloned(),
+            )
+        });
+        for owner in owners {
+            self.tell_member(&owner, &format!("stricter {}", self.now().0), &text)
+                .await?;
+        }
+        Ok(())
+    }
+}

@@ -1,0 +1,289 @@
+//! Tests that ordinary typing does no harm, whatever the screen shows.
+
+use chat_client::extensions::AnyCommand;
+use chat_protocol::bridge::ssh_session::KeyFingerprint;
+use chat_protocol::fact::Rank;
+use chat_protocol::files::FileLink;
+use chat_protocol::requests::AnyRequest;
+use crossterm::event::{KeyModifiers, MouseButton, MouseEvent, MouseEventKind};
+use proptest::prelude::*;
+use proptest::sample::select;
+use proptest::test_runner::{Config, RngSeed};
+
+use super::*;
+use crate::model::event::TuiEvent;
+use crate::model::files::previews::Viewer;
+use crate::model::panel::Panel;
+use crate::model::state::Overlay;
+
+const PRIVATE: &str = "/msg bob I am quitting on Friday";
+
+const WORDS: &str = "added it to the wiki good odd add dd did yes y no ok delete del ban bob erase confirm remove kick \
+    quick fix next please address kdd and/or 1 :) + Done. Really? discard expel";
+
+/// A way into a state of the client. The flag says whether typing there writes in the composer.
+type Scene = (&'static str, bool, fn(&mut Alice));
+
+#[rustfmt::skip]
+const SCENES: &[Scene] = &[
+    ("the composer", true, |_| {}),
+    ("a click", true, |alice| click(alice, "helm")),
+    ("a click after a selection", true, |alice| { on_message(alice, "d"); click(alice, "helm") }),
+    ("a click on the heading", true, |alice| { on_message(alice, ""); click(alice, "#lobby") }),
+    ("the help", true, |alice| alice.press(KeyCode::F(1))),
+    ("the help over a selection", true, |alice| { on_message(alice, ""); alice.press(KeyCode::F(1)) }),
+    ("a closed text", true, |alice| on_message(alice, "Vq")),
+    ("closed reactions", true, |alice| { on_message(alice, "+"); alice.press(KeyCode::Esc) }),
+    ("a card", true, |alice| on_message(alice, "w")),
+    ("a reply", true, |alice| on_message(alice, "r")),
+    ("a thread", true, |alice| on_message(alice, "t")),
+    ("mentions", true, |alice| alice.submit("/mentions")),
+    ("pins", true, |alice| alice.submit("/pins")),
+    ("saved messages", true, |alice| alice.submit("/saved")),
+    ("files", true, |alice| alice.submit("/files")),
+    ("threads", true, |alice| alice.submit("/threads")),
+    ("a text", true, |alice| on_message(alice, "V")),
+    ("an image", true, |alice| alice.state.panel = Some(Panel::Image(viewer()))),
+    ("the question about a key", true, |alice| alice.state.panel = Some(Panel::KeyQuestion(ssh_key(), uid("alice")))),
+    ("a sign-in code", true, |alice| { alice.submit("/code"); hear_code(alice) }),
+    ("the help, closed with a letter", false, |alice| { alice.press(KeyCode::F(1)); alice.type_text("q") }),
+    ("a selection", false, |alice| on_message(alice, "")),
+    ("a selection of one's own message", false, |alice| on_message(alice, "kk")),
+    ("a deletion that asks", false, |alice| on_message(alice, "d")),
+    ("a command that asks", false, |alice| alice.submit("/delete bob")),
+    ("an emptied edit", false, |alice| { alice.press(KeyCode::Up); alice.ctrl('u') }),
+    ("reactions", false, |alice| on_message(alice, "+")),
+    ("the switcher", false, |alice| alice.ctrl('k')),
+    ("the search", false, |alice| alice.submit("/search")),
+    ("links", false, |alice| alice.ctrl('o')),
+    ("the monitor", false, |alice| alice.press(KeyCode::F(2))),
+    ("the monitor's help", false, |alice| { alice.press(KeyCode::F(2)); alice.type_text("?") }),
+    ("a password", false, |alice| alice.submit("/password")),
+    ("a code of the second factor", false, |alice| alice.submit("/2fa off")),
+    ("a name", false, |alice| alice.state.ask_name("alice", "who are you?")),
+    ("a lost room", false, |alice| alice.state.overlay = Overlay::LostRoom { text: "gone".to_owned(), typed: false }),
+];
+
+fn messages() -> Vec<Message> {
+    vec![
+        message(1, "alice", "the runbook is at https://wiki.example/api"),
+        message(2, "bob", "may I restart staging?"),
+        message(3, "bob", "Rollback: helm rollback api 411"),
+    ]
+}
+
+fn owner() -> Alice {
+    let mut alice = Alice::with_calls(messages());
+    alice.state.rank = Rank::Owner;
+    alice.state.me.as_mut().unwrap().admin = true;
+    alice
+}
+
+fn on_message(alice: &mut Alice, keys: &str) {
+    alice.alt(KeyCode::Char('m'));
+    alice.type_text(keys);
+}
+
+fn click(alice: &mut Alice, text: &str) {
+    let row = alice
+        .screen()
+        .lines()
+        .position(|line| line.contains(text))
+        .unwrap();
+    alice.handle_event(TuiEvent::Mouse(MouseEvent {
+        kind: MouseEventKind::Down(MouseButton::Left),
+        column: 40,
+        row: row as u16,
+        modifiers: KeyModifiers::NONE,
+    }));
+}
+
+fn hear_code(alice: &mut Alice) {
+    let re = alice.request_id(|frame| matches!(frame, ClientFrame::Account(_)));
+    alice.hear(json!({"type": "ticket", "re": re, "for": "device", "ticket": "K7QF2M4Z", "url": "https://chat.example/#code=K7QF2M4Z", "expires": 0}));
+    assert!(matches!(alice.state.overlay, Overlay::Link(_)));
+}
+
+fn viewer() -> Viewer {
+    let (id, file) = (
+        &messages()[0].id,
+        "9f2c4e0a7d3b92c68e15f0a4b7d6c392-48213-1280x720",
+    );
+    let line = format!("[a.png](https://chat.example/files/{id}/{file}/a.png)");
+    Viewer {
+        images: FileLink::all_in(&line).collect(),
+        at: 0,
+        list: None,
+    }
+}
+
+fn ssh_key() -> KeyFingerprint {
+    KeyFingerprint::parse(&format!("SHA256:{}", "A".repeat(43))).unwrap()
+}
+
+fn enter(alice: &mut Alice, line: &str, is_pasted: bool) {
+    match is_pasted {
+        true => alice.handle_event(TuiEvent::Paste(line.to_owned())),
+        false => alice.type_text(line),
+    }
+    alice.press(KeyCode::Enter);
+}
+
+/// Returns all requests that the client has sent, as JSON.
+fn sent(alice: &mut Alice) -> Vec<Value> {
+    let frames = alice
+        .take_effects()
+        .into_iter()
+        .filter_map(|effect| match effect {
+            Effect::Net(Command::Write(frame) | Command::Ask { frame, .. }) => {
+                Some(AnyRequest::from(frame))
+            }
+            _ => None,
+        });
+    let newer = alice
+        .state
+        .requests
+        .outgoing
+        .drain(..)
+        .filter_map(|command| match command {
+            AnyCommand::Ask { request, .. } => Some(AnyRequest::from(request)),
+            _ => None,
+        });
+    frames
+        .chain(newer)
+        .map(|request| serde_json::from_slice(&request.encode(None)).unwrap())
+        .collect()
+}
+
+fn sentence() -> impl Strategy<Value = String> {
+    let word = select(Vec::from_iter(WORDS.split_whitespace()));
+    proptest::collection::vec(word, 1..4).prop_map(|words| words.join(" "))
+}
+
+proptest! {
+    #![proptest_config(Config { cases: 60, rng_seed: RngSeed::Fixed(7), failure_persistence: None, ..Config::default() })]
+
+    #[test]
+    fn sentences_delete_nothing_and_ban_nobody_in_any_state(
+        lines in proptest::collection::vec((sentence(), proptest::bool::weighted(0.2)), 1..4),
+    ) {
+        for (scene, _, reach) in SCENES {
+            let mut alice = owner();
+            reach(&mut alice);
+            for (line, is_pasted) in &lines {
+                enter(&mut alice, line, *is_pasted);
+            }
+            for request in sent(&mut alice) {
+                let harmful = ["delete", "ban", "remove", "erase", "member", "remove_room", "rank", "retention"];
+                prop_assert!(!harmful.iter().any(|kind| request["type"] == *kind), "{scene}: {request}");
+            }
+        }
+    }
+}
+
+#[test]
+fn a_private_message_is_never_posted_in_the_room() {
+    for (scene, writes, reach) in SCENES {
+        for (space, is_pasted) in [("", false), ("", true), (" ", false), (" ", true)] {
+            let mut alice = owner();
+            reach(&mut alice);
+            enter(&mut alice, &format!("{space}{PRIVATE}"), is_pasted);
+            let mut posts = sent(&mut alice);
+            posts.retain(|it| {
+                it["text"]
+                    .as_str()
+                    .is_some_and(|text| text.contains("Friday"))
+            });
+            let is_private = |it: &Value| it["room"] != "lobby";
+            assert!(posts.iter().all(is_private), "{scene}: {posts:?}");
+            assert!(!writes || posts.len() == 1, "{scene}: it was not sent");
+        }
+    }
+}
+
+#[test]
+fn after_a_click_or_a_panel_typing_writes_text() {
+    for (scene, _, reach) in SCENES.iter().filter(|(_, writes, _)| *writes) {
+        for is_pasted in [false, true] {
+            let mut alice = owner();
+            reach(&mut alice);
+            enter(&mut alice, "added it to the wiki", is_pasted);
+            let writes = alice.sent_writes();
+            assert!(
+                matches!(&writes[..], [ClientFrame::Send { text, .. }] if text.as_str() == "added it to the wiki"),
+                "{scene}: {writes:?}"
+            );
+        }
+    }
+}
+
+#[test]
+fn words_in_the_switcher_run_no_guarded_command() {
+    for command in ["delete", "ban"] {
+        let mut alice = owner();
+        alice.ctrl('k');
+        alice.submit(command);
+        alice.submit(" bob");
+        assert!(sent(&mut alice).iter().all(|it| it["type"] != command));
+    }
+}
+
+#[test]
+fn escape_and_a_slash_that_arrive_together_begin_a_command() {
+    let mut alice = owner();
+    alice.press(KeyCode::F(1));
+    alice.alt(KeyCode::Char('/'));
+    assert_eq!(alice.state.composer().text(), "/");
+}
+
+#[test]
+fn a_reply_goes_to_the_message_that_a_jump_or_a_click_has_marked() {
+    let asked = messages()[1].id.clone();
+    for (by_click, by_command) in [(false, false), (false, true), (true, false), (true, true)] {
+        let mut alice = owner();
+        match by_click {
+            true => click(&mut alice, "staging"),
+            false => drop(crate::reading::jump::to(&mut alice.state, "lobby", &asked)),
+        }
+        match by_command {
+            true => alice.type_text("/reply "),
+            false => on_message(&mut alice, "r"),
+        }
+        alice.submit("yes");
+        assert!(
+            matches!(&alice.sent_writes()[..], [ClientFrame::Send { reply_to: Some(id), .. }] if *id == asked)
+        );
+    }
+}
+
+#[test]
+fn delete_does_not_take_ones_last_message_while_another_is_marked() {
+    let mut alice = owner();
+    click(&mut alice, "staging");
+    alice.submit("/delete");
+    assert_eq!(alice.sent_writes(), []);
+    alice.sees("another is marked");
+}
+
+#[test]
+fn a_look_into_a_room_without_a_connection_reads_nothing_that_was_not_shown() {
+    let note = |n| in_room("billing", message(n, "bob", "@alice stop the invoice run"));
+    let mut alice = Alice::connected(&["lobby", "billing"]);
+    alice.joined("lobby", Vec::new(), false);
+    alice.joined("billing", vec![note(9)], true);
+    alice.counted(json!([entry("billing", 9, 1, Some(&note(1)))]), 10);
+    alice.offline();
+    alice.submit("/join billing");
+    alice.sees("8 more unread when connected");
+    alice.press(KeyCode::End);
+    alice.submit("/join lobby");
+    assert_eq!(alice.counts("billing"), (9, 1));
+    assert!(alice.state.find("billing").unwrap().read.is_empty());
+}
+
+#[test]
+fn help_with_a_word_lists_the_commands_that_mention_it() {
+    let mut alice = owner();
+    alice.submit("/help pinned");
+    alice.sees("/pins: pinned messages");
+}
