@@ -51,7 +51,11 @@ pub(crate) async fn second_factor(args: &SecondFactorArgs) -> Result<(), ExitErr
         required: (args.required || args.optional).then_some(args.required),
         reset: args.reset.clone(),
     };
-    run_extension(&args.shell, request).await
+    run_extension(&args.shell, request).await?;
+    if let Some(name) = &args.reset {
+        print_output(&format!("{name} has no second factor now\n"))?;
+    }
+    Ok(())
 }
 
 pub(crate) async fn group(args: &GroupArgs) -> Result<(), ExitError> {

@@ -460,7 +460,11 @@ impl ScriptClient {
     fn save_session(&mut self, session: &Session) {
         let asked = &self.identity.name;
         let is_asked = |user: UserName| user.key() == asked.key();
-        if !self.sign_in.accepts_any_name() && !UserName::parse(&session.user).is_ok_and(is_asked) {
+        // A member's saved sign-in has the account's name, whatever the login is called.
+        if session.guest
+            && !self.sign_in.accepts_any_name()
+            && !UserName::parse(&session.user).is_ok_and(is_asked)
+        {
             let line = format!("the name {asked} is taken: you are {}", session.user);
             print_notice(self.program, &line);
         }

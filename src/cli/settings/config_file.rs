@@ -108,18 +108,24 @@ pub(super) fn check_all(path: &Path) -> Result<(), ExitError> {
 /// Returns the error message for an unknown top-level key in the configuration file. If the key is the name of an
 /// option, the message says in which table the option belongs.
 fn unknown_table(name: &str) -> String {
-    let homes = Program::ALL.into_iter().filter(|program| {
-        let options = program.options();
-        find_option(name, &subcommands(&options)).is_some()
-    });
-    let header = |program: Program| format!("[{}]", program.table());
-    let homes: Vec<String> = homes.map(header).collect();
-    if !homes.is_empty() {
-        let homes = homes.join(" or ");
+    if let Some(homes) = tables_with(name) {
         return format!("\"{name}\" stands in no table: write {homes} in a line above it");
     }
     let known = Program::ALL.map(header).join(", ");
     format!("there is no table or key \"{name}\"; tables are {known}")
+}
+
+/// Returns the tables that have this key, such as `[chat] or [web]`.
+fn tables_with(name: &str) -> Option<String> {
+    let homes = Program::ALL.into_iter().filter(|program| {
+        let options = program.options();
+        find_option(name, &subcommands(&options)).is_some()
+    });
+    Some(Vec::from_iter(homes.map(header)).join(" or ")).filter(|it| !it.is_empty())
+}
+
+fn header(program: Program) -> String {
+    format!("[{}]", program.table())
 }
 
 impl Source<'_> {
@@ -139,6 +145,8 @@ impl Source<'_> {
                     Some(near) => format!("there is \"{near}\""),
                     None => format!("keys are {}", keys.join(", ")),
                 };
+                let wanted =
+                    tables_with(name).map_or(wanted, |it| format!("it belongs under {it}"));
                 let wrong = format!("there is no key \"{name}\" in [{table}]; {wanted}");
                 return Err(self.error_at(at, &wrong));
             };

@@ -146,6 +146,12 @@ impl ExternalSet {
             Some(member) => member.line(time),
             None => format!("{} is a full member", self.user),
         }];
+        if self.external.as_ref().is_some_and(|it| it.removed) {
+            let user = &self.user;
+            lines.push(format!(
+                "to let {user} in, set a later end date, or lift the ban: chat ban {user} --undo"
+            ));
+        }
         lines.extend(self.invitations.lines(&self.user));
         let (user, apps, rooms) = (
             &self.user,

@@ -57,6 +57,17 @@ impl Directory {
         }
     }
 
+    /// Returns the text that follows an author's name in lists of messages.
+    pub fn mark_of(&self, uid: &Uid) -> &'static str {
+        if self.apps.contains(uid) {
+            " (app)"
+        } else if self.is_external(uid) {
+            " (external)"
+        } else {
+            ""
+        }
+    }
+
     /// Returns a person's full name and status, as in `Bob Berg · on call`, behind the mark of an external member. The
     /// text is not sanitized.
     pub fn profile(&self, uid: &Uid) -> String {

@@ -416,9 +416,12 @@ fn submit_name(state: &mut State) -> Vec<Effect> {
             password: None,
         })];
     }
-    // In the composer, `/nick NAME` signs in under another name, so people type that command into the name prompt too.
+    // In the composer, `/nick NAME` and `/signin NAME` choose a name, so people type them into the name prompt too.
     let name = text.trim();
-    let name = name.strip_prefix("/nick ").unwrap_or(name);
+    let name = name
+        .strip_prefix("/nick ")
+        .or(name.strip_prefix("/signin "))
+        .unwrap_or(name);
     match UserName::parse(name.trim()) {
         Ok(name) => {
             state.overlay = Overlay::None;

@@ -142,15 +142,9 @@ fn heading(
     let sign = if is_chosen { "▸ " } else { "  " };
     let when = state.format_time(message.ts, " %-d %b %H:%M ");
 
-    let app = if state.directory.apps.contains(&message.uid) {
-        " (app)"
-    } else if state.directory.is_external(&message.uid) {
-        " (external)"
-    } else {
-        ""
-    };
+    let mark = state.directory.mark_of(&message.uid);
     let who = format!(
-        "{sign}{}{app} in {}",
+        "{sign}{}{mark} in {}",
         message.from,
         state.title_of(&message.room)
     );

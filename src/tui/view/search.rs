@@ -158,7 +158,11 @@ fn result_heading(state: &State, message: &Message, chosen: bool, cells: usize) 
     let when = format_time(state, message.ts);
     let left = cells.saturating_sub(2 + width(&when) + 1);
     let from = truncate(&message.from, left);
-    let room = truncate(&format!(" in {room}"), left.saturating_sub(width(&from)));
+    let mark = state.directory.mark_of(&message.uid);
+    let room = truncate(
+        &format!("{mark} in {room}"),
+        left.saturating_sub(width(&from)),
+    );
     let gap = left.saturating_sub(width(&from) + width(&room));
     Line::from(vec![
         Span::styled(sign, on(theme.plain())),

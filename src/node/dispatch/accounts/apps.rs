@@ -186,7 +186,7 @@ pub(in crate::dispatch) fn app_of_token(
         Some((uid.clone(), name))
     });
     found.map(Some).ok_or_else(|| {
-        let message = "this app's token was revoked or replaced: make a new one";
+        let message = "this app's token was revoked or replaced: make a new one, or check that this is its chat";
         Refusal::new(ErrorCode::BadToken, message)
     })
 }
