@@ -51,7 +51,7 @@ const LAYERS: &[(&str, &str)] = &[
     ("tui::people", "notify directory members groups team"),
     (
         "tui::dialogs",
-        "former_user key_question factor_prompt password_prompt reaction_picker search switcher message_list thread_list card",
+        "former_user answers key_question factor_prompt password_prompt reaction_picker search switcher message_list thread_list card",
     ),
     (
         "tui::commands",
@@ -67,7 +67,7 @@ const LAYERS: &[(&str, &str)] = &[
     ),
     (
         "tui::update",
-        "files responses retention room_states calls personal team extensions incoming user_activity client_events mouse",
+        "files responses retention calls extensions incoming user_activity client_events mouse",
     ),
 ];
 

@@ -4,7 +4,7 @@ use std::io::{Cursor, ErrorKind};
 use std::time::Duration;
 
 use chat_protocol::limits::SERVER_LINE_BYTES_MAX;
-use chat_protocol::requests::{AnyFrame, AnyRequest, ExtensionBody, ExtensionRequest};
+use chat_protocol::requests::{TypedRequest, decode_answer};
 use chat_protocol::server::Connect;
 use chat_protocol::stats::Stats;
 use chat_protocol::{ClientFrame, Request, ServerFrame};
@@ -109,31 +109,25 @@ pub async fn stats(address: &str) -> Result<Stats, QueryError> {
 }
 
 /// Returns a node's answer to a request that anybody may send; `None` if it gives none in time, or is too old.
-pub async fn ask(
+pub async fn ask<R: TypedRequest>(
     address: &str,
-    request: ExtensionRequest,
+    request: R,
     within: Duration,
-) -> Option<ExtensionBody> {
+) -> Option<R::Answer> {
     ask_at(address, None, request, within).await
 }
 
 /// Like [`ask`]. Without a `machine`, any of the address's machines may answer.
-pub async fn ask_at(
+pub async fn ask_at<R: TypedRequest>(
     address: &str,
     machine: Option<&Route>,
-    request: ExtensionRequest,
+    request: R,
     within: Duration,
-) -> Option<ExtensionBody> {
+) -> Option<R::Answer> {
     let question = async {
         let (mut reader, mut writer, _) = open(address, machine).await.ok()?;
-        writer
-            .write_all(&AnyRequest::Extension(request).encode(None))
-            .await
-            .ok()?;
-        match AnyFrame::decode(&read_line(&mut reader).await.ok()?) {
-            Ok(AnyFrame::Extension(frame)) => Some(frame.body),
-            Ok(AnyFrame::Released(_)) | Err(_) => None,
-        }
+        writer.write_all(&request.into().encode(None)).await.ok()?;
+        decode_answer(&read_line(&mut reader).await.ok()?).ok()
     };
     timeout(within, question).await.ok().flatten()
 }

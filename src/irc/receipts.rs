@@ -7,7 +7,8 @@ use std::sync::Mutex;
 
 use chat_common::lock::lock;
 use chat_protocol::limits::RECEIPTS_BYTES_MAX;
-use chat_protocol::requests::{ExtensionRequest, RoomReceipts};
+use chat_protocol::request;
+use chat_protocol::requests::RoomReceipts;
 use chat_protocol::{Uid, VersionVector};
 
 /// Maximum clients with receipts, as many as a bridge has sessions. The one that has been silent longest is evicted.
@@ -41,9 +42,9 @@ impl ClientKey {
     }
 
     /// Returns the request that saves this client's receipts at the nodes or, without any, asks for them.
-    pub fn request(self, rooms: Option<RoomReceipts>) -> ExtensionRequest {
+    pub fn request(self, rooms: Option<RoomReceipts>) -> request::Receipts {
         let client = format!("{:032x}", u128::from_be_bytes(self.0));
-        ExtensionRequest::Receipts { client, rooms }
+        request::Receipts { client, rooms }
     }
 }
 

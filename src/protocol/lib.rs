@@ -72,7 +72,7 @@ pub use names::{
 pub use password::PasswordExt;
 pub use peer::PieceExt;
 pub use public_url::PublicUrlExt;
-pub use requests::ClientFrameExt;
+pub use requests::{ClientFrameExt, answer, table as request};
 pub use response_id::ServerFrameExt;
 pub use server::ServerFrame;
 pub use text::Text;

@@ -8,9 +8,8 @@ use jiff::Timestamp;
 use jiff::tz::TimeZone;
 use serde::{Deserialize, Serialize};
 
-use super::accounts::UserRef;
-use super::requests::{ExtensionRequest, IgnoredUser};
-use super::{RoomKey, RoomRef, Ts};
+use super::requests::IgnoredUser;
+use super::{RoomKey, Ts};
 use crate::RoomNameExt;
 
 /// Which messages of a room notify a user.
@@ -109,37 +108,6 @@ pub struct TestResult {
     pub answer: String,
 }
 
-/// The fields of the request `notify`.
-#[derive(Clone, Debug, Default)]
-pub struct NotifyChange {
-    pub words: Option<Vec<String>>,
-    pub ignore: Option<Vec<UserRef>>,
-    pub room: Option<RoomRef>,
-    pub level: Option<NotifyLevel>,
-    /// Minutes from now.
-    pub pause: Option<u32>,
-    pub quiet: Option<String>,
-    pub zone: Option<String>,
-}
-
-/// The fields of the request `notify_target`.
-#[derive(Clone, Default)]
-pub struct TargetChange {
-    pub kind: Option<TargetKind>,
-    pub url: Option<String>,
-    pub p256dh: Option<String>,
-    pub auth: Option<String>,
-    pub key: Option<String>,
-    pub page: Option<String>,
-    pub token: Option<String>,
-    pub to: Option<String>,
-    pub text: Option<TargetText>,
-    pub id: Option<String>,
-    pub code: Option<String>,
-    pub on: Option<bool>,
-    pub test: Option<bool>,
-}
-
 /// The hours of each day in which nothing notifies a user.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub struct QuietHours {
@@ -153,38 +121,6 @@ impl NotifyLevel {
         match room {
             RoomKey::Room(name) if !name.is_of_conversation() => NotifyLevel::Mentions,
             RoomKey::Room(_) | RoomKey::Direct(..) => NotifyLevel::All,
-        }
-    }
-}
-
-impl ExtensionRequest {
-    pub fn notify(change: NotifyChange) -> ExtensionRequest {
-        ExtensionRequest::Notify {
-            words: change.words,
-            ignore: change.ignore,
-            room: change.room,
-            level: change.level,
-            pause: change.pause,
-            quiet: change.quiet,
-            zone: change.zone,
-        }
-    }
-
-    pub fn notify_target(change: TargetChange) -> ExtensionRequest {
-        ExtensionRequest::NotifyTarget {
-            kind: change.kind,
-            url: change.url,
-            p256dh: change.p256dh,
-            auth: change.auth,
-            key: change.key,
-            page: change.page,
-            token: change.token,
-            to: change.to,
-            text: change.text,
-            id: change.id,
-            code: change.code,
-            on: change.on,
-            test: change.test,
         }
     }
 }

@@ -7,10 +7,9 @@
 use std::time::Duration;
 
 use chat_client::Command;
-use chat_protocol::requests::{ExtensionBody, ExtensionRequest};
 use chat_protocol::server::ErrorFrame;
 use chat_protocol::stats::Stats;
-use chat_protocol::{ClientFrame, Ts};
+use chat_protocol::{ClientFrame, Ts, request};
 use crossterm::event::{KeyCode, KeyEvent};
 
 use super::input::keys::{Action, MonitorAction};
@@ -19,11 +18,11 @@ pub use super::model::monitor::{
     Detail, List, Monitor, NOT_ADMIN_TEXT, Table, alarms, cluster, columns, events, format, json,
     report,
 };
-use super::model::state::purposes::Purpose;
 use super::model::state::{ConnectionState, PendingRequest, State};
 use super::view::monitor::detail;
 use crate::ClusterExt;
 pub use crate::deprecated_aliases::tui_monitor::root::*;
+use crate::model::state::asking::Topic;
 
 /// Milliseconds between two updates of the nodes' statistics.
 pub const UPDATE_INTERVAL_MS: u64 = 1_000;
@@ -119,55 +118,45 @@ pub fn update_stats(state: &mut State, stats: Stats) -> Vec<Effect> {
 
 /// Asks for what the statistics lack, unless the last such request is still open.
 fn ask_for_more(state: &mut State) {
-    let mut pending = state.requests.pending.values();
-    if pending.any(|purpose| matches!(purpose, Purpose::Monitor(_))) {
+    if state.is_asking(Topic::Monitor) {
         return;
     }
-    let mut requests = vec![ExtensionRequest::Health {}];
+    // After a failure, the next statistics ask again.
     if matches!(state.monitor.detail, Some(Detail::Node(_))) {
-        requests.insert(0, ExtensionRequest::ExtraFigures {});
+        let _ = state
+            .ask_node(request::ExtraFigures {})
+            .about(Topic::Monitor)
+            .on_failure(|state, failure| {
+                if failure.code.is_some() {
+                    state.monitor.live.extra.clear();
+                }
+            })
+            .then(|state, figures| state.monitor.live.extra = figures.nodes);
     }
+    let asking = state.ask_node(request::Health {}).about(Topic::Monitor);
+    let _ = asking
+        .on_failure(|state, failure| {
+            if failure.code.is_some() {
+                state.monitor.live.set_health(state.now, None);
+            }
+        })
+        .then(|state, health| {
+            if !std::mem::replace(&mut state.monitor.has_earlier_events, true) {
+                state.monitor.live.begin_events(state.now, &health);
+            }
+            state.monitor.live.set_health(state.now, Some(*health));
+        });
     let cluster = &mut state.monitor.live;
     let names = Vec::from_iter(cluster.nodes_up().map(|node| node.name.clone()));
     let new = names
         .into_iter()
         .filter(|name| cluster.asked_for_samples.insert(name.clone()));
-    requests.extend(
-        new.take(HISTORIES_AT_ONCE)
-            .map(|node| ExtensionRequest::LoadHistory { node }),
-    );
-    for request in requests {
-        // After a failure, the next statistics ask again.
-        let _ = state.request(Purpose::Monitor(request.clone()), request);
-    }
-}
-
-/// Takes the answer to a request of `ask_for_more`.
-pub(crate) fn take_answer(state: &mut State, body: ExtensionBody) {
-    let (now, monitor) = (state.now, &mut state.monitor);
-    match body {
-        ExtensionBody::ExtraFigures { nodes } => monitor.live.extra = nodes,
-        ExtensionBody::Health(health) => {
-            if !std::mem::replace(&mut monitor.has_earlier_events, true) {
-                monitor.live.begin_events(now, &health);
-            }
-            monitor.live.set_health(now, Some(*health));
-        }
-        ExtensionBody::LoadHistory {
-            node,
-            time,
-            samples,
-        } => monitor.live.begin_samples(now, &node, time, &samples),
-        _ => {}
-    }
-}
-
-/// The node is too old for the request, and the pane goes without its answer.
-pub(crate) fn take_refusal(state: &mut State, request: &ExtensionRequest) {
-    match request {
-        ExtensionRequest::ExtraFigures {} => state.monitor.live.extra.clear(),
-        ExtensionRequest::Health {} => state.monitor.live.set_health(state.now, None),
-        _ => {}
+    for node in Vec::from_iter(new.take(HISTORIES_AT_ONCE)) {
+        let asking = state.ask_node(request::LoadHistory { node });
+        let _ = asking.about(Topic::Monitor).quietly().then(|state, it| {
+            let live = &mut state.monitor.live;
+            live.begin_samples(state.now, &it.node, it.time, &it.samples);
+        });
     }
 }
 

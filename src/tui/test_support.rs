@@ -252,7 +252,7 @@ impl TestClient {
             matches!(
                 command,
                 AnyCommand::Ask {
-                    request: ExtensionRequest::Unread { .. },
+                    request: ExtensionRequest::Unread(_),
                     ..
                 }
             )

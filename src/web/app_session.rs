@@ -3,15 +3,16 @@
 use std::time::Duration;
 
 use chat_gateway::switchboard::BrowserSession;
+use chat_protocol::requests::{TypedRequest, decode_answer};
 use chat_protocol::server::Session;
-use chat_protocol::{ErrorCode, ServerFrame};
-use serde_json::{Value, json};
+use chat_protocol::{ErrorCode, Refusal, request};
 use tokio::time::{Instant, sleep};
 
 use super::app::App;
 use super::http_error::HttpError;
-use super::send::{ask_first, error_to_result, open_session};
+use super::send::{ask_first, open_session};
 use super::trusted_proxies::Caller;
+use crate::send::{by_token, encode};
 
 /// How long one request waits at most when the session has reached the node's rate.
 const RATE_WAIT_MAX: Duration = Duration::from_secs(10);
@@ -38,35 +39,31 @@ impl AppSession {
         presence: Presence,
     ) -> Result<AppSession, HttpError> {
         let session = open_session(app, caller)?;
-        let join =
-            json!({"type": "user_join", "token": token, "brief": presence == Presence::Hidden});
-        let answer = ask_first(&session, &join.to_string())
+        let join = by_token(token, None, presence == Presence::Hidden);
+        let answer = ask_first(&session, &encode(join))
             .await
             .map_err(as_passing)?;
-        match ServerFrame::decode(&error_to_result(answer)?) {
-            Ok(ServerFrame::Session(user)) => Ok(AppSession { session, user }),
-            _ => Err(HttpError::new(
-                ErrorCode::Internal,
-                "the node has opened no session",
-            )),
-        }
+        let user = decode_answer(&answer)?;
+        Ok(AppSession { session, user })
     }
 
-    /// Returns the node's answer, which may be an `error`. Waits if the node asks for that, because a retry of the whole
-    /// HTTP request would reach the rate at the same write again.
-    pub async fn ask(&self, frame: &Value) -> Result<String, HttpError> {
-        let (frame, deadline) = (frame.to_string(), Instant::now() + RATE_WAIT_MAX);
+    /// Waits if the node asks for that, because a retry of the whole HTTP request would reach the rate at the same write again.
+    pub async fn ask<R: TypedRequest>(&self, request: R) -> Result<R::Answer, Refusal> {
+        let (line, deadline) = (encode(request), Instant::now() + RATE_WAIT_MAX);
         loop {
-            let answer = ask_first(&self.session, &frame).await.map_err(as_passing)?;
-            let pause = match ServerFrame::decode(&answer) {
-                Ok(ServerFrame::Error(error)) if error.code == ErrorCode::RateLimited => {
-                    error.retry_after_ms
-                }
-                _ => None,
+            let answer = ask_first(&self.session, &line)
+                .await
+                .map_err(|it| as_passing(it).refusal())?;
+            let refusal = match decode_answer(&answer) {
+                Err(refusal) if refusal.code == ErrorCode::RateLimited => refusal,
+                answer => return answer,
             };
-            match pause.map(|ms| Duration::from_millis(ms.max(1))) {
+            match refusal
+                .retry_after_ms
+                .map(|ms| Duration::from_millis(ms.max(1)))
+            {
                 Some(pause) if Instant::now() + pause < deadline => sleep(pause).await,
-                _ => return Ok(answer),
+                _ => return Err(refusal),
             }
         }
     }
@@ -74,7 +71,7 @@ impl AppSession {
 
 impl Drop for AppSession {
     fn drop(&mut self) {
-        let _ = self.session.send_unanswered(r#"{"type":"quit"}"#);
+        let _ = self.session.send_unanswered(&encode(request::Quit {}));
     }
 }
 

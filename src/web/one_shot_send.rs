@@ -8,14 +8,19 @@ use std::time::Duration;
 use chat_common::lock::lock;
 use chat_gateway::switchboard::{BrowserSession, add_field, without_token};
 use chat_protocol::outgoing_text::verbatim;
-use chat_protocol::{ErrorCode, NameKey, Nonce, Refusal, ServerFrame, UserName};
+use chat_protocol::requests::decode_answer;
+use chat_protocol::{
+    Claim, ErrorCode, MessageId, NameKey, Nonce, Refusal, RoomRef, ServerFrame, Text, UserName,
+    answer, request,
+};
 use serde::Deserialize;
-use serde_json::json;
 use tokio::time::Instant;
 
 use super::app::App;
 use super::http_error::HttpError;
-use super::send::{ask_first, error_to_result, open_session, request, sign_in_briefly};
+use super::send::{
+    ask_first, by_token, encode, error_to_result, joining, open_session, relay, sign_in_briefly,
+};
 use super::trusted_proxies::{AddressSource, Caller};
 
 /// How long requests with the same sender name and IP address count as the same user. A script retries within minutes
@@ -90,28 +95,26 @@ pub async fn send_one_shot(
         None => without_token(&joined),
     };
     // A direct conversation (`@name`) needs no `join`.
-    let made_the_room = if call.room.starts_with('@') {
-        false
-    } else {
-        let join = json!({"type": "join", "room": call.room, "limit": 1});
-        is_new_room(&request(&session, &join).await?)
-    };
+    let room = RoomRef::parse(&call.room)?;
+    let made_the_room =
+        !room.is_direct() && is_new_room(&relay(&session, joining(room.clone())).await?);
     let text = match call.plain {
         true => verbatim(&call.text),
         false => call.text,
     };
-    let mut send = json!({"type": "send", "room": call.room, "text": text});
-    for (key, value) in [("nonce", call.nonce), ("reply_to", call.reply_to)] {
-        if let Some(value) = value {
-            send[key] = value.into();
-        }
-    }
-    let mut sent = request(&session, &send).await?;
+    let send = request::Send {
+        room,
+        nonce: call.nonce.as_deref().map(Nonce::parse).transpose()?,
+        reply_to: call.reply_to.as_deref().map(MessageId::parse).transpose()?,
+        text: Text::parse(&text)?,
+        after: None,
+    };
+    let mut sent = relay(&session, send).await?;
     if made_the_room {
         sent = add_field(&sent, "created", "true");
     }
     // Ends the session on the node, without waiting for the answer.
-    if session.send_unanswered(r#"{"type":"quit"}"#).is_err() {
+    if session.send_unanswered(&encode(request::Quit {})).is_err() {
         tracing::debug!("a one-call send was sent and its session had ended by itself");
     }
     Ok(vec![joined, sent])
@@ -124,13 +127,7 @@ pub async fn guest_token(app: &App, caller: &Caller, name: String) -> Result<Str
         ..OneShotSend::default()
     };
     let joined = open_user(app, caller, &open_session(app, caller)?, &call).await?;
-    match ServerFrame::decode(&joined) {
-        Ok(ServerFrame::Session(session)) => Ok(session.token),
-        _ => Err(HttpError::new(
-            ErrorCode::Internal,
-            "the node has opened no session",
-        )),
-    }
+    Ok(decode_answer::<answer::Session>(&joined)?.token)
 }
 
 /// Returns whether the answer to a `join` says that the room was created.
@@ -154,8 +151,8 @@ async fn open_user(
     let said = said.ok_or_else(|| Refusal::field("name", "is missing"))?;
     let name = &UserName::parse(said)?;
     if let Some(token) = call.token.as_ref().filter(|token| !token.is_empty()) {
-        let join = json!({"type": "user_join", "name": call.name, "token": token, "brief": true});
-        return error_to_result(ask_first(session, &join.to_string()).await?);
+        let join = by_token(token, Some(name.clone()), true);
+        return error_to_result(ask_first(session, &encode(join)).await?);
     }
     // If a proxy hides the client's address, many machines appear to share the proxy's address. So such requests bypass
     // the cache, and each gets a new user.
@@ -175,8 +172,16 @@ async fn open_user(
             return Ok(answer);
         }
     }
-    let join = json!({"type": "user_join", "name": call.name, "brief": true});
-    let answer = ask_first(session, &join.to_string()).await?;
+    let claim = Claim::Name {
+        name: name.clone(),
+        password: None,
+    };
+    let join = request::UserJoin {
+        claim,
+        admin: None,
+        brief: true,
+    };
+    let answer = ask_first(session, &encode(join)).await?;
     if let Ok(ServerFrame::Error(error)) = ServerFrame::decode(&answer)
         && (error.code == ErrorCode::BadPassword || error.member)
     {

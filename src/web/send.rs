@@ -12,12 +12,12 @@ use chat_gateway::switchboard::outbox::encode_frame as encoded;
 use chat_gateway::switchboard::{BrowserSession, RequestError, add_field, unavailable_frame};
 use chat_protocol::accounts::APP_TOKEN_PREFIX;
 use chat_protocol::limits::LINE_BYTES_MAX;
+use chat_protocol::requests::TypedRequest;
 use chat_protocol::server::{CloseReason, Disconnect, ErrorFrame};
-use chat_protocol::{ErrorCode, Refusal, RoomRef, ServerFrame};
+use chat_protocol::{Claim, ErrorCode, Refusal, RoomRef, ServerFrame, UserName, request};
 use futures_util::future::join_all;
 use serde::Deserialize;
 use serde_json::value::RawValue;
-use serde_json::{Value, json};
 use tokio::time::{Instant, timeout};
 
 use super::app::App;
@@ -156,11 +156,7 @@ async fn ask_as_app(
         .filter_map(|(frame, _)| serde_json::from_str::<FrameRoom>(frame).ok());
     let rooms = named.filter(|it| matches!(it.room, RoomRef::Room(_) | RoomRef::Private(_)));
     for room in BTreeSet::from_iter(rooms.map(|it| it.room.to_string())) {
-        error_to_result(
-            signed_in
-                .ask(&json!({"type": "join", "room": room, "limit": 1}))
-                .await?,
-        )?;
+        signed_in.ask(joining(RoomRef::parse(&room)?)).await?;
     }
     ask_all(&signed_in.session, asked).await
 }
@@ -266,13 +262,35 @@ pub async fn ask_first(session: &BrowserSession, frame: &str) -> Result<String, 
 
 /// Signs in with a token, as a user that others do not see online. Returns the answer, which may be an `error`.
 pub async fn sign_in_briefly(session: &BrowserSession, token: &str) -> Result<String, HttpError> {
-    let join = json!({"type": "user_join", "token": token, "brief": true});
-    ask_first(session, &join.to_string()).await
+    ask_first(session, &encode(by_token(token, None, true))).await
 }
 
-/// Sends one frame and returns its answer. An `error` in its place fails the HTTP request.
-pub async fn request(session: &BrowserSession, frame: &Value) -> Result<String, HttpError> {
-    error_to_result(ask(session, &frame.to_string()).await?)
+pub fn by_token(token: &str, name: Option<UserName>, brief: bool) -> request::UserJoin {
+    let (token, admin) = (token.to_owned(), None);
+    let claim = Claim::Token { token, name };
+    request::UserJoin {
+        claim,
+        admin,
+        brief,
+    }
+}
+
+/// Returns the request that joins a room only to act in it.
+pub fn joining(room: RoomRef) -> request::Join {
+    let (since, limit) = (None, Some(1));
+    request::Join { room, since, limit }
+}
+
+pub fn encode(request: impl TypedRequest) -> String {
+    serde_json::to_string(&request.into()).expect("plain data always becomes JSON")
+}
+
+/// Returns the node's answer as it is, for a response that passes it on.
+pub async fn relay(
+    session: &BrowserSession,
+    request: impl TypedRequest,
+) -> Result<String, HttpError> {
+    error_to_result(ask(session, &encode(request)).await?)
 }
 
 /// Turns an answer that is an `error` frame into the error of the HTTP request.

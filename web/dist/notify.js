@@ -2,7 +2,7 @@
 // their rooms, and replaces a subscription that the browser has lost. It stores no messages.
 
 /** The build replaces this line: see `listFilesInWorker` in vite.config.ts. */
-const BUILD = {"hash":"eadc680f79853421","script":"assets/index-CrPE_MGX.js","assets":["assets/ClosedLinks-7NI8MqCP.js","assets/CodeForm-BwAFJlCi.js","assets/Dialogs-9Wd8x2RD.js","assets/EmojiPicker-Bio1NbJh.js","assets/ListPanels-BIXIktWW.js","assets/NewPersonForm-DCTqTsxL.js","assets/SearchPanel-C1SuWdjK.js","assets/SetupSteps-BTE0ie2D.js","assets/ShortcutsHelp-qgMOFEPA.js","assets/Switcher-0UaPGOgR.js","assets/codeHighlight-DIQW8qjk.js","assets/commandHelp-BItpZCJD.js","assets/emoji-BlED4ItA.js","assets/index-CjA_za4x.css","assets/index-CrPE_MGX.js","assets/qrCode-uTFMRd6U.js","assets/rolldown-runtime-XKyaHtl9.js"]};
+const BUILD = {"hash":"d979f1b48ccfa174","script":"assets/index-bUXzUuf4.js","assets":["assets/ClosedLinks-3juuo-Dw.js","assets/CodeForm-C5MDCMyi.js","assets/Dialogs-DNeB3DoY.js","assets/EmojiPicker-C4T2sINW.js","assets/ListPanels-DCReEUV7.js","assets/NewPersonForm-Z7iwpwr_.js","assets/SearchPanel-s9mkaj5x.js","assets/SetupSteps-B-ApVxVa.js","assets/ShortcutsHelp-BWANj5zB.js","assets/Switcher-S-dNRr5S.js","assets/codeHighlight-DIQW8qjk.js","assets/commandHelp-BItpZCJD.js","assets/emoji-DY-eRbaG.js","assets/index-CjA_za4x.css","assets/index-bUXzUuf4.js","assets/qrCode-uTFMRd6U.js","assets/rolldown-runtime-XKyaHtl9.js"]};
 
 /** The page's address. A proxy may serve the chat below a path, beside other chats that share the browser's caches. */
 const PAGE = new URL("./", location.href);

@@ -57,7 +57,7 @@ pub(crate) async fn run(args: &ClaimArgs, options: &ClaimOptions) -> Result<(), 
             claim_request(name, args.by.as_ref(), options.days.unwrap_or(CODE_DAYS))
         }
     };
-    let answer = node.ask(&request).await?;
+    let answer = node.control(&request).await?;
     match args.shell.json {
         true => print_json(&answer),
         false => print_lines(&lines(answer)),
@@ -127,7 +127,7 @@ async fn hand_over_all(
         };
         let uid = UserRef::Uid(person.uid.clone());
         if let Some(owner) = owner {
-            node.ask(&claim_request(
+            node.control(&claim_request(
                 &uid,
                 Some(&UserRef::Name(owner.clone())),
                 CODE_DAYS,
@@ -184,13 +184,13 @@ impl Handover {
     ) -> Result<bool, ExitError> {
         let uid = UserRef::Uid(self.person.uid.clone());
         let request = claim_request(&uid, None, options.days.unwrap_or(LINK_DAYS));
-        let ControlAnswer::Ticket { ticket } = node.ask(&request).await? else {
+        let ControlAnswer::Ticket { ticket } = node.control(&request).await? else {
             return Err(other_answer());
         };
         let (mut notes, mut has_failed) = (Vec::new(), false);
         match self.person.email.clone().filter(|_| options.mail) {
             Some(to) => match node
-                .ask(&ControlRequest::MailClaim {
+                .control(&ControlRequest::MailClaim {
                     to,
                     ticket: ticket.clone(),
                 })
@@ -340,14 +340,14 @@ fn claim_request(person: &UserRef, by: Option<&UserRef>, days: u32) -> ControlRe
 }
 
 async fn people(node: &mut ControlClient) -> Result<Vec<ImportedPersonInfo>, ExitError> {
-    match node.ask(&ControlRequest::ImportedPeople).await? {
+    match node.control(&ControlRequest::ImportedPeople).await? {
         ControlAnswer::ImportedPeople { people } => Ok(people),
         _ => Err(other_answer()),
     }
 }
 
 async fn obstacles(node: &mut ControlClient) -> Result<ClaimObstacles, ExitError> {
-    match node.ask(&ControlRequest::ClaimObstacles).await? {
+    match node.control(&ControlRequest::ClaimObstacles).await? {
         ControlAnswer::ClaimObstacles(obstacles) => Ok(obstacles),
         _ => Err(other_answer()),
     }

@@ -6,16 +6,15 @@ use std::time::Duration;
 
 use chat_common::socket_path::SocketPath;
 use chat_node::CONTROL_SOCKET;
-use chat_protocol::accounts::AccountRequest;
 use chat_protocol::checkup::Checkup;
 use chat_protocol::control::{ControlAnswer, ControlRequest};
-use chat_protocol::requests::{AnyFrame, AnyRequest, ExtensionFrame, ExtensionRequest};
-use chat_protocol::{ClientFrame, ErrorCode, ServerFrame};
+use chat_protocol::requests::{AnyFrame, AnyRequest};
 use tokio::io::{AsyncBufReadExt, AsyncWriteExt, BufReader};
 use tokio::net::UnixStream;
 use tokio::time::timeout;
 
 use crate::cli::discovery::local_nodes;
+use crate::cli::process::asking::Ask;
 use crate::cli::process::exit_error::{ExitError, failure};
 
 /// A running node gives up a request after a minute, so only a frozen one takes this long.
@@ -42,46 +41,14 @@ impl ControlClient {
         Ok(ControlClient(BufReader::new(stream)))
     }
 
-    /// Sends a request of the client protocol, and returns the answer, which may be an `error` frame.
-    pub(super) async fn ask_about_people(
-        &mut self,
-        request: AccountRequest,
-    ) -> Result<ServerFrame, ExitError> {
-        match self.ask_any(ClientFrame::Account(request).into()).await? {
-            AnyFrame::Released(frame) => Ok(frame),
-            AnyFrame::Extension(_) => Err(failure("the node has answered with something else")),
-        }
-    }
-
-    /// Like [`ControlClient::ask_about_people`], for a request of either kind.
-    pub(super) async fn ask_any(&mut self, request: AnyRequest) -> Result<AnyFrame, ExitError> {
-        AnyFrame::decode(&self.exchange(&request.encode(None)).await?).map_err(failure)
-    }
-
-    /// Returns `None` if the node is too old for the request. A refusal becomes an error.
-    pub(super) async fn ask_extension(
-        &mut self,
-        request: ExtensionRequest,
-    ) -> Result<Option<ExtensionFrame>, ExitError> {
-        match self.ask_any(request.into()).await? {
-            AnyFrame::Extension(answer) => Ok(Some(answer)),
-            AnyFrame::Released(ServerFrame::Error(error))
-                if error.code != ErrorCode::UnknownType =>
-            {
-                Err(failure(error.message))
-            }
-            AnyFrame::Released(_) => Ok(None),
-        }
-    }
-
-    /// Sends a request, and returns the answer. A refusal becomes an error.
-    pub(crate) async fn ask(
+    /// Sends a request that is not in the client protocol. A refusal becomes an error.
+    pub(crate) async fn control(
         &mut self,
         request: &ControlRequest,
     ) -> Result<ControlAnswer, ExitError> {
         let mut line = serde_json::to_vec(request).map_err(failure)?;
         line.push(b'\n');
-        match serde_json::from_str(&self.exchange(&line).await?) {
+        match serde_json::from_str(&self.exchange_lines(&line).await?) {
             Ok(ControlAnswer::Refused { message }) => Err(failure(message)),
             Ok(answer) => Ok(answer),
             Err(_) => Err(failure(
@@ -91,13 +58,13 @@ impl ControlClient {
     }
 
     pub(crate) async fn checkup(&mut self) -> Result<Checkup, ExitError> {
-        match self.ask(&ControlRequest::Checkup).await? {
+        match self.control(&ControlRequest::Checkup).await? {
             ControlAnswer::Checkup(checkup) => Ok(*checkup),
             _ => Err(failure("the node has answered with something else")),
         }
     }
 
-    async fn exchange(&mut self, request: &[u8]) -> Result<String, ExitError> {
+    async fn exchange_lines(&mut self, request: &[u8]) -> Result<String, ExitError> {
         let mut line = String::new();
         let exchanging = async {
             self.0.write_all(request).await?;
@@ -111,6 +78,12 @@ impl ControlClient {
                 no_answer(ANSWER_WAIT)
             ))),
         }
+    }
+}
+
+impl Ask for ControlClient {
+    async fn exchange(&mut self, request: AnyRequest) -> Result<AnyFrame, ExitError> {
+        AnyFrame::decode(&self.exchange_lines(&request.encode(None)).await?).map_err(failure)
     }
 }
 

@@ -99,7 +99,7 @@ async fn send_one(node: &mut ControlClient, key: &FileKey, file: File) -> Result
             offset,
             bytes: STANDARD.encode(part),
         };
-        if node.ask(&request).await? != ControlAnswer::Done {
+        if node.control(&request).await? != ControlAnswer::Done {
             return Ok(false);
         }
     }

@@ -4,17 +4,16 @@
 use std::collections::HashSet;
 use std::io::{ErrorKind, Write};
 
-use chat_protocol::Uid;
-use chat_protocol::accounts::{Access, AccountAnswer, AccountRequest, AuditEntry, NewTicket};
-use chat_protocol::audit::AuditRecord;
+use chat_protocol::accounts::{Access, AccountAnswer, AccountRequest, NewTicket};
 use chat_protocol::fact::Rank;
-use chat_protocol::requests::{AnyFrame, ExtensionBody, ExtensionFrame, ExtensionRequest};
+use chat_protocol::requests::ExtensionBody;
 use chat_protocol::text::clean;
-use chat_protocol::{ServerFrame, Ts, TsExt, account_text};
+use chat_protocol::{ServerFrame, Ts, TsExt, Uid, account_text, answer, request};
 use jiff::tz::TimeZone;
 
 use super::control_client::ControlClient;
 use crate::cli::args::PeopleCommand;
+use crate::cli::process::asking::{Ask, refused, unless_too_old};
 use crate::cli::process::exit_error::{ExitError, failure, print_notice, print_output};
 use crate::cli::scripts::message_format::frame_line;
 
@@ -38,9 +37,9 @@ pub(crate) async fn run(command: &PeopleCommand) -> Result<(), ExitError> {
     }
     if !shell.json
         && let Some(ban) = as_ban(request(command))
-        && let Some(answer) = node.ask_extension(ban).await?
+        && let Some(answer) = unless_too_old(node.ask(ban).await?)?
     {
-        print_lines(&answer.body.lines(local_time))?;
+        print_lines(&ExtensionBody::from(answer).lines(local_time))?;
         warn_if_no_owner_is_left(&mut node).await;
         return Ok(());
     }
@@ -52,10 +51,9 @@ pub(crate) async fn run(command: &PeopleCommand) -> Result<(), ExitError> {
         AccountRequest::Audit {
             limit: Some(count), ..
         } => audit_log(&mut node, count).await?,
-        request => node.ask_about_people(request).await?,
+        request => node.ask(request).await?.map_err(refused)?,
     };
     let text = match &answer {
-        ServerFrame::Error(error) => return Err(failure(&error.message)),
         ServerFrame::Account(AccountAnswer::App {
             name, token, url, ..
         }) if matches!(command, PeopleCommand::Hook { .. }) && !shell.json => {
@@ -110,7 +108,7 @@ pub(crate) async fn run(command: &PeopleCommand) -> Result<(), ExitError> {
 }
 
 /// Returns the request that bans as this one does, and whose answer says more.
-fn as_ban(request: AccountRequest) -> Option<ExtensionRequest> {
+fn as_ban(request: AccountRequest) -> Option<request::Ban> {
     let AccountRequest::Remove {
         user,
         on: true,
@@ -120,31 +118,18 @@ fn as_ban(request: AccountRequest) -> Option<ExtensionRequest> {
         return None;
     };
     let why = Some(why);
-    Some(ExtensionRequest::Ban { user, why })
+    Some(request::Ban { user, why })
 }
 
 /// A node that does not know the request has no external members.
 async fn external_members(node: &mut ControlClient) -> Result<HashSet<Uid>, ExitError> {
-    let (mut all, mut after) = (HashSet::new(), None);
-    loop {
-        let answer = node
-            .ask_extension(ExtensionRequest::ExternalMembers { after })
-            .await?;
-        let Some(ExtensionBody::ExternalMembers { people, next }) = answer.map(|it| it.body) else {
-            return Ok(all);
-        };
-        all.extend(people.into_iter().map(|it| it.uid));
-        if next.is_none() {
-            return Ok(all);
-        }
-        after = next;
-    }
+    let all = node.ask_all_pages(request::ExternalMembers { after: None });
+    let people = unless_too_old(all.await?)?.map_or(Vec::new(), |all| all.people);
+    Ok(people.into_iter().map(|it| it.uid).collect())
 }
 
 async fn warn_if_no_owner_is_left(node: &mut ControlClient) {
-    let Ok(ServerFrame::Account(AccountAnswer::People { mut people, .. })) =
-        node.ask_about_people(AccountRequest::People).await
-    else {
+    let Ok(Ok(answer::People { mut people })) = node.ask(request::People {}).await else {
         return;
     };
     people.retain(|it| it.rank == Rank::Owner);
@@ -162,8 +147,7 @@ async fn warn_if_no_owner_is_left(node: &mut ControlClient) {
 }
 
 async fn has_nobody(node: &mut ControlClient) -> bool {
-    let answer = node.ask_about_people(AccountRequest::People).await;
-    matches!(answer, Ok(ServerFrame::Account(AccountAnswer::People { people, .. })) if people.is_empty())
+    matches!(node.ask(request::People {}).await, Ok(Ok(all)) if all.people.is_empty())
 }
 
 /// Returns the lines that explain a new webhook's address.
@@ -186,60 +170,30 @@ async fn audit_sentences(
     node: &mut ControlClient,
     count: usize,
 ) -> Result<Option<ExtensionBody>, ExitError> {
-    let mut all: Vec<AuditRecord> = Vec::new();
-    loop {
-        let (before, limit) = (
-            all.last().map(|it| it.ts),
-            Some((count - all.len()).min(AUDIT_PAGE) as u32),
-        );
-        let request = ExtensionRequest::AuditLog {
-            room: None,
-            before,
-            limit,
-        };
-        let AnyFrame::Extension(ExtensionFrame {
-            body: ExtensionBody::AuditLog { entries, more },
-            ..
-        }) = node.ask_any(request.into()).await?
-        else {
-            return Ok(None);
-        };
-        all.extend(entries);
-        if !more || all.len() >= count {
-            return Ok(Some(ExtensionBody::AuditLog { entries: all, more }));
-        }
-    }
+    let page = |before, read: usize| request::AuditLog {
+        room: None,
+        before,
+        limit: Some((count - read).min(AUDIT_PAGE) as u32),
+    };
+    let log = node.ask_pages(page(None, 0), |next, all| {
+        (all.entries.len() < count).then(|| page(next.before, all.entries.len()))
+    });
+    Ok(log.await?.ok().map(ExtensionBody::from))
 }
 
 /// Like [`audit_sentences`], in the released form, which `--json` prints and every node knows.
 async fn audit_log(node: &mut ControlClient, count: usize) -> Result<ServerFrame, ExitError> {
-    let mut all: Vec<AuditEntry> = Vec::new();
-    loop {
-        let (before, limit) = (
-            all.last().map(|entry| entry.ts),
-            Some((count - all.len()).min(AUDIT_PAGE)),
-        );
-        match node
-            .ask_about_people(AccountRequest::Audit {
-                room: None,
-                before,
-                limit,
-            })
-            .await?
-        {
-            ServerFrame::Account(AccountAnswer::Audit { entries, more, .. }) => {
-                all.extend(entries);
-                if !more || all.len() >= count {
-                    return Ok(ServerFrame::Account(AccountAnswer::Audit {
-                        re: None,
-                        entries: all,
-                        more,
-                    }));
-                }
-            }
-            other => return Ok(other),
-        }
-    }
+    let page = |before, read: usize| request::Audit {
+        room: None,
+        before,
+        limit: Some((count - read).min(AUDIT_PAGE)),
+    };
+    let log = node.ask_pages(page(None, 0), |next, all| {
+        (all.entries.len() < count).then(|| page(next.before, all.entries.len()))
+    });
+    Ok(ServerFrame::Account(
+        log.await?.map_err(refused)?.into_released(),
+    ))
 }
 
 fn request(command: &PeopleCommand) -> AccountRequest {

@@ -4,10 +4,12 @@
 use chat_protocol::control::{
     ControlAnswer, ControlRequest, EndedAccess, ForwardInfo, SignOnInfo, SignOnState,
 };
-use chat_protocol::requests::ExtensionRequest;
+use chat_protocol::request;
+use chat_protocol::requests::{ExtensionBody, ExtensionRequest, TypedRequest};
 
 use super::control_client::ControlClient;
 use super::manage_people::{local_time, print_lines};
+use super::rooms::{ask, show};
 use crate::cli::args::{
     EndAccessArgs, EraseArgs, ForwardArgs, GroupAction, GroupArgs, SecondFactorArgs, Shell,
     SignOnLinksArgs, TestMailArgs,
@@ -43,32 +45,34 @@ pub(crate) async fn sign_on_links(args: &SignOnLinksArgs) -> Result<(), ExitErro
 
 pub(crate) async fn erase(args: &EraseArgs) -> Result<(), ExitError> {
     let (user, confirm) = (args.name.clone(), Some(!args.dry_run));
-    run_extension(&args.shell, ExtensionRequest::Erase { user, confirm }).await
+    run_extension(&args.shell, request::Erase { user, confirm }).await
 }
 
 pub(crate) async fn second_factor(args: &SecondFactorArgs) -> Result<(), ExitError> {
-    let request = ExtensionRequest::SecondFactorPolicy {
+    let request = request::SecondFactorPolicy {
         required: (args.required || args.optional).then_some(args.required),
         reset: args.reset.clone(),
     };
     run_extension(&args.shell, request).await?;
-    if let Some(name) = &args.reset {
+    if let Some(name) = args.reset.as_ref().filter(|_| !args.shell.json) {
         print_output(&format!("{name} has no second factor now\n"))?;
     }
     Ok(())
 }
 
 pub(crate) async fn group(args: &GroupArgs) -> Result<(), ExitError> {
-    let request = match (args.action, args.name.clone()) {
-        (GroupAction::Set, Some(name)) => ExtensionRequest::SetGroup {
+    let request: ExtensionRequest = match (args.action, args.name.clone()) {
+        (GroupAction::Set, Some(name)) => request::SetGroup {
             name,
             users: args.people.clone(),
-        },
-        (GroupAction::Remove, Some(name)) if args.people.is_empty() => ExtensionRequest::SetGroup {
+        }
+        .into(),
+        (GroupAction::Remove, Some(name)) if args.people.is_empty() => request::SetGroup {
             name,
             users: Vec::new(),
-        },
-        (GroupAction::List, None) => ExtensionRequest::Groups {},
+        }
+        .into(),
+        (GroupAction::List, None) => request::Groups {}.into(),
         _ => {
             return Err(usage_error(
                 "use chat group, chat group set NAME PERSON…, or chat group remove NAME",
@@ -108,22 +112,18 @@ async fn run_with(
     lines: impl FnOnce(ControlAnswer) -> Vec<String>,
 ) -> Result<(), ExitError> {
     let mut node = ControlClient::connect(shell.data.as_ref()).await?;
-    let answer = node.ask(request).await?;
+    let answer = node.control(request).await?;
     match shell.json {
         true => print_output(&(serde_json::to_string(&answer).map_err(failure)? + "\n")).map(drop),
         false => print_lines(&lines(answer)),
     }
 }
 
-async fn run_extension(shell: &Shell, request: ExtensionRequest) -> Result<(), ExitError> {
-    let mut node = ControlClient::connect(shell.data.as_ref()).await?;
-    let answer = node.ask_extension(request).await?;
-    let answer =
-        answer.ok_or_else(|| failure("the node has an older version: restart it with this one"))?;
-    match shell.json {
-        true => print_output(&String::from_utf8_lossy(&answer.encode())).map(drop),
-        false => print_lines(&answer.body.lines(local_time)),
-    }
+async fn run_extension(
+    shell: &Shell,
+    request: impl TypedRequest<Answer: Into<ExtensionBody>>,
+) -> Result<(), ExitError> {
+    show(shell, ask(shell, request).await?, "")
 }
 
 fn ended_access_lines(ended: &EndedAccess, is_done: bool) -> Vec<String> {

@@ -1,29 +1,31 @@
 //! `chat room`, `chat external` and `chat invite --external`.
 
-use chat_protocol::RoomRef;
 use chat_protocol::accounts::UserRef;
-use chat_protocol::requests::{ExtensionBody, ExtensionFrame, ExtensionRequest};
+use chat_protocol::requests::{ExtensionBody, ExtensionFrame, Paged, TypedRequest};
+use chat_protocol::{RoomRef, request};
 
 use super::control_client::ControlClient;
 use super::manage_people::{local_time, print_lines};
 use crate::cli::args::{AnyInvite, ExternalArgs, PeopleCommand, RoomAction, RoomArgs, Shell};
+use crate::cli::process::asking::{Ask, refused};
 use crate::cli::process::exit_error::{ExitError, failure, print_output, usage_error};
 
 pub(crate) async fn room(args: &RoomArgs) -> Result<(), ExitError> {
     let request = match (args.action, args.room.clone(), args.name.clone()) {
-        (RoomAction::Rename, Some(room), Some(name)) => ExtensionRequest::RenameRoom { room, name },
-        (RoomAction::Archive | RoomAction::Unarchive, Some(room), None) => {
-            ExtensionRequest::ArchiveRoom {
-                room,
-                on: Some(args.action == RoomAction::Archive),
-                confirm: Some(args.yes),
-            }
+        (RoomAction::Rename, Some(room), Some(name)) => {
+            return show(
+                &args.shell,
+                ask(&args.shell, request::RenameRoom { room, name }).await?,
+                "",
+            );
         }
+        (RoomAction::Archive | RoomAction::Unarchive, Some(room), None) => request::ArchiveRoom {
+            room,
+            on: Some(args.action == RoomAction::Archive),
+            confirm: Some(args.yes),
+        },
         (RoomAction::Archived, None, None) => {
-            let all = list(&args.shell, |after| ExtensionRequest::ArchivedRooms {
-                after,
-            })
-            .await?;
+            let all = list(&args.shell, request::ArchivedRooms { after: None }).await?;
             return show(&args.shell, all, "no open room is archived");
         }
         _ => {
@@ -33,7 +35,7 @@ pub(crate) async fn room(args: &RoomArgs) -> Result<(), ExitError> {
         }
     };
     let answer = ask(&args.shell, request).await?;
-    let is_undone = matches!(&answer, ExtensionBody::RoomArchived(it) if it.needs_confirmation());
+    let is_undone = answer.needs_confirmation();
     show(&args.shell, answer, "")?;
     match is_undone {
         true => Err(failure("the room is not archived: add --yes to stop them")),
@@ -47,7 +49,7 @@ pub(crate) async fn external(args: &ExternalArgs) -> Result<(), ExitError> {
     let changes = args.off || add.is_some() || remove.is_some() || until.is_some();
     if let Some(user) = args.name.clone().filter(|_| changes) {
         let on = args.off.then_some(false);
-        let request = ExtensionRequest::SetExternal {
+        let request = request::SetExternal {
             user,
             on,
             until,
@@ -56,28 +58,24 @@ pub(crate) async fn external(args: &ExternalArgs) -> Result<(), ExitError> {
         };
         return show(&args.shell, ask(&args.shell, request).await?, "");
     }
-    let mut all = list(&args.shell, |after| ExtensionRequest::ExternalMembers {
-        after,
-    })
-    .await?;
-    if let ExtensionBody::ExternalMembers { people, .. } = &mut all {
-        people.sort_by_cached_key(|it| it.name.to_lowercase());
-        people.retain(|it| match &args.name {
-            Some(UserRef::Name(name)) => name.as_str().to_lowercase() == it.name.to_lowercase(),
-            Some(UserRef::Uid(uid)) => *uid == it.uid,
-            None => true,
-        });
-        if let Some(name) = args.name.as_ref().filter(|_| people.is_empty()) {
-            return Err(failure(format!(
-                "{name} is no external member; with --add ROOM, a member becomes one"
-            )));
-        }
+    let mut all = list(&args.shell, request::ExternalMembers { after: None }).await?;
+    let people = &mut all.people;
+    people.sort_by_cached_key(|it| it.name.to_lowercase());
+    people.retain(|it| match &args.name {
+        Some(UserRef::Name(name)) => name.as_str().to_lowercase() == it.name.to_lowercase(),
+        Some(UserRef::Uid(uid)) => *uid == it.uid,
+        None => true,
+    });
+    if let Some(name) = args.name.as_ref().filter(|_| people.is_empty()) {
+        return Err(failure(format!(
+            "{name} is no external member; with --add ROOM, a member becomes one"
+        )));
     }
     show(&args.shell, all, "there are no external members")
 }
 
 pub(crate) async fn invite_external(args: &AnyInvite) -> Result<(), ExitError> {
-    let request = ExtensionRequest::InviteExternal {
+    let request = request::InviteExternal {
         rooms: args.rooms.clone(),
         days: Some(args.days),
         uses: Some(args.uses),
@@ -111,53 +109,27 @@ pub(crate) fn plain_invite(
     })
 }
 
-async fn ask(shell: &Shell, request: ExtensionRequest) -> Result<ExtensionBody, ExitError> {
+pub(super) async fn ask<R: TypedRequest>(
+    shell: &Shell,
+    request: R,
+) -> Result<R::Answer, ExitError> {
     let mut node = ControlClient::connect(shell.data.as_ref()).await?;
-    let answer = node.ask_extension(request).await?;
-    let answer =
-        answer.ok_or_else(|| failure("the node has an older version: restart it with this one"))?;
-    Ok(answer.body)
+    node.ask(request).await?.map_err(refused)
 }
 
 /// Returns all pages of a list as one.
-async fn list(
-    shell: &Shell,
-    request: impl Fn(Option<String>) -> ExtensionRequest,
-) -> Result<ExtensionBody, ExitError> {
-    use ExtensionBody::{ExternalMembers, RoomsPage};
-    let mut all = ask(shell, request(None)).await?;
-    while let RoomsPage { next, .. } | ExternalMembers { next, .. } = &mut all
-        && let Some(after) = next.take()
-    {
-        match (&mut all, ask(shell, request(Some(after))).await?) {
-            (
-                RoomsPage { rooms, next },
-                RoomsPage {
-                    rooms: more,
-                    next: after,
-                },
-            ) => {
-                rooms.extend(more);
-                *next = after;
-            }
-            (
-                ExternalMembers { people, next },
-                ExternalMembers {
-                    people: more,
-                    next: after,
-                },
-            ) => {
-                people.extend(more);
-                *next = after;
-            }
-            _ => return Err(failure("the node has answered with something else")),
-        }
-    }
-    Ok(all)
+async fn list<R: Paged>(shell: &Shell, request: R) -> Result<R::Answer, ExitError> {
+    let mut node = ControlClient::connect(shell.data.as_ref()).await?;
+    node.ask_all_pages(request).await?.map_err(refused)
 }
 
 /// Prints `empty` if the answer has no lines.
-fn show(shell: &Shell, body: ExtensionBody, empty: &str) -> Result<(), ExitError> {
+pub(super) fn show(
+    shell: &Shell,
+    answer: impl Into<ExtensionBody>,
+    empty: &str,
+) -> Result<(), ExitError> {
+    let body = answer.into();
     if shell.json {
         let line = serde_json::to_string(&ExtensionFrame { body, re: None }).map_err(failure)?;
         return print_output(&(line + "\n")).map(drop);

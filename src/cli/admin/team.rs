@@ -2,33 +2,29 @@
 
 use std::io::{IsTerminal, Write};
 
-use chat_protocol::ServerFrame;
 use chat_protocol::accounts::{AccountAnswer, TicketInfo};
 use chat_protocol::control::{ControlAnswer, ControlRequest};
-use chat_protocol::requests::{AnyFrame, ExtensionBody, ExtensionRequest, team_request};
+use chat_protocol::requests::{ExtensionBody, ExtensionFrame, team_request};
 use chat_protocol::text::clean;
+use chat_protocol::{ServerFrame, request};
 
 use super::control_client::ControlClient;
 use super::manage_people::local_time;
 use crate::cli::args::{Shell, TeamCommandArgs};
+use crate::cli::process::asking::{Ask, OLDER_NODE, refused};
 use crate::cli::process::exit_error::{ExitError, failure, usage_error};
 use crate::cli::process::{how_to_run, qr_code};
-
-const OLDER_NODE: &str = "the node has an older version: restart it with this one";
 
 pub(crate) async fn run(args: &TeamCommandArgs) -> Result<(), ExitError> {
     let words: Vec<&str> = args.words.iter().map(String::as_str).collect();
     let request = team_request("chat team", &words).map_err(usage_error)?;
     let mut node = ControlClient::connect(args.shell.data.as_ref()).await?;
-    let answer = node
-        .ask_extension(request)
-        .await?
-        .ok_or_else(|| failure(OLDER_NODE))?;
+    let body = node.ask(request).await?.map_err(refused)?;
     if args.shell.json {
-        print(&answer.encode());
+        print(&ExtensionFrame { body, re: None }.encode());
         return Ok(());
     }
-    let (lines, link) = match answer.body {
+    let (lines, link) = match body {
         ExtensionBody::TeamInvitation(invitation) => {
             let team = name(&mut node).await;
             (
@@ -48,18 +44,12 @@ pub(crate) async fn run(args: &TeamCommandArgs) -> Result<(), ExitError> {
 
 /// Returns the team's name; `None` if it has none, or the node is too old to know it.
 pub(super) async fn name(node: &mut ControlClient) -> Option<String> {
-    match node.ask_any(ExtensionRequest::Team {}.into()).await.ok()? {
-        AnyFrame::Extension(frame) => match frame.body {
-            ExtensionBody::Team(team) => team.name,
-            _ => None,
-        },
-        AnyFrame::Released(_) => None,
-    }
+    node.ask(request::Team {}).await.ok()?.ok()?.name
 }
 
 pub(crate) async fn print_owner_link(shell: &Shell) -> Result<(), ExitError> {
     let mut node = ControlClient::connect(shell.data.as_ref()).await?;
-    let ControlAnswer::Ticket { ticket } = node.ask(&ControlRequest::OwnerLink).await? else {
+    let ControlAnswer::Ticket { ticket } = node.control(&ControlRequest::OwnerLink).await? else {
         return Err(failure(OLDER_NODE));
     };
     match shell.json {

@@ -1,5 +1,6 @@
 //! A program's process: its log, its signals, its notices and its exit code.
 
+pub(crate) mod asking;
 pub mod exit_error;
 pub(super) mod how_to_run;
 pub(super) mod logging;

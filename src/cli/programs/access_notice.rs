@@ -9,10 +9,9 @@ use chat_node::accounts::facts::Accounts;
 use chat_node::{AccountsExt, Shared, SharedTeam, dispatch};
 use chat_protocol::accounts::TicketCode;
 use chat_protocol::public_url::PublicUrl;
-use chat_protocol::requests::ExtensionRequest;
-use chat_protocol::requests::{ExtensionBody, OPEN_WARNING};
+use chat_protocol::requests::OPEN_WARNING;
 use chat_protocol::text::clean;
-use chat_protocol::{AccessExt, PublicUrlExt};
+use chat_protocol::{AccessExt, PublicUrlExt, request};
 use tokio::time::{sleep, timeout};
 
 use crate::cli::admin::team::owner_link_text;
@@ -104,8 +103,8 @@ pub(super) async fn at_bridge(is_public: bool, nodes: Vec<String>) {
         return;
     }
     for node in nodes.iter().cycle() {
-        let state = query::ask(node, ExtensionRequest::NodeState {}, QUERY_TIMEOUT).await;
-        let waits = matches!(state, Some(ExtensionBody::NodeState { serves: false, .. }));
+        let state = query::ask(node, request::NodeState {}, QUERY_TIMEOUT).await;
+        let waits = state.is_some_and(|it| !it.serves);
         if !waits && let Ok(connect) = query::greeting(node).await {
             if connect.access.is_open() {
                 tracing::warn!("{}", open_warning().replace('\n', " "));

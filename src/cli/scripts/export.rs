@@ -7,11 +7,9 @@ use std::time::Duration;
 use chat_client::Command;
 use chat_node::store::file_folder::FileFolder;
 use chat_protocol::limits::HISTORY_MAX;
-use chat_protocol::requests::{
-    AnyFrame, AnyRequest, ExtensionBody, ExtensionFrame, ExtensionRequest, may_be_cut,
-};
+use chat_protocol::requests::{AnyFrame, AnyRequest, may_be_cut};
 use chat_protocol::server::{Message, RoomInfo};
-use chat_protocol::{ClientFrame, ErrorCode, HistoryRange, RoomName, RoomRef, ServerFrame, Ts};
+use chat_protocol::{ErrorCode, HistoryRange, RoomName, RoomRef, ServerFrame, Ts, request};
 use tokio::time::sleep;
 
 use super::export_as_operator as operator;
@@ -20,6 +18,7 @@ use super::files::export::{FileExport, FileSource};
 use super::script_client::{ScriptClient, SignIn};
 use crate::cli::args::{Export, ExportFiles};
 use crate::cli::discovery::local_nodes;
+use crate::cli::process::asking::{Ask, refused, unless_too_old};
 use crate::cli::process::exit_error::{ExitError, failure, print_notice};
 
 const PROGRAM: &str = "chat export";
@@ -137,95 +136,67 @@ async fn choose_rooms(
 /// private.
 async fn label_of(script: &mut ScriptClient, room: &RoomRef) -> Result<Option<String>, ExitError> {
     let (range, limit) = (HistoryRange::Newest, Some(1));
-    let history = ClientFrame::History {
+    let history = request::History {
         room: room.clone(),
         range,
         limit,
     };
-    match ask_patiently(script, history).await? {
-        AnyFrame::Released(ServerFrame::History(page)) => return Ok(Some(page.room)),
-        AnyFrame::Released(ServerFrame::Error(error)) if error.code == ErrorCode::NotInRoom => {}
+    let mut node = Patient(script);
+    match node.ask(history).await? {
+        Ok(page) => return Ok(Some(page.room)),
+        Err(error) if error.code == ErrorCode::NotInRoom => {}
         _ => return Ok(None),
     }
-    let join = ClientFrame::Join {
+    let join = request::Join {
         room: room.clone(),
         since: None,
         limit,
     };
-    let label = match ask_patiently(script, join).await? {
-        AnyFrame::Released(ServerFrame::Room(joined)) => joined.room,
-        other => return Err(refusal(other)),
-    };
-    ask_patiently(script, ClientFrame::Leave { room: room.clone() }).await?;
+    let label = node.ask(join).await?.map_err(refused)?.room;
+    let _ = node.ask(request::Leave { room: room.clone() }).await?;
     // A session keeps the name by which it has joined, but the counts of a room that it has left have the present one.
-    let (room, after, words, ignore) = (Some(room.clone()), None, None, None);
-    Ok(Some(
-        match ask_patiently(
-            script,
-            ExtensionRequest::Unread {
-                room,
-                after,
-                words,
-                ignore,
-            },
-        )
+    let unread = request::Unread {
+        room: Some(room.clone()),
+        ..Default::default()
+    };
+    let counted = node
+        .ask(unread)
         .await?
-        {
-            AnyFrame::Extension(ExtensionFrame {
-                body: ExtensionBody::Unread { mut rooms, .. },
-                ..
-            }) => rooms.pop().map_or(label, |counted| counted.room),
-            _ => label,
-        },
-    ))
+        .ok()
+        .and_then(|mut it| it.rooms.pop());
+    Ok(Some(counted.map_or(label, |it| it.room)))
 }
 
 /// Returns all rooms and conversations that the user can read, the archived ones too.
 async fn all_rooms(script: &mut ScriptClient) -> Result<Vec<RoomInfo>, ExitError> {
-    let Some(mut all) = all_pages(script, |after| ExtensionRequest::ListRooms { after }).await?
-    else {
+    let mut node = Patient(script);
+    let listed = node
+        .ask_all_pages(request::ListRooms { after: None })
+        .await?;
+    let Some(mut all) = unless_too_old(listed)? else {
         return rooms_of_older_node(script).await;
     };
-    let archived = all_pages(script, |after| ExtensionRequest::ArchivedRooms { after }).await?;
-    all.extend(archived.unwrap_or_default());
-    Ok(all)
-}
-
-/// Returns `None` if the node is too old for the request.
-async fn all_pages(
-    script: &mut ScriptClient,
-    request: fn(Option<String>) -> ExtensionRequest,
-) -> Result<Option<Vec<RoomInfo>>, ExitError> {
-    let (mut all, mut after) = (Vec::new(), None);
-    loop {
-        match ask_patiently(script, request(after)).await? {
-            AnyFrame::Extension(ExtensionFrame {
-                body: ExtensionBody::RoomsPage { rooms, next },
-                ..
-            }) => {
-                all.extend(rooms);
-                after = next;
-            }
-            AnyFrame::Released(ServerFrame::Error(error))
-                if error.code == ErrorCode::UnknownType =>
-            {
-                return Ok(None);
-            }
-            other => return Err(refusal(other)),
-        }
-        if after.is_none() {
-            return Ok(Some(all));
-        }
-    }
+    let archived = node
+        .ask_all_pages(request::ArchivedRooms { after: None })
+        .await?;
+    all.rooms.extend(
+        unless_too_old(archived)?
+            .into_iter()
+            .flat_map(|it| it.rooms),
+    );
+    Ok(all.rooms)
 }
 
 async fn rooms_of_older_node(script: &mut ScriptClient) -> Result<Vec<RoomInfo>, ExitError> {
-    match ask_patiently(script, ClientFrame::Rooms).await? {
-        AnyFrame::Released(ServerFrame::Rooms(list)) if may_be_cut(&list.rooms) => Err(failure(
+    match Patient(script)
+        .ask(request::Rooms {})
+        .await?
+        .map_err(refused)?
+    {
+        list if may_be_cut(&list.rooms) => Err(failure(
             "this node cannot list so many rooms: upgrade it first",
         )),
-        AnyFrame::Released(ServerFrame::Rooms(list)) => Ok(list.rooms),
-        other => Err(refusal(other)),
+        list => Ok(list.rooms),
     }
 }
 
@@ -284,38 +255,28 @@ async fn load_page(
     room: &RoomRef,
     after: Ts,
 ) -> Result<(Vec<Message>, bool), ExitError> {
-    let question = ClientFrame::History {
+    let question = request::History {
         room: room.clone(),
         range: HistoryRange::After(after),
         limit: Some(HISTORY_MAX),
     };
-    match ask_patiently(script, question).await? {
-        AnyFrame::Released(ServerFrame::History(page)) => Ok((page.messages, page.more)),
-        other => Err(refusal(other)),
-    }
+    let page = Patient(script).ask(question).await?.map_err(refused)?;
+    Ok((page.messages, page.more))
 }
 
-/// Sends a request, and repeats it while the node answers with a temporary error.
-async fn ask_patiently(
-    script: &mut ScriptClient,
-    question: impl Into<AnyRequest>,
-) -> Result<AnyFrame, ExitError> {
-    let question = question.into();
-    loop {
-        match script.ask_any(question.clone()).await? {
-            AnyFrame::Released(ServerFrame::Error(error)) if error.code.is_passing() => {
-                let wait = error.retry_after_ms.map(Duration::from_millis);
-                sleep(wait.unwrap_or(RETRY_DELAY)).await;
+/// A session that repeats a request while the node refuses it only for the moment.
+struct Patient<'a>(&'a mut ScriptClient);
+
+impl Ask for Patient<'_> {
+    async fn exchange(&mut self, request: AnyRequest) -> Result<AnyFrame, ExitError> {
+        loop {
+            match self.0.exchange(request.clone()).await? {
+                AnyFrame::Released(ServerFrame::Error(error)) if error.code.is_passing() => {
+                    let wait = error.retry_after_ms.map(Duration::from_millis);
+                    sleep(wait.unwrap_or(RETRY_DELAY)).await;
+                }
+                answer => return Ok(answer),
             }
-            answer => return Ok(answer),
         }
-    }
-}
-
-/// Returns the error for an answer that is not the requested one.
-fn refusal(answer: AnyFrame) -> ExitError {
-    match answer {
-        AnyFrame::Released(ServerFrame::Error(error)) => failure(error.message),
-        _ => failure("the node has answered with something else"),
     }
 }

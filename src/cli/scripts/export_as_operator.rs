@@ -62,6 +62,6 @@ pub(super) async fn load_page(
 async fn ask(data: &PathBuf, request: ControlRequest) -> Result<ControlAnswer, ExitError> {
     ControlClient::connect(Some(data))
         .await?
-        .ask(&request)
+        .control(&request)
         .await
 }

@@ -1,8 +1,7 @@
 //! The client that `chat send`, `chat tail` and the other commands for scripts share. If the user's name is taken, the
 //! client accepts the free name that the node suggests. It reports every error in one line.
 
-use std::collections::BTreeMap;
-use std::collections::VecDeque;
+use std::collections::{BTreeMap, VecDeque};
 use std::path::{Path, PathBuf};
 use std::time::Duration;
 
@@ -11,14 +10,13 @@ use chat_client::fitness_text::fitness_notice;
 use chat_client::ssh_bridge::{self, SshBridge};
 use chat_client::{Client, ClientEvent, ClientExt, Handle, HandleExt, Options, Seek};
 use chat_common::nearest_word::nearest;
-use chat_protocol::ServerFrameExt;
 use chat_protocol::accounts::APP_TOKEN_PREFIX;
 use chat_protocol::health::{Fitness, Health};
-use chat_protocol::requests::{AnyFrame, AnyRequest};
-use chat_protocol::requests::{ExtensionBody, ExtensionRequest};
-use chat_protocol::server::{Role, RoomList, Session};
+use chat_protocol::requests::{AnyFrame, AnyRequest, ExtensionBody};
+use chat_protocol::server::{Role, Session};
 use chat_protocol::{
-    ClientFrame, ErrorCode, FIRST_ROOM, HistoryRange, Re, RoomRef, ServerFrame, UserName,
+    ClientFrame, ErrorCode, FIRST_ROOM, HistoryRange, Re, RoomRef, ServerFrame, ServerFrameExt,
+    UserName, request,
 };
 use chat_tui::monitor::{NOT_ADMIN_TEXT, UPDATE_INTERVAL_MS};
 use tokio::sync::mpsc;
@@ -28,6 +26,7 @@ use tokio_util::sync::CancellationToken;
 use crate::cli::args::Person;
 use crate::cli::discovery::identity::{SavedIdentity, token_user};
 use crate::cli::discovery::{address_prompt, local_nodes, node_choice};
+use crate::cli::process::asking::Ask;
 use crate::cli::process::exit_error::{ExitError, failure, print_notice, usage_error};
 use crate::cli::process::stop_signal;
 
@@ -328,41 +327,6 @@ impl ScriptClient {
         }
     }
 
-    /// Sends a request, and returns its answer, which may be an `error`. Sends it again after the connection has
-    /// broken. Drops the events that arrive meanwhile.
-    ///
-    /// # Errors
-    /// As [`next_event`](ScriptClient::next_event).
-    pub(crate) async fn ask(&mut self, question: ClientFrame) -> Result<ServerFrame, ExitError> {
-        match self.ask_any(question.into()).await? {
-            AnyFrame::Released(frame) => Ok(frame),
-            AnyFrame::Extension(_) => Err(failure("the node has answered with something else")),
-        }
-    }
-
-    /// Like [`ask`](ScriptClient::ask), for a request of either kind.
-    pub(crate) async fn ask_any(&mut self, question: AnyRequest) -> Result<AnyFrame, ExitError> {
-        let mut asked = Some(self.client.ask_any(question.clone()).map_err(failure)?);
-        loop {
-            let frame = match self.next_any_event().await? {
-                AnyEvent::Frame(frame) => AnyFrame::Extension(*frame),
-                AnyEvent::Released(ClientEvent::Frame(frame)) => AnyFrame::Released(*frame),
-                AnyEvent::Released(ClientEvent::Unanswered { re }) if asked == Some(re) => {
-                    asked = None;
-                    continue;
-                }
-                AnyEvent::Released(ClientEvent::Online { .. }) if asked.is_none() => {
-                    asked = Some(self.client.ask_any(question.clone()).map_err(failure)?);
-                    continue;
-                }
-                AnyEvent::Released(_) => continue,
-            };
-            if is_answer(frame.re(), asked) {
-                return Ok(frame);
-            }
-        }
-    }
-
     /// Asks the node to send the stats of all nodes once a second, and returns the id of the request.
     pub(crate) fn request_stats(&self) -> Result<i64, ExitError> {
         let question = ClientFrame::Stats {
@@ -377,7 +341,7 @@ impl ScriptClient {
     pub(crate) async fn health(&mut self) -> Result<Option<Health>, ExitError> {
         let asked = self
             .client
-            .ask_any(ExtensionRequest::Health {}.into())
+            .ask_any(request::Health {}.into())
             .map_err(failure)?;
         loop {
             match self.next_any_event().await? {
@@ -407,13 +371,13 @@ impl ScriptClient {
 
     /// Returns whether the room exists. Does not join the room, because joining a missing room would create it.
     pub(super) async fn room_exists(&mut self, room: &RoomRef) -> Result<bool, ExitError> {
-        let question = ClientFrame::History {
+        let question = request::History {
             room: room.clone(),
             range: HistoryRange::Newest,
             limit: Some(1),
         };
         let answer = self.ask(question).await?;
-        Ok(!matches!(answer, ServerFrame::Error(error) if error.code == ErrorCode::NoSuchRoom))
+        Ok(!answer.is_err_and(|error| error.code == ErrorCode::NoSuchRoom))
     }
 
     /// Tells the user that this program has created the room, because the user may have misspelt the name.
@@ -440,10 +404,8 @@ impl ScriptClient {
     }
 
     async fn similar_room(&mut self, room: &RoomRef) -> Option<String> {
-        let answer = timeout(LIST_TIMEOUT, self.ask(ClientFrame::Rooms)).await;
-        let Ok(Ok(ServerFrame::Rooms(RoomList { rooms, .. }))) = answer else {
-            return None;
-        };
+        let answer = timeout(LIST_TIMEOUT, self.ask(request::Rooms {})).await;
+        let rooms = answer.ok()?.ok()?.ok()?.rooms;
         let typed = room.to_string();
         let others = rooms.iter().map(|info| info.room.as_str());
         let others = others.filter(|name| *name != typed && !name.starts_with('@'));
@@ -514,4 +476,30 @@ fn read_app_token(file: &Path) -> Result<String, ExitError> {
         "{place}: the file holds no token of an app, which begins with {APP_TOKEN_PREFIX}; \
          chat app NAME --room ROOM makes one"
     )))
+}
+
+impl Ask for ScriptClient {
+    /// Sends a request, and returns its answer, which may be an `error`. Sends it again after the connection has
+    /// broken. Drops the events that arrive meanwhile.
+    async fn exchange(&mut self, question: AnyRequest) -> Result<AnyFrame, ExitError> {
+        let mut asked = Some(self.client.ask_any(question.clone()).map_err(failure)?);
+        loop {
+            let frame = match self.next_any_event().await? {
+                AnyEvent::Frame(frame) => AnyFrame::Extension(*frame),
+                AnyEvent::Released(ClientEvent::Frame(frame)) => AnyFrame::Released(*frame),
+                AnyEvent::Released(ClientEvent::Unanswered { re }) if asked == Some(re) => {
+                    asked = None;
+                    continue;
+                }
+                AnyEvent::Released(ClientEvent::Online { .. }) if asked.is_none() => {
+                    asked = Some(self.client.ask_any(question.clone()).map_err(failure)?);
+                    continue;
+                }
+                AnyEvent::Released(_) => continue,
+            };
+            if is_answer(frame.re(), asked) {
+                return Ok(frame);
+            }
+        }
+    }
 }

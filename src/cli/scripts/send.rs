@@ -8,14 +8,16 @@ use chat_markup::signed_mentions;
 use chat_protocol::accounts::AccountAnswer;
 use chat_protocol::outgoing_text::{messages, verbatim};
 use chat_protocol::printed::printed;
-use chat_protocol::requests::{AnyFrame, ExtensionBody, ExtensionRequest};
-use chat_protocol::{ClientFrame, MessageId, Nonce, RoomRef, ServerFrame, Text, account_text};
+use chat_protocol::{
+    ClientFrame, MessageId, Nonce, RoomRef, ServerFrame, Text, account_text, request,
+};
 use tokio::time::{Instant, timeout, timeout_at};
 
 use super::files::upload;
 use super::script_client::{ScriptClient, SignIn};
 use super::stdin;
 use crate::cli::args::{Send, SendFiles};
+use crate::cli::process::asking::Ask;
 use crate::cli::process::exit_error::{ExitError, failure, print_notice};
 
 const PROGRAM: &str = "chat send";
@@ -101,11 +103,8 @@ pub(crate) async fn deliver(
 
 async fn report_uncalled(script: &mut ScriptClient, ids: Vec<MessageId>) -> Result<(), ExitError> {
     for id in ids {
-        let answer = script.ask_any(ExtensionRequest::Uncalled { id }.into());
-        if let AnyFrame::Extension(frame) = answer.await?
-            && let ExtensionBody::Uncalled { words, .. } = frame.body
-        {
-            for word in words {
+        if let Ok(uncalled) = script.ask(request::Uncalled { id }).await? {
+            for word in uncalled.words {
                 print_notice(PROGRAM, &word.text);
             }
         }
@@ -114,9 +113,9 @@ async fn report_uncalled(script: &mut ScriptClient, ids: Vec<MessageId>) -> Resu
 }
 
 async fn make_urgent(script: &mut ScriptClient, id: MessageId) -> Result<(), ExitError> {
-    let asking = script.ask_any(ExtensionRequest::Urgent { id, on: None }.into());
+    let asking = script.ask(request::Urgent { id, on: None });
     let why = match timeout(SEND_TIMEOUT, asking).await {
-        Ok(Ok(AnyFrame::Released(ServerFrame::Error(error)))) => error.message,
+        Ok(Ok(Err(error))) => error.message,
         Ok(answer) => return answer.map(drop),
         Err(_) => "no node answers any more".to_owned(),
     };

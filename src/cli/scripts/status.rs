@@ -8,9 +8,9 @@ use std::time::Duration;
 use chat_client::fitness_text::unfit_state;
 use chat_client::query;
 use chat_protocol::health::{AlarmCount, AlarmKind, AlarmLevel, released};
-use chat_protocol::requests::{ExtensionBody, ExtensionRequest};
 use chat_protocol::stats::{NodeInfo, Stats};
 use chat_protocol::text::clean;
+use chat_protocol::{answer, request};
 use futures_util::future::join_all;
 
 use super::status_wait;
@@ -91,10 +91,9 @@ impl Progress {
             } else {
                 &node.address
             };
-            let ask = |request| query::ask(address, request, STATE_TIMEOUT);
             let answers = tokio::join!(
-                ask(ExtensionRequest::NodeState {}),
-                ask(ExtensionRequest::AlarmCounts {})
+                query::ask(address, request::NodeState {}, STATE_TIMEOUT),
+                query::ask(address, request::AlarmCounts {}, STATE_TIMEOUT)
             );
             (node.name.clone(), answers)
         };
@@ -103,7 +102,7 @@ impl Progress {
         let (answers, troubles) = tokio::join!(asking, troubles_behind(asked));
         for (name, (answer, counts)) in answers {
             // From another machine, a loopback address leads to another node.
-            if let Some(ExtensionBody::NodeState {
+            if let Some(answer::NodeState {
                 node,
                 serves,
                 note,
@@ -120,7 +119,7 @@ impl Progress {
                 progress.notes.extend(note.map(|note| (name.clone(), note)));
                 progress.waiting.extend((!serves).then_some(node));
             }
-            if let Some(ExtensionBody::AlarmCounts { node, alarms, own }) = counts
+            if let Some(answer::AlarmCounts { node, alarms, own }) = counts
                 && node == name
             {
                 progress.alarms = progress.alarms.or((node == stats.node).then_some(alarms));
@@ -174,23 +173,10 @@ impl Progress {
 async fn troubles_behind(address: &str) -> Vec<(String, Vec<AlarmKind>)> {
     let machines = query::machines(address).await.unwrap_or_default();
     let several = machines.iter().filter(|_| machines.len() > 1);
-    let asking = several.map(|at| {
-        query::ask_at(
-            address,
-            Some(at),
-            ExtensionRequest::AlarmCounts {},
-            STATE_TIMEOUT,
-        )
-    });
-    let troubles = |answer| match answer {
-        Some(ExtensionBody::AlarmCounts { node, own, .. }) => Some((node, own)),
-        _ => None,
-    };
-    join_all(asking)
-        .await
-        .into_iter()
-        .filter_map(troubles)
-        .collect()
+    let asking =
+        several.map(|at| query::ask_at(address, Some(at), request::AlarmCounts {}, STATE_TIMEOUT));
+    let answers = join_all(asking).await.into_iter().flatten();
+    answers.map(|it| (it.node, it.own)).collect()
 }
 
 /// A node that listens on all addresses names itself by one that nobody can dial. Shows the one that has worked instead.

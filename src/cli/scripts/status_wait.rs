@@ -6,10 +6,9 @@ use std::time::{Duration, Instant};
 
 use chat_client::{ClientEvent, query};
 use chat_protocol::health::{AlarmKind, Health, Presence, RecentLoad, released};
-use chat_protocol::requests::{ExtensionBody, ExtensionRequest};
 use chat_protocol::stats::{NodeFigures, Stats};
 use chat_protocol::text::clean;
-use chat_protocol::{ServerFrame, Ts};
+use chat_protocol::{ServerFrame, Ts, answer, request};
 use tokio::time::sleep;
 
 use super::script_client::{ScriptClient, SignIn};
@@ -94,11 +93,11 @@ async fn wait_for_node(args: &Status) -> String {
             let Ok(greeting) = query::greeting(node).await else {
                 continue;
             };
-            let Some(ExtensionBody::NodeState {
+            let Some(answer::NodeState {
                 serves: false,
                 note,
                 ..
-            }) = query::ask(node, ExtensionRequest::NodeState {}, STATE_TIMEOUT).await
+            }) = query::ask(node, request::NodeState {}, STATE_TIMEOUT).await
             else {
                 return greeting.node;
             };

@@ -8,9 +8,8 @@ use chat_client::ClientEvent;
 use chat_protocol::accounts::AccountAnswer;
 use chat_protocol::files::FileMessage;
 use chat_protocol::limits::HISTORY_MAX;
-use chat_protocol::requests::{AnyFrame, ExtensionBody, ExtensionFrame, ExtensionRequest};
 use chat_protocol::server::Message;
-use chat_protocol::{ClientFrame, ErrorCode, HistoryRange, RoomRef, ServerFrame};
+use chat_protocol::{ClientFrame, ErrorCode, HistoryRange, RoomRef, ServerFrame, request};
 use chat_tui::runtime::LocalZone;
 use jiff::Timestamp;
 use jiff::tz::TimeZone;
@@ -19,6 +18,7 @@ use super::message_format::{self, Transcript};
 use super::script_client::{ScriptClient, SignIn, is_answer};
 use super::tail_dedup::TailDedup;
 use crate::cli::args::Tail;
+use crate::cli::process::asking::Ask;
 use crate::cli::process::exit_error::{ExitError, failure, print_notice, print_output};
 use crate::cli::process::ready_notice::{ReadyNotifier, ServingInfo};
 
@@ -69,13 +69,11 @@ pub(crate) async fn print_room(
         }
         new_room = script.new_room_notice(&args.room).await;
     }
-    let page = match script.ask_any(ExtensionRequest::Team {}.into()).await? {
-        AnyFrame::Extension(ExtensionFrame {
-            body: ExtensionBody::Team(team),
-            ..
-        }) => team.url,
-        _ => None,
-    };
+    let page = script
+        .ask(request::Team {})
+        .await?
+        .ok()
+        .and_then(|team| team.url);
     let limit = args.lines.clamp(1, HISTORY_MAX);
     script
         .client

@@ -7,10 +7,10 @@ use std::time::Duration;
 use chat_common::starttls;
 use chat_protocol::health::Fitness;
 use chat_protocol::limits::{PROTOCOL_VERSION, SERVER_LINE_BYTES_MAX};
-use chat_protocol::requests::{AnyFrame, AnyRequest, ExtensionBody, ExtensionRequest};
+use chat_protocol::requests::{AnyFrame, AnyRequest, ExtensionBody};
 use chat_protocol::server::Connect;
 use chat_protocol::version::{self, Version};
-use chat_protocol::{ClientFrame, ServerFrame};
+use chat_protocol::{ClientFrame, ServerFrame, request};
 use tokio::io::{AsyncReadExt, AsyncWriteExt};
 use tokio::net::TcpStream;
 use tokio::time::timeout;
@@ -123,7 +123,7 @@ async fn ask_fitness(
     purpose: Purpose,
 ) -> io::Result<()> {
     if purpose != Purpose::Query && Version::of_server(&greeting.server) >= version::WITH_FITNESS {
-        let request = ExtensionRequest::Fitness {};
+        let request = request::Fitness {};
         let is_answer = |frame: &AnyFrame| matches!(frame, AnyFrame::Extension(_));
         ask(server, request.into(), is_answer).await?;
     }

@@ -24,10 +24,9 @@ use std::collections::BTreeMap;
 use chat_protocol::accounts::TicketCode;
 use chat_protocol::error::ErrorCode;
 use chat_protocol::password::Password;
-use chat_protocol::requests::ExtensionRequest;
-use chat_protocol::requests::{AnyRequest, Rate, Relay, RoomUse};
+use chat_protocol::requests::{AnyRequest, ExtensionRequest, Rate, Relay, RoomUse};
 use chat_protocol::server::ErrorFrame;
-use chat_protocol::{ClientFrame, Nonce, Re, Refusal, RoomRef, Uid, UserName};
+use chat_protocol::{ClientFrame, Nonce, Re, Refusal, RoomRef, Uid, UserName, request};
 pub use connection::{
     ANSWER_TIMEOUT_MS, DIAL_TIMEOUT_MS, LASTING_MS, OPEN_TIMEOUT_MS, PROBE_TIMEOUT_MS, SILENCE_MS,
     WAKE_PROBE_TIMEOUT_MS, WAKE_STEP_MS,
@@ -229,7 +228,7 @@ impl Machine {
             AnyInput::Appear => self.appear(),
             AnyInput::FollowRename { from, to } => self.follow_rename(&from, &to),
             AnyInput::OneTimeCode { code, setup } => {
-                self.one_time_code = Some(ExtensionRequest::OneTimeCode { code, setup });
+                self.one_time_code = Some(request::OneTimeCode { code, setup }.into());
                 if self.is_online() {
                     self.send_one_time_code();
                 }

@@ -3,9 +3,11 @@
 use chat_protocol::accounts::AccountAnswer;
 use chat_protocol::error::ErrorCode;
 use chat_protocol::health::Fitness;
-use chat_protocol::requests::{ExtensionBody, ExtensionFrame, ExtensionRequest, RoomCounts};
+use chat_protocol::requests::{ExtensionBody, ExtensionFrame, RoomCounts};
 use chat_protocol::server::{Done, ErrorFrame, Place, Sent, ServerFrame, Session, TopicChanged};
-use chat_protocol::{ClientFrame, Nonce, Re, Refusal, RoomRef, ServerFrameExt, Uid, UserName};
+use chat_protocol::{
+    ClientFrame, Nonce, Re, Refusal, RoomRef, ServerFrameExt, Uid, UserName, request,
+};
 
 use super::outbox::RETRY_WRITE_MS;
 use super::rooms::{PartnerStatus, RETRY_JOIN_MS, RoomRequestKind};
@@ -81,7 +83,7 @@ impl Machine {
     fn request_conversations(&mut self, after: Option<String>) {
         let (purpose, counts) = (RequestPurpose::Conversations, RoomCounts::None);
         match self.has_extensions {
-            true => self.send_request(purpose, ExtensionRequest::BrowseRooms { counts, after }),
+            true => self.send_request(purpose, request::BrowseRooms { counts, after }),
             false => self.send_request(purpose, ClientFrame::Rooms),
         }
     }
@@ -231,7 +233,7 @@ impl Machine {
         }
         // The answer to a ping would wait behind a slow write. An older server's silence is the only sign of a hung disk.
         if self.server.reports_changes || (self.has_extensions && !self.brief) {
-            self.send_request(RequestPurpose::Ignored, ExtensionRequest::KeepAlive {});
+            self.send_request(RequestPurpose::Ignored, request::KeepAlive {});
         }
         let stats = ClientFrame::Stats {
             every: None,

@@ -1,9 +1,7 @@
 //! Urgent messages and groups, as commands of `*chat` and as notices.
 
-use chat_protocol::requests::{
-    AnyFrame, ExtensionBody, ExtensionRequest, UrgentAlert, UrgentMessage,
-};
-use chat_protocol::{ClientFrame, Refusal, ServerFrame, Text};
+use chat_protocol::requests::{ExtensionBody, ExtensionRequest, UrgentAlert, UrgentMessage};
+use chat_protocol::{Refusal, Text, request};
 
 use super::Translator;
 use super::service::next_word;
@@ -12,7 +10,7 @@ use crate::names::{SERVICE, room_of};
 impl Translator {
     pub(super) fn send_urgent(&mut self, arguments: &str) -> Result<(), Refusal> {
         let (target, text) = next_word(arguments);
-        let send = ClientFrame::Send {
+        let send = request::Send {
             room: room_of(target)?,
             text: Text::parse(text)?,
             nonce: None,
@@ -20,14 +18,14 @@ impl Translator {
             after: None,
         };
         self.ask(send, |this, answer| match answer {
-            Ok(ServerFrame::Sent(sent)) => {
-                let request = ExtensionRequest::Urgent {
+            Ok(sent) => {
+                let request = request::Urgent {
                     id: sent.id.clone(),
                     on: None,
                 };
-                this.ask_extension(request, "Sent, but not as urgent: ");
+                this.ask_extension(request.into(), "Sent, but not as urgent: ");
             }
-            Ok(_) => {}
+
             Err(refusal) => this.service_reply(&format!("Not sent: {}", refusal.message)),
         });
         Ok(())
@@ -44,17 +42,12 @@ impl Translator {
     }
 
     pub(super) fn request_urgent(&mut self) {
-        self.ask_any(
-            ExtensionRequest::UrgentMessages {}.into(),
-            |this, answer| {
-                if let Ok(AnyFrame::Extension(frame)) = answer
-                    && let ExtensionBody::UrgentMessages { messages } = &frame.body
-                {
-                    this.printed_urgent = Default::default();
-                    this.show_urgent(messages);
-                }
-            },
-        );
+        self.ask(request::UrgentMessages {}, |this, answer| {
+            if let Ok(urgent) = answer {
+                this.printed_urgent = Default::default();
+                this.show_urgent(&urgent.messages);
+            }
+        });
     }
 
     /// Shows those that wait for the user. An IRC client alerts at a private message, but not at a notice.
@@ -76,14 +69,14 @@ impl Translator {
 
     /// Shows the node's answer, or its refusal behind `failure`.
     fn ask_extension(&mut self, request: ExtensionRequest, failure: &'static str) {
-        self.ask_any(request.into(), move |this, answer| match answer {
-            Ok(AnyFrame::Extension(frame)) => {
-                this.service_reply(&frame.body.lines(|ts| this.time_text(ts)).join("\n"));
-                if let ExtensionBody::UrgentMessages { messages } = &frame.body {
+        self.ask(request, move |this, answer| match answer {
+            Ok(body) => {
+                this.service_reply(&body.lines(|ts| this.time_text(ts)).join("\n"));
+                if let ExtensionBody::UrgentMessages { messages } = &body {
                     this.show_urgent(messages);
                 }
             }
-            Ok(AnyFrame::Released(_)) => {}
+
             Err(refusal) => this.service_reply(&format!("{failure}{}", refusal.message)),
         });
     }

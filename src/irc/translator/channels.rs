@@ -1,14 +1,12 @@
 //! Joining and leaving channels, and their topics.
 
 use chat_protocol::limits::SESSION_ROOMS_MAX;
-use chat_protocol::requests::ExtensionRequest;
 use chat_protocol::server::{self, TopicChanged};
-use chat_protocol::{ClientFrame, ErrorCode, Refusal, RoomRef, ServerFrame};
+use chat_protocol::{ErrorCode, Refusal, RoomRef, request};
 
 use super::history::READ_BACK_ON_JOIN;
 use super::playback::Unread;
 use super::replies::numeric::*;
-use super::requests::unexpected_answer;
 use super::{OwnChange, Translator};
 use crate::capabilities::Capability;
 use crate::formatting::to_markdown;
@@ -57,9 +55,9 @@ impl Translator {
             Joining::Asked | Joining::Unasked => 1,
         };
         let (since, limit) = (None, Some(limit));
-        let request = ClientFrame::Join { room, since, limit };
+        let request = request::Join { room, since, limit };
         self.ask(request, move |this, answer| match answer {
-            Ok(ServerFrame::Room(state)) => {
+            Ok(state) => {
                 if state.room != label && matches!(joining, Joining::Asked) {
                     let (asked, present) = (target_of(&label), target_of(&state.room));
                     let text = format!("{asked} is called {present} now");
@@ -70,9 +68,9 @@ impl Translator {
                     let names = &mut this.rooms[at].names;
                     *names = [&names[..], &[label]].concat().into();
                 }
-                this.entered(state, joining);
+                this.entered(&state, joining);
             }
-            Ok(_) => this.refuse_join(&label, &unexpected_answer()),
+
             Err(refusal) => this.refuse_join(&label, &refusal),
         });
     }
@@ -109,17 +107,17 @@ impl Translator {
             .for_each(|user| drop(room.roster.insert(user)));
         if matches!(joining, Joining::Asked) && self.is_member() && !state.private {
             let (room, user) = (id.clone(), None);
-            self.send_unanswered(ExtensionRequest::AddMember { room, user });
+            self.send_unanswered(request::AddMember { room, user });
         }
         let is_incomplete = state.private || state.total as usize > state.users.len();
         let state = Box::new(state.clone());
         if !is_incomplete || self.is_app() {
             return self.show_join(state, joining, None);
         }
-        self.ask(ClientFrame::Who { room: id }, move |this, answer| {
+        self.ask(request::Who { room: id }, move |this, answer| {
             let mut readers = None;
-            if let Ok(ServerFrame::UserListUpdate(list)) = answer {
-                this.update_user_list(list);
+            if let Ok(list) = answer {
+                this.update_user_list(&list);
                 readers = list.members.as_deref().map(super::presence::readers_text);
             }
             this.show_join(state, joining, readers);
@@ -187,7 +185,7 @@ impl Translator {
             return self.numeric(NOTONCHANNEL, &[&target], "You are not in this channel");
         };
         let (room, target) = (self.rooms[at].id.clone(), self.rooms[at].target());
-        self.ask(ClientFrame::Leave { room }, move |this, answer| {
+        self.ask(request::Leave { room }, move |this, answer| {
             let Some(at) = this.find_channel(&target) else {
                 return;
             };
@@ -225,7 +223,7 @@ impl Translator {
                 false => self.numeric(TOPIC, &[&target], &topic),
             };
         };
-        let request = ClientFrame::Topic {
+        let request = request::Topic {
             room: self.rooms[at].id.clone(),
             topic: to_markdown(new),
             nonce: Some(self.next_nonce("irc-")),
@@ -233,11 +231,11 @@ impl Translator {
         };
         self.own_change = Some(OwnChange::Topic);
         self.ask(request, move |this, answer| match answer {
-            Ok(ServerFrame::Topic(changed)) => {
-                let line = this.apply_topic(changed);
+            Ok(changed) => {
+                let line = this.apply_topic(&changed);
                 this.out.reply(&line.unwrap_or_default());
             }
-            Ok(_) => {}
+
             Err(refusal) => this.numeric(CHANOPRIVSNEEDED, &[&target], &refusal.message),
         });
     }

@@ -1,14 +1,13 @@
 //! People who may be offline: `WHOIS`, and `who` of `*chat`. The session asks the node each time, so an external member
 //! learns only what the node tells them.
 
-use chat_protocol::requests::{ExtensionBody, ExtensionRequest, Person, PersonPresence};
+use chat_protocol::requests::{Person, PersonPresence};
 use chat_protocol::server::{MemberInfo, UserInfo};
-use chat_protocol::{ClientFrame, Refusal, RoomRef, Uid};
+use chat_protocol::{Refusal, RoomRef, Uid, request};
 
 use super::Translator;
-use super::presence::AWAY_TEXT;
+use super::presence::{AWAY_TEXT, readers_text};
 use super::replies::numeric::*;
-use super::requests::unexpected_answer;
 use crate::line::Command;
 use crate::names::{HOST, SERVICE, channel_of, is_channel, room_of};
 
@@ -36,15 +35,18 @@ impl Translator {
 
     /// The members of the direct conversation with somebody tell their id.
     fn whois_offline(&mut self, nick: String, room: RoomRef) {
-        self.ask_members(room, None, Vec::new(), |this, members| {
-            let mut members = members.unwrap_or_default().into_iter();
-            match members.find(|member| !this.is_me(&member.uid)) {
-                Some(other) => this.ask_person(other.uid, move |this, entry| {
-                    this.answer_whois(&nick, None, entry);
-                }),
-                None => this.answer_whois(&nick, None, None),
-            }
-        });
+        self.ask_all_pages(
+            request::RoomMembers { room, after: None },
+            |this, members| {
+                let mut members = members.into_iter().flat_map(|all| all.members);
+                match members.find(|member| !this.is_me(&member.uid)) {
+                    Some(other) => this.ask_person(other.uid, move |this, entry| {
+                        this.answer_whois(&nick, None, entry);
+                    }),
+                    None => this.answer_whois(&nick, None, None),
+                }
+            },
+        );
     }
 
     fn answer_whois(&mut self, nick: &str, online: Option<UserInfo>, entry: Option<&Person>) {
@@ -112,38 +114,9 @@ impl Translator {
         let mut before = uid.to_string();
         before.pop();
         let after = Some(before);
-        self.ask_body(
-            ExtensionRequest::Directory { after },
-            move |this, answer| {
-                let people = match answer {
-                    Ok(ExtensionBody::Directory { people, .. }) => people.as_slice(),
-                    Ok(_) | Err(_) => &[],
-                };
-                then(this, people.iter().find(|it| it.uid == uid));
-            },
-        );
-    }
-
-    fn ask_members(
-        &mut self,
-        room: RoomRef,
-        after: Option<String>,
-        mut so_far: Vec<MemberInfo>,
-        then: impl FnOnce(&mut Translator, Result<Vec<MemberInfo>, Refusal>) + Send + 'static,
-    ) {
-        let request = ExtensionRequest::RoomMembers {
-            room: room.clone(),
-            after,
-        };
-        self.ask_body(request, |this, answer| match answer {
-            Ok(ExtensionBody::RoomMembers { members, next, .. }) => {
-                so_far.extend_from_slice(members);
-                match next {
-                    Some(_) => this.ask_members(room, next.clone(), so_far, then),
-                    None => then(this, Ok(so_far)),
-                }
-            }
-            other => then(this, Err(other.err().unwrap_or_else(unexpected_answer))),
+        self.ask(request::Directory { after }, move |this, answer| {
+            let mut people = answer.iter().flat_map(|page| &page.people);
+            then(this, people.find(|it| it.uid == uid));
         });
     }
 
@@ -151,21 +124,27 @@ impl Translator {
     pub(super) fn show_people(&mut self, arguments: &str) -> Result<(), Refusal> {
         if !is_channel(arguments) {
             let words = arguments.trim_start_matches('@').to_lowercase();
-            self.search_directory(words, None, Vec::new());
+            self.search_directory(words);
             return Ok(());
         }
         match channel_of(arguments)? {
             room @ RoomRef::Private(_) => {
-                self.ask_for_service(ClientFrame::Who { room }, String::new());
+                self.ask_for_service(request::Who { room }, |_, list| match list.members {
+                    Some(members) => readers_text(&members),
+                    None => "This room is open: everybody in the chat can read it".to_owned(),
+                });
             }
             room => {
                 let channel = arguments.to_owned();
-                self.ask_members(room, None, Vec::new(), move |this, members| {
-                    this.service_reply(&match members {
-                        Ok(members) => this.members_text(&channel, members),
-                        Err(refusal) => refusal.message,
-                    });
-                });
+                self.ask_all_pages(
+                    request::RoomMembers { room, after: None },
+                    move |this, members| {
+                        this.service_reply(&match members {
+                            Ok(all) => this.members_text(&channel, all.members),
+                            Err(refusal) => refusal.message,
+                        });
+                    },
+                );
             }
         }
         Ok(())
@@ -189,13 +168,13 @@ impl Translator {
     }
 
     /// Lists the people whose name, full name or status has all of the words, which are in lower case.
-    fn search_directory(&mut self, words: String, after: Option<String>, mut found: Vec<Person>) {
-        self.ask_body(ExtensionRequest::Directory { after }, |this, answer| {
-            let Ok(ExtensionBody::Directory { people, next, .. }) = answer else {
-                let refusal = answer.err().unwrap_or_else(unexpected_answer);
-                return this.service_reply(&refusal.message);
+    fn search_directory(&mut self, words: String) {
+        self.ask_all_pages(request::Directory { after: None }, move |this, answer| {
+            let mut people = match answer {
+                Ok(all) => all.people,
+                Err(refusal) => return this.service_reply(&refusal.message),
             };
-            let matches = |person: &&Person| {
+            let matches = |person: &Person| {
                 let parts = [
                     Some(&person.name),
                     person.full_name.as_ref(),
@@ -205,11 +184,8 @@ impl Translator {
                 let mut words = words.split_whitespace();
                 words.all(|word| parts.iter().any(|part| part.contains(word)))
             };
-            found.extend(people.iter().filter(matches).cloned());
-            match next {
-                Some(_) => this.search_directory(words, next.clone(), found),
-                None => this.service_reply(&people_text(found)),
-            }
+            people.retain(matches);
+            this.service_reply(&people_text(people));
         });
     }
 }

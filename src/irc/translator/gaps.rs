@@ -5,7 +5,7 @@ use std::sync::Arc;
 use chat_protocol::limits::HISTORY_MAX;
 use chat_protocol::requests::RoomCounts;
 use chat_protocol::server::{Gap, History, RoomInfo};
-use chat_protocol::{ClientFrame, HistoryRange, ServerFrame};
+use chat_protocol::{HistoryRange, request};
 
 use super::Translator;
 use super::live::Age;
@@ -52,9 +52,9 @@ impl Translator {
         }
         let room = self.rooms[at].id.clone();
         self.queue_step(|this| {
-            this.ask(ClientFrame::Who { room }, |this, answer| {
-                if let Ok(ServerFrame::UserListUpdate(list)) = answer {
-                    this.update_user_list(list);
+            this.ask(request::Who { room }, |this, answer| {
+                if let Ok(list) = answer {
+                    this.update_user_list(&list);
                 }
             });
         });

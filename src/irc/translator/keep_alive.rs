@@ -2,8 +2,8 @@
 
 use std::time::{Duration, Instant};
 
-use chat_protocol::requests::{AnyFrame, ExtensionBody};
-use chat_protocol::{ClientFrame, VersionVector};
+use chat_protocol::requests::Either;
+use chat_protocol::{VersionVector, answer, request};
 
 use super::Translator;
 use super::mentions::MENTIONS_RECEIPT;
@@ -57,7 +57,7 @@ impl Translator {
         let pong = pong.text(command.param(0));
         match self.registration {
             Some(_) => self.out.reply(&pong),
-            None => self.ask(ClientFrame::Ping, move |this, _| this.out.reply(&pong)),
+            None => self.ask(request::Ping {}, move |this, _| this.out.reply(&pong)),
         }
     }
 
@@ -84,10 +84,8 @@ impl Translator {
         let Some(client) = self.me.as_ref().and_then(|me| me.client) else {
             return then(self);
         };
-        self.ask_any(client.request(None).into(), move |this, answer| {
-            if let Ok(AnyFrame::Extension(frame)) = answer
-                && let ExtensionBody::Receipts { rooms } = &frame.body
-            {
+        self.ask(client.request(None), move |this, answer| {
+            if let Ok(Either::First(answer::Receipts { rooms })) = answer {
                 let receipts = rooms
                     .iter()
                     .map(|(room, got)| (room.as_str().into(), got.clone()));

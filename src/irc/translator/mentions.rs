@@ -5,16 +5,15 @@ use std::collections::VecDeque;
 
 use chat_markup::{Calls, fold_name, mentions_in};
 use chat_protocol::notify::NotifySettings;
-use chat_protocol::requests::{
-    ExtensionBody, ExtensionRequest, Group, IgnoredUser, Membership, RoomUnread,
-};
+use chat_protocol::requests::{Group, IgnoredUser, Membership, RoomUnread};
 use chat_protocol::server::Message;
-use chat_protocol::{ErrorCode, FIRST_ROOM, MessageId, Refusal, RoomRef, Ts, Uid, VersionVector};
+use chat_protocol::{
+    ErrorCode, FIRST_ROOM, MessageId, Refusal, RoomRef, Ts, Uid, VersionVector, request,
+};
 
 use super::Translator;
 use super::live::Age;
 use super::playback::Unread;
-use super::requests::unexpected_answer;
 use crate::names::{clock_time, target_of};
 use crate::render::{Post, excerpt, quote};
 
@@ -56,22 +55,12 @@ struct UnreadMentions {
 impl Translator {
     /// Asks for the keywords, the ignored people and the groups. The node then tells each change.
     pub(super) fn request_settings(&mut self) {
-        let notify = ExtensionRequest::Notify {
-            words: None,
-            ignore: None,
-            room: None,
-            level: None,
-            pause: None,
-            quiet: None,
-            zone: None,
-        };
-        for request in [notify, ExtensionRequest::Groups {}] {
-            self.ask_body(request, |this, answer| {
-                if let Ok(body) = answer {
-                    this.handle_extension(body);
-                }
-            });
-        }
+        self.ask(request::Notify::default(), |this, answer| {
+            answer.iter().for_each(|it| this.take_settings(it))
+        });
+        self.ask(request::Groups {}, |this, answer| {
+            answer.iter().for_each(|it| this.take_groups(&it.groups))
+        });
     }
 
     pub(super) fn take_settings(&mut self, settings: &NotifySettings) {
@@ -197,59 +186,50 @@ impl Translator {
     pub(super) fn catch_up_on_mentions(&mut self) {
         if self.is_member() {
             self.queue_job(|this| {
-                this.fetch_mentions(None);
+                this.fetch_mentions();
                 this.queue_step(|this| this.report_unread_mentions(false));
             });
         }
     }
 
     /// Fetches the unread mentions. The node's counts say whether there are any, and how far back they go.
-    pub(super) fn fetch_mentions(&mut self, after: Option<String>) {
-        let request = ExtensionRequest::Unread {
-            room: None,
-            after,
-            words: None,
-            ignore: None,
-        };
-        self.ask_body(request, |this, answer| match answer {
-            Ok(ExtensionBody::Unread { rooms, next, .. }) => {
-                let calls = |it: &&RoomUnread| it.mentions > 0 && it.people.is_none();
+    pub(super) fn fetch_mentions(&mut self) {
+        self.ask_all_pages(request::Unread::default(), |this, answer| match answer {
+            Ok(all) => {
+                let calls = |it: &RoomUnread| it.mentions > 0 && it.people.is_none();
                 let waiting = this.attention.waiting.get_or_insert_default();
-                waiting.rooms.extend(rooms.iter().filter(calls).cloned());
-                match next {
-                    Some(_) => this.fetch_mentions(next.clone()),
-                    None if waiting.rooms.is_empty() => {}
-                    None => this.fetch_mention_page(None, PAGES_MAX),
+                waiting.rooms.extend(all.rooms.into_iter().filter(calls));
+                if !waiting.rooms.is_empty() {
+                    this.fetch_mention_page(None, PAGES_MAX);
                 }
             }
-            other => this.miss_mentions(&other.err().unwrap_or_else(unexpected_answer)),
+            Err(refusal) => this.miss_mentions(&refusal),
         });
     }
 
     fn fetch_mention_page(&mut self, before: Option<Ts>, pages_left: usize) {
         let (words, ignore) = (None, None);
-        let request = ExtensionRequest::Mentions {
+        let request = request::Mentions {
             before,
             words,
             ignore,
         };
-        self.ask_body(request, move |this, answer| {
-            let Ok(ExtensionBody::Mentions {
-                messages,
-                unread,
-                next,
-            }) = answer
-            else {
-                return this.miss_mentions(&answer.err().unwrap_or_else(unexpected_answer));
+        self.ask(request, move |this, answer| {
+            let page = match answer {
+                Ok(page) => page,
+                Err(refusal) => return this.miss_mentions(&refusal),
             };
             let waiting = this.attention.waiting.get_or_insert_default();
-            let messages = messages.iter().filter(|it| unread.contains(&it.id));
+            let messages = page
+                .messages
+                .iter()
+                .filter(|it| page.unread.contains(&it.id));
             waiting.messages.extend(messages.cloned());
             let lacks_older = |room: &RoomUnread| {
-                waiting.missing_in(room) > 0 && room.first.as_ref().map(|it| it.ts) < *next
+                waiting.missing_in(room) > 0 && room.first.as_ref().map(|it| it.ts) < page.next
             };
             if pages_left > 1 && waiting.rooms.iter().any(lacks_older) {
-                this.fetch_mention_page(*next, pages_left - 1);
+                this.fetch_mention_page(page.next, pages_left - 1);
             }
         });
     }

@@ -1,10 +1,9 @@
 //! Operators, and who belongs to a room: `INVITE`, `KICK` and `MODE +o`.
 
-use chat_protocol::accounts::{AccountRequest, UserRef};
+use chat_protocol::accounts::UserRef;
 use chat_protocol::fact::Rank;
-use chat_protocol::requests::{AnyRequest, ExtensionRequest};
 use chat_protocol::server::MemberInfo;
-use chat_protocol::{ClientFrame, ErrorCode, RoomRef, ServerFrame, Uid};
+use chat_protocol::{ErrorCode, Refusal, RoomRef, Uid, request};
 
 use super::Translator;
 use super::channels::Joining;
@@ -110,21 +109,8 @@ impl Translator {
             _ => done,
         };
         let kicked = online.filter(|it| membership == Membership::Expelled && !self.is_me(&it.uid));
-        let request: AnyRequest = match self.rooms[at].id.clone() {
-            room @ RoomRef::Private(_) => ClientFrame::Account(AccountRequest::Member {
-                room,
-                user,
-                on: membership != Membership::Expelled,
-                manager: membership == Membership::Manager,
-            })
-            .into(),
-            room => {
-                let user = Some(user);
-                ExtensionRequest::AddMember { room, user }.into()
-            }
-        };
-        self.ask_any(request, move |this, answer| match answer {
-            Ok(_) => match (kicked, this.find_channel(&channel)) {
+        let then = move |this: &mut Translator, answer: Result<(), Refusal>| match answer {
+            Ok(()) => match (kicked, this.find_channel(&channel)) {
                 (Some(person), Some(at)) => this.show_kick(at, &this.own_mask(), &person.uid),
                 _ => this.out.reply(&done),
             },
@@ -134,7 +120,23 @@ impl Translator {
             // The user has left the room by this request, and has got `KICK`.
             Err(_) if this.find_channel(&channel).is_none() => {}
             Err(refusal) => this.numeric(CHANOPRIVSNEEDED, &[&channel], &refusal.message),
-        });
+        };
+        let room = self.rooms[at].id.clone();
+        if self.rooms[at].is_private() {
+            let request = request::Member {
+                room,
+                user,
+                on: membership != Membership::Expelled,
+                manager: membership == Membership::Manager,
+            };
+            self.ask(request, |this, answer| then(this, answer.map(drop)));
+        } else {
+            let request = request::AddMember {
+                room,
+                user: Some(user),
+            };
+            self.ask(request, |this, answer| then(this, answer.map(drop)));
+        }
     }
 
     /// Handles somebody's `leave`. The node reports an expulsion in the same way, so the list of a private room's members
@@ -143,11 +145,11 @@ impl Translator {
         let (room, person) = (self.rooms[at].id.clone(), uid.clone());
         let label = room.to_string();
         let look = move |this: &mut Translator| {
-            this.ask(ClientFrame::Who { room }, move |this, answer| {
+            this.ask(request::Who { room }, move |this, answer| {
                 let Some(at) = this.find_room(&label) else {
                     return;
                 };
-                let Ok(ServerFrame::UserListUpdate(list)) = answer else {
+                let Ok(list) = answer else {
                     return this.person_left(at, &person, "leave");
                 };
                 let is_back = list.users.iter().flatten().any(|it| it.uid == person);

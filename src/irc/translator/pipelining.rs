@@ -5,8 +5,7 @@
 
 use std::time::{Duration, Instant};
 
-use chat_protocol::Text;
-use chat_protocol::requests::ExtensionRequest;
+use chat_protocol::{Text, request};
 
 use super::Translator;
 use super::sending::{Outgoing, is_nickserv};
@@ -85,7 +84,7 @@ impl Translator {
         pace.rested_at = now + (pace.used(now) + pace.interval());
         if pace.limit == Limit::Unknown && pace.used(now) + SLOWEST_INTERVAL > BURST {
             pace.limit = Limit::Asked;
-            self.send_unanswered(ExtensionRequest::NodeState {});
+            self.send_unanswered(request::NodeState {});
         }
     }
 

@@ -69,7 +69,7 @@ impl Translator {
         self.request_notices();
         self.fetch_receipts(|this| {
             this.ask_rooms(RoomCounts::Own, |this, answer| {
-                this.queue_step(|this| this.fetch_mentions(None));
+                this.queue_step(|this| this.fetch_mentions());
                 match answer {
                     Ok([]) => this.queue_step(Translator::explain_no_rooms),
                     Ok(rooms) => rooms.iter().for_each(|it| this.resume(it)),

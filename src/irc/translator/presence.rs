@@ -3,16 +3,14 @@
 use std::collections::HashSet;
 use std::time::{Duration, Instant};
 
-use chat_protocol::accounts::AccountRequest;
 use chat_protocol::server::{MemberInfo, UserInfo, UserListUpdate};
-use chat_protocol::{ClientFrame, RoomRef, Uid, UserName};
+use chat_protocol::{RoomRef, Uid, UserName, request};
 
 use super::replies::numeric::*;
 use super::{OwnChange, Translator};
 use crate::capabilities::Capability;
 use crate::line::{Command, Line};
-use crate::names::SERVICE;
-use crate::names::mask;
+use crate::names::{SERVICE, mask};
 
 /// The text of everybody who is away. Nodes keep no other.
 pub(super) const AWAY_TEXT: &str = "away";
@@ -30,7 +28,7 @@ pub(super) struct Quits {
 impl Translator {
     pub(super) fn away(&mut self, command: &Command) {
         let on = !command.param(0).is_empty();
-        self.ask(ClientFrame::Away { on }, move |this, answer| match answer {
+        self.ask(request::Away { on }, move |this, answer| match answer {
             Ok(_) if on => this.numeric(NOWAWAY, &[], "You are marked as away"),
             Ok(_) => this.numeric(UNAWAY, &[], "You are no longer marked as away"),
             Err(refusal) => this.fail(&["AWAY", "CANNOT_SET"], &refusal.message),
@@ -52,7 +50,7 @@ impl Translator {
         }
         let (nick, user) = (name.to_string(), None);
         self.own_change = Some(OwnChange::Nick);
-        let request = ClientFrame::Account(AccountRequest::Nick { name, user });
+        let request = request::Nick { name, user };
         self.ask(request, move |this, answer| match (answer, &this.me) {
             (Ok(_), Some(me)) => this.renamed(&me.uid.clone(), &me.name.clone(), &nick),
             (Ok(_), None) => {}

@@ -4,7 +4,7 @@ use std::collections::BTreeMap;
 
 use chat_protocol::requests::RoomCounts;
 use chat_protocol::server::{RoomInfo, UserInfo};
-use chat_protocol::{ClientFrame, RoomRef, ServerFrame, Ts};
+use chat_protocol::{RoomRef, Ts, request};
 
 use super::Translator;
 use super::replies::numeric::*;
@@ -186,8 +186,8 @@ impl Translator {
                 (Some(person), _) => found.push(person),
                 (None, _) if self.is_app() => found.extend(self.own_info().filter(|_| is_own)),
                 (None, Ok(room @ RoomRef::Direct(_))) => {
-                    return self.ask(ClientFrame::Who { room }, move |this, answer| {
-                        if let Ok(ServerFrame::UserListUpdate(list)) = answer {
+                    return self.ask(request::Who { room }, move |this, answer| {
+                        if let Ok(list) = answer {
                             let mut users = list.users.iter().flatten();
                             found.extend(
                                 users.find(|user| this.is_me(&user.uid) == is_own).cloned(),

@@ -2,7 +2,7 @@
 
 use chat_protocol::limits::HISTORY_MAX;
 use chat_protocol::server::Sent;
-use chat_protocol::{ClientFrame, HistoryRange, RoomRef, Ts, VersionVector};
+use chat_protocol::{HistoryRange, RoomRef, Ts, VersionVector, request};
 
 use super::Translator;
 use crate::capabilities::Capability;
@@ -72,7 +72,7 @@ impl Translator {
     }
 
     fn store_marker(&mut self, room: RoomRef, since: VersionVector, ts: Ts) {
-        let request = ClientFrame::Read {
+        let request = request::Read {
             room: room.clone(),
             since,
         };
@@ -98,7 +98,7 @@ impl Translator {
             if room.is_direct() {
                 since.advance(&sent.origin, sent.seq);
             }
-            self.send_unanswered(ClientFrame::Read { room, since });
+            self.send_unanswered(request::Read { room, since });
         }
     }
 

@@ -5,11 +5,13 @@ use std::sync::Arc;
 use std::time::{Duration, Instant};
 
 use chat_protocol::requests::{
-    AnyFrame, AnyRequest, ExtensionBody, ExtensionFrame, ExtensionRequest, Rate, Relay, RoomCounts,
-    RoomUnread,
+    AnyFrame, AnyRequest, ExtensionBody, ExtensionRequest, Page, Paged, Rate, Relay, RoomCounts,
+    RoomUnread, TypedRequest,
 };
 use chat_protocol::server::{ErrorFrame, History, RoomInfo};
-use chat_protocol::{ClientFrame, ErrorCode, HistoryRange, Re, Refusal, RoomRef, ServerFrame};
+use chat_protocol::{
+    ClientFrame, ErrorCode, HistoryRange, Re, Refusal, RoomRef, ServerFrame, request,
+};
 
 use super::Translator;
 use crate::frame_cache::ParsedFrame;
@@ -31,7 +33,15 @@ const RETRY_MS: u64 = 1_000;
 /// Maximum requests that wait for the switchboard. Beyond that, those that expect no answer are dropped.
 const UNSENT_MAX: usize = 64;
 
-type Continuation = Box<dyn FnOnce(&mut Translator, Result<&AnyFrame, Refusal>) + Send>;
+type Continuation = Box<dyn FnOnce(&mut Translator, &AnyFrame) + Send>;
+
+/// A function that goes on with an answer, or with the node's refusal.
+pub(super) trait Then<A>:
+    FnOnce(&mut Translator, Result<A, Refusal>) + Send + 'static
+{
+}
+
+impl<A, F: FnOnce(&mut Translator, Result<A, Refusal>) + Send + 'static> Then<A> for F {}
 
 #[derive(Default)]
 pub(super) struct Requests {
@@ -90,32 +100,35 @@ impl Requests {
 
 impl Translator {
     /// Sends a request, and calls `then` with its answer. A step asks at most once, but `then` may ask again.
-    pub(super) fn ask(
-        &mut self,
-        request: ClientFrame,
-        then: impl FnOnce(&mut Translator, Result<&ServerFrame, Refusal>) + Send + 'static,
-    ) {
-        self.ask_any(request.into(), |this, answer| {
-            let answer = answer.and_then(|frame| match frame {
-                AnyFrame::Released(frame) => Ok(frame),
-                AnyFrame::Extension(_) => Err(unexpected_answer()),
-            });
-            then(this, answer);
-        });
+    pub(super) fn ask<R: TypedRequest>(&mut self, request: R, then: impl Then<R::Answer>) {
+        self.begin_request(
+            &request.into(),
+            Box::new(|this, frame| then(this, frame.clone().into_answer())),
+        );
     }
 
-    /// Like [`Translator::ask`], for a request that came after version 0.2.0.
-    pub(super) fn ask_body(
+    /// Like [`Translator::ask`], but joins all pages of the list.
+    pub(super) fn ask_all_pages<R: Paged<Answer: Send> + Send + 'static>(
         &mut self,
-        request: ExtensionRequest,
-        then: impl FnOnce(&mut Translator, Result<&ExtensionBody, Refusal>) + Send + 'static,
+        request: R,
+        then: impl Then<R::Answer>,
     ) {
-        self.ask_any(request.into(), |this, answer| {
-            let answer = answer.and_then(|frame| match frame {
-                AnyFrame::Extension(frame) => Ok(&frame.body),
-                AnyFrame::Released(_) => Err(unexpected_answer()),
-            });
-            then(this, answer);
+        self.ask_pages_after(None, request, then);
+    }
+
+    fn ask_pages_after<R: Paged<Answer: Send> + Send + 'static>(
+        &mut self,
+        earlier: Option<R::Answer>,
+        request: R,
+        then: impl Then<R::Answer>,
+    ) {
+        self.ask(request.clone(), |this, page| {
+            let next = page.as_ref().ok().and_then(|page| request.after(page));
+            let all = page.map(|page| page.with_earlier(earlier));
+            match next {
+                Some(next) => this.ask_pages_after(all.ok(), next, then),
+                None => then(this, all),
+            }
         });
     }
 
@@ -127,13 +140,8 @@ impl Translator {
         then: impl FnOnce(&mut Translator, Result<&History, Refusal>) + Send + 'static,
     ) {
         let limit = Some(limit);
-        let request = ClientFrame::History { room, range, limit };
-        self.ask(request, |this, answer| {
-            let page = answer.and_then(|frame| match frame {
-                ServerFrame::History(page) => Ok(page),
-                _ => Err(unexpected_answer()),
-            });
-            then(this, page);
+        self.ask(request::History { room, range, limit }, |this, page| {
+            then(this, page.as_ref().map_err(Refusal::clone))
         });
     }
 
@@ -143,12 +151,8 @@ impl Translator {
         room: RoomRef,
         then: impl FnOnce(&mut Translator, Option<&RoomUnread>) + Send + 'static,
     ) {
-        self.ask_body(unread_request(room), |this, answer| {
-            let unread = match answer {
-                Ok(ExtensionBody::Unread { rooms, .. }) => rooms.first(),
-                Ok(_) | Err(_) => None,
-            };
-            then(this, unread);
+        self.ask(unread_request(room), |this, answer| {
+            then(this, answer.as_ref().ok().and_then(|it| it.rooms.first()))
         });
     }
 
@@ -158,46 +162,20 @@ impl Translator {
         counts: RoomCounts,
         then: impl FnOnce(&mut Translator, Result<&[RoomInfo], Refusal>) + Send + 'static,
     ) {
-        self.ask_rooms_after(counts, Vec::new(), None, then);
-    }
-
-    fn ask_rooms_after(
-        &mut self,
-        counts: RoomCounts,
-        mut so_far: Vec<RoomInfo>,
-        after: Option<String>,
-        then: impl FnOnce(&mut Translator, Result<&[RoomInfo], Refusal>) + Send + 'static,
-    ) {
-        let request = ExtensionRequest::BrowseRooms { counts, after };
-        self.ask_any(request.into(), move |this, answer| match answer {
-            Ok(AnyFrame::Extension(ExtensionFrame {
-                body: ExtensionBody::RoomsPage { rooms, next },
-                ..
-            })) => {
-                so_far.extend_from_slice(rooms);
-                match next {
-                    Some(_) => this.ask_rooms_after(counts, so_far, next.clone(), then),
-                    None => then(this, Ok(&so_far)),
-                }
-            }
-            Ok(_) => then(this, Err(unexpected_answer())),
+        let request = request::BrowseRooms {
+            counts,
+            after: None,
+        };
+        self.ask_all_pages(request, |this, answer| match answer {
+            Ok(all) => then(this, Ok(&all.rooms)),
             Err(refusal) if refusal.code == ErrorCode::UnknownType => {
-                this.ask(ClientFrame::Rooms, |this, answer| match answer {
-                    Ok(ServerFrame::Rooms(list)) => then(this, Ok(&list.rooms)),
-                    Ok(_) => then(this, Err(unexpected_answer())),
+                this.ask(request::Rooms {}, |this, answer| match answer {
+                    Ok(all) => then(this, Ok(&all.rooms)),
                     Err(refusal) => then(this, Err(refusal)),
-                });
+                })
             }
             Err(refusal) => then(this, Err(refusal)),
         });
-    }
-
-    pub(super) fn ask_any(
-        &mut self,
-        request: AnyRequest,
-        then: impl FnOnce(&mut Translator, Result<&AnyFrame, Refusal>) + Send + 'static,
-    ) {
-        self.begin_request(&request, Box::new(then));
     }
 
     fn begin_request(&mut self, request: &AnyRequest, then: Continuation) {
@@ -214,10 +192,10 @@ impl Translator {
         let may_name_any_room = matches!(
             request,
             AnyRequest::Extension(
-                ExtensionRequest::Unread { .. }
-                    | ExtensionRequest::BrowseRooms { .. }
-                    | ExtensionRequest::Mentions { .. }
-                    | ExtensionRequest::Notify { .. }
+                ExtensionRequest::Unread(_)
+                    | ExtensionRequest::BrowseRooms(_)
+                    | ExtensionRequest::Mentions(_)
+                    | ExtensionRequest::Notify(_)
             ) | AnyRequest::Released(
                 ClientFrame::Rooms | ClientFrame::Search { .. } | ClientFrame::Join { .. }
             )
@@ -283,7 +261,7 @@ impl Translator {
             if pending.is_delay_reported == Some(true) {
                 self.report_delivery(&pending, "Sent now");
             }
-            return (pending.then)(self, Ok(frame));
+            return (pending.then)(self, frame);
         };
         let is_outage = error.code == ErrorCode::Unavailable && pending.outlasts_outage;
         let pause = Duration::from_millis(error.retry_after_ms.unwrap_or(RETRY_MS));
@@ -299,7 +277,7 @@ impl Translator {
             _ => is_outage,
         };
         if !may_pass || waited + pause > patience {
-            return (pending.then)(self, Err(refusal_of(error)));
+            return (pending.then)(self, frame);
         }
         if is_outage && is_new {
             self.report_outage(&error.message);
@@ -390,8 +368,8 @@ impl Translator {
     }
 }
 
-pub(super) fn unread_request(room: RoomRef) -> ExtensionRequest {
-    ExtensionRequest::Unread {
+pub(super) fn unread_request(room: RoomRef) -> request::Unread {
+    request::Unread {
         room: Some(room),
         after: None,
         words: None,
@@ -399,20 +377,6 @@ pub(super) fn unread_request(room: RoomRef) -> ExtensionRequest {
     }
 }
 
-pub(super) fn unexpected_answer() -> Refusal {
-    Refusal::new(ErrorCode::Internal, "the node gave an unexpected answer")
-}
-
 fn encode(request: &AnyRequest, re: Option<Re>) -> String {
     String::from_utf8(request.encode(re)).expect("JSON is UTF-8")
-}
-
-fn refusal_of(error: &ErrorFrame) -> Refusal {
-    Refusal {
-        code: error.code,
-        message: error.message.clone(),
-        retry_after_ms: error.retry_after_ms,
-        suggestion: error.suggestion.clone(),
-        member: error.member,
-    }
 }

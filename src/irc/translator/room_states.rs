@@ -1,7 +1,7 @@
 //! Renamed and archived rooms, and an external member without any.
 
 use chat_protocol::requests::RoomState;
-use chat_protocol::{ClientFrame, RoomRef, ServerFrame};
+use chat_protocol::{RoomRef, request};
 
 use super::Translator;
 use super::replies::numeric::*;
@@ -57,21 +57,18 @@ impl Translator {
         self.numeric(ENDOFNAMES, &[&target], "End of /NAMES list");
         self.out.send(&self.room_notice(at, &reason));
         let (room, since, limit) = (present, None, Some(1));
-        self.ask(
-            ClientFrame::Join { room, since, limit },
-            move |this, answer| {
-                let Some(at) = this.find_room(&label) else {
-                    return;
-                };
-                let Ok(ServerFrame::Room(state)) = answer else {
-                    // The client reconnects by itself, and then joins the room under its present name.
-                    return this.close(&format!("cannot follow {former} to {target}"));
-                };
-                let backlog = this.rooms[at].backlog.get_or_insert_default();
-                backlog.merge(&state.since);
-                this.has_backlog = true;
-            },
-        );
+        self.ask(request::Join { room, since, limit }, move |this, answer| {
+            let Some(at) = this.find_room(&label) else {
+                return;
+            };
+            let Ok(state) = answer else {
+                // The client reconnects by itself, and then joins the room under its present name.
+                return this.close(&format!("cannot follow {former} to {target}"));
+            };
+            let backlog = this.rooms[at].backlog.get_or_insert_default();
+            backlog.merge(&state.since);
+            this.has_backlog = true;
+        });
     }
 
     /// Explains why an external member's client joins no channel.

@@ -5,13 +5,10 @@ use std::sync::Arc;
 
 use chat_protocol::server::{Message, Sent};
 use chat_protocol::text::act;
-use chat_protocol::{
-    ClientFrame, ErrorCode, MessageId, Nonce, Refusal, RoomRef, ServerFrame, Text, Ts, UserName,
-};
+use chat_protocol::{ErrorCode, MessageId, Nonce, Refusal, RoomRef, Text, Ts, UserName, request};
 
 use super::presence::AWAY_TEXT;
 use super::replies::numeric::*;
-use super::requests::unexpected_answer;
 use super::updates::{Reaction, typing_line};
 use super::{OwnChange, Translator};
 use crate::capabilities::Capability;
@@ -66,7 +63,7 @@ impl Translator {
             Err(refusal) => return self.refuse_message(&target, kind, &text, &refusal),
         };
         let nonce = self.next_nonce(kind.nonce_prefix());
-        let request = ClientFrame::Send {
+        let request = request::Send {
             after: self.last_ts(&room),
             room,
             text: text.clone(),
@@ -74,8 +71,8 @@ impl Translator {
             reply_to: outgoing.reply_to.clone(),
         };
         self.ask(request, move |this, answer| match answer {
-            Ok(ServerFrame::Sent(sent)) => this.message_sent(sent, &text, outgoing.reply_to),
-            Ok(_) => this.refuse_message(&target, kind, text.as_str(), &unexpected_answer()),
+            Ok(sent) => this.message_sent(&sent, &text, outgoing.reply_to),
+
             Err(refusal) => this.refuse_message(&target, kind, text.as_str(), &refusal),
         });
     }
@@ -160,7 +157,7 @@ impl Translator {
         }
         if let (Some(state), false) = (command.tag("+typing"), self.is_app()) {
             let on = state == "active";
-            self.send_unanswered(ClientFrame::Typing { room, on });
+            self.send_unanswered(request::Typing { room, on });
             if self.has(Capability::EchoMessage) && self.has(Capability::MessageTags) {
                 self.out.reply(&typing_line(&self.own_mask(), &target, on));
             }
@@ -170,7 +167,7 @@ impl Translator {
     fn react(&mut self, room: RoomRef, id: MessageId, emoji: String, on: bool) {
         let label = room.to_string();
         self.own_change = Some(OwnChange::Message(id.clone()));
-        let request = ClientFrame::React {
+        let request = request::React {
             after: self.last_ts(&room),
             room,
             id: id.clone(),
@@ -210,7 +207,7 @@ impl Translator {
         };
         let label = room.to_string();
         self.own_change = Some(OwnChange::Message(id.clone()));
-        let request = ClientFrame::Delete {
+        let request = request::Delete {
             after: self.last_ts(&room),
             room,
             id: id.clone(),

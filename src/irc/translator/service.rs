@@ -1,15 +1,12 @@
 //! `*chat`, the nick of the gateway itself. It takes the requests for which IRC has no command.
 
-use chat_protocol::accounts::{AccountRequest, UserRef};
-use chat_protocol::requests::{AnyFrame, ExtensionBody, ExtensionFrame, ExtensionRequest};
-use chat_protocol::server::{Message, Results, UserListUpdate};
-use chat_protocol::{
-    ClientFrame, ErrorCode, Refusal, RoomRef, ServerFrame, UserName, account_text,
-};
+use chat_protocol::accounts::UserRef;
+use chat_protocol::requests::{ExtensionBody, TypedRequest};
+use chat_protocol::server::{Message, Results};
+use chat_protocol::{ErrorCode, Refusal, RoomRef, UserName, account_text, answer, request};
 
 use super::Translator;
 use super::channels::Joining;
-use super::presence::readers_text;
 use super::replies::wrapped;
 use crate::capabilities::Capability;
 use crate::line::Line;
@@ -105,65 +102,53 @@ impl Translator {
             done += " Save that name in your IRC clients: the former one signs in for 90 days.";
         }
         let nick = name.to_string();
-        self.ask(
-            ClientFrame::Account(AccountRequest::Nick { name, user }),
-            move |this, answer| match (answer, &this.me) {
+        self.ask(request::Nick { name, user }, move |this, answer| {
+            match (answer, &this.me) {
                 (Ok(_), Some(me)) => {
                     this.renamed(&me.uid.clone(), &me.name.clone(), &nick);
                     this.service_reply(&done);
                 }
                 (Ok(_), None) => {}
                 (Err(refusal), _) => this.service_reply(&refusal.message),
-            },
-        );
+            }
+        });
         Ok(())
     }
 
     fn create_room(&mut self, name: &str) -> Result<(), Refusal> {
         let room = RoomRef::parse(&format!("&{}", name.strip_prefix('&').unwrap_or(name)))?;
-        let request = ClientFrame::Account(AccountRequest::Create { room });
-        self.ask_for_service(request, String::new());
+        self.ask(request::Create { room }, |this, answer| match answer {
+            Ok(state) => this.entered(&state, Joining::Unasked),
+            Err(refusal) => this.service_reply(&refusal.message),
+        });
         Ok(())
     }
 
     fn search(&mut self, query: &str) -> Result<(), Refusal> {
         let query = query.replace("in:#", "in:").replace("room:#", "room:");
         let limit = Some(SEARCH_RESULTS as u32);
-        let find = ExtensionRequest::Find {
+        let find = request::Find {
             query: query.clone(),
             room: None,
             before: None,
             limit,
         };
-        self.ask_any(find.into(), move |this, answer| match answer {
-            Ok(AnyFrame::Extension(ExtensionFrame {
-                body:
-                    ExtensionBody::Found {
-                        messages,
-                        more,
-                        indexed,
-                    },
-                ..
-            })) => {
-                let results = Results {
-                    re: None,
-                    messages: messages.clone(),
-                    more: *more,
-                    indexed: Some(*indexed),
-                };
+        self.ask(find, move |this, answer| match answer {
+            Ok(found) => {
+                let results = found.into_released();
                 this.service_reply(&this.results_text(&results));
             }
             Err(refusal) if refusal.code != ErrorCode::UnknownType => {
                 this.service_reply(&refusal.message)
             }
-            Ok(_) | Err(_) => {
-                let released = ClientFrame::Search {
+            Err(_) => {
+                let released = request::Search {
                     query,
                     room: None,
                     before: None,
                     limit: Some(SEARCH_RESULTS),
                 };
-                this.ask_for_service(released, String::new());
+                this.ask_for_service(released, |this, results| this.results_text(&results));
             }
         });
         Ok(())
@@ -187,13 +172,13 @@ impl Translator {
             0 => format!("{nick} can write again"),
             _ => format!("{nick} can only read for {minutes} min"),
         };
-        let request = AccountRequest::Mute {
+        let request = request::Mute {
             user,
             minutes,
             room,
             why,
         };
-        self.ask_for_service(ClientFrame::Account(request), done);
+        self.ask_for_service(request, |_, _| done);
         Ok(())
     }
 
@@ -208,44 +193,40 @@ impl Translator {
     fn set_ban(&mut self, arguments: &str, on: bool) -> Result<(), Refusal> {
         let (nick, why) = next_word(arguments);
         let (user, why) = (UserRef::parse(nick)?, why.to_owned());
-        let request = ExtensionRequest::Ban {
+        let request = request::Ban {
             user: user.clone(),
             why: Some(why.clone()),
         };
-        let released = ClientFrame::Account(AccountRequest::Remove { user, on, why });
+        let released = request::Remove { user, on, why };
+        let describe = |this: &Translator, it: answer::Removed| {
+            account_text::lines(&it.into_released(), |ts| this.time_text(ts)).join("\n")
+        };
         if !on {
-            self.ask_for_service(released, String::new());
+            self.ask_for_service(released, describe);
             return Ok(());
         }
-        self.ask_any(request.into(), move |this, answer| match answer {
-            Ok(AnyFrame::Extension(frame)) => {
-                this.service_reply(&frame.body.lines(|ts| this.time_text(ts)).join("\n"))
+        self.ask(request, move |this, answer| match answer {
+            Ok(ban) => this.service_reply(
+                &ExtensionBody::from(ban)
+                    .lines(|ts| this.time_text(ts))
+                    .join("\n"),
+            ),
+            Err(refusal) if refusal.code == ErrorCode::UnknownType => {
+                this.ask_for_service(released, describe)
             }
-            Err(refusal) if refusal.code != ErrorCode::UnknownType => {
-                this.service_reply(&refusal.message)
-            }
-            Ok(AnyFrame::Released(_)) | Err(_) => this.ask_for_service(released, String::new()),
+            Err(refusal) => this.service_reply(&refusal.message),
         });
         Ok(())
     }
 
-    /// Shows the node's answer, or `done` if that is a mere `ok`.
-    pub(super) fn ask_for_service(&mut self, request: ClientFrame, done: String) {
-        self.ask(request, move |this, answer| {
-            let text = match answer {
-                Ok(ServerFrame::Room(state)) => return this.entered(state, Joining::Unasked),
-                Ok(ServerFrame::Results(results)) => this.results_text(results),
-                Ok(ServerFrame::UserListUpdate(UserListUpdate { members, .. })) => match members {
-                    Some(members) => readers_text(members),
-                    None => "This room is open: everybody in the chat can read it".to_owned(),
-                },
-                Ok(ServerFrame::Account(answer)) => {
-                    account_text::lines(answer, |ts| this.time_text(ts)).join("\n")
-                }
-                Ok(_) => done,
-                Err(refusal) => refusal.message,
-            };
-            this.service_reply(&text);
+    /// Shows the text that `describe` makes of the node's answer, or else the refusal.
+    pub(super) fn ask_for_service<R: TypedRequest>(
+        &mut self,
+        request: R,
+        describe: impl FnOnce(&Translator, R::Answer) -> String + Send + 'static,
+    ) {
+        self.ask(request, |this, answer| {
+            this.service_reply(&answer.map_or_else(|it| it.message, |it| describe(this, it)))
         });
     }
 

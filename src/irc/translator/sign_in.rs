@@ -7,10 +7,9 @@ use chat_protocol::accounts::{APP_TOKEN_PREFIX, TicketCode};
 use chat_protocol::password::PASSWORD_CHARS_MIN;
 use chat_protocol::requests::AnyRequest;
 use chat_protocol::server::Session;
-use chat_protocol::{Claim, ClientFrame, ErrorCode, Refusal, ServerFrame, UserName};
+use chat_protocol::{Claim, ClientFrame, ErrorCode, Refusal, UserName, request};
 
 use super::replies::numeric::*;
-use super::requests::unexpected_answer;
 use super::{Me, Translator};
 use crate::line::{Command, Line};
 
@@ -171,13 +170,14 @@ impl Translator {
     }
 
     fn sign_in(&mut self, claim: Claim, then: SignedIn) {
-        let request = ClientFrame::user_join(claim.clone(), None, false, Some(DEVICE.to_owned()));
+        let request = request::UserJoinWithDevice {
+            claim: claim.clone(),
+            admin: None,
+            brief: false,
+            device: DEVICE.to_owned(),
+        };
         self.ask(request, move |this, answer| {
-            let outcome = answer.and_then(|frame| match frame {
-                ServerFrame::Session(session) => Ok(session),
-                _ => Err(unexpected_answer()),
-            });
-            let outcome = outcome.map(|session| this.become_user(session, claim));
+            let outcome = answer.map(|session| this.become_user(&session, claim));
             then(this, outcome);
         });
     }

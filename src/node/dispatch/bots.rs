@@ -8,10 +8,10 @@ use std::time::{Duration, Instant};
 use chat_common::lock::lock;
 use chat_protocol::limits::SERVER_LINE_BYTES_MAX;
 use chat_protocol::register::Register;
-use chat_protocol::requests::{APP_REPLAY_MINUTES, AppEvent, AppEventKind, AppRoom, ExtensionBody};
+use chat_protocol::requests::{APP_REPLAY_MINUTES, AppEvent, AppEventKind, AppRoom};
 use chat_protocol::server::Message;
 use chat_protocol::{
-    Body, ErrorCode, Event, MessageId, Refusal, RoomKey, RoomName, Ts, Uid, VersionVector,
+    Body, ErrorCode, Event, MessageId, Refusal, RoomKey, RoomName, Ts, Uid, VersionVector, answer,
 };
 
 use super::{RequestContext, RequestError};
@@ -32,7 +32,7 @@ const WAIT_FOR_MESSAGE: Duration = Duration::from_secs(60);
 const ROOM_ID_CHARS: usize = 12;
 const EVENT_ID_CHARS: usize = 20;
 
-pub(super) async fn rooms(context: &RequestContext) -> Result<ExtensionBody, RequestError> {
+pub(super) async fn rooms(context: &RequestContext) -> Result<answer::AppRooms, RequestError> {
     let (shared, uid) = (&context.shared, &context.user.uid);
     let Rights::App { rooms, read } = context.user.rights.clone() else {
         return Err(no_app().into());
@@ -61,7 +61,7 @@ pub(super) async fn rooms(context: &RequestContext) -> Result<ExtensionBody, Req
             room,
         })
     });
-    Ok(ExtensionBody::AppRooms {
+    Ok(answer::AppRooms {
         rooms: rooms.collect(),
         read,
     })
@@ -72,7 +72,7 @@ pub(super) async fn events(
     after: Option<Ts>,
     since: VersionVector,
     done: Option<VersionVector>,
-) -> Result<ExtensionBody, RequestError> {
+) -> Result<answer::AppEvents, RequestError> {
     let (shared, uid) = (&context.shared, &context.user.uid);
     let token_made_at = shared
         .accounts
@@ -103,7 +103,7 @@ pub(super) async fn events(
         context.view(&room).apply_to(&mut event.message);
         event
     });
-    Ok(ExtensionBody::AppEvents {
+    Ok(answer::AppEvents {
         events: events.collect(),
         after,
         since,

@@ -3,14 +3,13 @@
 use chat_common::lock::lock;
 use chat_protocol::fact::Rank;
 use chat_protocol::health::{AlarmCount, AlarmKind};
-use chat_protocol::requests::ExtensionBody;
-use chat_protocol::{ErrorCode, Refusal};
+use chat_protocol::{ErrorCode, Refusal, answer};
 
 use super::RequestContext;
 use crate::session::Rights;
 use crate::shared::Shared;
 
-pub(super) async fn health(context: &RequestContext) -> Result<ExtensionBody, Refusal> {
+pub(super) async fn health(context: &RequestContext) -> Result<answer::Health, Refusal> {
     let rank = context
         .shared
         .accounts
@@ -18,15 +17,13 @@ pub(super) async fn health(context: &RequestContext) -> Result<ExtensionBody, Re
     if context.user.rights != Rights::Everything || rank < Rank::Administrator {
         require_operator(context)?;
     }
-    Ok(ExtensionBody::Health(Box::new(
-        context.shared.fresh_health().await,
-    )))
+    Ok(Box::new(context.shared.fresh_health().await))
 }
 
 pub(super) async fn load_history(
     context: &RequestContext,
     node: String,
-) -> Result<ExtensionBody, Refusal> {
+) -> Result<answer::LoadHistory, Refusal> {
     require_operator(context)?;
     let shared = &context.shared;
     let samples = match node == shared.config.name {
@@ -34,21 +31,23 @@ pub(super) async fn load_history(
         false => shared.health.peers.load_of(&node).await,
     };
     let time = shared.now();
-    Ok(ExtensionBody::LoadHistory {
+    Ok(answer::LoadHistory {
         node,
         time,
         samples,
     })
 }
 
-pub(super) async fn extra_figures(context: &RequestContext) -> Result<ExtensionBody, Refusal> {
+pub(super) async fn extra_figures(
+    context: &RequestContext,
+) -> Result<answer::ExtraFigures, Refusal> {
     require_operator(context)?;
     let nodes = context.shared.extra_figures_of_all().await;
-    Ok(ExtensionBody::ExtraFigures { nodes })
+    Ok(answer::ExtraFigures { nodes })
 }
 
 /// Anybody may ask, so the counts are those of the last second, which cost nothing.
-pub(super) fn alarm_counts(shared: &Shared) -> ExtensionBody {
+pub(super) fn alarm_counts(shared: &Shared) -> answer::AlarmCounts {
     let alarms = AlarmCount::of(&lock(&shared.health.latest).alarms);
     let mut own = Vec::from_iter(shared.own_alarms().iter().map(|alarm| alarm.kind));
     // No report has this alarm, so it is always about the node that has judged.
@@ -58,7 +57,7 @@ pub(super) fn alarm_counts(shared: &Shared) -> ExtensionBody {
             .map(|it| it.kind)
             .find(|kind| *kind == AlarmKind::Isolated),
     );
-    ExtensionBody::AlarmCounts {
+    answer::AlarmCounts {
         node: shared.config.name.clone(),
         alarms,
         own,

@@ -34,7 +34,7 @@ pub(crate) fn handle_line(session: &mut NodeSession, line: &str) -> PendingReply
         Ok((re, AnyRequest::Extension(request))) => {
             let revokes = matches!(
                 request,
-                ExtensionRequest::Ban { .. } | ExtensionRequest::EndAccess { .. }
+                ExtensionRequest::Ban(_) | ExtensionRequest::EndAccess(_)
             );
             match admit(session, &re, &request.rule(), revokes) {
                 Ok(()) => return extensions::handle(session, re, request),

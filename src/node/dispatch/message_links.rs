@@ -1,21 +1,20 @@
 //! The requests `locate` and `message_at`, by which a client follows or makes a link to a message.
 
 use chat_protocol::message_link::link_to;
-use chat_protocol::requests::ExtensionBody;
 use chat_protocol::server::Message;
-use chat_protocol::{ErrorCode, MessageId, Refusal, RoomKey, RoomRef, Ts};
+use chat_protocol::{ErrorCode, MessageId, Refusal, RoomKey, RoomRef, Ts, answer};
 
 use super::{RequestContext, RequestError};
 
 pub(super) async fn locate(
     context: &RequestContext,
     id: MessageId,
-) -> Result<ExtensionBody, RequestError> {
+) -> Result<answer::Located, RequestError> {
     let (room, message) = readable_message(context, &id).await?;
     if message.deleted {
         return Err(no_such_message().into());
     }
-    Ok(ExtensionBody::Located {
+    Ok(answer::Located {
         room: context.room_label(&room),
         url: context
             .shared
@@ -30,7 +29,7 @@ pub(super) async fn message_at(
     context: &RequestContext,
     room: &RoomRef,
     ts: Ts,
-) -> Result<ExtensionBody, RequestError> {
+) -> Result<answer::Located, RequestError> {
     let rooms = context.stored_rooms(&context.authorize_room(room)?);
     let (store, held) = (&context.shared.store, context.shared.store.held());
     let ids = store

@@ -1,9 +1,9 @@
 //! The requests `pins` and `unpin`. A pin is the reaction [`PIN`], so older clients show and set pins too.
 
 use chat_protocol::fact::extensions::ExtensionChange;
-use chat_protocol::requests::{ExtensionBody, PIN};
+use chat_protocol::requests::PIN;
 use chat_protocol::{
-    Body, ErrorCode, MessageId, Refusal, RoomKey, RoomName, RoomNameExt, RoomRef, Ts, Uid,
+    Body, ErrorCode, MessageId, Refusal, RoomKey, RoomName, RoomNameExt, RoomRef, Ts, Uid, answer,
 };
 
 use super::writes::new_nonce;
@@ -14,7 +14,7 @@ pub(super) async fn page(
     context: &RequestContext,
     room: &RoomRef,
     before: Option<Ts>,
-) -> Result<ExtensionBody, RequestError> {
+) -> Result<answer::Pins, RequestError> {
     let room = context.authorize_room(room)?;
     let rooms = context.stored_rooms(&room);
     let read = move |reader: &Reader, _: &HeldLogs| reader.pins(&rooms, before);
@@ -22,7 +22,7 @@ pub(super) async fn page(
         .read_current(&room, read, |page| &mut page.messages)
         .await?;
     let view = context.view(&room);
-    Ok(ExtensionBody::Pins {
+    Ok(answer::Pins {
         messages: view.messages(page.messages),
         room: view.label,
         more: page.more,
@@ -35,7 +35,7 @@ pub(super) async fn unpin(
     context: &RequestContext,
     room: &RoomRef,
     id: MessageId,
-) -> Result<ExtensionBody, RequestError> {
+) -> Result<answer::Done, RequestError> {
     let (shared, room) = (&context.shared, context.authorize_room(room)?);
     let name = match &room {
         RoomKey::Room(name) => Some(name),
@@ -80,7 +80,7 @@ pub(super) async fn unpin(
     for receipt in shared.store.submit_all(events.collect()).await? {
         shared.copies(&receipt?).await;
     }
-    Ok(ExtensionBody::Done {})
+    Ok(answer::Done {})
 }
 
 /// Checks that the user may remove the pins of these others, and writes that into the audit log.

@@ -3,9 +3,9 @@
 use std::cmp::Reverse;
 
 use chat_protocol::limits::{SERVER_LINE_BYTES_MAX, UNREAD_MAX};
-use chat_protocol::requests::{ExtensionBody, RoomCounts};
+use chat_protocol::requests::RoomCounts;
 use chat_protocol::server::{RoomInfo, RoomList};
-use chat_protocol::{FIRST_ROOM, RoomKey, RoomName, ServerFrame, Ts, Uid};
+use chat_protocol::{FIRST_ROOM, RoomKey, RoomName, ServerFrame, Ts, Uid, answer};
 
 use super::pages::{self, Page};
 use super::unread::{Counter, MessageFilter, with_counter};
@@ -41,14 +41,14 @@ pub(super) async fn page(
     context: &RequestContext,
     after: Option<String>,
     counts: Option<RoomCounts>,
-) -> Result<ExtensionBody, RequestError> {
+) -> Result<answer::RoomsPage, RequestError> {
     if counts == Some(RoomCounts::None) {
         // This comes before the read, so that no change falls between the two.
         context.shared.watchers.await_room_change(&context.user.uid);
     }
     let rooms = all_rooms(context, counts).await?;
     let Page { items, next } = pages::page(rooms, after, |info| &info.room);
-    Ok(ExtensionBody::RoomsPage { rooms: items, next })
+    Ok(answer::RoomsPage { rooms: items, next })
 }
 
 /// Answers `archived_rooms`. Without a user, lists the open ones.
@@ -56,7 +56,7 @@ pub(super) async fn archived(
     shared: &Shared,
     uid: Option<&Uid>,
     after: Option<String>,
-) -> Result<ExtensionBody, StoreError> {
+) -> Result<answer::RoomsPage, StoreError> {
     let all = shared
         .store
         .read(|reader| reader.rooms_and(|_| true))
@@ -82,7 +82,7 @@ pub(super) async fn archived(
     };
     let rooms = all.into_iter().filter_map(info).collect();
     let Page { items, next } = pages::page(rooms, after, |info: &RoomInfo| &info.room);
-    Ok(ExtensionBody::RoomsPage { rooms: items, next })
+    Ok(answer::RoomsPage { rooms: items, next })
 }
 
 /// Returns all rooms and the user's direct conversations.

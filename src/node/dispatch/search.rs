@@ -3,9 +3,8 @@
 use std::collections::BTreeSet;
 
 use chat_protocol::limits::{HISTORY_DEFAULT, SEARCH_DEFAULT};
-use chat_protocol::requests::ExtensionBody;
 use chat_protocol::server::{Message, Results};
-use chat_protocol::{NameKey, RoomKey, RoomRef, ServerFrame, Ts, UserName};
+use chat_protocol::{NameKey, RoomKey, RoomRef, ServerFrame, Ts, UserName, answer};
 
 use super::unread::existing_room;
 use super::{RequestContext, RequestError};
@@ -43,7 +42,7 @@ pub(super) async fn wide(
     room: Option<RoomRef>,
     before: Option<Ts>,
     limit: Option<u32>,
-) -> Result<ExtensionBody, RequestError> {
+) -> Result<answer::Found, RequestError> {
     let (shared, uid) = (&context.shared, &context.user.uid);
     let mut query = Query::parse_wide(query)?;
     query.replace_authors(|name| authors(context, name));
@@ -79,7 +78,7 @@ pub(super) async fn wide(
         limit.map_or(SEARCH_DEFAULT, |limit| limit as usize),
     )
     .await?;
-    Ok(ExtensionBody::Found {
+    Ok(answer::Found {
         messages: shown(context, found.messages),
         more: found.more,
         indexed: found.indexed,
@@ -139,7 +138,7 @@ pub(super) async fn files(
     context: &RequestContext,
     room: &RoomRef,
     before: Option<Ts>,
-) -> Result<ExtensionBody, RequestError> {
+) -> Result<answer::RoomFiles, RequestError> {
     let room = context.authorize_room(room)?;
     let scope = Scope {
         rooms: context.stored_rooms(&room),
@@ -148,7 +147,7 @@ pub(super) async fn files(
     let found = find(context, Query::files(before), scope, HISTORY_DEFAULT).await?;
     context.check_still_visible(&room)?;
     let view = context.view(&room);
-    Ok(ExtensionBody::RoomFiles {
+    Ok(answer::RoomFiles {
         messages: view.messages(found.messages),
         room: view.label,
         more: found.more,

@@ -3,8 +3,8 @@
 use std::collections::BTreeSet;
 
 use chat_protocol::limits::{HISTORY_MAX, THREAD_REPLIES_COUNTED};
-use chat_protocol::requests::{ExtensionBody, NamedUser, ThreadSummary};
-use chat_protocol::{MessageId, Refusal, RoomRef, Ts};
+use chat_protocol::requests::{NamedUser, ThreadSummary};
+use chat_protocol::{MessageId, Refusal, RoomRef, Ts, answer};
 
 use super::{RequestContext, RequestError};
 use crate::store::{HeldLogs, Reader, StoreError, ThreadMessage};
@@ -16,7 +16,7 @@ pub(super) async fn summaries(
     context: &RequestContext,
     room: &RoomRef,
     ids: Vec<MessageId>,
-) -> Result<ExtensionBody, RequestError> {
+) -> Result<answer::Threads, RequestError> {
     let room = context.authorize_room(room)?;
     if ids.len() > HISTORY_MAX {
         return Err(Refusal::field("ids", format!("has more than {HISTORY_MAX} messages")).into());
@@ -47,7 +47,7 @@ pub(super) async fn summaries(
     }
     drop(people);
     let replies = roots.into_iter().filter(|(id, root)| id != root);
-    Ok(ExtensionBody::Threads {
+    Ok(answer::Threads {
         room: context.room_label(&room),
         threads,
         roots: replies.map(|(id, root)| (id.into(), root)).collect(),
@@ -76,7 +76,7 @@ pub(super) async fn page(
     room: &RoomRef,
     id: MessageId,
     after: Option<Ts>,
-) -> Result<ExtensionBody, RequestError> {
+) -> Result<answer::Thread, RequestError> {
     let room = context.authorize_room(room)?;
     let rooms = context.stored_rooms(&room);
     let read = move |reader: &Reader, _: &HeldLogs| {
@@ -90,7 +90,7 @@ pub(super) async fn page(
         .read_current(&room, read, |(page, _)| &mut page.messages)
         .await?;
     let view = context.view(&room);
-    Ok(ExtensionBody::Thread {
+    Ok(answer::Thread {
         messages: view.messages(page.messages),
         room: view.label,
         id,

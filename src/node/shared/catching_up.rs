@@ -7,8 +7,8 @@ use std::sync::atomic::{AtomicBool, Ordering};
 use std::time::{Duration, Instant};
 
 use chat_common::lock::lock;
+use chat_protocol::answer;
 use chat_protocol::health::{Alarm, AlarmKind};
-use chat_protocol::requests::ExtensionBody;
 use chat_protocol::{ErrorCode, OriginExt, Refusal, VersionVector};
 use tokio::sync::{Notify, watch};
 use tokio::time::{sleep, timeout};
@@ -151,14 +151,14 @@ impl Shared {
     }
 
     /// Returns the answer to `node_state`.
-    pub(crate) fn node_state(&self) -> ExtensionBody {
+    pub(crate) fn node_state(&self) -> answer::NodeState {
         let peers = self.replicator().peers().into_iter();
         let behind = peers.filter(|peer| peer.up && peer.lag_events > BEHIND_EVENTS);
         let mut alarms = self.engine_alarms();
         alarms.retain(|alarm| alarm.kind == AlarmKind::NatsRefuses);
         alarms.extend(self.catch_up.alarm());
         let notes: Vec<String> = alarms.into_iter().map(|alarm| alarm.text).collect();
-        ExtensionBody::NodeState {
+        answer::NodeState {
             node: self.config.name.clone(),
             serves: self.accounts.is_current(),
             note: (!notes.is_empty()).then(|| notes.join("; ")),

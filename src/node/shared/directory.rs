@@ -184,7 +184,7 @@ impl Shared {
                 .any(|(_, members)| members.iter().any(|uid| changed.contains(uid)))
         };
         if has_other_groups || (!changed.is_empty() && self.accounts.look(is_in_group)) {
-            self.tell_watchers(&watchers, self.groups());
+            self.tell_watchers(&watchers, self.groups().into());
         }
         self.announce_persons(&changed);
         self.announce_apps(may_see_new_apps);

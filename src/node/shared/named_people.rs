@@ -3,7 +3,8 @@
 use std::collections::BTreeSet;
 
 use chat_markup::{fold_name, group_words, signed_mentions};
-use chat_protocol::requests::{ExtensionBody, Group, UncalledWord};
+use chat_protocol::answer;
+use chat_protocol::requests::{Group, UncalledWord};
 use chat_protocol::{RoomKey, Ts, Uid, UserName};
 
 use super::Shared;
@@ -165,7 +166,7 @@ impl Shared {
     }
 
     /// Returns the frame `groups`. It leaves out the people who are banned.
-    pub(crate) fn groups(&self) -> ExtensionBody {
+    pub(crate) fn groups(&self) -> answer::Groups {
         let all: Vec<(String, Vec<Uid>)> = self.accounts.look(|accounts| {
             let present = |members: &[Uid]| {
                 members
@@ -184,7 +185,7 @@ impl Shared {
             name,
             members: members.iter().map(|uid| self.named_user(uid)).collect(),
         });
-        ExtensionBody::Groups {
+        answer::Groups {
             warning: None,
             groups: groups.collect(),
         }

@@ -4,6 +4,7 @@ use serde::{Deserialize, Serialize};
 
 use super::{ExtensionRequest, NamedUser};
 use crate::accounts::UserRef;
+use crate::request;
 use crate::{ErrorCode, MessageId, Refusal, Ts, Uid};
 
 /// The reaction by which a person whom an urgent message names acknowledges it.
@@ -127,9 +128,10 @@ impl PrintedUrgent {
     /// If there is none.
     pub fn acknowledge(&self) -> Result<ExtensionRequest, Refusal> {
         let none = || Refusal::new(ErrorCode::NoSuchMessage, "no urgent message waits for you");
-        Ok(ExtensionRequest::Acknowledge {
+        Ok(request::Acknowledge {
             id: Some(self.last().ok_or_else(none)?),
-        })
+        }
+        .into())
     }
 }
 
@@ -157,17 +159,18 @@ impl ExtensionRequest {
         )
         .as_slice()
         {
-            [] | [_] => return Ok(ExtensionRequest::Groups {}),
+            [] | [_] => return Ok(request::Groups {}.into()),
             [name, "off"] => ((*name).to_owned(), Vec::new()),
             [name, people @ ..] => ((*name).to_owned(), people.to_vec()),
         };
         let users = people
             .iter()
             .map(|person| UserRef::parse(person.trim_start_matches('@')));
-        Ok(ExtensionRequest::SetGroup {
+        Ok(request::SetGroup {
             name,
             users: users.collect::<Result<_, _>>()?,
-        })
+        }
+        .into())
     }
 }
 

@@ -4,9 +4,10 @@ use std::cmp::Reverse;
 
 use serde::{Deserialize, Serialize};
 
-use super::ExtensionRequest;
 use crate::accounts::{Access, AccountAnswer, AccountRequest, DeviceInfo, PersonInfo};
+use crate::answer;
 use crate::limits::SERVER_LINE_BYTES_MAX;
+use crate::request;
 use crate::server::{ErrorFrame, RoomInfo};
 use crate::{ErrorCode, Re, Refusal, ServerFrame, ServerFrameExt, Ts};
 
@@ -52,9 +53,9 @@ impl PeopleList {
     }
 
     /// Returns the request for a page.
-    pub fn page(self, after: Option<String>) -> ExtensionRequest {
+    pub fn page(self, after: Option<String>) -> request::ListPeople {
         let guests = (self == PeopleList::Guests).then_some(true);
-        ExtensionRequest::ListPeople { after, guests }
+        request::ListPeople { after, guests }
     }
 
     /// Returns the answer to [`PeopleList::request`], from the people of all pages.
@@ -107,6 +108,18 @@ pub fn answer_too_long(re: Option<Re>) -> ServerFrame {
         re,
         Refusal::new(ErrorCode::LineTooLong, message),
     ))
+}
+
+impl answer::Found {
+    /// Returns the same messages as an answer to `search`.
+    pub fn into_released(self) -> answer::Results {
+        answer::Results {
+            re: None,
+            messages: self.messages,
+            more: self.more,
+            indexed: Some(self.indexed),
+        }
+    }
 }
 
 #[cfg(test)]

@@ -5,7 +5,8 @@
 //! either kind.
 //!
 //! - `table` has one row for each request of either kind.
-//! - `frames` has the frames of the extensions.
+//! - `answer` has a type for each answer, and `typed` the traits that pair it with its request.
+//! - `frames` writes the frames of the extensions as JSON and as text.
 //! - `entries` has the items of the lists in these frames.
 //! - `lists` joins the pages of long lists.
 //! - `second_factor` and `ways_in` have the frames about two-factor authentication, and about all that acts as a person.
@@ -15,6 +16,9 @@
 //! - `team` has the team's settings and its invitation.
 //! - `fields` parses the fields of an extension request.
 
+#[macro_use]
+mod answer_macros;
+pub mod answer;
 mod apps;
 mod calls;
 mod entries;
@@ -26,12 +30,14 @@ mod rooms;
 mod second_factor;
 #[macro_use]
 mod table_macro;
-mod table;
+pub mod table;
 mod team;
+mod typed;
 mod ways_in;
 
 use serde::Serialize;
 
+pub use self::answer::ExtensionBody;
 pub use self::apps::*;
 pub use self::calls::*;
 pub use self::entries::*;
@@ -40,12 +46,14 @@ pub use self::lists::*;
 pub use self::personal::*;
 pub use self::rooms::*;
 pub use self::second_factor::*;
-pub use self::table::*;
+pub use self::table::{ClientFrameExt, ExtensionRequest, RIGHTS};
 pub use self::team::*;
+pub use self::typed::*;
 pub use self::ways_in::*;
 use super::decode::{Rejected, decode};
 use super::{ClientFrame, ErrorCode, Re, RoomName, RoomRef, ServerFrame};
 use crate::ServerFrameExt;
+use crate::accounts::AccountRequest;
 
 /// A request's row in the table.
 #[derive(Clone, Debug, PartialEq)]
@@ -207,6 +215,12 @@ impl AnyFrame {
 impl From<ClientFrame> for AnyRequest {
     fn from(frame: ClientFrame) -> AnyRequest {
         AnyRequest::Released(frame)
+    }
+}
+
+impl From<AccountRequest> for AnyRequest {
+    fn from(request: AccountRequest) -> AnyRequest {
+        ClientFrame::Account(request).into()
     }
 }
 

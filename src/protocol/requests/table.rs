@@ -1,231 +1,273 @@
-//! The table of all requests. A new request is a row of `extensions`.
+//! The table of all requests. Each row becomes a struct, such as `request::Pins`. A new request is a row of `extensions`.
 //!
-//! A row has the request's name and fields, and behind the arrow its [`Right`], its [`Rate`], its room, and the
-//! gateway's [`Relay`]. The type of a field implements [`Field`]. The released requests have their fields in
-//! [`ClientFrame`].
+//! A row has the request's name and fields. After `->` stand the frame that answers it, and the field that asks for the
+//! next page. After `=>` stand its [`Right`], its [`Rate`], its room, and the gateway's [`Relay`]. The type of an
+//! extension's field implements [`Field`].
 
 use super::Relay::Forward;
 use super::RoomUse::{Joined, Names, NoRoom};
 use super::fields::{Field, Fields};
 use super::{
-    FactorAction, Hidden, InvitationAction, Rate, Relay, Right, RoomCounts, RoomReceipts, Rule,
+    AnyRequest, Either, FactorAction, Hidden, InvitationAction, Page, Paged, Rate, Relay, Right,
+    RoomCounts, RoomReceipts, Rule, TypedRequest,
 };
-use crate::ClientFrame::*;
-use crate::accounts::{AccountRequest as A, UserRef};
+use crate::accounts::{self, AccountRequest, SessionToken, TicketCode, UserRef};
 use crate::notify::{NotifyLevel, TargetKind, TargetText};
-use crate::{ClientFrame, MessageId, Refusal, RoomRef, Ts, VersionVector};
+use crate::{
+    Claim, ClientFrame, HistoryRange, MessageId, Nonce, Refusal, RoomRef, Text, Ts, UserName,
+    VersionVector, answer, fact, password,
+};
 
 requests! {
+    // These forms of a request have another right than its row below.
+    exceptions {
+        "ticket" AccountRequest::Ticket(_) => Person;
+        "nick" AccountRequest::Nick { user: Some(_), .. } => Internal;
+    }
     released {
-        "user_join"   UserJoin { brief, .. } | UserJoinWithDevice { brief, .. }
-                                                          => Anybody, Other, NoRoom, Relay::UserJoin { brief: *brief };
-        "ping"        Ping                                => Anybody, Other, NoRoom, Relay::Ping;
-        "stats"       Stats { every, .. }                 => Anybody, Other, NoRoom, every.map_or(Forward, stats);
-        "quit"        Quit                                => Anybody, Other, NoRoom, Relay::Quit;
-        "join"        Join { room, .. }                   => AppSends, Other, Names(room), join(room);
-        "leave"       Leave { room }                      => AppSends, Other, Names(room), Forward;
-        "remove_room" RemoveRoom { room }                 => Internal, Other, Names(room), Forward;
-        "send"        Send { room, .. }                   => AppSends, Write, Joined(room), Forward;
-        "edit"        Edit { room, .. }                   => AppSends, Write, Joined(room), Forward;
-        "delete"      Delete { room, .. }                 => AppSends, Write, Joined(room), Forward;
-        "react"       React { room, .. }                  => AppReads, Write, Joined(room), Forward;
-        "topic"       Topic { room, .. }                  => Person, Write, Joined(room), Forward;
-        "history"     History { room, .. }                => AppReads, Other, Joined(room), Forward;
-        "typing"      Typing { room, .. }                 => AppReads, Other, Joined(room), Relay::Unanswered;
-        "read"        Read { room, .. }                   => Person, Other, Joined(room), Forward;
-        "who"         Who { room }                        => AppReads, Other, Joined(room), Forward;
-        "search"      Search { .. }                       => Person, Other, NoRoom, Forward;
-        "rooms"       Rooms                               => Person, Other, NoRoom, Forward;
-        "away"        Away { on }                         => Person, Other, NoRoom, Relay::Away(*on);
-        "password"    Account(A::Password { .. })         => Person, Other, NoRoom, Relay::UserJoin { brief: false };
-        "password"    Account(A::UndoPassword { .. })     => Person, Other, NoRoom, Forward;
-        "ticket"      Account(A::TicketLookup { .. })     => Anybody, Other, NoRoom, Forward;
-        "ticket"      Account(A::Ticket(_))               => Person, Other, NoRoom, Forward;
-        "create"      Account(A::Create { room })         => Internal, Other, Names(room), Relay::JoinPrivate;
-        "member"      Account(A::Member { room, .. })     => Person, Other, Names(room), Forward;
-        "access"      Account(A::CloseRoom { room, .. })  => Person, Other, Names(room), Forward;
-        "access"      Account(A::Access { .. })           => Person, Other, NoRoom, Forward;
-        "tickets"     Account(A::Tickets { .. })          => Person, Other, NoRoom, Forward;
-        "nick"        Account(A::Nick { user: Some(_), .. })
-                                                          => Internal, Other, NoRoom, Forward;
-        "nick"        Account(A::Nick { .. })             => Person, Other, NoRoom, Forward;
-        "devices"     Account(A::Devices)                 => Person, Other, NoRoom, Forward;
-        "sign_out"    Account(A::SignOut { .. })          => Person, Other, NoRoom, Forward;
-        "former_user" Account(A::FormerUser { .. })       => Person, Other, NoRoom, Forward;
-        "app"         Account(A::App { .. })              => Internal, Other, NoRoom, Forward;
-        "people"      Account(A::People)                  => Person, Other, NoRoom, Forward;
-        "rank"        Account(A::Rank { .. })             => Internal, Other, NoRoom, Forward;
-        "remove"      Account(A::Remove { .. })           => Internal, Other, NoRoom, Forward;
-        "mute"        Account(A::Mute { .. })             => Internal, Other, NoRoom, Forward;
-        "forget"      Account(A::Forget { .. })           => Person, Other, NoRoom, Forward;
-        "retention"   Account(A::Retention { .. })        => Internal, Other, NoRoom, Forward;
-        "audit"       Account(A::Audit { .. })            => Internal, Other, NoRoom, Forward;
+        "user_join" UserJoin { claim: Claim, admin: Option<String>, brief: bool }
+            -> Session => Anybody, Other, NoRoom, Relay::UserJoin { brief: *brief };
+        "user_join" UserJoinWithDevice { claim: Claim, admin: Option<String>, brief: bool, device: String }
+            -> Session => Anybody, Other, NoRoom, Relay::UserJoin { brief: *brief };
+        "ping" Ping {} -> Pong => Anybody, Other, NoRoom, Relay::Ping;
+        "stats" Stats { every: Option<u64>, node: Option<String> }
+            -> Stats => Anybody, Other, NoRoom, every.map_or(Forward, stats);
+        "quit" Quit {} -> Disconnect => Anybody, Other, NoRoom, Relay::Quit;
+        "join" Join { room: RoomRef, since: Option<VersionVector>, limit: Option<usize> }
+            -> Room => AppSends, Other, Names(room), join(room);
+        "leave" Leave { room: RoomRef } -> Ok => AppSends, Other, Names(room), Forward;
+        "remove_room" RemoveRoom { room: RoomRef } -> Ok => Internal, Other, Names(room), Forward;
+        "send" Send { room: RoomRef, text: Text, nonce: Option<Nonce>, reply_to: Option<MessageId>, after: Option<Ts> }
+            -> Sent => AppSends, Write, Joined(room), Forward;
+        "edit" Edit { room: RoomRef, id: MessageId, text: Text, nonce: Option<Nonce>, after: Option<Ts> }
+            -> Ok => AppSends, Write, Joined(room), Forward;
+        "delete" Delete { room: RoomRef, id: MessageId, nonce: Option<Nonce>, after: Option<Ts> }
+            -> Ok => AppSends, Write, Joined(room), Forward;
+        "react" React { room: RoomRef, id: MessageId, emoji: String, on: bool, nonce: Option<Nonce>, after: Option<Ts> }
+            -> Ok => AppReads, Write, Joined(room), Forward;
+        "topic" Topic { room: RoomRef, topic: String, nonce: Option<Nonce>, after: Option<Ts> }
+            -> Topic => Person, Write, Joined(room), Forward;
+        "history" History { room: RoomRef, range: HistoryRange, limit: Option<usize> }
+            -> History => AppReads, Other, Joined(room), Forward;
+        "typing" Typing { room: RoomRef, on: bool } -> Error => AppReads, Other, Joined(room), Relay::Unanswered;
+        "read" Read { room: RoomRef, since: VersionVector } -> Ok => Person, Other, Joined(room), Forward;
+        "who" Who { room: RoomRef } -> UserListUpdate => AppReads, Other, Joined(room), Forward;
+        "search" Search { query: String, room: Option<RoomRef>, before: Option<Ts>, limit: Option<usize> }
+            -> Results, paged by before => Person, Other, NoRoom, Forward;
+        "rooms" Rooms {} -> Rooms => Person, Other, NoRoom, Forward;
+        "away" Away { on: bool } -> Ok => Person, Other, NoRoom, Relay::Away(*on);
+    }
+    accounts {
+        "password" Password { new: password::Password, old: Option<password::Password> }
+            -> Session => Person, Other, NoRoom, Relay::UserJoin { brief: false };
+        "password" UndoPassword { undo: bool } -> Ok => Person, Other, NoRoom, Forward;
+        "ticket" TicketLookup { ticket: TicketCode } -> Ticket => Anybody, Other, NoRoom, Forward;
+        "create" Create { room: RoomRef } -> Room => Internal, Other, Names(room), Relay::JoinPrivate;
+        "member" Member { room: RoomRef, user: UserRef, on: bool, manager: bool } -> Ok => Person, Other, Names(room), Forward;
+        "access" CloseRoom { room: RoomRef, close: bool, keep: Vec<UserRef> } -> Access => Person, Other, Names(room), Forward;
+        "access" Access { access: Option<accounts::Access>, keep: Vec<UserRef> } -> Access => Person, Other, NoRoom, Forward;
+        "tickets" Tickets { revoke: Option<String> } -> Tickets => Person, Other, NoRoom, Forward;
+        "nick" Nick { name: UserName, user: Option<UserRef> } -> Ok => Person, Other, NoRoom, Forward;
+        "devices" Devices {} -> Devices => Person, Other, NoRoom, Forward;
+        "sign_out" SignOut { device: Option<String>, others: bool } -> Ok => Person, Other, NoRoom, Forward;
+        "former_user" FormerUser { token: SessionToken } -> Ok => Person, Other, NoRoom, Forward;
+        "app" App { name: UserName, rooms: Vec<RoomRef>, read: bool, on: bool } -> App | Ok => Internal, Other, NoRoom, Forward;
+        "people" People {} -> People => Person, Other, NoRoom, Forward;
+        "rank" Rank { user: UserRef, rank: fact::Rank } -> Ok | Ticket => Internal, Other, NoRoom, Forward;
+        "remove" Remove { user: UserRef, on: bool, why: String } -> Removed => Internal, Other, NoRoom, Forward;
+        "mute" Mute { user: UserRef, minutes: u32, room: Option<RoomRef>, why: String } -> Ok => Internal, Other, NoRoom, Forward;
+        "forget" Forget { node: String } -> Ok => Person, Other, NoRoom, Forward;
+        "retention" Retention { room: Option<RoomRef>, days: Option<u32>, now: bool }
+            -> Retention => Internal, Other, NoRoom, Forward;
+        "audit" Audit { before: Option<Ts>, limit: Option<usize>, room: Option<RoomRef> }
+            -> Audit, paged by before => Internal, Other, NoRoom, Forward;
     }
     extensions {
         /// Lists the rooms as `rooms` does, but in pages: those whose names follow `after`.
-        "list_rooms" ListRooms { after: Option<String> } => Person, Other, NoRoom, Forward;
+        "list_rooms" ListRooms { after: Option<String> } -> RoomsPage, paged by after => Person, Other, NoRoom, Forward;
         /// Lists the rooms as `list_rooms` does, but counts unread messages in fewer of them, or in none.
-        "browse_rooms" BrowseRooms { counts: RoomCounts, after: Option<String> } => Person, Other, NoRoom, Forward;
+        "browse_rooms" BrowseRooms { counts: RoomCounts, after: Option<String> }
+            -> RoomsPage, paged by after => Person, Other, NoRoom, Forward;
         /// Lists the people as `people` does, but in pages. With `guests`, lists those that `access` lists.
-        "list_people" ListPeople { after: Option<String>, guests: Option<bool> } => Person, Other, NoRoom, Forward;
+        "list_people" ListPeople { after: Option<String>, guests: Option<bool> }
+            -> PeoplePage, paged by after => Person, Other, NoRoom, Forward;
         /// Lists the user's devices as `devices` does, but in pages: those whose ids follow `after`.
-        "list_devices" ListDevices { after: Option<String> } => Person, Other, NoRoom, Forward;
+        "list_devices" ListDevices { after: Option<String> }
+            -> DevicesPage, paged by after => Person, Other, NoRoom, Forward;
         /// Asks the server to send `pong` by itself, so that the client needs no `ping`, which waits for earlier requests.
-        "keep_alive" KeepAlive {} => Anybody, Other, NoRoom, Relay::KeepAlive;
+        "keep_alive" KeepAlive {} -> Pong => Anybody, Other, NoRoom, Relay::KeepAlive;
         /// Asks how fit the server is, now and after each change.
-        "fitness" Fitness {} => Anybody, Other, NoRoom, Relay::Fitness;
+        "fitness" Fitness {} -> Fitness => Anybody, Other, NoRoom, Relay::Fitness;
         /// Asks whether the node waits for the other nodes' decisions, and which nodes are behind.
-        "node_state" NodeState {} => Anybody, Other, NoRoom, Forward;
+        "node_state" NodeState {} -> NodeState => Anybody, Other, NoRoom, Forward;
         /// Removes a person, and erases their messages, reactions and devices. Without `confirm`, only counts them.
-        "erase" Erase { user: UserRef, confirm: Option<bool> } => Person, Other, NoRoom, Forward;
+        "erase" Erase { user: UserRef, confirm: Option<bool> } -> Erased => Person, Other, NoRoom, Forward;
         /// Counts the unread messages and mentions in one room, or in all that concern the user. `words` and `ignore`
         /// count beside those that the node keeps.
+        #[derive(Default)]
         "unread" Unread { room: Option<RoomRef>, after: Option<String>, words: Option<Vec<String>>, ignore: Option<Vec<UserRef>> }
-            => Person, Other, NoRoom, Forward;
+            -> Unread, paged by after => Person, Other, NoRoom, Forward;
         /// Makes a message and all later ones unread, until the next `read`.
-        "mark_unread" MarkUnread { room: RoomRef, id: MessageId } => Person, Other, Joined(room), Forward;
+        "mark_unread" MarkUnread { room: RoomRef, id: MessageId } -> Done => Person, Other, Joined(room), Forward;
         /// Marks everything as read, in one room or in all.
-        "mark_read" MarkRead { room: Option<RoomRef> } => Person, Other, NoRoom, Forward;
+        "mark_read" MarkRead { room: Option<RoomRef> } -> Done => Person, Other, NoRoom, Forward;
         /// Lists the mentions of the user and the replies to the user in all rooms, the newest first.
+        #[derive(Default)]
         "mentions" Mentions { before: Option<Ts>, words: Option<Vec<String>>, ignore: Option<Vec<UserRef>> }
-            => Person, Other, NoRoom, Forward;
+            -> Mentions, paged by before => Person, Other, NoRoom, Forward;
         /// Asks for the user's notification settings, and replaces those that it names. `pause` is in minutes.
+        #[derive(Default)]
         "notify" Notify {
             words: Option<Vec<String>>, ignore: Option<Vec<UserRef>>, room: Option<RoomRef>, level: Option<NotifyLevel>,
             pause: Option<u32>, quiet: Option<String>, zone: Option<String>
-        } => Person, Other, NoRoom, Forward;
+        } -> Notify => Person, Other, NoRoom, Forward;
         /// With `kind`, adds an address for notifications. With `id`, changes, confirms, tests or removes one.
+        #[derive(Default)]
         "notify_target" NotifyTarget {
             kind: Option<TargetKind>, url: Option<String>, p256dh: Option<String>, auth: Option<String>, key: Option<String>,
             page: Option<String>, token: Option<String>, to: Option<String>, text: Option<TargetText>, id: Option<String>,
             code: Option<String>, on: Option<bool>, test: Option<bool>
-        } => Person, Other, NoRoom, Forward;
+        } -> Notify => Person, Other, NoRoom, Forward;
         /// Says that the user has seen the alerts of these messages, so that no target gets them.
-        "seen" Seen { room: RoomRef, since: VersionVector } => Person, Other, NoRoom, Forward;
+        "seen" Seen { room: RoomRef, since: VersionVector } -> Done => Person, Other, NoRoom, Forward;
         /// Asks for the team's name and, after signing in, for its other settings.
-        "team" Team {} => Anybody, Other, NoRoom, Forward;
+        "team" Team {} -> Team => Anybody, Other, NoRoom, Forward;
         /// Changes the settings of the team that it names. An empty name removes it.
         "set_team" SetTeam { name: Option<String>, rooms: Option<Vec<RoomRef>>, welcomed: Option<bool> }
-            => Person, Other, NoRoom, Forward;
+            -> Team => Person, Other, NoRoom, Forward;
         /// Asks for the one invitation for the whole team, after the action if there is one.
-        "team_invitation" TeamInvitation { action: Option<InvitationAction> } => Person, Other, NoRoom, Forward;
+        "team_invitation" TeamInvitation { action: Option<InvitationAction> }
+            -> TeamInvitation => Person, Other, NoRoom, Forward;
         /// Lists the people of the chat, online or not.
-        "directory" Directory { after: Option<String> } => AppReads, Other, NoRoom, Forward;
+        "directory" Directory { after: Option<String> } -> Directory, paged by after => AppReads, Other, NoRoom, Forward;
         /// Sets the user's full name and status text. An empty text removes it.
-        "profile" Profile { full_name: Option<String>, status: Option<String> } => Person, Other, NoRoom, Forward;
+        "profile" Profile { full_name: Option<String>, status: Option<String> }
+            -> Directory => Person, Other, NoRoom, Forward;
         /// Lists the members of a room, online or not.
-        "room_members" RoomMembers { room: RoomRef, after: Option<String> } => AppReads, Other, Joined(room), Forward;
+        "room_members" RoomMembers { room: RoomRef, after: Option<String> }
+            -> RoomMembers, paged by after => AppReads, Other, Joined(room), Forward;
         /// Makes somebody a member of the room; without `user`, the user.
-        "add_member" AddMember { room: RoomRef, user: Option<UserRef> } => Person, Other, Joined(room), Forward;
+        "add_member" AddMember { room: RoomRef, user: Option<UserRef> } -> Done => Person, Other, Joined(room), Forward;
         /// Finds or begins the conversation of the user with exactly these people.
-        "conversation" Conversation { users: Vec<UserRef> } => Person, Other, NoRoom, Forward;
+        "conversation" Conversation { users: Vec<UserRef> } -> Conversation => Person, Other, NoRoom, Forward;
         /// Gives a room another name. Its former names still lead to it.
-        "rename_room" RenameRoom { room: RoomRef, name: String } => Internal, Other, Names(room), Forward;
+        "rename_room" RenameRoom { room: RoomRef, name: String } -> RoomState => Internal, Other, Names(room), Forward;
         /// Archives a room; with `on` false, brings it back. Without `confirm`, it only names the webhooks that would stop, if any.
         "archive_room" ArchiveRoom { room: RoomRef, on: Option<bool>, confirm: Option<bool> }
-            => Internal, Other, Names(room), Forward;
+            -> RoomArchived => Internal, Other, Names(room), Forward;
         /// Lists the archived rooms that the user may read.
-        "archived_rooms" ArchivedRooms { after: Option<String> } => Person, Other, NoRoom, Forward;
+        "archived_rooms" ArchivedRooms { after: Option<String> }
+            -> RoomsPage, paged by after => Person, Other, NoRoom, Forward;
         /// Makes an invitation for external members, who see only these rooms. `until` is their end date.
         "invite_external" InviteExternal { rooms: Vec<RoomRef>, days: Option<u32>, uses: Option<u32>, until: Option<Ts> }
-            => Internal, Other, NoRoom, Forward;
+            -> ExternalInvitation => Internal, Other, NoRoom, Forward;
         /// Lists the external members with their rooms.
-        "external_members" ExternalMembers { after: Option<String> } => Internal, Other, NoRoom, Forward;
+        "external_members" ExternalMembers { after: Option<String> }
+            -> ExternalMembers, paged by after => Internal, Other, NoRoom, Forward;
         /// Makes somebody an external member, or changes their rooms or their end date, which 0 removes. With `on` false,
         /// makes them a full member.
         "set_external" SetExternal {
             user: UserRef, on: Option<bool>, until: Option<Ts>, add: Option<Vec<RoomRef>>, remove: Option<Vec<RoomRef>>
-        } => Internal, Other, NoRoom, Forward;
+        } -> ExternalSet => Internal, Other, NoRoom, Forward;
         /// Counts the replies in the threads to which these messages belong.
-        "threads" Threads { room: RoomRef, ids: Vec<MessageId> } => AppReads, Other, Joined(room), Forward;
+        "threads" Threads { room: RoomRef, ids: Vec<MessageId> } -> Threads => AppReads, Other, Joined(room), Forward;
         /// Reads the thread to which the message belongs.
-        "thread" Thread { room: RoomRef, id: MessageId, after: Option<Ts> } => AppReads, Other, Joined(room), Forward;
+        "thread" Thread { room: RoomRef, id: MessageId, after: Option<Ts> }
+            -> Thread, paged by after => AppReads, Other, Joined(room), Forward;
         /// Asks whether the user follows the thread of this message, and how much of it is unread.
-        "thread_state" ThreadState { id: MessageId } => Person, Other, NoRoom, Forward;
+        "thread_state" ThreadState { id: MessageId } -> ThreadState => Person, Other, NoRoom, Forward;
         /// Begins or stops following the thread of this message.
-        "follow_thread" FollowThread { id: MessageId, on: bool } => Person, Other, NoRoom, Forward;
+        "follow_thread" FollowThread { id: MessageId, on: bool } -> ThreadState => Person, Other, NoRoom, Forward;
         /// Marks this message's thread as read, up to and with the message.
-        "read_thread" ReadThread { id: MessageId } => Person, Other, NoRoom, Forward;
+        "read_thread" ReadThread { id: MessageId } -> ThreadState => Person, Other, NoRoom, Forward;
         /// Lists the threads that the user follows, the last active first; with `unread`, only those with unread replies.
-        "followed_threads" FollowedThreads { before: Option<Ts>, unread: Option<bool> } => Person, Other, NoRoom, Forward;
+        "followed_threads" FollowedThreads { before: Option<Ts>, unread: Option<bool> }
+            -> FollowedThreads, paged by before => Person, Other, NoRoom, Forward;
         /// Marks the room as read up to and with this message. With `folded`, replies stay unread in followed threads.
-        "read_up_to" ReadUpTo { room: RoomRef, id: MessageId, folded: Option<bool> } => Person, Other, Joined(room), Forward;
+        "read_up_to" ReadUpTo { room: RoomRef, id: MessageId, folded: Option<bool> }
+            -> Done => Person, Other, Joined(room), Forward;
         /// Marks this message alone as read.
-        "read_message" ReadMessage { id: MessageId } => Person, Other, NoRoom, Forward;
+        "read_message" ReadMessage { id: MessageId } -> Done => Person, Other, NoRoom, Forward;
         /// Lists the groups.
-        "groups" Groups {} => Person, Other, NoRoom, Forward;
+        "groups" Groups {} -> Groups => Person, Other, NoRoom, Forward;
         /// Replaces a group's members. Without any, the group is gone.
-        "set_group" SetGroup { name: String, users: Vec<UserRef> } => Person, Other, NoRoom, Forward;
+        "set_group" SetGroup { name: String, users: Vec<UserRef> } -> Groups => Person, Other, NoRoom, Forward;
         /// Lists the words with `@` that call nobody in a message of the user.
-        "uncalled" Uncalled { id: MessageId } => AppSends, Other, NoRoom, Forward;
+        "uncalled" Uncalled { id: MessageId } -> Uncalled => AppSends, Other, NoRoom, Forward;
         /// Makes the user's own message urgent; with `on` false, resolves it.
-        "urgent" Urgent { id: MessageId, on: Option<bool> } => AppSends, Other, NoRoom, Forward;
+        "urgent" Urgent { id: MessageId, on: Option<bool> } -> UrgentMessages => AppSends, Other, NoRoom, Forward;
         /// Lists the urgent messages of the last day.
-        "urgent_messages" UrgentMessages {} => Person, Other, NoRoom, Forward;
+        "urgent_messages" UrgentMessages {} -> UrgentMessages => Person, Other, NoRoom, Forward;
         /// Acknowledges an urgent message that names the user; without `id`, all that are open.
-        "acknowledge" Acknowledge { id: Option<MessageId> } => Person, Other, NoRoom, Forward;
+        "acknowledge" Acknowledge { id: Option<MessageId> } -> UrgentMessages => Person, Other, NoRoom, Forward;
         /// Searches all that the user may read, and finds the longer forms of words too.
         "find" Find { query: String, room: Option<RoomRef>, before: Option<Ts>, limit: Option<u32> }
-            => Person, Other, NoRoom, Forward;
+            -> Found, paged by before => Person, Other, NoRoom, Forward;
         /// Asks for the user's preferences, and replaces those that it names. `favourite` and `muted` are of `room`.
+        #[derive(Default)]
         "preferences" Preferences {
             room: Option<RoomRef>, favourite: Option<bool>, muted: Option<bool>, bare_names: Option<bool>,
             urgent_when_quiet: Option<bool>, alarms_when_quiet: Option<bool>
-        } => Person, Other, NoRoom, Forward;
+        } -> Preferences => Person, Other, NoRoom, Forward;
         /// Saves a message for later, with or without a reminder; with `on` false, removes it from the list.
-        "save" Save { id: MessageId, on: Option<bool>, remind_at: Option<Ts> } => Person, Other, NoRoom, Forward;
+        "save" Save { id: MessageId, on: Option<bool>, remind_at: Option<Ts> } -> Done => Person, Other, NoRoom, Forward;
         /// Lists the saved messages, the last saved first.
-        "saved" Saved { before: Option<Ts> } => Person, Other, NoRoom, Forward;
+        "saved" Saved { before: Option<Ts> } -> Saved, paged by before => Person, Other, NoRoom, Forward;
         /// Sets the user's profile picture, a JPEG in base64. Without `data`, removes it.
-        "set_picture" SetPicture { data: Option<String> } => Person, Other, NoRoom, Forward;
+        "set_picture" SetPicture { data: Option<String> } -> Directory => Person, Other, NoRoom, Forward;
         /// Asks for somebody's profile picture.
-        "picture" Picture { user: UserRef } => Person, Other, NoRoom, Forward;
+        "picture" Picture { user: UserRef } -> Picture => Person, Other, NoRoom, Forward;
         /// Lists the pinned messages of a room, the newest first.
-        "pins" Pins { room: RoomRef, before: Option<Ts> } => AppReads, Other, Joined(room), Forward;
+        "pins" Pins { room: RoomRef, before: Option<Ts> }
+            -> Pins, paged by before => AppReads, Other, Joined(room), Forward;
         /// Takes everybody's pin off a message.
-        "unpin" Unpin { room: RoomRef, id: MessageId } => Person, Other, Joined(room), Forward;
+        "unpin" Unpin { room: RoomRef, id: MessageId } -> Done => Person, Other, Joined(room), Forward;
         /// Finds the room of a message, and its link.
-        "locate" Locate { id: MessageId } => AppReads, Other, NoRoom, Forward;
+        "locate" Locate { id: MessageId } -> Located => AppReads, Other, NoRoom, Forward;
         /// Finds a message by its time, and answers as `locate` does. An app that only sends finds only its own.
-        "message_at" MessageAt { room: RoomRef, ts: Ts } => AppSends, Other, Joined(room), Forward;
+        "message_at" MessageAt { room: RoomRef, ts: Ts } -> Located => AppSends, Other, Joined(room), Forward;
         /// Describes these people and apps. Leaves out those that do not exist.
-        "find_users" FindUsers { users: Vec<UserRef> } => AppReads, Other, NoRoom, Forward;
+        "find_users" FindUsers { users: Vec<UserRef> } -> Users => AppReads, Other, NoRoom, Forward;
         /// Lists the rooms of an app.
-        "app_rooms" AppRooms {} => AppSends, Other, NoRoom, Forward;
+        "app_rooms" AppRooms {} -> AppRooms => AppSends, Other, NoRoom, Forward;
         /// Reads an app's next events. `after` and `since` are those of the last answer. Events that `done` covers never come again.
         "app_events" AppEvents { after: Option<Ts>, since: Option<VersionVector>, done: Option<VersionVector> }
-            => AppReads, Other, NoRoom, Forward;
+            -> AppEvents => AppReads, Other, NoRoom, Forward;
         /// Lists the messages of a room that have files, the newest first.
-        "room_files" RoomFiles { room: RoomRef, before: Option<Ts> } => Person, Other, Joined(room), Forward;
+        "room_files" RoomFiles { room: RoomRef, before: Option<Ts> }
+            -> RoomFiles, paged by before => Person, Other, Joined(room), Forward;
         /// Asks for each node's figures about files and notifications. Only an administrator may.
-        "extra_figures" ExtraFigures {} => Anybody, Other, NoRoom, Forward;
+        "extra_figures" ExtraFigures {} -> ExtraFigures => Anybody, Other, NoRoom, Forward;
         /// Saves what one of the member's clients has received. Without `rooms`, asks for that.
-        "receipts" Receipts { client: String, rooms: Option<RoomReceipts> } => Person, Other, NoRoom, Forward;
+        "receipts" Receipts { client: String, rooms: Option<RoomReceipts> }
+            -> Receipts | Done => Person, Other, NoRoom, Forward;
         /// Asks for the alarms, and the state of all nodes and bridges. Only an administrator may.
-        "health" Health {} => Anybody, Other, NoRoom, Forward;
+        "health" Health {} -> Health => Anybody, Other, NoRoom, Forward;
         /// Asks for a node's load in the last five minutes. Only an administrator may.
-        "load_history" LoadHistory { node: String } => Anybody, Other, NoRoom, Forward;
+        "load_history" LoadHistory { node: String } -> LoadHistory => Anybody, Other, NoRoom, Forward;
         /// Lists the audit log as `audit` does, with each decision as data and as a sentence.
-        "audit_log" AuditLog { room: Option<RoomRef>, before: Option<Ts>, limit: Option<u32> } => Internal, Other, NoRoom, Forward;
+        "audit_log" AuditLog { room: Option<RoomRef>, before: Option<Ts>, limit: Option<u32> }
+            -> AuditLog, paged by before => Internal, Other, NoRoom, Forward;
         /// Asks how many alarms there are of each kind.
-        "alarm_counts" AlarmCounts {} => Anybody, Other, NoRoom, Forward;
+        "alarm_counts" AlarmCounts {} -> AlarmCounts => Anybody, Other, NoRoom, Forward;
         /// Bans a person as `remove` does, and tells all that has ended with it.
-        "ban" Ban { user: UserRef, why: Option<String> } => Person, Other, NoRoom, Forward;
+        "ban" Ban { user: UserRef, why: Option<String> } -> Banned => Person, Other, NoRoom, Forward;
         /// Gives somebody another name as `nick` does, and says whether the former one stays theirs for 90 days.
-        "rename" Rename { user: UserRef, name: String, keep_former: bool } => Internal, Other, NoRoom, Forward;
+        "rename" Rename { user: UserRef, name: String, keep_former: bool } -> Done => Internal, Other, NoRoom, Forward;
         /// Lists all that acts as the user beside their devices, in pages.
-        "ways_in" WaysIn { after: Option<String> } => Person, Other, NoRoom, Forward;
+        "ways_in" WaysIn { after: Option<String> } -> WaysIn, paged by after => Person, Other, NoRoom, Forward;
         /// Ends one entry of `ways_in`. Without `id`, ends all of them and all other devices, after a new password.
-        "end_access" EndAccess { id: Option<String> } => Person, Other, NoRoom, Forward;
+        "end_access" EndAccess { id: Option<String> } -> AccessEnded => Person, Other, NoRoom, Forward;
         /// Asks for the user's second factor, after the action if there is one.
+        #[derive(Default)]
         "second_factor" SecondFactor {
             action: Option<FactorAction>, setup: Option<String>, code: Option<Hidden>, password: Option<Hidden>
-        } => Person, Other, NoRoom, Forward;
+        } -> SecondFactor => Person, Other, NoRoom, Forward;
         /// Gives the code for the next `user_join` or `password`. `setup` is the `id` of the setup that the code is from.
-        "one_time_code" OneTimeCode { code: Hidden, setup: Option<String> } => Anybody, Other, NoRoom, Forward;
+        "one_time_code" OneTimeCode { code: Hidden, setup: Option<String> } -> Done => Anybody, Other, NoRoom, Forward;
         /// Asks who has a second factor. An owner can require one, and a shell can `reset` a member's.
         "second_factor_policy" SecondFactorPolicy { required: Option<bool>, reset: Option<UserRef> }
-            => Person, Other, NoRoom, Forward;
+            -> SecondFactorPolicy => Person, Other, NoRoom, Forward;
     }
 }
 

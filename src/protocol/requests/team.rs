@@ -4,6 +4,7 @@ use serde::{Deserialize, Serialize};
 
 use super::ExtensionRequest;
 use crate::limits::TEAM_NAME_CHARS_MAX;
+use crate::request;
 use crate::text::parse_line;
 use crate::{Refusal, RoomRef, Ts};
 
@@ -96,16 +97,22 @@ pub fn parse_team_name(text: &str) -> Result<String, Refusal> {
 
 /// Returns the request for the words behind `command`, which is `/team` or `chat team`.
 pub fn team_request(command: &str, words: &[&str]) -> Result<ExtensionRequest, String> {
-    let set = |name, rooms, welcomed| ExtensionRequest::SetTeam {
-        name,
-        rooms,
-        welcomed,
+    let set = |name, rooms, welcomed| {
+        request::SetTeam {
+            name,
+            rooms,
+            welcomed,
+        }
+        .into()
     };
-    let invitation = |action| ExtensionRequest::TeamInvitation {
-        action: Some(action),
+    let invitation = |action| {
+        request::TeamInvitation {
+            action: Some(action),
+        }
+        .into()
     };
     Ok(match words {
-        [] | ["name" | "rooms"] => ExtensionRequest::Team {},
+        [] | ["name" | "rooms"] => request::Team {}.into(),
         ["name", "-"] => set(Some(String::new()), None, None),
         ["name", name @ ..] => set(Some(name.join(" ")), None, None),
         ["rooms", "-"] => set(None, Some(Vec::new()), None),

@@ -4,7 +4,7 @@
 mod checks;
 
 use std::any::TypeId;
-use std::collections::{BTreeMap, HashSet};
+use std::collections::{BTreeMap, BTreeSet, HashSet};
 use std::path::Path;
 
 use ts_rs::{Config, TS, TypeVisitor};
@@ -62,7 +62,35 @@ fn generated() -> String {
     let body: Vec<String> = all.by_name.into_values().collect();
     let imports = "import * as check from \"./checks\";\n";
     let checks = checks::generate(&all.definitions);
-    format!("{head}\n{imports}\n{}\n{checks}", body.join("\n"))
+    format!(
+        "{head}\n{imports}\n{}\n{}\n{checks}",
+        body.join("\n"),
+        answer_types()
+    )
+}
+
+fn answer_types() -> String {
+    let mut frames: BTreeMap<&str, BTreeSet<String>> = BTreeMap::new();
+    for (request, answer) in crate::request::ANSWERS {
+        let words = answer.chars().flat_map(|c| {
+            c.is_uppercase()
+                .then_some('_')
+                .into_iter()
+                .chain(c.to_lowercase())
+        });
+        frames
+            .entry(request)
+            .or_default()
+            .insert(format!("{:?}", String::from_iter(words.skip(1))));
+    }
+    let rows = frames
+        .into_iter()
+        .map(|(request, all)| format!("  {request}: {};\n", Vec::from_iter(all).join(" | ")));
+    let comment = "/** For each type of request, the types of the frames that answer it, apart from `error`. */";
+    format!(
+        "{comment}\nexport type AnswerTypes = {{\n{}}};\n",
+        String::from_iter(rows)
+    )
 }
 
 #[test]

@@ -2,24 +2,44 @@
 //! authentication.
 
 use chat_protocol::accounts::AccountRequest;
-use chat_protocol::requests::{ExtensionRequest, FactorAction};
+use chat_protocol::requests::{FactorAction, WayIn, devices_answer};
+use chat_protocol::{ErrorCode, request};
 
 use super::administration::ask;
 use super::support::reject;
-use crate::dialogs::factor_prompt;
+use crate::dialogs::{answers, factor_prompt, password_prompt};
 use crate::model::outcome::Outcome;
 use crate::model::state::State;
-use crate::model::state::purposes::Purpose;
 
 pub(super) fn devices(state: &mut State, _: &str) -> Outcome {
     state.account.ways_in.clear();
     if !state.requests.are_sent {
         return ask(state, AccountRequest::Devices);
     }
-    state.request(
-        Purpose::Devices { so_far: Vec::new() },
-        ExtensionRequest::ListDevices { after: None },
-    )
+    state
+        .ask_node(request::ListDevices { after: None })
+        .or_at(ErrorCode::UnknownType, |state| {
+            ask(state, AccountRequest::Devices)
+        })
+        .then_all_pages(|state, all| {
+            answers::account_answer(state, &devices_answer(all.devices, all.undo_until));
+            state
+                .ask_node(request::WaysIn { after: None })
+                .or_at(ErrorCode::UnknownType, |_| Ok(Vec::new()))
+                .then_all_pages(|state, all| show_ways_in(state, all.ways))
+        })
+}
+
+/// Continues the numbers of the devices for all that `/signout` can end.
+fn show_ways_in(state: &mut State, ways: Vec<WayIn>) {
+    let (numbered, others): (Vec<_>, Vec<_>) = ways.into_iter().partition(|way| way.can_end);
+    let line = |way: &WayIn| way.line(|ts| state.format_time(ts, "%Y-%m-%d %H:%M"));
+    let numbers = (state.devices.len() + 1..).zip(&numbered);
+    let mut lines = Vec::from_iter(numbers.map(|(number, way)| format!("{number}  {}", line(way))));
+    lines.extend(others.iter().map(|way| format!("-  {}", line(way))));
+    lines.push("/signout NUMBER ends one; /signout all ends everything but this device".to_owned());
+    state.account.ways_in = numbered.into_iter().map(|way| way.id).collect();
+    answers::show_lines(state, &lines);
 }
 
 pub(super) fn sign_out(state: &mut State, arguments: &str) -> Outcome {
@@ -36,7 +56,10 @@ pub(super) fn sign_out(state: &mut State, arguments: &str) -> Outcome {
             .cloned()
     });
     match arguments {
-        "all" => state.request(Purpose::SecureAccount, factor_request(None)),
+        "all" => state.ask_node(factor_request(None)).then(|state, status| {
+            state.account.has_second_factor = status.on;
+            password_prompt::secure_account(state, status.has_password)
+        }),
         "others" => ask(
             state,
             AccountRequest::SignOut {
@@ -51,7 +74,14 @@ pub(super) fn sign_out(state: &mut State, arguments: &str) -> Outcome {
                 others: false,
             },
         ),
-        _ if way.is_some() => state.request(Purpose::Show, ExtensionRequest::EndAccess { id: way }),
+        _ if way.is_some() => {
+            state
+                .ask_node(request::EndAccess { id: way })
+                .then(|state, ended| {
+                    state.show_flash("done");
+                    answers::show(state, ended);
+                })
+        }
         _ => reject(
             "which device? /devices numbers them; /signout others signs out all but this one, and /signout all ends apps and links too",
         ),
@@ -59,13 +89,19 @@ pub(super) fn sign_out(state: &mut State, arguments: &str) -> Outcome {
 }
 
 pub(super) fn second_factor(state: &mut State, arguments: &str) -> Outcome {
-    let policy = |required| ExtensionRequest::SecondFactorPolicy {
+    let policy = |required| request::SecondFactorPolicy {
         required,
         reset: None,
     };
     let request = match arguments {
-        "" => factor_request(None),
-        "on" => factor_request(Some(FactorAction::Begin)),
+        "" => return state.ask_node(factor_request(None)).then(answers::show),
+        "on" => {
+            let asking = state.ask_node(factor_request(Some(FactorAction::Begin)));
+            return asking.then(|state, status| match status.setup {
+                Some(setup) => factor_prompt::set_up(state, setup, status.has_password, None),
+                None => answers::show(state, status),
+            });
+        }
         "off" => {
             state.check_online()?;
             factor_prompt::ask_to_turn_off(state, None);
@@ -80,11 +116,11 @@ pub(super) fn second_factor(state: &mut State, arguments: &str) -> Outcome {
             );
         }
     };
-    state.request(Purpose::Show, request)
+    state.ask_node(request).then(answers::show)
 }
 
-fn factor_request(action: Option<FactorAction>) -> ExtensionRequest {
-    ExtensionRequest::SecondFactor {
+fn factor_request(action: Option<FactorAction>) -> request::SecondFactor {
+    request::SecondFactor {
         action,
         setup: None,
         code: None,

@@ -3,15 +3,17 @@
 use chat_client::Command;
 use chat_protocol::accounts::{Access, AccountRequest, NewTicket, TicketCode, UserRef};
 use chat_protocol::fact::Rank;
-use chat_protocol::requests::{ExtensionRequest, PeopleList, team_request};
-use chat_protocol::{ClientFrame, Refusal, RoomName, RoomRef, UserName};
+use chat_protocol::requests::{ExtensionBody, Page, PeopleList, team_request};
+use chat_protocol::{
+    ClientFrame, ErrorCode, Refusal, RoomName, RoomRef, ServerFrame, UserName, request,
+};
 
 use super::support::{reject, split_word};
-use crate::dialogs::{former_user, password_prompt};
+use crate::dialogs::{answers, former_user, password_prompt};
 use crate::model::event::Effect;
 use crate::model::outcome::Outcome;
-use crate::model::state::purposes::{Asked, Purpose};
 use crate::model::state::{PendingRequest, State, by_name};
+use crate::people::team;
 
 /// Handles `/code` and `/code CODE`. `/code` requests a new code, with which the user can sign in on another device.
 /// `/code CODE` at first only asks the node what the code is for, because signing in ends the current session.
@@ -98,14 +100,14 @@ pub(super) fn rename(state: &mut State, arguments: &str) -> Outcome {
         ),
         "keep" => {
             let (name, keep_former) = (name.to_string(), true);
-            state.request(
-                Purpose::Show,
-                ExtensionRequest::Rename {
-                    user,
-                    name,
-                    keep_former,
-                },
-            )
+            let request = request::Rename {
+                user,
+                name,
+                keep_former,
+            };
+            state
+                .ask_node(request)
+                .then(|state, _| state.show_flash("done"))
         }
         _ => reject("does the former name stay theirs for 90 days? Add keep, or free"),
     }
@@ -122,7 +124,13 @@ pub(super) fn invite(state: &mut State, arguments: &str) -> Outcome {
 
 pub(super) fn team(state: &mut State, arguments: &str) -> Outcome {
     let words: Vec<&str> = arguments.split_whitespace().collect();
-    state.request(Asked::TeamCommand, team_request("/team", &words)?)
+    state
+        .ask_node(team_request("/team", &words)?)
+        .then(|state, answer| match answer {
+            ExtensionBody::Team(info) => team::show_settings(state, info),
+            ExtensionBody::TeamInvitation(link) => team::show_invitation(state, &link),
+            other => answers::show(state, other),
+        })
 }
 
 pub(super) fn reset(state: &mut State, arguments: &str) -> Outcome {
@@ -192,11 +200,21 @@ pub(super) fn people(state: &mut State, _: &str) -> Outcome {
 }
 
 fn ask_for_people(state: &mut State, list: PeopleList) -> Outcome {
-    let so_far = Vec::new();
-    state.request(
-        Purpose::People { list, so_far },
-        ClientFrame::Account(list.request()),
-    )
+    let in_pages = move |state: &mut State| {
+        state
+            .ask_node(list.page(None))
+            .then_all_pages(move |state, all| {
+                answers::account_answer(state, &list.answer(all.people, all.access))
+            })
+    };
+    let asking = state
+        .ask_node(list.request())
+        .or_at(ErrorCode::LineTooLong, in_pages);
+    asking.then(|state, frame| {
+        if let ServerFrame::Account(whole) = frame {
+            answers::account_answer(state, &whole);
+        }
+    })
 }
 
 /// Requests the audit log of administrative actions, such as rank changes and removals of users. In a private room,
@@ -217,13 +235,21 @@ pub(super) fn audit(state: &mut State, arguments: &str) -> Outcome {
         limit,
         room: room.clone(),
     };
-    let request = ExtensionRequest::AuditLog {
+    let request = request::AuditLog {
         room,
         before,
         limit: None,
     };
-    let asked = state.request(Purpose::Audit(released.clone()), request);
-    asked.or_else(|_| ask(state, released))
+    let at_older_node = |state: &mut State| ask(state, released);
+    let asking = state
+        .ask_node(request)
+        .or_at(ErrorCode::UnknownType, at_older_node.clone());
+    let asked = asking.then(|state, page| {
+        state.account.audit_continues = page.next();
+        let hint = page.more.then(|| "/audit older shows them".to_owned());
+        answers::show_with(state, page, hint);
+    });
+    asked.or_else(|_| at_older_node(state))
 }
 
 pub(super) fn ban(state: &mut State, arguments: &str) -> Outcome {
@@ -236,13 +262,16 @@ pub(super) fn unban(state: &mut State, arguments: &str) -> Outcome {
 
 fn remove(state: &mut State, arguments: &str, on: bool) -> Outcome {
     let (user, why) = parse_user(state, arguments)?;
-    let request = ExtensionRequest::Ban {
+    let request = request::Ban {
         user: user.clone(),
         why: Some(why.clone()),
     };
     let released = AccountRequest::Remove { user, on, why };
     match on && state.has_current_node() {
-        true => state.request(Purpose::ShowOr(released), request),
+        true => state
+            .ask_node(request)
+            .or_at(ErrorCode::UnknownType, |state| ask(state, released))
+            .then(answers::show),
         false => ask(state, released),
     }
 }
@@ -255,7 +284,11 @@ pub(super) fn erase(state: &mut State, arguments: &str) -> Outcome {
         "confirm" => Some(true),
         _ => return reject("/erase NAME says what would be erased"),
     };
-    state.request(Purpose::Show, ExtensionRequest::Erase { user, confirm })
+    let asking = state.ask_node(request::Erase { user, confirm });
+    asking.then(|state, it| {
+        let hint = (!it.done).then(|| format!("to do it, type /erase ={} confirm", it.uid));
+        answers::show_with(state, it, hint);
+    })
 }
 
 pub(super) fn rank(state: &mut State, arguments: &str) -> Outcome {
@@ -318,5 +351,5 @@ pub(super) fn ask(state: &mut State, request: AccountRequest) -> Outcome {
 }
 
 pub(super) fn health(state: &mut State, _: &str) -> Outcome {
-    state.request(Purpose::Show, ExtensionRequest::Health {})
+    state.ask_node(request::Health {}).then(answers::show)
 }

@@ -1,13 +1,13 @@
 //! The commands about whom messages call: followed threads, groups and urgent messages.
 
-use chat_protocol::requests::{ExtensionRequest, Group};
+use chat_protocol::requests::Group;
+use chat_protocol::{answer, request};
 
 use super::administration::parse_users;
 use super::reading::{picked, picked_or_newest};
 use super::support::{reject, split_word};
 use crate::dialogs::thread_list;
 use crate::model::outcome::Outcome;
-use crate::model::state::calls::CallRequest;
 use crate::model::state::{State, same_name};
 use crate::text::sanitize::sanitize_text;
 use crate::threads::following;
@@ -60,10 +60,16 @@ pub(super) fn group(state: &mut State, arguments: &str) -> Outcome {
             users => users,
         },
     };
-    state.request(
-        CallRequest::SetGroup(name.clone()),
-        ExtensionRequest::SetGroup { name, users },
-    )
+    let asking = state.ask_node(request::SetGroup {
+        name: name.clone(),
+        users,
+    });
+    asking.then(move |state, answer::Groups { groups, warning }| {
+        let group = groups.iter().find(|group| same_name(&group.name, &name));
+        let done = group.map_or(format!("@{name} is removed"), |group| group.line());
+        state.show_flash(Vec::from_iter(warning.into_iter().chain([done])).join("; "));
+        state.calls.groups = groups;
+    })
 }
 
 /// Shows the group with this name, or all if the name is empty.

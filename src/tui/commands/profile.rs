@@ -1,35 +1,24 @@
 //! The commands for the user's full name, status and picture.
 
-use chat_protocol::requests::{ExtensionRequest, Person};
+use chat_protocol::request;
+use chat_protocol::requests::Person;
 
 use crate::model::outcome::Outcome;
 use crate::model::state::State;
-use crate::model::state::purposes::Asked;
+use crate::people::directory;
 use crate::personal::picture;
 
 pub(super) fn full_name(state: &mut State, arguments: &str) -> Outcome {
     match new_text(arguments) {
         None => show_own(state, "full name", "fullname", |me| &me.full_name),
-        full_name => state.request(
-            Asked::Profile,
-            ExtensionRequest::Profile {
-                full_name,
-                status: None,
-            },
-        ),
+        full_name => save(state, full_name, None),
     }
 }
 
 pub(super) fn status(state: &mut State, arguments: &str) -> Outcome {
     match new_text(arguments) {
         None => show_own(state, "status", "status", |me| &me.status),
-        status => state.request(
-            Asked::Profile,
-            ExtensionRequest::Profile {
-                full_name: None,
-                status,
-            },
-        ),
+        status => save(state, None, status),
     }
 }
 
@@ -65,4 +54,12 @@ fn show_own(
     };
     state.show_flash(text);
     Ok(Vec::new())
+}
+
+fn save(state: &mut State, full_name: Option<String>, status: Option<String>) -> Outcome {
+    let asking = state.ask_node(request::Profile { full_name, status });
+    asking.then(|state, changed| {
+        state.show_flash("saved");
+        directory::update(state, changed.people)
+    })
 }

@@ -1,14 +1,14 @@
 //! `/room`, which renames and archives rooms, and the commands about external members.
 
 use chat_protocol::dates::parse_end_date;
-use chat_protocol::requests::ExtensionRequest;
-use chat_protocol::{RoomRef, Ts};
+use chat_protocol::{RoomRef, Ts, request};
 
 use super::administration::{self, parse_user};
 use super::support::{reject, split_word};
+use crate::dialogs::answers;
 use crate::model::outcome::Outcome;
+use crate::model::room::room_title;
 use crate::model::state::State;
-use crate::model::state::purposes::Purpose;
 
 const ROOM_USAGE: &str = "/room rename NEW, /room archive, /room unarchive or /room archived";
 const EXTERNAL_USAGE: &str = "/external NAME add ROOM…, remove ROOM…, until DATE, or off";
@@ -18,31 +18,68 @@ pub(super) fn room(state: &mut State, arguments: &str) -> Outcome {
     let confirm = words
         .pop_if(|last| *last == "confirm" && arguments.starts_with("archive "))
         .map(|_| true);
-    let request = match words[..] {
-        ["archived"] => {
-            let purpose = Purpose::ArchivedRooms { so_far: Vec::new() };
-            return state.request(purpose, ExtensionRequest::ArchivedRooms { after: None });
-        }
-        ["rename"] => return reject("which new name? /room rename NEW"),
+    match words[..] {
+        ["archived"] => list_archived(state),
+        ["rename"] => reject("which new name? /room rename NEW"),
         // Without its sign, the first of two words could be a part of the new name.
-        ["rename", room, name] if is_room(state, room) => ExtensionRequest::RenameRoom {
-            room: parse_room(room)?,
-            name: name.to_owned(),
-        },
-        ["rename", ref name @ ..] => ExtensionRequest::RenameRoom {
-            room: named_or_shown(state, None)?,
-            name: name.join(" "),
-        },
+        ["rename", room, name] if is_room(state, room) => {
+            rename_room(state, parse_room(room)?, name.to_owned())
+        }
+        ["rename", ref name @ ..] => {
+            rename_room(state, named_or_shown(state, None)?, name.join(" "))
+        }
         [action @ ("archive" | "unarchive"), ref room @ ..] if room.len() <= 1 => {
-            ExtensionRequest::ArchiveRoom {
+            let request = request::ArchiveRoom {
                 room: named_or_shown(state, room.first().copied())?,
                 on: Some(action == "archive"),
                 confirm,
-            }
+            };
+            state.ask_node(request).then(|state, it| {
+                let hint = format!("to do it, type /room archive {} confirm", it.room);
+                let hint = it.needs_confirmation().then_some(hint);
+                answers::show_with(state, it, hint);
+            })
         }
-        _ => return reject(ROOM_USAGE),
-    };
-    state.request(Purpose::Show, request)
+        _ => reject(ROOM_USAGE),
+    }
+}
+
+fn rename_room(state: &mut State, room: RoomRef, name: String) -> Outcome {
+    let asking = state.ask_node(request::RenameRoom { room, name });
+    asking.then(|state, told| {
+        let former = Vec::from_iter(told.former.iter().map(|name| room_title(name)));
+        let mut text = format!("the room is called {}", room_title(&told.room));
+        if !former.is_empty() {
+            text += &format!("; links and webhooks with {} still work", former.join(", "));
+        }
+        answers::show_lines(state, &[text]);
+        crate::rooms::room_states::apply(state, &told)
+    })
+}
+
+fn list_archived(state: &mut State) -> Outcome {
+    let asking = state.ask_node(request::ArchivedRooms { after: None });
+    asking.then_all_pages(|state, all| {
+        let mut lines = vec![match all.rooms.is_empty() {
+            true => "no room is archived".to_owned(),
+            false => "archived rooms; /join ROOM reads one:".to_owned(),
+        }];
+        let rooms = all.rooms.iter();
+        lines.extend(rooms.map(|it| format!("{}  {}", room_title(&it.room), it.topic)));
+        answers::show_lines(state, &lines);
+    })
+}
+
+fn list_externals(state: &mut State) -> Outcome {
+    let asking = state.ask_node(request::ExternalMembers { after: None });
+    asking.then_all_pages(|state, mut all| {
+        all.people.sort_by_cached_key(|it| it.name.to_lowercase());
+        let hint = match all.people.is_empty() {
+            true => "nobody is external; /invite ROOM… external invites somebody",
+            false => "/external NAME add ROOM…, remove ROOM…, until DATE|never, or off",
+        };
+        answers::show_with(state, all, Some(hint.to_owned()));
+    })
 }
 
 /// Handles `/rename`, which is for people, but which people also try on rooms.
@@ -73,14 +110,20 @@ pub(super) fn invite_external(state: &mut State, words: &[&str]) -> Option<Outco
             [] => vec![named_or_shown(state, None)?],
             rooms => parse_rooms(rooms)?,
         };
-        Ok(ExtensionRequest::InviteExternal {
+        Ok(request::InviteExternal {
             rooms,
             days: None,
             uses: None,
             until,
         })
     };
-    Some(request().and_then(|request| state.request(Purpose::Show, request)))
+    Some(request().and_then(|request| {
+        state.ask_node(request).then(|state, invitation| {
+            let lines = answers::lines(state, invitation.clone());
+            answers::offer_link(state, &lines, invitation.ticket.url.as_ref());
+            answers::show_lines(state, &lines);
+        })
+    }))
 }
 
 pub(super) fn external(state: &mut State, arguments: &str) -> Outcome {
@@ -92,10 +135,7 @@ pub(super) fn external(state: &mut State, arguments: &str) -> Outcome {
         rooms => parse_rooms(rooms),
     };
     match words[..] {
-        [] if name.is_empty() => {
-            let purpose = Purpose::ExternalMembers { so_far: Vec::new() };
-            return state.request(purpose, ExtensionRequest::ExternalMembers { after: None });
-        }
+        [] if name.is_empty() => return list_externals(state),
         ["add", ref named @ ..] => add = Some(rooms(named)?),
         ["remove", ref named @ ..] => remove = Some(rooms(named)?),
         ["until", "never"] => until = Some(Ts(0)),
@@ -114,14 +154,14 @@ pub(super) fn external(state: &mut State, arguments: &str) -> Outcome {
         state.to_confirm = Some(arguments.to_owned());
         return reject(format!("{name} {effect}: Enter again does it"));
     }
-    let request = ExtensionRequest::SetExternal {
+    let request = request::SetExternal {
         user,
         on,
         until,
         add,
         remove,
     };
-    state.request(Purpose::Show, request)
+    state.ask_node(request).then(answers::show)
 }
 
 fn is_room(state: &State, word: &str) -> bool {

@@ -2,9 +2,8 @@
 
 use chat_protocol::fact::Rank;
 use chat_protocol::names::PRIVATE_PREFIX;
-use chat_protocol::requests::ExtensionRequest;
 use chat_protocol::text::parse_topic;
-use chat_protocol::{ClientFrame, RoomName, RoomRef, UserName};
+use chat_protocol::{ClientFrame, RoomName, RoomRef, UserName, request};
 
 use super::support::{reject, split_word};
 use super::{administration, room_states};
@@ -13,7 +12,6 @@ use crate::dialogs::switcher;
 use crate::model::event::OutboxChange;
 use crate::model::outcome::Outcome;
 use crate::model::room::{JoinPlan, Membership, room_title};
-use crate::model::state::purposes::Asked;
 use crate::model::state::{RoomRequest, State, same_name};
 use crate::people::groups;
 use crate::reading::navigation;
@@ -168,17 +166,11 @@ pub(super) fn invite(state: &mut State, arguments: &str) -> Outcome {
     let room = shown_room(state)?;
     for word in words {
         let (user, _) = administration::parse_user(state, word)?;
-        let asked = Asked::Invite {
-            room: room.to_string(),
-            name: word.trim_start_matches('@').to_owned(),
-        };
-        state.request(
-            asked,
-            ExtensionRequest::AddMember {
-                room: room.clone(),
-                user: Some(user),
-            },
-        )?;
+        let note = format!("{} is in this room now", word.trim_start_matches('@'));
+        let (name, room, user) = (room.to_string(), room.clone(), Some(user));
+        state
+            .ask_node(request::AddMember { room, user })
+            .then(move |state, _| state.add_note(&name, note))?;
     }
     Ok(Vec::new())
 }

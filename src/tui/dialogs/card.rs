@@ -3,9 +3,8 @@
 use base64::Engine;
 use base64::prelude::BASE64_STANDARD;
 use chat_protocol::accounts::UserRef;
-use chat_protocol::requests::ExtensionRequest;
 use chat_protocol::server::Message;
-use chat_protocol::{Uid, UserName};
+use chat_protocol::{Uid, UserName, request};
 
 use crate::input::keys::ListAction;
 use crate::model::event::Effect;
@@ -14,7 +13,6 @@ use crate::model::files::previews::{Graphics, Preview};
 use crate::model::outcome::Outcome;
 use crate::model::panel::{Card, Panel, PanelInput};
 use crate::model::state::State;
-use crate::model::state::personal::PersonalRequest;
 use crate::rooms::membership;
 
 pub fn open(state: &mut State, uid: Uid) -> Outcome {
@@ -24,7 +22,7 @@ pub fn open(state: &mut State, uid: Uid) -> Outcome {
         .get(&uid)
         .ok_or("they are not among the people of this chat")?;
     let shows_picture = person.picture.is_some() && state.files.previews.graphics != Graphics::Off;
-    let newest = ExtensionRequest::Find {
+    let newest = request::Find {
         query: format!("from:{}", person.name),
         room: None,
         before: None,
@@ -32,12 +30,15 @@ pub fn open(state: &mut State, uid: Uid) -> Outcome {
     };
     if shows_picture {
         let user = UserRef::Uid(uid.clone());
-        state.ask_in_background(
-            PersonalRequest::CardPicture,
-            ExtensionRequest::Picture { user },
-        );
+        let asking = state.ask_node(request::Picture { user }).quietly();
+        let _ = asking.then(|state, picture| {
+            if let Some(data) = picture.data {
+                picture_arrived(state, picture.uid, &data);
+            }
+        });
     }
-    state.ask_in_background(PersonalRequest::CardMessage(uid.clone()), newest);
+    let (of, asking) = (uid.clone(), state.ask_node(newest).quietly());
+    let _ = asking.then(move |state, found| message_found(state, &of, found.messages.first()));
     state.panel = Some(Panel::Card(Box::new(Card {
         uid,
         last_wrote: None,
@@ -53,14 +54,14 @@ fn shown<'a>(state: &'a mut State, uid: &Uid) -> Option<&'a mut Card> {
     }
 }
 
-pub fn message_found(state: &mut State, uid: &Uid, newest: Option<&Message>) {
+fn message_found(state: &mut State, uid: &Uid, newest: Option<&Message>) {
     if let Some(card) = shown(state, uid) {
         card.last_wrote = newest.map(|message| (message.room.clone(), message.ts));
     }
 }
 
 /// Has the runtime encode the picture, which is a JPEG in base64.
-pub fn picture_arrived(state: &mut State, uid: Uid, data: &str) {
+fn picture_arrived(state: &mut State, uid: Uid, data: &str) {
     if let (Some(_), Ok(jpeg)) = (shown(state, &uid), BASE64_STANDARD.decode(data)) {
         state.files.jobs.push_back(FileJob::Portrait(uid, jpeg));
     }

@@ -4,15 +4,15 @@ use chat_client::Command;
 use chat_client::extensions::AnyCommand;
 use chat_protocol::accounts::AccountRequest;
 use chat_protocol::password::Password;
-use chat_protocol::requests::{ExtensionRequest, FactorAction, FactorSetup, Hidden};
-use chat_protocol::server::ErrorFrame;
-use chat_protocol::{ClientFrame, ErrorCode};
+use chat_protocol::requests::{FactorAction, FactorSetup, Hidden};
+use chat_protocol::{ClientFrame, ErrorCode, request};
 
+use crate::dialogs::answers;
 use crate::input::keys::{Action, ListAction, TextEdit};
 use crate::model::event::Effect;
 use crate::model::factor_prompt::{FactorPrompt, FactorPurpose};
 use crate::model::panel::{Panel, PanelInput};
-use crate::model::state::purposes::Purpose;
+use crate::model::state::asking::Failure;
 use crate::model::state::{ConnectionState, PendingRequest, State};
 
 /// Maximum characters of the input, which may be a password.
@@ -67,22 +67,18 @@ pub(crate) fn set_up(
     open(state, purpose, Some(setup), &why);
 }
 
-/// Asks again for what the node has refused: the password, or else only the code.
-pub(crate) fn setup_refused(
+/// After a refusal, the same setup is shown again.
+fn setup_failed(
     state: &mut State,
     setup: FactorSetup,
     password: Option<Password>,
-    error: &ErrorFrame,
+    Failure { code, why }: Failure,
 ) {
-    if error.code == ErrorCode::BadPassword {
-        return set_up(state, setup, password.is_some(), Some(&error.message));
+    match code {
+        None => state.flash_news(why),
+        Some(ErrorCode::BadPassword) => set_up(state, setup, password.is_some(), Some(&why)),
+        Some(_) => open(state, FactorPurpose::TurnOn(password), Some(setup), &why),
     }
-    open(
-        state,
-        FactorPurpose::TurnOn(password),
-        Some(setup),
-        &error.message,
-    );
 }
 
 /// Asks for the code, or for another one with the reason why the node has refused the last.
@@ -170,22 +166,32 @@ fn submit(state: &mut State) -> Vec<Effect> {
             Ok(Vec::new())
         }
         (FactorPurpose::TurnOn(password), Some(setup)) => {
-            let request = ExtensionRequest::SecondFactor {
+            let request = request::SecondFactor {
                 action: Some(FactorAction::On),
                 setup: id,
                 code: Some(code),
                 password: password.as_ref().map(|it| Hidden(it.as_str().to_owned())),
             };
-            state.request(Purpose::TurnFactorOn { setup, password }, request)
+            state
+                .ask_node(request)
+                .on_failure(|state, failure| setup_failed(state, setup, password, failure))
+                .then(answers::show)
         }
         (FactorPurpose::TurnOn(_) | FactorPurpose::TurnOff, _) => {
-            let request = ExtensionRequest::SecondFactor {
+            let request = request::SecondFactor {
                 action: Some(FactorAction::Off),
                 setup: None,
                 code: Some(code),
                 password: None,
             };
-            state.request(Purpose::TurnFactorOff, request)
+            // The prompt opens again, so that the next code does not go to the room.
+            let asking = state
+                .ask_node(request)
+                .on_failure(|state, it| match it.code {
+                    None | Some(ErrorCode::UnknownType) => state.flash_news(it.why),
+                    Some(_) => ask_to_turn_off(state, Some(&it.why)),
+                });
+            asking.then(answers::show)
         }
         (attempt, setup) => {
             state

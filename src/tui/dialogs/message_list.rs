@@ -1,8 +1,8 @@
 //! The panel that lists the user's mentions and replies or saved messages, or the pins or files of the shown room.
 
-use chat_protocol::requests::{ExtensionRequest, SavedMessage};
+use chat_protocol::requests::{Page, Paged};
 use chat_protocol::server::{Message, MessageUpdate};
-use chat_protocol::{MessageId, Ts};
+use chat_protocol::{Ts, request};
 
 use crate::files::{opening, reading};
 use crate::input::bindings::{FeatureAction, KeyAction};
@@ -14,7 +14,6 @@ use crate::model::outcome::Outcome;
 use crate::model::panel::{Panel, PanelInput};
 use crate::model::picker::{Picker, PickerAction};
 use crate::model::state::State;
-use crate::model::state::purposes::Asked;
 use crate::people::notify;
 use crate::personal::saved;
 use crate::rooms::links;
@@ -56,26 +55,68 @@ fn open(state: &mut State, kind: ListKind) -> Outcome {
 }
 
 fn request(state: &mut State, kind: ListKind, before: Option<Ts>) -> Outcome {
-    let request = match &kind {
+    let page = (kind.clone(), before);
+    match kind {
         ListKind::Mentions => {
             let (words, ignore) = notify::for_counting(state);
-            ExtensionRequest::Mentions {
+            let request = request::Mentions {
                 before,
                 words,
                 ignore,
-            }
+            };
+            load(state, page, request, |list, it| {
+                list.unread.extend(it.unread);
+                it.messages
+            })
         }
-        ListKind::Saved => ExtensionRequest::Saved { before },
-        ListKind::Files(room) => ExtensionRequest::RoomFiles {
-            room: room.clone(),
-            before,
-        },
-        ListKind::Pins(room) => ExtensionRequest::Pins {
-            room: room.clone(),
-            before,
-        },
-    };
-    state.request(Asked::List { kind, before }, request)
+        ListKind::Saved => load(state, page, request::Saved { before }, |list, it| {
+            let entries = it.entries.iter();
+            let reminders = entries.filter_map(|it| Some((it.message.id.clone(), it.remind_at?)));
+            list.reminders.extend(reminders);
+            it.entries.into_iter().map(|it| it.message).collect()
+        }),
+        ListKind::Files(room) => {
+            let request = request::RoomFiles { room, before };
+            load(state, page, request, |list, it| {
+                list.is_incomplete |= !it.indexed;
+                it.messages
+            })
+        }
+        ListKind::Pins(room) => load(state, page, request::Pins { room, before }, |_, it| {
+            it.messages
+        }),
+    }
+}
+
+fn failed(state: &mut State, kind: &ListKind, before: Option<Ts>, why: String) {
+    if let Some(list) = waiting(state, kind, before) {
+        (list.is_loading, list.next, list.failure) = (false, None, Some(why));
+    }
+}
+
+/// Asks for a page. `messages_of` returns its messages, and notes the rest of it in the list.
+fn load<R: Paged<Answer: Page<Position = Ts> + 'static>>(
+    state: &mut State,
+    (kind, before): (ListKind, Option<Ts>),
+    request: R,
+    messages_of: fn(&mut MessageList, R::Answer) -> Vec<Message>,
+) -> Outcome {
+    let same = kind.clone();
+    let asking = state
+        .ask_node(request)
+        .on_failure(move |state, it| failed(state, &same, before, it.why));
+    asking.then(move |state, page| {
+        if let Some(list) = waiting(state, &kind, before) {
+            // A node whose pages do not advance must not keep the client asking.
+            list.next = page
+                .next()
+                .filter(|next| before.is_none_or(|before| *next < before));
+            let messages = messages_of(list, page);
+            list.list.found.extend(messages);
+            list.is_loading = false;
+            move_by(state, 0);
+        }
+    })
 }
 
 fn shown(state: &mut State) -> Option<&mut MessageList> {
@@ -101,60 +142,6 @@ fn waiting<'a>(
     before: Option<Ts>,
 ) -> Option<&'a mut MessageList> {
     shown(state).filter(|list| list.is_loading && list.kind == *kind && list.next == before)
-}
-
-/// Adds a page. `next` is the time before which the following page begins.
-pub fn apply_page(
-    state: &mut State,
-    (kind, before): (&ListKind, Option<Ts>),
-    messages: Vec<Message>,
-    unread: Vec<MessageId>,
-    next: Option<Ts>,
-) {
-    let Some(list) = waiting(state, kind, before) else {
-        return;
-    };
-    list.list.found.extend(messages);
-    list.unread.extend(unread);
-    // A node whose pages do not advance must not keep the client asking.
-    list.next = next.filter(|next| before.is_none_or(|before| *next < before));
-    list.is_loading = false;
-    move_by(state, 0);
-}
-
-/// Like [`apply_page`], for the saved messages.
-pub fn apply_saved(
-    state: &mut State,
-    before: Option<Ts>,
-    entries: Vec<SavedMessage>,
-    next: Option<Ts>,
-) {
-    if let Some(list) = waiting(state, &ListKind::Saved, before) {
-        let reminders = entries
-            .iter()
-            .filter_map(|entry| Some((entry.message.id.clone(), entry.remind_at?)));
-        list.reminders.extend(reminders);
-    }
-    let messages = entries.into_iter().map(|entry| entry.message).collect();
-    apply_page(
-        state,
-        (&ListKind::Saved, before),
-        messages,
-        Vec::new(),
-        next,
-    );
-}
-
-pub fn mark_incomplete(state: &mut State, kind: &ListKind) {
-    if let Some(list) = shown(state).filter(|list| list.kind == *kind) {
-        list.is_incomplete = true;
-    }
-}
-
-pub fn failed(state: &mut State, kind: &ListKind, before: Option<Ts>, why: String) {
-    if let Some(list) = waiting(state, kind, before) {
-        (list.is_loading, list.next, list.failure) = (false, None, Some(why));
-    }
 }
 
 /// Applies an edit or a deletion, and removes a message that has lost its pin or its files.

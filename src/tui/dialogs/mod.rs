@@ -1,5 +1,6 @@
 //! Handlers for the panels and prompts over the chat.
 
+pub(super) mod answers;
 pub(crate) mod card;
 pub(crate) mod factor_prompt;
 pub(super) mod former_user;

@@ -5,16 +5,15 @@ use chat_client::Command;
 use chat_protocol::accounts::{AccountRequest, TicketCode};
 use chat_protocol::error::ErrorCode;
 use chat_protocol::password::{PASSWORD_CHARS_MIN, Password};
-use chat_protocol::requests::ExtensionRequest;
 use chat_protocol::server::{ErrorFrame, Session};
-use chat_protocol::{ClientFrame, UserName};
+use chat_protocol::{ClientFrame, UserName, request};
 
 use super::factor_prompt;
+use crate::dialogs::answers;
 use crate::input::keys::{Action, TextEdit};
 use crate::model::event::Effect;
 use crate::model::factor_prompt::FactorPurpose;
 use crate::model::password_prompt::{PasswordPrompt, PasswordPurpose};
-use crate::model::state::purposes::Purpose;
 use crate::model::state::{Overlay, PendingRequest, State};
 
 const NOT_SECURE: &str = "others could read a password on the way to this node; \
@@ -119,7 +118,20 @@ pub(crate) fn secure_account(state: &mut State, has_password: bool) {
 }
 
 fn end_access(state: &mut State) {
-    if let Err(why) = state.request(Purpose::EndAccess, ExtensionRequest::EndAccess { id: None }) {
+    let asking = state.ask_node(request::EndAccess { id: None });
+    let sent = asking.then(|state, ended| {
+        state.show_flash("done");
+        answers::show(state, ended);
+        if let (Some(me), true) = (&state.me, state.account.has_second_factor) {
+            let text = format!(
+                "two-factor authentication stays on; if it is not yours, the operator removes it \
+                 with: chat 2fa --reset {}",
+                me.name
+            );
+            answers::show_lines(state, &[text]);
+        }
+    });
+    if let Err(why) = sent {
         state.flash_error(why);
     }
 }

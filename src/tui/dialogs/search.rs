@@ -5,9 +5,8 @@ use std::collections::HashSet;
 
 use chat_protocol::dates::in_microseconds;
 use chat_protocol::error::ErrorCode;
-use chat_protocol::requests::ExtensionRequest;
 use chat_protocol::server::{ErrorFrame, Results};
-use chat_protocol::{ClientFrame, Ts};
+use chat_protocol::{ClientFrame, Refusal, Ts, request};
 use crossterm::event::KeyEvent;
 use ratatui::layout::Position;
 
@@ -17,7 +16,6 @@ use crate::layout;
 use crate::model::event::Effect;
 use crate::model::picker::PickerAction;
 pub use crate::model::search::{Phase, Search};
-use crate::model::state::personal::PersonalRequest;
 use crate::model::state::{Overlay, PendingRequest, State};
 use crate::reading::jump;
 use crate::rooms::links;
@@ -147,13 +145,24 @@ fn request_page(state: &mut State, before: Option<Ts>) -> Vec<Effect> {
     let serial = search.request_id;
     let query = in_microseconds(&search.query, &state.zone, state.now);
     if can_find {
-        let request = ExtensionRequest::Find {
+        let request = request::Find {
             query,
             room: None,
             before,
             limit: Some(PAGE_SIZE as u32),
         };
-        state.ask_in_background(PersonalRequest::Find { serial }, request);
+        let asking = state
+            .ask_node(request)
+            .on_failure(move |state, it| match it.code {
+                Some(code) => {
+                    let error = ErrorFrame::new(None, Refusal::new(code, it.why));
+                    refused(state, serial, &error);
+                }
+                None => lost(state, serial),
+            });
+        let _ = asking.then(move |state, found| {
+            apply_results(state, serial, found.into_released());
+        });
         return Vec::new();
     }
     let about = PendingRequest::Search { serial };

@@ -1,21 +1,19 @@
 //! The panel that lists the threads that the user follows.
 
-use chat_protocol::requests::{ExtensionRequest, ThreadState};
-use chat_protocol::{RoomRef, Ts};
+use chat_protocol::requests::ThreadState;
+use chat_protocol::{RoomRef, Ts, request};
 
-use crate::conversation;
 use crate::input::bindings::{FeatureAction, KeyAction};
 use crate::input::keys::{Action, ListAction, MessageAction};
-use crate::layout;
 use crate::model::event::Effect;
 use crate::model::outcome::Outcome;
 use crate::model::panel::{Panel, PanelInput, ThreadList};
 use crate::model::picker::PickerAction;
 use crate::model::state::State;
-use crate::model::state::calls::CallRequest;
 use crate::reading::navigation;
 use crate::rooms::membership;
 use crate::threads::{following, pane};
+use crate::{conversation, layout};
 
 pub fn open(state: &mut State) -> Outcome {
     state.check_has_calls()?;
@@ -30,13 +28,11 @@ pub fn open(state: &mut State) -> Outcome {
 }
 
 fn request(state: &mut State, before: Option<Ts>) -> Outcome {
-    state.request(
-        CallRequest::ThreadList { before },
-        ExtensionRequest::FollowedThreads {
-            before,
-            unread: None,
-        },
-    )
+    let unread = None;
+    state
+        .ask_node(request::FollowedThreads { before, unread })
+        .on_failure(move |state, failure| failed(state, before, failure.why))
+        .then(move |state, page| apply_page(state, before, page.threads, page.next))
 }
 
 fn shown(state: &mut State) -> Option<&mut ThreadList> {
@@ -52,7 +48,7 @@ fn waiting(state: &mut State, before: Option<Ts>) -> Option<&mut ThreadList> {
 }
 
 /// Adds a page. `next` is the time before which the following page begins.
-pub fn apply_page(state: &mut State, before: Option<Ts>, page: Vec<ThreadState>, next: Option<Ts>) {
+fn apply_page(state: &mut State, before: Option<Ts>, page: Vec<ThreadState>, next: Option<Ts>) {
     let Some(threads) = waiting(state, before) else {
         return;
     };
@@ -73,19 +69,9 @@ pub fn apply_page(state: &mut State, before: Option<Ts>, page: Vec<ThreadState>,
     move_by(state, 0);
 }
 
-pub fn failed(state: &mut State, before: Option<Ts>, why: String) {
+fn failed(state: &mut State, before: Option<Ts>, why: String) {
     if let Some(threads) = waiting(state, before) {
         (threads.is_loading, threads.next, threads.failure) = (false, None, Some(why));
-    }
-}
-
-/// Replaces a listed thread. One that the user has stopped following stays, so that the same key takes that back.
-pub fn thread_changed(state: &mut State, thread: ThreadState) {
-    let mut listed = shown(state)
-        .into_iter()
-        .flat_map(|threads| &mut threads.list.found);
-    if let Some(known) = listed.find(|known| known.id == thread.id) {
-        *known = thread;
     }
 }
 

@@ -9,6 +9,8 @@ use chat_protocol::{Ts, Uid, UserName};
 pub(crate) struct Directory {
     pub people: HashMap<Uid, Person>,
     pub apps: HashSet<Uid>,
+    /// Whether the whole list has just come, and the rest of the client has yet to follow it.
+    pub is_new: bool,
     /// The external members who have lost their access. Their messages keep the mark.
     pub removed_externals: HashSet<Uid>,
     /// The signed-in user's former names, which still count as mentions.

@@ -41,6 +41,7 @@ use crate::text::markup::cache::MarkupCache;
 use crate::text::theme::Theme;
 
 mod account;
+pub(crate) mod asking;
 mod attached;
 pub(crate) mod calls;
 mod drafts;
@@ -51,7 +52,6 @@ mod me;
 mod nonces;
 pub(crate) mod notifications;
 pub(crate) mod personal;
-pub(crate) mod purposes;
 mod requests;
 pub(crate) mod room_list;
 pub(crate) mod thread_panes;
@@ -196,7 +196,7 @@ pub struct State {
     pub known_rooms: Vec<String>,
     /// Requests that the node has not answered yet, by their id.
     pub asked: HashMap<i64, PendingRequest>,
-    pub(crate) requests: purposes::Requests,
+    pub(crate) requests: asking::Requests,
     pub(crate) account: account::Account,
     pub(crate) ssh: account::Ssh,
     /// This user's messages and changes that no node has acknowledged, oldest first.

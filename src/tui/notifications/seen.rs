@@ -1,10 +1,8 @@
 //! Tells the node that the user has noticed a notification here, so that no phone has to ring for it.
 
-use chat_protocol::RoomRef;
-use chat_protocol::requests::ExtensionRequest;
+use chat_protocol::{RoomRef, request};
 
 use crate::model::state::State;
-use crate::model::state::purposes::Asked;
 
 /// Confirms all notifications so far, because the user has just made an input.
 pub fn confirm(state: &mut State) {
@@ -17,7 +15,8 @@ pub fn confirm(state: &mut State) {
     }
     for (room, since) in unconfirmed {
         if let Ok(room) = RoomRef::parse(&room) {
-            state.ask_in_background(Asked::Seen, ExtensionRequest::Seen { room, since });
+            let asking = state.ask_node(request::Seen { room, since });
+            let _ = asking.quietly().then(|_, _| ());
         }
     }
 }

@@ -1,9 +1,8 @@
 //! The levels of rooms, "do not disturb" and the quiet hours. The node keeps them for all devices. The device keeps what
 //! the node cannot: all of them at a node of version 0.2.0, and a guest's quiet hours.
 
-use chat_protocol::notify::{NotifyChange, NotifyLevel, NotifySettings};
-use chat_protocol::requests::ExtensionRequest;
-use chat_protocol::{RoomRef, Ts};
+use chat_protocol::notify::{NotifyLevel, NotifySettings};
+use chat_protocol::{RoomRef, Ts, request};
 use jiff::tz::{Offset, TimeZone};
 
 use crate::model::event::Effect;
@@ -11,34 +10,21 @@ use crate::model::outcome::Outcome;
 use crate::model::quiet::Quiet;
 use crate::model::state::State;
 use crate::model::state::notifications::default_level;
-use crate::model::state::purposes::Asked;
 use crate::people::notify;
 
 const MINUTE_US: i64 = 60_000_000;
 
-/// Applies the settings that the node has sent.
-pub fn apply(state: &mut State, settings: NotifySettings) -> Vec<Effect> {
-    let mut effects = Vec::new();
-    if settings.stored {
-        effects = notify::apply(state, settings.words, &settings.ignore);
-    }
-    state.notifications.targets = settings.targets;
-    state.notifications.kinds = settings.kinds;
-    state.device.levels = settings.levels;
-    state.device.paused_until = settings.paused_until;
-    if let Some(hours) = settings.quiet {
-        let zone = settings.zone.and_then(|zone| TimeZone::get(&zone).ok());
-        state.notifications.quiet_zone = zone;
-        let hours = Quiet::parse(&hours);
-        if std::mem::replace(&mut state.quiet, hours) != hours {
-            effects.push(Effect::KeepQuiet(hours));
-        }
-    }
-    effects
+/// Asks for the settings, and gives the node those that it lacks.
+pub fn request(state: &mut State) {
+    let asking = state.ask_node(request::Notify::default()).quietly();
+    let _ = asking.then(|state, settings| {
+        hand_over(state, &settings);
+        notify::apply_settings(state, settings)
+    });
 }
 
 /// Sends the settings of this device that the node lacks. Its answers then bring them back.
-pub fn hand_over(state: &mut State, settings: &NotifySettings) {
+fn hand_over(state: &mut State, settings: &NotifySettings) {
     if !settings.stored {
         notify::hand_over(state);
     }
@@ -62,7 +48,7 @@ pub fn hand_over(state: &mut State, settings: &NotifySettings) {
         changes.push(quiet_change(Some(hours), Some(zone)));
     }
     for change in changes {
-        state.ask_in_background(Asked::ChangeNotify, ExtensionRequest::notify(change));
+        let _ = notify::change(state, change);
     }
 }
 
@@ -142,9 +128,9 @@ pub fn quiet_text(state: &State) -> String {
 }
 
 /// Sends the change if it `is_for_node`, and returns that.
-fn send(state: &mut State, is_for_node: bool, change: NotifyChange) -> Result<bool, String> {
+fn send(state: &mut State, is_for_node: bool, change: request::Notify) -> Result<bool, String> {
     if is_for_node {
-        state.request(Asked::ChangeNotify, ExtensionRequest::notify(change))?;
+        notify::change(state, change)?;
     } else if state.me.as_ref().is_some_and(|me| me.member) {
         // Without a connection, the node's value would replace the new one later.
         state.check_online()?;
@@ -159,27 +145,27 @@ fn confirm(state: &mut State, text: String, is_sent: bool) {
     });
 }
 
-fn level_change(room: RoomRef, level: NotifyLevel) -> NotifyChange {
-    NotifyChange {
+fn level_change(room: RoomRef, level: NotifyLevel) -> request::Notify {
+    request::Notify {
         room: Some(room),
         level: Some(level),
-        ..NotifyChange::default()
+        ..request::Notify::default()
     }
 }
 
-fn pause_change(minutes: u32) -> NotifyChange {
-    NotifyChange {
+fn pause_change(minutes: u32) -> request::Notify {
+    request::Notify {
         pause: Some(minutes),
-        ..NotifyChange::default()
+        ..request::Notify::default()
     }
 }
 
-fn quiet_change(hours: Option<Quiet>, zone: Option<String>) -> NotifyChange {
+fn quiet_change(hours: Option<Quiet>, zone: Option<String>) -> request::Notify {
     let quiet = Some(hours.map(|hours| hours.to_string()).unwrap_or_default());
-    NotifyChange {
+    request::Notify {
         quiet,
         zone,
-        ..NotifyChange::default()
+        ..request::Notify::default()
     }
 }
 

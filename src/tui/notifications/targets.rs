@@ -1,30 +1,33 @@
 //! Adds, tests and removes the addresses to which the nodes send notifications.
 
-use chat_protocol::notify::{NotifySettings, TargetChange, TargetInfo, TargetKind, TargetText};
-use chat_protocol::requests::ExtensionRequest;
+use std::collections::HashMap;
+
+use chat_protocol::notify::{NotifySettings, TargetInfo, TargetKind, TargetText};
+use chat_protocol::request;
 
 use crate::model::outcome::Outcome;
 use crate::model::state::State;
-use crate::model::state::purposes::{Asked, TargetStep};
+use crate::model::state::asking::Keepable;
+use crate::people::notify;
 use crate::text::sanitize::sanitize_text;
 
 pub fn add_ntfy(state: &mut State, url: &str, token: Option<&str>) -> Outcome {
-    let change = TargetChange {
+    let change = request::NotifyTarget {
         kind: Some(TargetKind::Ntfy),
         url: Some(url.to_owned()),
         token: token.map(str::to_owned),
-        ..TargetChange::default()
+        ..request::NotifyTarget::default()
     };
-    ask(state, TargetStep::Add, change)
+    ask(state, change, added)
 }
 
 pub fn add_mail(state: &mut State, address: &str) -> Outcome {
-    let change = TargetChange {
+    let change = request::NotifyTarget {
         kind: Some(TargetKind::Mail),
         to: Some(address.to_owned()),
-        ..TargetChange::default()
+        ..request::NotifyTarget::default()
     };
-    ask(state, TargetStep::Add, change)
+    ask(state, change, added)
 }
 
 /// Confirms the newest mail address that waits for its code.
@@ -35,28 +38,31 @@ pub fn confirm(state: &mut State, code: &str) -> Outcome {
         .iter()
         .rfind(|target| target.unconfirmed);
     let target = waiting.ok_or("no address waits for a code; /notify mail ADDRESS sends one")?;
-    let change = TargetChange {
+    let change = request::NotifyTarget {
         code: Some(code.to_owned()),
         ..change_of(target)
     };
-    ask(state, TargetStep::Add, change)
+    ask(state, change, added)
 }
 
 pub fn set_text(state: &mut State, number: &str, text: TargetText) -> Outcome {
-    let change = TargetChange {
+    let change = request::NotifyTarget {
         text: Some(text),
         ..change_of(numbered(state, number)?)
     };
-    ask(state, TargetStep::SetText, change)
+    ask(state, change, |answer| {
+        changed(answer).map(|it| format!("{} {}", title(it), what_it_gets(it)))
+    })
 }
 
 pub fn remove(state: &mut State, number: &str) -> Outcome {
     let target = numbered(state, number)?;
-    let change = TargetChange {
+    let change = request::NotifyTarget {
         on: Some(false),
         ..change_of(target)
     };
-    ask(state, TargetStep::Remove(title(target)), change)
+    let done = format!("removed {}", title(target));
+    ask(state, change, |_| Some(done))
 }
 
 pub fn test(state: &mut State) -> Outcome {
@@ -69,53 +75,40 @@ pub fn test(state: &mut State) -> Outcome {
         return Err("there is nothing to test yet; /notify shows how to add a phone".to_owned());
     }
     let titles = state.notifications.targets.iter();
-    let titles = titles
+    // A test removes an address that is gone, so the answer may lack its title.
+    let titles: HashMap<String, String> = titles
         .zip(1..)
         .map(|(target, number)| (target.id.clone(), format!("{number}. {}", title(target))))
         .collect();
-    let change = TargetChange {
+    let change = request::NotifyTarget {
         test: Some(true),
-        ..TargetChange::default()
+        ..request::NotifyTarget::default()
     };
-    let effects = ask(state, TargetStep::Test(titles), change)?;
+    let effects = ask(state, change, move |answer| {
+        let lines = answer.tests.iter().flatten().map(|test| {
+            let title = titles.get(&test.id).map_or("a new target", String::as_str);
+            let result = if test.ok { "sent" } else { "failed" };
+            format!("{title}: {result} ({})", test.answer)
+        });
+        Some(Vec::from_iter(lines).join("\n"))
+    })?;
     state.show_flash("sending a test …");
     Ok(effects)
 }
 
-/// Says what the node has done.
-pub fn answered(state: &mut State, step: TargetStep, answer: &NotifySettings) {
+fn added(answer: &NotifySettings) -> Option<String> {
+    Some(match changed(answer)? {
+        it if it.unconfirmed => format!(
+            "a code is on its way to {}; type /notify code CODE",
+            it.name
+        ),
+        it => format!("added {}; /notify test sends a test", title(it)),
+    })
+}
+
+fn changed(answer: &NotifySettings) -> Option<&TargetInfo> {
     let mut targets = answer.targets.iter();
-    let target = targets.find(|target| Some(&target.id) == answer.target.as_ref());
-    let text = match (step, target) {
-        (TargetStep::Add, Some(target)) if target.unconfirmed => {
-            format!(
-                "a code is on its way to {}; type /notify code CODE",
-                target.name
-            )
-        }
-        (TargetStep::Add, Some(target)) => {
-            format!("added {}; /notify test sends a test", title(target))
-        }
-        (TargetStep::SetText, Some(target)) => {
-            format!("{} {}", title(target), what_it_gets(target))
-        }
-        (TargetStep::Add | TargetStep::SetText, None) => return,
-        (TargetStep::Remove(title), _) => format!("removed {title}"),
-        (TargetStep::Test(titles), _) => {
-            let lines = answer.tests.iter().flatten().map(|test| {
-                let title = titles.get(&test.id).map_or("a new target", String::as_str);
-                let result = if test.ok { "sent" } else { "failed" };
-                format!("{title}: {result} ({})", test.answer)
-            });
-            lines.collect::<Vec<_>>().join("\n")
-        }
-    };
-    let room = state
-        .room()
-        .map(|room| room.name.clone())
-        .unwrap_or_default();
-    state.flash = None;
-    state.add_note(&room, sanitize_text(&text, true));
+    targets.find(|target| Some(&target.id) == answer.target.as_ref())
 }
 
 /// Returns a line for each target, and one that says how to add another.
@@ -150,8 +143,20 @@ pub fn lines(state: &State) -> Vec<String> {
     lines
 }
 
-fn ask(state: &mut State, step: TargetStep, change: TargetChange) -> Outcome {
-    state.request(Asked::Target(step), ExtensionRequest::notify_target(change))
+/// Sends the change, and shows the text that `describe` makes of the answer.
+fn ask(
+    state: &mut State,
+    change: request::NotifyTarget,
+    describe: impl FnOnce(&NotifySettings) -> Option<String> + Keepable,
+) -> Outcome {
+    state.ask_node(change).then(|state, settings| {
+        if let Some(text) = describe(&settings) {
+            let room = state.room().map(|room| room.name.clone());
+            state.flash = None;
+            state.add_note(&room.unwrap_or_default(), sanitize_text(&text, true));
+        }
+        notify::apply_settings(state, settings)
+    })
 }
 
 fn numbered<'a>(state: &'a State, number: &str) -> Result<&'a TargetInfo, &'static str> {
@@ -163,10 +168,10 @@ fn numbered<'a>(state: &'a State, number: &str) -> Result<&'a TargetInfo, &'stat
     target.ok_or("which one? /notify lists them with their numbers")
 }
 
-fn change_of(target: &TargetInfo) -> TargetChange {
-    TargetChange {
+fn change_of(target: &TargetInfo) -> request::NotifyTarget {
+    request::NotifyTarget {
         id: Some(target.id.clone()),
-        ..TargetChange::default()
+        ..request::NotifyTarget::default()
     }
 }
 

@@ -1,25 +1,26 @@
 //! Loads the directory, and follows people through new names.
 
-use chat_protocol::Uid;
-use chat_protocol::requests::{ExtensionRequest, Person, PersonPresence};
+use chat_protocol::requests::{Person, PersonPresence};
 use chat_protocol::server::UserInfo;
+use chat_protocol::{Uid, request};
 
 use super::notify;
 use crate::conversation;
 use crate::model::directory::presence_of;
 use crate::model::event::Effect;
 use crate::model::state::State;
-use crate::model::state::purposes::Asked;
+use crate::model::state::asking::Topic;
 
 /// The node reports presence only for shared rooms. So the switcher asks again after this many microseconds.
 const PRESENCE_LASTS_US: i64 = 60_000_000;
 
 pub fn request(state: &mut State) {
-    let so_far = Vec::new();
-    state.ask_in_background(
-        Asked::Directory { so_far },
-        ExtensionRequest::Directory { after: None },
-    );
+    let asking = state.ask_node(request::Directory { after: None }).quietly();
+    let _ = asking.about(Topic::Directory).then_all_pages(|state, all| {
+        state.directory.apps.extend(all.apps);
+        state.directory.is_new = true;
+        replace(state, all.people)
+    });
 }
 
 /// Requests the directory again if its presence may be out of date.
@@ -28,10 +29,7 @@ pub fn refresh(state: &mut State) {
         .directory
         .loaded_at
         .is_some_and(|loaded| loaded.is_within(PRESENCE_LASTS_US, state.now));
-    if state.has_current_node()
-        && !is_recent
-        && !state.is_asking(|asked| matches!(asked, Asked::Directory { .. }))
-    {
+    if state.has_current_node() && !is_recent && !state.is_asking(Topic::Directory) {
         request(state);
     }
 }
@@ -49,7 +47,7 @@ pub fn look_for(state: &mut State, people: Vec<Uid>) {
 }
 
 /// Replaces the directory with the node's whole list.
-pub fn replace(state: &mut State, people: Vec<Person>) -> Vec<Effect> {
+fn replace(state: &mut State, people: Vec<Person>) -> Vec<Effect> {
     let (removed, people): (Vec<_>, Vec<_>) = people
         .into_iter()
         .partition(|it| it.presence == PersonPresence::Removed);

@@ -1,14 +1,13 @@
 //! Conversations of three or more. The node keeps one as a private room, and the client shows it by its people.
 
-use chat_protocol::RoomRef;
 use chat_protocol::accounts::UserRef;
-use chat_protocol::requests::{ExtensionRequest, NamedUser};
+use chat_protocol::requests::NamedUser;
+use chat_protocol::{RoomRef, request};
 
 use crate::conversation::{self, OtherUser};
 use crate::model::event::Effect;
 use crate::model::outcome::Outcome;
 use crate::model::state::State;
-use crate::model::state::purposes::Asked;
 use crate::rooms::membership;
 use crate::writing::sending;
 
@@ -25,11 +24,11 @@ pub fn open(state: &mut State, names: &str, text: &str) -> Outcome {
     if users.is_empty() {
         return Err("to whom? /msg NAME,NAME [TEXT]".to_owned());
     }
-    let asked = Asked::Conversation {
-        names: names.to_owned(),
-        text: text.to_owned(),
-    };
-    state.request(asked, ExtensionRequest::Conversation { users })
+    let (names, text, unsent) = (names.to_owned(), text.to_owned(), text.to_owned());
+    state
+        .ask_node(request::Conversation { users })
+        .on_failure(move |state, failure| refused(state, &names, &unsent, failure.why))
+        .then(move |state, it| opened(state, &it.room, it.people, &text))
 }
 
 /// Begins a conversation with the people of the shown one and those in `names`, who must not read what was said.
@@ -50,7 +49,7 @@ pub fn open_with_more(state: &mut State, names: &str) -> Outcome {
 }
 
 /// Shows the conversation with which the node has answered, and sends `text` there.
-pub fn opened(state: &mut State, room: &str, people: Vec<NamedUser>, text: &str) -> Vec<Effect> {
+fn opened(state: &mut State, room: &str, people: Vec<NamedUser>, text: &str) -> Vec<Effect> {
     let mut effects = match RoomRef::parse(room) {
         Ok(reference @ RoomRef::Private(_)) => {
             remember(state, room, people);
@@ -72,7 +71,7 @@ pub fn opened(state: &mut State, room: &str, people: Vec<NamedUser>, text: &str)
 }
 
 /// Says why there is no such conversation, and gives the user's line back.
-pub fn refused(state: &mut State, names: &str, text: &str, why: String) {
+fn refused(state: &mut State, names: &str, text: &str, why: String) {
     if !text.is_empty() && state.composer().is_idle() {
         state.composer_mut().insert(&format!("/msg {names} {text}"));
         state.flash_error(why);

@@ -1,14 +1,14 @@
 //! The members of rooms, online or not, and the user's own membership.
 
 use chat_client::Command;
-use chat_protocol::requests::{ExtensionRequest, NamedUser, PersonPresence};
-use chat_protocol::{RoomRef, Uid};
+use chat_protocol::requests::{NamedUser, PersonPresence};
+use chat_protocol::{RoomRef, Uid, request};
 
 use crate::model::directory::presence_of;
 use crate::model::event::Effect;
 use crate::model::room::{JoinPlan, TuiRoom};
 use crate::model::state::State;
-use crate::model::state::purposes::Asked;
+use crate::model::state::asking::Topic;
 use crate::model::unread::CountSource;
 use crate::rooms::membership;
 
@@ -97,46 +97,50 @@ pub fn request(state: &mut State) {
         .iter()
         .find(|room| room.wants_membership && room.is_entered());
     if let Some(room) = wanted.and_then(TuiRoom::to_room_ref)
-        && !state.is_asking(|asked| matches!(asked, Asked::Membership(_)))
+        && !state.is_asking(Topic::Membership)
     {
-        state.ask_in_background(
-            Asked::Membership(room.to_string()),
-            ExtensionRequest::AddMember { room, user: None },
-        );
+        become_member(state, room);
     }
     let is_due =
         |room: &&TuiRoom| !room.details.has_members && room.is_entered() && !room.wants_membership;
     let shown = state.rooms.get(state.active).filter(is_due);
     if let Some(room @ RoomRef::Room(_)) = shown.and_then(TuiRoom::to_room_ref)
-        && !state.is_asking(|asked| matches!(asked, Asked::Members { .. }))
+        && !state.is_asking(Topic::Members)
     {
         state.rooms[state.active].details.has_members = true;
-        let asked = Asked::Members {
-            room: room.to_string(),
-            so_far: Vec::new(),
-        };
-        state.ask_in_background(asked, ExtensionRequest::RoomMembers { room, after: None });
+        request_members(state, room);
     }
 }
 
-/// Stores the members of an open room, or requests the page after `next`.
-pub fn apply(state: &mut State, room: String, mut members: Vec<NamedUser>, next: Option<String>) {
-    if let (Some(_), Ok(reference)) = (&next, RoomRef::parse(&room)) {
-        let request = ExtensionRequest::RoomMembers {
-            room: reference,
-            after: next,
-        };
-        state.ask_in_background(
-            Asked::Members {
-                room,
-                so_far: members,
-            },
-            request,
-        );
-    } else if let Some(room) = state.find(&room) {
-        members.sort_by_cached_key(|member| member.name.to_lowercase());
-        room.details.members = members;
-    }
+fn become_member(state: &mut State, room: RoomRef) {
+    let name = room.to_string();
+    let settle = move |state: &mut State, is_answered: bool| {
+        if let Some(room) = state.find(&name) {
+            room.wants_membership &= !is_answered;
+        }
+    };
+    let fail = settle.clone();
+    let _ = state
+        .ask_node(request::AddMember { room, user: None })
+        .about(Topic::Membership)
+        .on_failure(move |state, failure| fail(state, failure.code.is_some()))
+        .then(move |state, _| settle(state, true));
+}
+
+fn request_members(state: &mut State, room: RoomRef) {
+    let name = room.to_string();
+    let asking = state.ask_node(request::RoomMembers { room, after: None });
+    let asking = asking.about(Topic::Members).quietly();
+    let _ = asking.then_all_pages(move |state, mut all| {
+        all.members.sort_by_cached_key(|it| it.name.to_lowercase());
+        let members = all.members.into_iter().map(|it| NamedUser {
+            name: it.name,
+            uid: it.uid,
+        });
+        if let Some(room) = state.find(&name) {
+            room.details.members = members.collect();
+        }
+    });
 }
 
 /// Applies the notice that somebody has become a member of a room, or has left it.

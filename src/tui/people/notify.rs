@@ -5,16 +5,18 @@ use std::collections::HashSet;
 
 use chat_protocol::accounts::UserRef;
 use chat_protocol::limits::{KEYWORD_CHARS_MAX, KEYWORDS_MAX};
-use chat_protocol::notify::NotifyChange;
-use chat_protocol::requests::{ExtensionRequest, IgnoredUser};
+use chat_protocol::{answer, request};
+use jiff::tz::TimeZone;
+
+use chat_protocol::requests::IgnoredUser;
 use chat_protocol::text::parse_line;
 use chat_protocol::{Uid, UserName};
 
 use crate::model::event::Effect;
 use crate::model::ignored::IgnoredUsers;
 use crate::model::outcome::Outcome;
+use crate::model::quiet::Quiet;
 use crate::model::state::State;
-use crate::model::state::purposes::Asked;
 use crate::model::timeline::HistoryEdge;
 use crate::reading::unread;
 
@@ -22,9 +24,35 @@ pub fn are_kept_by_node(state: &State) -> bool {
     state.has_current_node() && state.is_secure && state.me.as_ref().is_some_and(|me| me.member)
 }
 
-/// Asks for the lists and the other notification settings that the node keeps.
-pub fn request(state: &mut State, asked: Asked) {
-    state.ask_in_background(asked, ExtensionRequest::notify(NotifyChange::default()));
+/// Sends a change of the settings. If it fails, the node's settings replace those that the client shows.
+pub fn change(state: &mut State, change: request::Notify) -> Outcome {
+    let asking = state.ask_node(change).on_failure(|state, failure| {
+        state.flash_news(failure.why);
+        let asking = state.ask_node(request::Notify::default());
+        let _ = asking.quietly().then(apply_settings);
+    });
+    asking.then(apply_settings)
+}
+
+/// Applies the settings that the node has sent.
+pub fn apply_settings(state: &mut State, settings: answer::Notify) -> Vec<Effect> {
+    let mut effects = Vec::new();
+    if settings.stored {
+        effects = apply(state, settings.words, &settings.ignore);
+    }
+    state.notifications.targets = settings.targets;
+    state.notifications.kinds = settings.kinds;
+    state.device.levels = settings.levels;
+    state.device.paused_until = settings.paused_until;
+    if let Some(hours) = settings.quiet {
+        let zone = settings.zone.and_then(|zone| TimeZone::get(&zone).ok());
+        state.notifications.quiet_zone = zone;
+        let hours = Quiet::parse(&hours);
+        if std::mem::replace(&mut state.quiet, hours) != hours {
+            effects.push(Effect::KeepQuiet(hours));
+        }
+    }
+    effects
 }
 
 /// Returns the keywords and ignored people that the node has to count with, beside those that it keeps.
@@ -51,7 +79,7 @@ pub fn for_counting(state: &State) -> (Option<Vec<String>>, Option<Vec<UserRef>>
 }
 
 /// Applies the lists that the node keeps.
-pub fn apply(state: &mut State, words: Vec<String>, ignore: &[IgnoredUser]) -> Vec<Effect> {
+fn apply(state: &mut State, words: Vec<String>, ignore: &[IgnoredUser]) -> Vec<Effect> {
     let (mut all_words, mut ignored) = match are_kept_by_node(state) {
         true => (Vec::new(), IgnoredUsers::default()),
         false => (state.device.words.clone(), state.ignored.clone()),
@@ -82,12 +110,12 @@ pub fn hand_over(state: &mut State) {
         .map(UserRef::Uid)
         .collect();
     if are_kept_by_node(state) && !(words.is_empty() && ignore.is_empty()) {
-        let request = ExtensionRequest::notify(NotifyChange {
+        let request = request::Notify {
             words: Some(words),
             ignore: Some(ignore),
-            ..NotifyChange::default()
-        });
-        state.ask_in_background(Asked::ChangeNotify, request);
+            ..request::Notify::default()
+        };
+        let _ = change(state, request);
     }
 }
 
@@ -101,11 +129,11 @@ pub fn set_words(state: &mut State, words: Vec<String>) -> Outcome {
             .map_err(|refusal| refusal.message)?;
     }
     if are_kept_by_node(state) {
-        let request = ExtensionRequest::notify(NotifyChange {
+        let request = request::Notify {
             words: Some(words.clone()),
-            ..NotifyChange::default()
-        });
-        state.request(Asked::ChangeNotify, request)?;
+            ..request::Notify::default()
+        };
+        change(state, request)?;
     }
     store_words(state, words);
     Ok(Vec::new())
@@ -125,11 +153,11 @@ pub fn toggle_ignored(state: &mut State, name: &UserName) -> Outcome {
     if are_kept_by_node(state) {
         let unknown = (is_ignored && uid.is_none()).then(|| UserRef::Name(name.clone()));
         let ids = ignored.ids().keys().cloned().map(UserRef::Uid);
-        let request = ExtensionRequest::notify(NotifyChange {
+        let request = request::Notify {
             ignore: Some(ids.chain(unknown).collect()),
-            ..NotifyChange::default()
-        });
-        state.request(Asked::ChangeNotify, request)?;
+            ..request::Notify::default()
+        };
+        change(state, request)?;
     }
     Ok(store_ignored(state, ignored))
 }

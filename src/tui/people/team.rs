@@ -1,9 +1,9 @@
 //! The team's name and settings, the owner's welcome, and the warning of an open chat.
 
 use chat_protocol::fact::Rank;
-use chat_protocol::requests::{ExtensionRequest, OPEN_WARNING, TeamInfo, TeamInvitation};
+use chat_protocol::request;
+use chat_protocol::requests::{OPEN_WARNING, TeamInfo, TeamInvitation};
 
-use crate::model::state::purposes::Asked;
 use crate::model::state::{NewLink, Overlay, State};
 use crate::text::sanitize::sanitize_text;
 
@@ -13,7 +13,7 @@ const FIRST_STEPS: &str = "/team rooms general ops   the rooms in which new memb
 /team done                stop showing this";
 
 pub fn request(state: &mut State) {
-    state.ask_in_background(Asked::TeamInfo, ExtensionRequest::Team {});
+    let _ = state.ask_node(request::Team {}).quietly().then(apply);
 }
 
 pub fn apply(state: &mut State, mut team: TeamInfo) {
@@ -77,10 +77,8 @@ pub fn keep_full_name(state: &mut State) {
         && me.name == proposal.as_str()
     {
         let (full_name, status) = (Some(full_name), None);
-        state.ask_in_background(
-            Asked::FullName,
-            ExtensionRequest::Profile { full_name, status },
-        );
+        let asking = state.ask_node(request::Profile { full_name, status });
+        let _ = asking.then(|state, changed| super::directory::update(state, changed.people));
     }
 }
 

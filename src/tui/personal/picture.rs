@@ -2,12 +2,12 @@
 
 use base64::Engine;
 use base64::prelude::BASE64_STANDARD;
-use chat_protocol::requests::ExtensionRequest;
+use chat_protocol::request;
 
 use crate::model::files::FileJob;
 use crate::model::outcome::Outcome;
 use crate::model::state::State;
-use crate::model::state::personal::PersonalRequest;
+use crate::people::directory;
 use crate::text::dragged_paths;
 
 pub fn choose(state: &mut State, typed: &str) -> Outcome {
@@ -23,10 +23,7 @@ pub fn choose(state: &mut State, typed: &str) -> Outcome {
 pub fn scaled(state: &mut State, jpeg: Result<Vec<u8>, String>) {
     let sent = jpeg.and_then(|jpeg| {
         let data = Some(BASE64_STANDARD.encode(jpeg));
-        state.request(
-            PersonalRequest::SetPicture("your picture is set"),
-            ExtensionRequest::SetPicture { data },
-        )
+        save(state, data, "your picture is set")
     });
     if let Err(why) = sent {
         state.flash_news(why);
@@ -34,8 +31,13 @@ pub fn scaled(state: &mut State, jpeg: Result<Vec<u8>, String>) {
 }
 
 pub fn remove(state: &mut State) -> Outcome {
-    state.request(
-        PersonalRequest::SetPicture("your picture is removed"),
-        ExtensionRequest::SetPicture { data: None },
-    )
+    save(state, None, "your picture is removed")
+}
+
+fn save(state: &mut State, data: Option<String>, done: &'static str) -> Outcome {
+    let asking = state.ask_node(request::SetPicture { data });
+    asking.then(move |state, changed| {
+        state.show_flash(done);
+        directory::update(state, changed.people)
+    })
 }

@@ -2,52 +2,36 @@
 //! node, because each change waits on this device until a node has taken it.
 
 use chat_protocol::fact::Rank;
-use chat_protocol::requests::{ExtensionRequest, UserPreferences};
-use chat_protocol::{ErrorCode, RoomRef};
+use chat_protocol::requests::UserPreferences;
+use chat_protocol::{ErrorCode, RoomRef, request};
 
 use crate::conversation;
 use crate::model::event::Effect;
 use crate::model::outcome::Outcome;
 use crate::model::state::State;
+use crate::model::state::asking::Topic;
 use crate::model::state::calls::Support;
-use crate::model::state::personal::PersonalRequest;
-use crate::model::state::purposes::Asked;
 
 /// After a failure, the next attempt to send a muted room waits for this many microseconds.
 const RETRY_US: i64 = 5_000_000;
 
-/// A change of the preferences.
-pub enum Change {
-    Nothing,
-    Favourite(RoomRef, bool),
-    Muted(RoomRef, bool),
-    BareNames(bool),
-    UrgentWhenQuiet(bool),
-    AlarmsWhenQuiet(bool),
+/// Asks for the preferences. The answer also tells whether the node has the requests of version 0.4.0.
+pub fn request(state: &mut State) {
+    let asking = state.ask_node(request::Preferences::default());
+    let asking = asking.on_failure(|state, failure| match failure.code {
+        Some(ErrorCode::UnknownType) => state.calls.support = Support::No,
+        // Without the answer, the client would act as at an older node for the whole session.
+        Some(code) if code.is_passing() => state.calls.refused_at = Some(state.now),
+        Some(_) | None => {}
+    });
+    let _ = asking.then(apply);
 }
 
-impl Change {
-    pub fn request(self) -> ExtensionRequest {
-        let (mut room, mut favourite, mut muted, mut bare_names, mut urgent_when_quiet) =
-            Default::default();
-        let mut alarms_when_quiet = None;
-        match self {
-            Change::Nothing => {}
-            Change::Favourite(of, on) => (room, favourite) = (Some(of), Some(on)),
-            Change::Muted(of, on) => (room, muted) = (Some(of), Some(on)),
-            Change::BareNames(on) => bare_names = Some(on),
-            Change::UrgentWhenQuiet(on) => urgent_when_quiet = Some(on),
-            Change::AlarmsWhenQuiet(on) => alarms_when_quiet = Some(on),
-        }
-        ExtensionRequest::Preferences {
-            room,
-            favourite,
-            muted,
-            bare_names,
-            urgent_when_quiet,
-            alarms_when_quiet,
-        }
-    }
+fn save(state: &mut State, change: request::Preferences, done: String) -> Outcome {
+    state.ask_node(change).then(|state, stored| {
+        state.show_flash(done);
+        apply(state, stored)
+    })
 }
 
 pub fn apply(state: &mut State, preferences: UserPreferences) -> Vec<Effect> {
@@ -97,37 +81,43 @@ pub fn toggle_favourite(state: &mut State, at: usize) -> Outcome {
         true => format!("{} is a favourite; /favourite ends that", room.title()),
         false => format!("{} is not a favourite any more", room.title()),
     };
-    let change = Change::Favourite(room.to_room_ref().ok_or("there is no room")?, on);
-    state.request(PersonalRequest::Prefer(text), change.request())
+    let change = request::Preferences {
+        room: Some(room.to_room_ref().ok_or("there is no room")?),
+        favourite: Some(on),
+        ..Default::default()
+    };
+    save(state, change, text)
 }
 
 pub fn set_bare_names(state: &mut State, on: bool) -> Outcome {
-    state.request(
-        PersonalRequest::Prefer(bare_names_text(on).to_owned()),
-        Change::BareNames(on).request(),
-    )
+    let change = request::Preferences {
+        bare_names: Some(on),
+        ..Default::default()
+    };
+    save(state, change, bare_names_text(on).to_owned())
 }
 
 pub fn set_urgent_when_quiet(state: &mut State, on: bool) -> Outcome {
-    state.request(
-        PersonalRequest::Prefer(urgent_text(on).to_owned()),
-        Change::UrgentWhenQuiet(on).request(),
-    )
+    let change = request::Preferences {
+        urgent_when_quiet: Some(on),
+        ..Default::default()
+    };
+    save(state, change, urgent_text(on).to_owned())
 }
 
 pub fn set_alarms_when_quiet(state: &mut State, on: bool) -> Outcome {
-    state.request(
-        PersonalRequest::PreferAlarms(on),
-        Change::AlarmsWhenQuiet(on).request(),
-    )
-}
-
-/// A node of version 0.4.0 ignores this setting, and answers as if it had stored it.
-pub fn confirm_alarms(state: &mut State, on: bool, stored: &UserPreferences) {
-    state.show_flash(match stored.alarms_when_quiet.unwrap_or_default() == on {
-        true => alarms_text(on),
-        false => "not changed: this setting needs a node of version 0.5.0",
-    });
+    let change = request::Preferences {
+        alarms_when_quiet: Some(on),
+        ..Default::default()
+    };
+    state.ask_node(change).then(move |state, stored| {
+        // A node of version 0.4.0 ignores this setting, and answers as if it had stored it.
+        state.show_flash(match stored.alarms_when_quiet.unwrap_or_default() == on {
+            true => alarms_text(on),
+            false => "not changed: this setting needs a node of version 0.5.0",
+        });
+        apply(state, stored)
+    })
 }
 
 /// Returns the lines of `/notify` about these settings.
@@ -207,23 +197,29 @@ pub fn send_muting(state: &mut State) {
         .personal
         .muting_failed_at
         .is_some_and(|at| at.is_within(RETRY_US, state.now));
-    if has_just_failed
-        || state.is_asking(|asked| matches!(asked, Asked::Personal(PersonalRequest::Mute { .. })))
-    {
+    if has_just_failed || state.is_asking(Topic::Muting) {
         return;
     }
     let (room, on) = (room.clone(), *on);
-    match RoomRef::parse(&room) {
-        Ok(reference) => state.ask_in_background(
-            PersonalRequest::Mute { room, on },
-            Change::Muted(reference, on).request(),
-        ),
-        Err(_) => muting_answered(state, &room, on),
-    }
+    let Ok(reference) = RoomRef::parse(&room) else {
+        return muting_answered(state, &room, on);
+    };
+    let change = request::Preferences {
+        room: Some(reference),
+        muted: Some(on),
+        ..Default::default()
+    };
+    let (same, asking) = (room.clone(), state.ask_node(change).about(Topic::Muting));
+    let _ = asking
+        .on_failure(move |state, it| muting_failed(state, &same, on, it.code, &it.why))
+        .then(move |state, stored| {
+            muting_answered(state, &room, on);
+            apply(state, stored)
+        });
 }
 
 /// Forgets the change, unless the user has made another meanwhile.
-pub fn muting_answered(state: &mut State, room: &str, on: bool) {
+fn muting_answered(state: &mut State, room: &str, on: bool) {
     state
         .device
         .unsent_muting
@@ -231,7 +227,7 @@ pub fn muting_answered(state: &mut State, room: &str, on: bool) {
 }
 
 /// Handles a request that has failed. `code` is absent if the answer was lost.
-pub fn muting_failed(state: &mut State, room: &str, on: bool, code: Option<ErrorCode>, why: &str) {
+fn muting_failed(state: &mut State, room: &str, on: bool, code: Option<ErrorCode>, why: &str) {
     if code.is_none_or(|code| code.is_passing() || code == ErrorCode::UnknownType) {
         state.personal.muting_failed_at = Some(state.now);
     } else {

@@ -1,45 +1,26 @@
 //! Saves messages for later, with or without a reminder.
 
-use chat_protocol::requests::{ExtensionRequest, SavedMessage};
-use chat_protocol::{MessageId, Ts};
+use chat_protocol::{MessageId, Ts, request};
 
 use crate::model::outcome::Outcome;
 use crate::model::state::State;
-use crate::model::state::personal::PersonalRequest;
 
 /// Saves a message, or forgets it if it is saved. Only the node's list tells which.
 pub fn toggle(state: &mut State, id: MessageId) -> Outcome {
-    look_up(state, id, None)
+    toggle_from(state, id, None)
 }
 
-fn look_up(state: &mut State, id: MessageId, before: Option<Ts>) -> Outcome {
-    state.request(
-        PersonalRequest::ToggleSaved { id, before },
-        ExtensionRequest::Saved { before },
-    )
-}
-
-/// Goes on with [`toggle`] after the page before this time.
-pub fn page_arrived(
-    state: &mut State,
-    id: MessageId,
-    before: Option<Ts>,
-    page: &[SavedMessage],
-    next: Option<Ts>,
-) -> Outcome {
-    if page.iter().any(|entry| entry.message.id == id) {
-        return forget(state, id);
-    }
-    match next.filter(|next| before.is_none_or(|before| *next < before)) {
-        None => save(
-            state,
-            id,
-            true,
-            None,
-            "saved for later; /saved lists it".to_owned(),
-        ),
-        next => look_up(state, id, next),
-    }
+fn toggle_from(state: &mut State, id: MessageId, before: Option<Ts>) -> Outcome {
+    state
+        .ask_node(request::Saved { before })
+        .then(|state, page| {
+            let done = "saved for later; /saved lists it";
+            match page.entries.iter().any(|entry| entry.message.id == id) {
+                true => forget(state, id),
+                false if page.next.is_some() => toggle_from(state, id, page.next),
+                false => save(state, id, true, None, done.to_owned()),
+            }
+        })
 }
 
 pub fn forget(state: &mut State, id: MessageId) -> Outcome {
@@ -67,12 +48,7 @@ fn save(
     remind_at: Option<Ts>,
     text: String,
 ) -> Outcome {
-    state.request(
-        PersonalRequest::Save(text),
-        ExtensionRequest::Save {
-            id,
-            on: Some(on),
-            remind_at,
-        },
-    )
+    let on = Some(on);
+    let asking = state.ask_node(request::Save { id, on, remind_at });
+    asking.then(|state, _| state.show_flash(text))
 }

@@ -1,14 +1,12 @@
 //! Reports what the user has seen of a room or a thread without reaching its end, so that reading goes on from there.
 
-use chat_protocol::requests::ExtensionRequest;
-use chat_protocol::{MessageId, Ts};
+use chat_protocol::requests::TypedRequest;
+use chat_protocol::{MessageId, Ts, request};
 
 use super::visibility;
 use crate::model::room::ScrollPosition;
 use crate::model::selection::MessageTarget;
 use crate::model::state::State;
-use crate::model::state::calls::CallRequest;
-use crate::model::state::personal::PersonalRequest;
 use crate::model::unread::Opening;
 use crate::rows::screen::timeline_view;
 
@@ -48,10 +46,7 @@ pub fn jumped(state: &mut State, at: usize, id: &MessageId) {
         .iter()
         .any(|thread| thread.room == room.name);
     if (room.unread > 0 || !room.count.is_known || has_unread_thread) && !state.is_me(&id.uid()) {
-        state.ask_in_background(
-            PersonalRequest::ReadPart,
-            ExtensionRequest::ReadMessage { id: id.clone() },
-        );
+        read_part(state, request::ReadMessage { id: id.clone() });
     }
 }
 
@@ -86,10 +81,7 @@ fn read_room(state: &mut State) {
     room.count.read_up_to = Some(*bottom);
     if let Some(room) = room.to_room_ref() {
         let (id, folded) = (id.clone(), state.device.folds_replies.then_some(true));
-        state.ask_in_background(
-            PersonalRequest::ReadPart,
-            ExtensionRequest::ReadUpTo { room, id, folded },
-        );
+        read_part(state, request::ReadUpTo { room, id, folded });
     }
 }
 
@@ -105,7 +97,14 @@ fn read_thread(state: &mut State) {
         && room.count.read_up_to < Some(ts)
     {
         room.count.read_up_to = Some(ts);
-        state.ask_in_background(CallRequest::ReadThread, ExtensionRequest::ReadThread { id });
+        let asking = state
+            .ask_node(request::ReadThread { id })
+            .on_failure(|state, failure| {
+                if let Some(pane) = state.thread.as_deref_mut().filter(|_| failure.is_passing()) {
+                    pane.room.count.read_up_to = None;
+                }
+            });
+        let _ = asking.then(|state, thread| state.apply_thread_state(&thread));
     }
 }
 
@@ -123,4 +122,13 @@ fn look(state: &mut State) -> Vec<(MessageId, Ts)> {
         .into_iter()
         .filter_map(stored)
         .collect()
+}
+
+fn read_part(state: &mut State, request: impl TypedRequest) {
+    let asking = state.ask_node(request).on_failure(|state, failure| {
+        if let (Some(room), true) = (state.rooms.get_mut(state.active), failure.is_passing()) {
+            room.count.read_up_to = None;
+        }
+    });
+    let _ = asking.then(|_, _| ());
 }

@@ -1,17 +1,15 @@
 //! The read marker: how far the user has read a room. The client moves the marker when the user sees new messages, and
 //! sends it to the node.
 
-use chat_protocol::ClientFrame;
-use chat_protocol::requests::ExtensionRequest;
 use chat_protocol::retired::RetiredEntry;
 use chat_protocol::server::Message;
+use chat_protocol::{ClientFrame, request};
 
 use super::visibility::is_reading;
 use super::{on_screen, unread};
 use crate::model::event::Effect;
 use crate::model::room::TuiRoom;
 use crate::model::state::calls::Support;
-use crate::model::state::personal::PersonalRequest;
 use crate::model::state::{RoomRequest, State};
 
 /// The shortest interval, in microseconds, between two read markers that the client sends while new messages arrive in
@@ -106,12 +104,21 @@ fn send_folded(state: &mut State, at: usize) {
     let is_read = |message: &&Message| room.read.covers(&message.origin, message.seq);
     let last = room.timeline.messages_newest_first().find(is_read);
     if let (Some(last), Some(reference)) = (last, room.to_room_ref()) {
-        let request = ExtensionRequest::ReadUpTo {
+        let request = request::ReadUpTo {
             room: reference,
             id: last.id.clone(),
             folded: Some(true),
         };
-        state.ask_in_background(PersonalRequest::ReadFolded(room.name.clone()), request);
+        let name = room.name.clone();
+        let asking = state.ask_node(request).on_failure(move |state, failure| {
+            if failure.is_too_old() {
+                state.calls.support = Support::No;
+            }
+            if let Some(room) = state.find(&name) {
+                room.read_lost |= failure.is_passing() || failure.is_too_old();
+            }
+        });
+        let _ = asking.then(|_, _| ());
     }
 }
 

@@ -1,24 +1,23 @@
 //! Links to messages: copying one, and going to the message that one leads to.
 
 use chat_protocol::message_link::{link_to, message_of};
-use chat_protocol::requests::ExtensionRequest;
-use chat_protocol::{MessageId, RoomRef};
+use chat_protocol::{ErrorCode, MessageId, RoomRef, request};
 
 use super::membership;
 use crate::model::event::Effect;
 use crate::model::outcome::Outcome;
 use crate::model::state::State;
-use crate::model::state::purposes::Asked;
 use crate::reading::jump;
 use crate::text::sanitize::sanitize_text;
 
 /// Asks the node for the link to a message, to copy it.
 pub fn copy(state: &mut State, id: MessageId) -> Outcome {
-    state.request(Asked::CopyLink, ExtensionRequest::Locate { id })
+    let asking = state.ask_node(request::Locate { id });
+    asking.then(|state, it| copy_located(state, &it.id, it.url))
 }
 
 /// Copies the link with which the node has answered. `url` is absent if the chat has no page.
-pub fn copy_located(state: &mut State, id: &MessageId, url: Option<String>) -> Vec<Effect> {
+fn copy_located(state: &mut State, id: &MessageId, url: Option<String>) -> Vec<Effect> {
     let link = sanitize_text(&url.unwrap_or_else(|| link_to(None, id)), false);
     state.links.copied = Some(link.clone());
     vec![Effect::Copy(link)]
@@ -34,7 +33,17 @@ pub fn first_in(text: &str) -> Option<MessageId> {
 
 /// Asks the node in which room a message is, to go there.
 pub fn open(state: &mut State, id: MessageId) -> Outcome {
-    state.request(Asked::OpenLink, ExtensionRequest::Locate { id })
+    let asking = state
+        .ask_node(request::Locate { id })
+        .on_failure(|state, it| {
+            state.flash_news(match it.code {
+                Some(ErrorCode::NoSuchMessage) => {
+                    "that message does not exist, or you may not read it"
+                }
+                _ => &it.why,
+            })
+        });
+    asking.then(|state, it| go_to(state, &it.room, &it.id))
 }
 
 /// Shows a message in its room, and joins the room first if necessary.
@@ -58,7 +67,7 @@ pub fn follow_waiting(state: &mut State) -> Vec<Effect> {
     if state.is_online()
         && let Some(id) = state.links.at_start.take()
     {
-        state.ask_in_background(Asked::OpenLink, ExtensionRequest::Locate { id });
+        let _ = open(state, id);
     }
     let room = state.room_mut().filter(|room| room.is_entered());
     match room.and_then(|room| Some((room.jump_after_join.take()?, room.name.clone()))) {

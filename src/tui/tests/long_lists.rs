@@ -2,10 +2,9 @@
 
 use chat_protocol::ClientFrame;
 use chat_protocol::accounts::AccountRequest;
-use chat_protocol::requests::{AnyFrame, ExtensionRequest};
+use chat_protocol::requests::AnyFrame;
 use serde_json::{Value, json};
 
-use crate::model::state::purposes::Purpose;
 use crate::test_support::TestClient;
 
 fn receive(alice: &mut TestClient, frame: Value) {
@@ -156,23 +155,4 @@ fn audit_older_continues_behind_the_last_entry_also_on_an_older_node() {
     receive(&mut alice, unknown);
     let is_older = |frame: &ClientFrame| matches!(frame, ClientFrame::Account(AccountRequest::Audit { before: Some(ts), .. }) if ts.0 == 77);
     assert!(alice.request_id(is_older).is_some());
-}
-
-#[test]
-fn a_request_that_an_older_node_does_not_know_says_to_upgrade_it() {
-    let mut alice = TestClient::in_lobby(100, 24, Vec::new());
-    alice
-        .state
-        .request(Purpose::Show, ExtensionRequest::ListRooms { after: None })
-        .unwrap();
-    let re = alice.extension_request()["re"].clone();
-    receive(
-        &mut alice,
-        json!({"type": "error", "re": re, "code": "unknown_type", "message": "no"}),
-    );
-    assert!(
-        alice.screen().contains("has to be upgraded"),
-        "{}",
-        alice.screen()
-    );
 }

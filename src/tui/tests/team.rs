@@ -2,6 +2,7 @@
 
 mod catching_up;
 mod commands_table;
+mod failed_requests;
 mod following;
 mod for_later;
 mod groups;

@@ -4,20 +4,19 @@ use std::collections::BTreeMap;
 use std::time::Duration;
 
 use chat_client::ClientEvent;
-use chat_protocol::ErrorCode;
 use chat_protocol::accounts::AccountAnswer;
 use chat_protocol::fact::Rank;
-use chat_protocol::requests::{AnyFrame, ExtensionFrame};
+use chat_protocol::requests::{AnyFrame, ExtensionFrame, ExtensionRequest};
 use chat_protocol::server::{
     AwayChanged, ErrorFrame, Renamed, Role, Room, RoomInfo, RoomList, ServerFrame, Session,
     TopicChanged, Typing, UserInfo, UserJoined, UserLeft,
 };
 use chat_protocol::stats::{NodeInfo, Stats};
-use chat_protocol::{ClientFrame, Re, RoomRef, Ts, VersionVector};
+use chat_protocol::{ClientFrame, ErrorCode, Re, RoomRef, Ts, VersionVector, request};
 use ratatui::buffer::CellWidth;
 
+use crate::dialogs::answers;
 use crate::model::monitor::report::text_report;
-use crate::model::state::purposes::Purpose;
 use crate::test_support::{TestClient, message, origin, uid};
 use crate::tests::monitoring::{admin_story, figures, receive_stats, stats};
 use crate::text::sanitize::sanitize_text;
@@ -78,8 +77,9 @@ fn escape_sequences_in_any_text_of_any_frame_never_reach_the_screen() {
             };
             let mut alice = TestClient::in_lobby(80, 24, Vec::new());
             if let AnyFrame::Extension(ExtensionFrame { re: Some(re), .. }) = &mut frame {
-                alice.state.requests.pending.insert(-1, Purpose::Show);
-                *re = Re::Number(-1);
+                let any = ExtensionRequest::from(request::Health {});
+                alice.state.ask_node(any).then(answers::show).unwrap();
+                *re = Re::Number(*alice.state.requests.pending.keys().max().unwrap());
             }
             alice.receive_any(frame);
             check_screen(&alice, &payload);

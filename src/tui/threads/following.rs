@@ -1,70 +1,60 @@
 //! Followed threads: following and stopping, the threads with unread replies, and the replies that call the user.
 
-use chat_protocol::MessageId;
 use chat_protocol::notify::NotifyLevel;
-use chat_protocol::requests::{ExtensionRequest, ThreadState};
 use chat_protocol::server::Message;
+use chat_protocol::{MessageId, request};
 
 use crate::model::event::Effect;
 use crate::model::outcome::Outcome;
+use crate::model::panel::Panel;
 use crate::model::state::State;
-use crate::model::state::calls::CallRequest;
-use crate::model::state::purposes::Asked;
+use crate::model::state::asking::Topic;
 use crate::reading::{attention, visibility};
 
 /// Begins or stops following the thread of a message.
 pub fn follow(state: &mut State, id: MessageId, on: bool) -> Outcome {
-    state.request(
-        CallRequest::Follow,
-        ExtensionRequest::FollowThread { id, on },
-    )
+    let asking = state.ask_node(request::FollowThread { id, on });
+    asking.then(|state, thread| {
+        state.show_flash(match thread.following {
+            true => "you follow this thread: each reply calls you",
+            false => "you do not follow this thread any more",
+        });
+        state.apply_thread_state(&thread);
+        if let Some(Panel::Threads(open)) = &mut state.panel
+            && let Some(listed) = open.list.found.iter_mut().find(|it| it.id == thread.id)
+        {
+            *listed = thread;
+        }
+    })
 }
 
 /// Like [`follow`], with the opposite of what the node says now.
 pub fn toggle(state: &mut State, id: MessageId) -> Outcome {
-    state.request(
-        CallRequest::ToggleFollow,
-        ExtensionRequest::ThreadState { id },
-    )
+    let asking = state.ask_node(request::ThreadState { id });
+    asking.then(|state, thread| follow(state, thread.id, !thread.following))
 }
 
 /// Asks for the threads with unread replies, if they may have changed. The client calls this after each event.
 pub fn request(state: &mut State) {
     let is_due = state.calls.are_threads_stale && state.has_calls() && state.is_online();
-    if is_due && !state.is_asking(|asked| matches!(asked, Asked::Calls(CallRequest::UnreadThreads)))
-    {
+    if is_due && !state.is_asking(Topic::UnreadThreads) {
         request_unread(state);
     }
 }
 
 pub fn request_unread(state: &mut State) {
     state.calls.are_threads_stale = false;
-    let request = ExtensionRequest::FollowedThreads {
+    let request = request::FollowedThreads {
         before: None,
         unread: Some(true),
     };
-    state.ask_in_background(CallRequest::UnreadThreads, request);
-}
-
-/// Applies what the node says of one thread.
-pub fn apply(state: &mut State, thread: &ThreadState) {
-    if let Some(pane) = state
-        .thread
-        .as_deref_mut()
-        .filter(|pane| pane.root == thread.id)
-    {
-        pane.is_followed = Some(thread.following);
-    }
-    let unread = &mut state.calls.unread_threads;
-    if let Some(at) = unread.iter().position(|known| known.id == thread.id) {
-        match thread.following && thread.unread > 0 {
-            true => unread[at] = thread.clone(),
-            false => drop(unread.remove(at)),
-        }
-    }
-    if let Some(room) = state.find(&thread.room) {
-        room.count.is_stale |= room.unread > 0;
-    }
+    let asking = state.ask_node(request).about(Topic::UnreadThreads);
+    let _ = asking
+        .on_failure(|state, it| state.calls.unread_threads.retain(|_| !it.is_too_old()))
+        .then(|state, page| {
+            state.calls.has_more_unread_threads = page.next.is_some();
+            state.calls.unread_threads = page.threads;
+        });
 }
 
 /// Handles a reply in a followed thread. The same message has just arrived in its room, where it may have rung.

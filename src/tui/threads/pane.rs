@@ -1,14 +1,12 @@
 //! Opens the pane with one thread, and keeps its messages current.
 
-use chat_protocol::MessageId;
-use chat_protocol::requests::ExtensionRequest;
 use chat_protocol::server::{Message, MessageUpdate};
+use chat_protocol::{MessageId, RoomRef, Ts, request};
 
 use crate::model::event::Effect;
 use crate::model::outcome::Outcome;
 use crate::model::room::{Membership, TuiRoom};
 use crate::model::state::State;
-use crate::model::state::purposes::Asked;
 use crate::model::state::thread_panes::ThreadPane;
 use crate::model::timeline::HistoryEdge;
 use crate::reading::{reader, selection};
@@ -30,12 +28,7 @@ pub fn open(state: &mut State, id: MessageId) -> Outcome {
         .timeline
         .reset(HistoryEdge::Requested, HistoryEdge::End);
     let reference = room.to_room_ref().ok_or("there is no room")?;
-    let request = ExtensionRequest::Thread {
-        room: reference,
-        id: root.clone(),
-        after: None,
-    };
-    state.request(Asked::Thread(root.clone()), request)?;
+    request_page(state, reference, root.clone(), None)?;
     let effects = selection::leave(state);
     state.thread = Some(Box::new(ThreadPane {
         root,
@@ -88,8 +81,21 @@ pub fn newest(state: &State) -> Option<MessageId> {
     Some(summaries.max_by_key(|summary| summary.last)?.id.clone())
 }
 
+fn request_page(state: &mut State, room: RoomRef, id: MessageId, after: Option<Ts>) -> Outcome {
+    let (root, asked) = (id.clone(), id.clone());
+    state
+        .ask_node(request::Thread { room, id, after })
+        .on_failure(move |state, failure| {
+            if state.thread.as_ref().is_some_and(|pane| pane.root == root) {
+                state.close_thread();
+                state.flash_news(failure.why);
+            }
+        })
+        .then(move |state, page| apply_page(state, &asked, page.id, page.messages, page.more))
+}
+
 /// Adds a page to the open thread, if that is still the one that was `asked` for, and requests the next.
-pub fn apply_page(
+fn apply_page(
     state: &mut State,
     asked: &MessageId,
     root: MessageId,
@@ -110,14 +116,7 @@ pub fn apply_page(
         pane.room.timeline.insert(message);
     }
     if let Some(room) = pane.room.to_room_ref().filter(|_| after.is_some()) {
-        state.ask_in_background(
-            Asked::Thread(root.clone()),
-            ExtensionRequest::Thread {
-                room,
-                id: root,
-                after,
-            },
-        );
+        let _ = request_page(state, room, root, after);
     }
     restore_draft(state);
     show_first_unread(state);

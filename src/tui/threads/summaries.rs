@@ -2,13 +2,13 @@
 
 use std::collections::{BTreeMap, HashSet};
 
-use chat_protocol::MessageId;
-use chat_protocol::requests::{ExtensionRequest, ThreadSummary};
+use chat_protocol::requests::ThreadSummary;
 use chat_protocol::server::Message;
+use chat_protocol::{MessageId, request};
 
 use crate::model::selection::MessageTarget;
 use crate::model::state::State;
-use crate::model::state::purposes::Asked;
+use crate::model::state::asking::Topic;
 use crate::model::timeline::WINDOW_ITEMS_MAX;
 use crate::reading::reader;
 
@@ -52,9 +52,7 @@ pub fn message_deleted(state: &mut State, at: usize, id: &MessageId) {
 
 /// Requests the summaries that are due in the shown room. The client calls this after each event.
 pub fn request(state: &mut State) {
-    let can_ask = state.is_online()
-        && state.has_current_node()
-        && !state.is_asking(|asked| matches!(asked, Asked::Threads { .. }));
+    let can_ask = state.is_online() && state.has_current_node() && !state.is_asking(Topic::Threads);
     let room = state.rooms.get_mut(state.active);
     let Some(room) = room.filter(|room| can_ask && room.is_entered()) else {
         return;
@@ -71,22 +69,17 @@ pub fn request(state: &mut State) {
         .due
         .split_off(threads.due.len().saturating_sub(ASKED_MAX));
     if let Some(reference) = room.to_room_ref().filter(|_| !ids.is_empty()) {
-        let asked = Asked::Threads {
-            room: room.name.clone(),
-            ids: ids.clone(),
-        };
-        state.ask_in_background(
-            asked,
-            ExtensionRequest::Threads {
-                room: reference,
-                ids,
-            },
-        );
+        let (name, asked, room) = (room.name.clone(), ids.clone(), reference);
+        let _ = state
+            .ask_node(request::Threads { room, ids })
+            .about(Topic::Threads)
+            .quietly()
+            .then(move |state, it| apply(state, &name, &asked, it.threads, it.roots));
     }
 }
 
 /// Applies the node's answer for the messages `ids`.
-pub fn apply(
+fn apply(
     state: &mut State,
     room: &str,
     ids: &[MessageId],

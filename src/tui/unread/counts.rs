@@ -6,15 +6,15 @@ use std::collections::HashSet;
 use std::sync::Arc;
 
 use chat_protocol::notify::NotifyLevel;
-use chat_protocol::requests::{ExtensionRequest, Membership, RoomUnread};
+use chat_protocol::requests::{Membership, RoomUnread};
 use chat_protocol::server::Message;
-use chat_protocol::{ErrorCode, RoomRef, VersionVector};
+use chat_protocol::{ErrorCode, RoomRef, VersionVector, request};
 
 use crate::conversation;
 use crate::model::event::Effect;
 use crate::model::room::JoinPlan;
+use crate::model::state::asking::Topic;
 use crate::model::state::calls::Support;
-use crate::model::state::purposes::{Asked, Purpose};
 use crate::model::state::{RoomRequest, State};
 use crate::model::unread::{CountSource, Opening};
 use crate::people::{directory, groups, members, notify};
@@ -50,7 +50,7 @@ pub fn session_started(state: &mut State) {
     state
         .requests
         .pending
-        .retain(|_, purpose| !matches!(purpose, Purpose::Team(Asked::Unread { .. })));
+        .retain(|_, pending| pending.topic != Some(Topic::Unread));
     if !state.requests.are_sent {
         use_room_list(state);
     }
@@ -84,7 +84,7 @@ pub fn request(state: &mut State) {
         .counting
         .failed_at
         .is_some_and(|failed| failed.is_within(RETRY_US, state.now));
-    let is_asking = state.is_asking(|asked| matches!(asked, Asked::Unread { .. }));
+    let is_asking = state.is_asking(Topic::Unread);
     if !state.is_online()
         || state.counting.source == CountSource::RoomList
         || has_just_failed
@@ -138,35 +138,36 @@ fn is_due(state: &State, at: usize) -> bool {
         && !is_opening()
 }
 
-fn ask(state: &mut State, room: Option<RoomRef>, after: Option<String>, so_far: Vec<Entry>) {
+/// Each page has counted up to its own `since`, so the entries are joined here.
+fn ask(state: &mut State, room: Option<RoomRef>, after: Option<String>, mut so_far: Vec<Entry>) {
     let (words, ignore) = notify::for_counting(state);
-    let asked = Asked::Unread {
-        room: room.as_ref().map(ToString::to_string),
-        so_far,
+    let name = room.as_ref().map(ToString::to_string);
+    let request = request::Unread {
+        room,
+        after,
+        words,
+        ignore,
     };
-    state.ask_in_background(
-        asked,
-        ExtensionRequest::Unread {
-            room,
-            after,
-            words,
-            ignore,
-        },
-    );
+    let (same, asking) = (name.clone(), state.ask_node(request).about(Topic::Unread));
+    let asking = asking.on_failure(|state, it| failed(state, same, it.code, &it.why));
+    let _ = asking.then(move |state, page| {
+        let since = Arc::new(page.since);
+        so_far.extend(page.rooms.into_iter().map(|it| (it, Arc::clone(&since))));
+        if page.next.is_none() {
+            return apply(state, name.as_deref(), so_far, &since);
+        }
+        ask(state, None, page.next, so_far);
+        Vec::new()
+    });
 }
 
-/// Applies the answer for one room or for all, or requests the page after `next`.
-pub fn apply(
+/// Applies the answer for one room or for all.
+fn apply(
     state: &mut State,
     asked: Option<&str>,
     entries: Vec<Entry>,
     since: &Arc<VersionVector>,
-    next: Option<String>,
 ) -> Vec<Effect> {
-    if next.is_some() {
-        ask(state, None, next, entries);
-        return Vec::new();
-    }
     if !state.has_current_node() {
         (state.counting.source, state.lists_rooms) = (CountSource::Node, true);
         directory::request(state);
@@ -298,7 +299,7 @@ fn ring_for_call(state: &mut State) -> Vec<Effect> {
 }
 
 /// Handles a request that has failed. `code` is absent if the answer was lost.
-pub fn failed(state: &mut State, room: Option<String>, code: Option<ErrorCode>, why: &str) {
+fn failed(state: &mut State, room: Option<String>, code: Option<ErrorCode>, why: &str) {
     match (code, room) {
         (Some(ErrorCode::UnknownType), _) => use_room_list(state),
         (code, room) if code.is_none_or(ErrorCode::is_passing) => {

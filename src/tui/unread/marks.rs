@@ -1,13 +1,12 @@
 //! Marks messages as read or unread at the user's wish.
 
-use chat_protocol::MessageId;
-use chat_protocol::requests::ExtensionRequest;
+use chat_protocol::requests::TypedRequest;
+use chat_protocol::{MessageId, request};
 
 use crate::model::event::Effect;
 use crate::model::outcome::Outcome;
 use crate::model::room::JoinPlan;
 use crate::model::state::State;
-use crate::model::state::purposes::Asked;
 use crate::reading::{read_marker, reader, selection, unread};
 use crate::rooms::membership;
 
@@ -15,9 +14,9 @@ use crate::rooms::membership;
 pub fn mark_unread(state: &mut State, id: MessageId) -> Outcome {
     let shown = state.room().and_then(|room| room.to_room_ref());
     let room = shown.ok_or("there is no room")?;
-    state.request(
-        Asked::Mark,
-        ExtensionRequest::MarkUnread {
+    mark(
+        state,
+        request::MarkUnread {
             room,
             id: id.clone(),
         },
@@ -36,7 +35,7 @@ pub fn mark_read(state: &mut State, only: Option<usize>) -> Outcome {
     state.check_online()?;
     let room = only.and_then(|at| state.rooms[at].to_room_ref());
     if state.has_current_node() {
-        state.request(Asked::Mark, ExtensionRequest::MarkRead { room })?;
+        mark(state, request::MarkRead { room })?;
     }
     let title = only.map_or("everything".to_owned(), |at| state.rooms[at].title());
     let mut effects = Vec::new();
@@ -75,4 +74,13 @@ pub fn remember(state: &mut State) {
         .get(state.active)
         .filter(|room| room.count.is_marked);
     state.device.marked_unread = marked.map(|room| room.name.clone());
+}
+
+/// The client shows a mark at once, so it has to count again after a failure.
+fn mark(state: &mut State, request: impl TypedRequest) -> Outcome {
+    let asking = state.ask_node(request).on_failure(|state, failure| {
+        state.flash_news(failure.why);
+        super::counts::changed(state, None);
+    });
+    asking.then(|_, _| ())
 }

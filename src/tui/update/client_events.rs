@@ -12,18 +12,15 @@ use chat_protocol::{
     ClientFrame, FIRST_ROOM, RoomRef, ServerFrameExt, Ts, UserName, VersionVector,
 };
 
-use super::{extensions, incoming, responses, retention, team, user_activity};
+use super::{extensions, incoming, responses, retention, user_activity};
 use crate::commands::people;
-use crate::dialogs::former_user;
-use crate::dialogs::{password_prompt, search};
+use crate::dialogs::{answers, former_user, password_prompt, search};
 use crate::model::event::Effect;
 use crate::model::room::Membership;
-use crate::model::state::purposes::Purpose;
 use crate::model::state::{ConnectionState, Me, Overlay, PendingRequest, RoomRequest, State};
 use crate::model::timeline::HistoryEdge;
 use crate::people::notify;
-use crate::reading::navigation;
-use crate::reading::{read_marker, refresh, unread};
+use crate::reading::{navigation, read_marker, refresh, unread};
 use crate::rooms::{membership, private_rooms};
 use crate::text::sanitize::sanitize_text;
 use crate::unread::counts;
@@ -79,13 +76,8 @@ pub fn handle(state: &mut State, event: ClientEvent) -> Vec<Effect> {
         ClientEvent::Unanswered { re } => {
             if let Some(asked) = state.asked.remove(&re) {
                 responses::request_lost(state, asked);
-            } else if let Some(purpose) = state.requests.pending.remove(&re) {
-                match purpose {
-                    Purpose::Team(asked) => {
-                        team::failed(state, asked, None, responses::CONNECTION_LOST.to_owned())
-                    }
-                    _ => responses::request_lost(state, PendingRequest::Account),
-                }
+            } else if let Some(pending) = state.requests.pending.remove(&re) {
+                return (pending.finish)(state, None);
             }
         }
     }
@@ -324,7 +316,7 @@ fn account_answer(state: &mut State, answer: &AccountAnswer) -> Vec<Effect> {
     if let Some(PendingRequest::LookUpCode(ticket)) = state.take_request(answer.re()) {
         state.ticket = Some(ticket);
     }
-    responses::account_answer(state, answer);
+    answers::account_answer(state, answer);
     Vec::new()
 }
 
@@ -340,8 +332,8 @@ fn room_answer(state: &mut State, room: Room) -> Vec<Effect> {
 }
 
 fn handle_frame(state: &mut State, frame: ServerFrame) -> Vec<Effect> {
-    if let Some(purpose) = state.take_purpose(frame.re()) {
-        return extensions::answer(state, purpose, AnyFrame::Released(frame));
+    if let Some(pending) = state.take_pending(frame.re()) {
+        return extensions::answer(state, pending, AnyFrame::Released(frame));
     }
     match frame {
         ServerFrame::Room(room) => return room_answer(state, *room),

@@ -1,13 +1,12 @@
 //! Adds incoming messages to their rooms: the first messages after a join, live messages, missed messages, and pages of
 //! history.
 
-use chat_protocol::server::Room as RoomFrame;
-use chat_protocol::server::{History, Message, MessageUpdate};
+use chat_protocol::server::{History, Message, MessageUpdate, Room as RoomFrame};
 use chat_protocol::{FIRST_ROOM, Ts};
 
 use super::responses;
 use crate::conversation::{self, OtherUser};
-use crate::dialogs::message_list;
+use crate::dialogs::{answers, message_list};
 use crate::model::event::Effect;
 use crate::model::room::{Membership, Refresh, TuiRoom};
 use crate::model::state::{PendingRequest, State};
@@ -51,7 +50,7 @@ pub(super) fn room_entered(state: &mut State, frame: RoomFrame) -> Vec<Effect> {
             let word = format!("#{} is a new room; /remove deletes it", frame.room);
             state.rooms[at].add_passing_note(state.now, word);
         }
-        responses::show_replaced_password(state);
+        answers::show_replaced_password(state);
         crate::people::team::show_notes(state);
     } else {
         room.held.take_answer(&frame.since);

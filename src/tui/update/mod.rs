@@ -8,11 +8,10 @@ mod extensions;
 mod files;
 pub(super) mod incoming;
 pub(super) mod mouse;
-mod personal;
+
 pub(super) mod responses;
 pub(super) mod retention;
-mod room_states;
-mod team;
+
 pub(super) mod user_activity;
 
 use chat_client::{ClientEvent, Command};

@@ -1,28 +1,22 @@
 //! Handles the node's responses to the client's requests.
 
 use chat_client::Command;
-use chat_protocol::accounts::{AccountAnswer, TicketInfo};
 use chat_protocol::error::ErrorCode;
 use chat_protocol::requests::PersonPresence;
 use chat_protocol::server::{ErrorFrame, History, MemberInfo, RoomInfo};
-use chat_protocol::{RoomRef, Ts, account_text};
+use chat_protocol::{RoomRef, Ts};
 
 use crate::controls::switcher;
-use crate::dialogs::former_user;
-use crate::dialogs::{password_prompt, search};
+use crate::dialogs::{former_user, password_prompt, search};
 use crate::model::event::Effect;
 use crate::model::room::former_title;
-use crate::model::state::{
-    ConnectionState, Destination, NewLink, Overlay, PasswordNotice, PendingRequest, RoomRequest,
-    State,
-};
+use crate::model::state::asking::CONNECTION_LOST;
+use crate::model::state::{ConnectionState, Destination, PendingRequest, RoomRequest, State};
 use crate::model::timeline::HistoryEdge;
 use crate::model::unread::{CountSource, Opening};
 use crate::people::members;
-use crate::reading::refresh;
-use crate::reading::{jump, reader, selection, unread};
-use crate::rooms::membership;
-use crate::rooms::{private_rooms, unknown_user};
+use crate::reading::{jump, reader, refresh, selection, unread};
+use crate::rooms::{membership, private_rooms, unknown_user};
 use crate::text::sanitize::sanitize_text;
 use crate::{conversation, monitor};
 
@@ -35,8 +29,6 @@ const RESTORED_ROOMS: usize = 20;
 /// Maximum number of direct conversations that the client opens when the user first signs in on a device. It opens the
 /// most recently active ones.
 const RECENT_CONVERSATIONS: usize = 10;
-
-pub(super) const CONNECTION_LOST: &str = "the connection was lost before the answer came";
 
 /// Applies a page of history that the client has requested.
 pub fn history_page(
@@ -280,83 +272,6 @@ pub fn acknowledged(state: &mut State, asked: Option<PendingRequest>) -> Vec<Eff
         Some(_) | None => {}
     }
     Vec::new()
-}
-
-/// Handles the answer to a request about accounts, such as the list of devices.
-pub fn account_answer(state: &mut State, answer: &AccountAnswer) {
-    match answer {
-        AccountAnswer::PasswordReplaced { until } => {
-            let is_known = |known: &PasswordNotice| known.until == *until;
-            if !state.replaced_password.as_ref().is_some_and(is_known) {
-                let (until, is_shown) = (*until, false);
-                state.replaced_password = Some(PasswordNotice { until, is_shown });
-            }
-            show_replaced_password(state);
-            return;
-        }
-        AccountAnswer::Audit { entries, more, .. } => {
-            state.account.audit_continues = entries.last().filter(|_| *more).map(|entry| entry.ts);
-        }
-        AccountAnswer::Devices { devices, .. } => {
-            let ids = devices.iter().map(|device| device.device.clone());
-            state.devices = ids.collect();
-        }
-        _ => {}
-    }
-    show_account_answer(state, answer);
-}
-
-/// Tells the user, only once, that the account's password was reset from another device. The node reports the reset
-/// right after sign-in. A note in a room that is not loaded yet would be lost, so the client calls this function again
-/// after it has loaded a room.
-pub fn show_replaced_password(state: &mut State) {
-    let is_loaded = state.room().is_some_and(|room| !room.fresh);
-    if let Some(notice) = state.replaced_password.as_mut()
-        && is_loaded
-        && !std::mem::replace(&mut notice.is_shown, true)
-    {
-        let until = notice.until;
-        show_account_answer(state, &AccountAnswer::PasswordReplaced { until });
-    }
-}
-
-/// Shows the node's answer to a request about accounts, such as a new sign-in code, as a note in the current room. If
-/// the answer has a link, also opens a panel with the link, unless a dialog is open or the composer contains text.
-fn show_account_answer(state: &mut State, answer: &AccountAnswer) {
-    let mut lines = account_lines(state, answer);
-    if let AccountAnswer::Ticket(ticket) = answer {
-        lines.extend(former_user::explain(state, ticket));
-        let is_looked_up = ticket.ticket.is_none() && ticket.r#for == "invite";
-        if let Some(me) = state.me.as_ref().filter(|me| me.member && is_looked_up) {
-            let name = &me.name;
-            lines = vec![format!(
-                "you are signed in as {name}, and need no invitation; /code with it once more makes a second account"
-            )];
-        }
-    }
-    if let AccountAnswer::Audit { more: true, .. } = answer {
-        lines.push("/audit older shows them".to_owned());
-    }
-    let text = sanitize_text(&lines.join("\n"), true);
-    if let AccountAnswer::Ticket(TicketInfo { url: Some(url), .. }) = answer
-        && !state.has_dialog()
-        && state.composer().is_empty()
-    {
-        let (text, url) = (text.clone(), sanitize_text(url, false));
-        state.overlay = Overlay::Link(Box::new(NewLink { text, url }));
-    }
-    if let Some(room) = state.room().map(|room| room.name.clone()) {
-        state.add_note(&room, text);
-    }
-}
-
-/// Returns an answer as lines of text, with times in the user's time zone. The lines are not sanitized.
-pub fn account_lines(state: &State, answer: &AccountAnswer) -> Vec<String> {
-    let team = state.directory.team.name.as_deref();
-    let mut lines =
-        account_text::lines_in_team(answer, team, |ts| state.format_time(ts, "%Y-%m-%d %H:%M"));
-    account_text::mark_external(&mut lines, answer, |uid| state.directory.is_external(uid));
-    lines
 }
 
 fn room_removed(state: &mut State, room: &str) -> Vec<Effect> {

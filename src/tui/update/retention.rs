@@ -4,7 +4,7 @@
 use chat_protocol::Ts;
 use chat_protocol::accounts::AccountAnswer;
 
-use super::responses::account_lines;
+use crate::dialogs::answers::account_lines;
 use crate::model::state::{PendingRequest, RoomRequest, State};
 use crate::reading::unread;
 use crate::text::sanitize::sanitize_text;

@@ -1,12 +1,11 @@
 //! Keeps the states of urgent messages, alerts the user whom one names, and ends one.
 
-use chat_protocol::MessageId;
-use chat_protocol::requests::{ExtensionRequest, Urgency, UrgentAlert, UrgentMessage};
+use chat_protocol::requests::{Urgency, UrgentAlert, UrgentMessage};
+use chat_protocol::{MessageId, request};
 
 use crate::model::event::Effect;
 use crate::model::outcome::Outcome;
 use crate::model::state::State;
-use crate::model::state::calls::CallRequest;
 use crate::reading::attention;
 
 /// The client keeps this many urgent messages. The oldest that is over goes first.
@@ -73,10 +72,12 @@ pub fn acknowledge(state: &mut State, id: Option<MessageId>) -> Outcome {
         None => "no urgent message waits for you",
     })?;
     let id = Some(urgent.id.clone());
-    state.request(
-        CallRequest::Acknowledge,
-        ExtensionRequest::Acknowledge { id },
-    )
+    state
+        .ask_node(request::Acknowledge { id })
+        .then(|state, it| {
+            state.show_flash("acknowledged");
+            apply(state, it.messages)
+        })
 }
 
 /// Ends this urgent message of the user, or else the newest that is open.
@@ -91,11 +92,11 @@ pub fn resolve(state: &mut State, id: Option<MessageId>) -> Outcome {
         .rfind(is_own)
         .map(|urgent| urgent.id.clone());
     let id = id.or(newest).ok_or("you have no open urgent message")?;
-    state.request(
-        CallRequest::Resolve,
-        ExtensionRequest::Urgent {
-            id,
-            on: Some(false),
-        },
-    )
+    let on = Some(false);
+    state
+        .ask_node(request::Urgent { id, on })
+        .then(|state, it| {
+            state.show_flash("resolved");
+            apply(state, it.messages)
+        })
 }

@@ -1,15 +1,14 @@
 //! Sends a message, and makes it urgent once a node has stored it. The wish is saved with the device's settings, so it
 //! outlasts a lost connection and a restart.
 
-use chat_protocol::requests::ExtensionRequest;
-use chat_protocol::{ErrorCode, MessageId, Nonce};
+use chat_protocol::{ErrorCode, MessageId, Nonce, request};
 
 use crate::files::attaching;
 use crate::model::device_settings::UnsentUrgency;
 use crate::model::outcome::Outcome;
 use crate::model::state::State;
-use crate::model::state::calls::{CallRequest, Support};
-use crate::model::state::purposes::Asked;
+use crate::model::state::asking::Topic;
+use crate::model::state::calls::Support;
 use crate::model::unsent;
 use crate::text::sanitize::{sanitize_text, truncate};
 use crate::writing::sending;
@@ -59,18 +58,22 @@ pub fn request(state: &mut State) {
         .calls
         .urgent_failed_at
         .is_some_and(|at| at.is_within(RETRY_US, state.now));
-    let is_asking =
-        state.is_asking(|asked| matches!(asked, Asked::Calls(CallRequest::MakeUrgent(_))));
+    let is_asking = state.is_asking(Topic::Urgency);
     if !has_just_failed && !is_asking && state.calls.support != Support::Unknown {
         let id = MessageId::new(&me.uid, &nonce);
-        state.ask_in_background(
-            CallRequest::MakeUrgent(nonce),
-            ExtensionRequest::Urgent { id, on: Some(true) },
-        );
+        let same = nonce.clone();
+        let _ = state
+            .ask_node(request::Urgent { id, on: Some(true) })
+            .about(Topic::Urgency)
+            .on_failure(move |state, it| failed(state, &same, it.code, &it.why))
+            .then(move |state, it| {
+                succeeded(state, &nonce);
+                super::alerts::apply(state, it.messages)
+            });
     }
 }
 
-pub fn succeeded(state: &mut State, nonce: &Nonce) {
+fn succeeded(state: &mut State, nonce: &Nonce) {
     state
         .device
         .unsent_urgency

@@ -1,15 +1,15 @@
 //! Pins. A pin is a reaction, and the room's heading counts the messages that have one.
 
-use chat_protocol::MessageId;
-use chat_protocol::requests::{ExtensionRequest, PIN};
+use chat_protocol::requests::PIN;
 use chat_protocol::server::{Message, MessageUpdate};
+use chat_protocol::{MessageId, request};
 
 use super::changes;
 use crate::model::event::OutboxChange;
 use crate::model::outcome::Outcome;
 use crate::model::room::TuiRoom;
 use crate::model::state::State;
-use crate::model::state::purposes::Asked;
+use crate::model::state::asking::Topic;
 
 pub fn is_pinned(message: &Message) -> bool {
     message.reactions.contains_key(PIN)
@@ -24,7 +24,7 @@ pub fn pin(state: &mut State, id: MessageId) -> Outcome {
 pub fn unpin(state: &mut State, id: MessageId) -> Outcome {
     match state.room().and_then(TuiRoom::to_room_ref) {
         Some(room) if state.has_current_node() => {
-            state.request(Asked::Unpin, ExtensionRequest::Unpin { room, id })
+            state.ask_node(request::Unpin { room, id }).then(|_, _| ())
         }
         Some(_) | None => react(state, id, false),
     }
@@ -42,24 +42,22 @@ pub fn request(state: &mut State) {
     let Some(room) = state.rooms.get(state.active).filter(is_due) else {
         return;
     };
-    let is_asking = state.is_asking(|asked| matches!(asked, Asked::Pins(_)));
+    let is_asking = state.is_asking(Topic::Pins);
     if let Some(reference) = room
         .to_room_ref()
         .filter(|_| state.has_current_node() && !is_asking)
     {
-        let asked = Asked::Pins(room.name.clone());
+        let (name, room) = (room.name.clone(), reference);
         state.rooms[state.active].details.has_pins = true;
-        state.ask_in_background(
-            asked,
-            ExtensionRequest::Pins {
-                room: reference,
-                before: None,
-            },
-        );
+        let _ = state
+            .ask_node(request::Pins { room, before: None })
+            .about(Topic::Pins)
+            .quietly()
+            .then(move |state, page| apply(state, &name, page.messages, page.more));
     }
 }
 
-pub fn apply(state: &mut State, room: &str, messages: Vec<Message>, more: bool) {
+fn apply(state: &mut State, room: &str, messages: Vec<Message>, more: bool) {
     if let Some(room) = state.find(room) {
         room.details.oldest_pin = messages.iter().map(|message| message.ts).min();
         room.details.pins = messages.into_iter().map(|message| message.id).collect();

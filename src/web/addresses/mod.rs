@@ -3,6 +3,11 @@
 //!
 //! The page gets the own names in its HTML, so they always agree with its security policy, also in a browser's copy.
 //! `web/src/transport/bridges.ts` is the other side.
+//!
+//! Before each connection, the page races `GET /bridge` at its own address and, 300 ms later, at the other names.
+//! Another name wins only by signing the page's nonce and its own configured origin. The HTML has the public key, and a
+//! proof lasts a minute. Other names get no cookie, so the page fetches files there with its token. An open page asks
+//! for the names after each new connection and every five minutes, and reloads at a safe moment if one is new.
 
 pub mod challenge;
 mod former;

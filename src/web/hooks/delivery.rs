@@ -6,8 +6,7 @@
 
 use axum::http::HeaderMap;
 use blake3::Hash;
-use chat_protocol::{ErrorCode, ServerFrame, Ts};
-use serde_json::{Value, json};
+use chat_protocol::{ErrorCode, MessageId, Nonce, RoomRef, Text, Ts, request};
 use tokio::time::Instant;
 
 use super::memory::Memory;
@@ -16,7 +15,7 @@ use super::{HookNotice, incidents};
 use crate::app::App;
 use crate::app_session::{AppSession, Presence};
 use crate::http_error::HttpError;
-use crate::send::error_to_result;
+use crate::send::joining;
 use crate::trusted_proxies::Caller;
 
 /// Headers with an id that a tool repeats in a retry. `X-Request-Id` is not among them: a proxy gives each retry a new
@@ -38,10 +37,10 @@ pub(super) struct Hook<'a> {
     /// When the session was opened, by the clock of the web bridge.
     pub(super) opened: Ts,
     pub(super) paged: Paged,
-    session: AppSession,
+    pub(super) session: AppSession,
     token: &'a str,
     /// The first of the rooms that were assigned to the app at its creation.
-    room: String,
+    room: RoomRef,
 }
 
 impl<'a> Hook<'a> {
@@ -55,7 +54,7 @@ impl<'a> Hook<'a> {
     ) -> Result<Hook<'a>, HttpError> {
         let opened = Ts(jiff::Timestamp::now().as_microsecond());
         let session = AppSession::sign_in(app, caller, token, Presence::Hidden).await?;
-        let room = session.user.rooms.first().map(ToString::to_string);
+        let room = session.user.rooms.first().cloned();
         let room =
             room.ok_or_else(|| HttpError::new(ErrorCode::BadToken, "no_service: that is no hook"))?;
         Ok(Hook {
@@ -78,10 +77,7 @@ impl<'a> Hook<'a> {
         body: Hash,
         notice: HookNotice,
     ) -> Result<(), HttpError> {
-        error_to_result(
-            self.write(&json!({"type": "join", "room": self.room, "limit": 1}))
-                .await?,
-        )?;
+        self.session.ask(joining(self.room.clone())).await?;
         let key = self.hash(&[]);
         let attempt = self.memory.attempt(key, body, Instant::now());
         let is_urgent = matches!(notice, HookNotice::Urgent(_));
@@ -108,15 +104,14 @@ impl<'a> Hook<'a> {
 
     /// Sends a message, unless one with this nonce exists or has existed. Returns the time of that message.
     pub(super) async fn send(&self, nonce: Hash, text: &str) -> Result<Ts, HttpError> {
-        let send =
-            json!({"type": "send", "room": self.room, "text": text, "nonce": as_nonce(nonce)});
-        match ServerFrame::decode(&error_to_result(self.write(&send).await?)?) {
-            Ok(ServerFrame::Sent(sent)) => Ok(sent.ts),
-            _ => Err(HttpError::new(
-                ErrorCode::Internal,
-                "the node gave no answer",
-            )),
-        }
+        let send = request::Send {
+            room: self.room.clone(),
+            text: Text::parse(text)?,
+            nonce: Some(as_nonce(nonce)),
+            reply_to: None,
+            after: None,
+        };
+        Ok(self.session.ask(send).await?.ts)
     }
 
     /// Replaces the text of the message that was sent with the nonce `message`. Returns false if the room does not have
@@ -127,33 +122,31 @@ impl<'a> Hook<'a> {
         nonce: Hash,
         text: &str,
     ) -> Result<bool, HttpError> {
-        let id = self.id_of(message);
-        let edit = json!({"type": "edit", "room": self.room, "id": id, "text": text, "nonce": as_nonce(nonce)});
-        let answer = self.write(&edit).await?;
-        match ServerFrame::decode(&answer) {
-            Ok(ServerFrame::Error(error)) if error.code == ErrorCode::NoSuchMessage => Ok(false),
-            _ => error_to_result(answer).map(|_| true),
+        let edit = request::Edit {
+            room: self.room.clone(),
+            id: self.id_of(message),
+            text: Text::parse(text)?,
+            nonce: Some(as_nonce(nonce)),
+            after: None,
+        };
+        match self.session.ask(edit).await {
+            Err(error) if error.code != ErrorCode::NoSuchMessage => Err(error.into()),
+            answer => Ok(answer.is_ok()),
         }
     }
 
     /// Returns whether a message with this nonce exists or has existed. An app that cannot read may still ask for the
     /// unknown names in its own message.
     pub(super) async fn has_sent(&self, message: Hash) -> Result<bool, HttpError> {
-        let answer = self
-            .write(&json!({"type": "uncalled", "id": self.id_of(message)}))
-            .await?;
-        match ServerFrame::decode(&answer) {
-            Ok(ServerFrame::Error(error)) if !error.code.is_passing() => Ok(false),
-            _ => error_to_result(answer).map(|_| true),
+        let id = self.id_of(message);
+        match self.session.ask(request::Uncalled { id }).await {
+            Err(error) if error.code.is_passing() => Err(error.into()),
+            answer => Ok(answer.is_ok()),
         }
     }
 
-    pub(super) fn id_of(&self, message: Hash) -> String {
-        format!("{}.{}", self.session.user.uid, as_nonce(message))
-    }
-
-    pub(super) async fn write(&self, frame: &Value) -> Result<String, HttpError> {
-        self.session.ask(frame).await
+    pub(super) fn id_of(&self, message: Hash) -> MessageId {
+        MessageId::new(&self.session.user.uid, &as_nonce(message))
     }
 
     /// Returns a hash of these parts and the hook's token. Thanks to the token, two hooks never use the same nonce.
@@ -168,6 +161,6 @@ impl<'a> Hook<'a> {
     }
 }
 
-fn as_nonce(hash: Hash) -> String {
-    hash.to_hex()[..NONCE_CHARS].to_owned()
+fn as_nonce(hash: Hash) -> Nonce {
+    Nonce::parse(&hash.to_hex()[..NONCE_CHARS]).expect("hexadecimal digits are a nonce")
 }

@@ -3,9 +3,8 @@
 
 use blake3::Hash;
 use chat_protocol::limits::TEXT_CHARS_MAX;
-use chat_protocol::requests::{ExtensionBody, Urgency};
-use chat_protocol::{ErrorCode, ServerFrame, UserName};
-use serde_json::json;
+use chat_protocol::requests::Urgency;
+use chat_protocol::{ErrorCode, UserName, request};
 
 use super::delivery::Hook;
 use crate::http_error::HttpError;
@@ -61,12 +60,11 @@ impl Paged {
 
 impl Hook<'_> {
     /// Returns the state of an urgent message. An app cannot list those, so this repeats the request that has made it urgent.
-    pub(super) async fn urgency(&self, message: Hash) -> Result<Option<Urgency>, HttpError> {
-        let request = json!({"type": "urgent", "id": self.id_of(message)});
-        Ok(match serde_json::from_str(&self.write(&request).await?) {
-            Ok(ExtensionBody::UrgentMessages { messages }) => messages.first().map(|it| it.state),
-            _ => None,
-        })
+    pub(super) async fn urgency(&self, message: Hash) -> Option<Urgency> {
+        let (id, on) = (self.id_of(message), None);
+        // A failure here must not keep the alert from being posted.
+        let urgent = self.session.ask(request::Urgent { id, on }).await.ok()?;
+        urgent.messages.first().map(|it| it.state)
     }
 
     /// Makes the message with this nonce urgent, or resolves it. A refusal is told in the room, since the sender of a
@@ -75,14 +73,10 @@ impl Hook<'_> {
     /// # Errors
     /// If a retry may succeed.
     pub(super) async fn set_urgent(&self, message: Hash, on: bool) -> Result<(), HttpError> {
-        let answer = self
-            .write(&json!({"type": "urgent", "id": self.id_of(message), "on": on}))
-            .await?;
-        match ServerFrame::decode(&answer) {
-            Ok(ServerFrame::Error(error)) if error.code.is_passing() => {
-                Err(HttpError::new(error.code, error.message))
-            }
-            Ok(ServerFrame::Error(error)) if on => {
+        let id = self.id_of(message);
+        match self.session.ask(request::Urgent { id, on: Some(on) }).await {
+            Err(error) if error.code.is_passing() => Err(error.into()),
+            Err(error) if on => {
                 let note = format!("That message is not urgent: `{}`", error.message);
                 self.send(self.hash(&[b"not urgent", message.as_bytes()]), &note)
                     .await

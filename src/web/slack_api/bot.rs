@@ -5,16 +5,15 @@ use std::sync::Arc;
 use chat_gateway::switchboard::outbox::BrowserOutbox;
 use chat_protocol::accounts::APP_TOKEN_PREFIX;
 use chat_protocol::names::PRIVATE_PREFIX;
-use chat_protocol::requests::{AnyFrame, AppRoom, ExtensionBody};
-use chat_protocol::{ErrorCode, MessageId, ServerFrame, Ts, Uid};
-use serde_json::{Value, json};
+use chat_protocol::requests::{AppRoom, TypedRequest};
+use chat_protocol::{ErrorCode, MessageId, RoomRef, Ts, Uid, answer, request};
 
 use super::error::ApiError;
 use super::ids;
 use super::people::People;
 use crate::app::App;
 use crate::app_session::{AppSession, Presence};
-use crate::send::error_to_result;
+use crate::send::joining;
 use crate::trusted_proxies::Caller;
 
 /// Libraries tell the kind of a token by these, so one may stand before the app's token.
@@ -33,7 +32,7 @@ pub(super) struct Bot {
 pub(super) struct Channel {
     pub(super) id: String,
     /// The name in requests to the node.
-    pub(super) room: String,
+    pub(super) room: RoomRef,
     pub(super) kind: ChannelKind,
 }
 
@@ -72,11 +71,7 @@ impl Bot {
     }
 
     pub(super) async fn read_rooms(&mut self) -> Result<(), ApiError> {
-        let ExtensionBody::AppRooms { rooms, read } =
-            self.ask(json!({"type": "app_rooms"})).await?
-        else {
-            return Err(ApiError::unexpected());
-        };
+        let answer::AppRooms { rooms, read } = self.ask(request::AppRooms {}).await?;
         (self.rooms, self.may_read) = (rooms, read);
         Ok(())
     }
@@ -100,22 +95,12 @@ impl Bot {
             .ok_or_else(|| ApiError::new("missing_scope", message))
     }
 
-    /// Sends a request that came after version 0.2.0.
-    pub(super) async fn ask(&self, request: Value) -> Result<ExtensionBody, ApiError> {
-        match AnyFrame::decode(&error_to_result(self.session.ask(&request).await?)?) {
-            Ok(AnyFrame::Extension(frame)) => Ok(frame.body),
-            _ => Err(ApiError::unexpected()),
-        }
-    }
-
-    /// Sends a request of version 0.2.0 or before, whose answer has another type.
-    pub(super) async fn ask_released(&self, request: Value) -> Result<ServerFrame, ApiError> {
-        let answer = error_to_result(self.session.ask(&request).await?)?;
-        ServerFrame::decode(&answer).map_err(|_| ApiError::unexpected())
+    pub(super) async fn ask<R: TypedRequest>(&self, request: R) -> Result<R::Answer, ApiError> {
+        Ok(self.session.ask(request).await?)
     }
 
     pub(super) async fn join(&self, room: &AppRoom) -> Result<(), ApiError> {
-        self.ask_released(json!({"type": "join", "room": room.room, "limit": 1}))
+        self.ask(joining(RoomRef::parse(&room.room)?))
             .await
             .map(drop)
     }
@@ -144,7 +129,7 @@ impl Bot {
             let (id, kind) = (ids::channel(&room.id), ChannelKind::Room(room.clone()));
             return Ok(Channel {
                 id,
-                room: room.room.clone(),
+                room: RoomRef::parse(&room.room)?,
                 kind,
             });
         }
@@ -152,7 +137,7 @@ impl Bot {
         if let Some(user) = by_id.or_else(|| Some(asked.strip_prefix('@')?.to_owned())) {
             self.check_reads()?;
             if let Some(uid) = People::find(self, [user]).await?.first() {
-                let (id, room) = (ids::direct(uid.as_str()), format!("@={uid}"));
+                let (id, room) = (ids::direct(uid.as_str()), RoomRef::DirectUid(uid.clone()));
                 return Ok(Channel {
                     id,
                     room,
@@ -185,13 +170,9 @@ impl Bot {
         channel: &Channel,
         ts: Ts,
     ) -> Result<(MessageId, Option<String>), ApiError> {
-        match self
-            .ask(json!({"type": "message_at", "room": channel.room, "ts": ts}))
-            .await?
-        {
-            ExtensionBody::Located { id, url, .. } => Ok((id, url)),
-            _ => Err(ApiError::unexpected()),
-        }
+        let room = channel.room.clone();
+        let found = self.ask(request::MessageAt { room, ts }).await?;
+        Ok((found.id, found.url))
     }
 
     pub(super) async fn thread_at(&self, channel: &Channel, ts: Ts) -> Result<MessageId, ApiError> {

@@ -4,9 +4,9 @@ use std::collections::{BTreeMap, HashMap};
 
 use chat_protocol::limits::HISTORY_MAX;
 use chat_protocol::names::PRIVATE_PREFIX;
-use chat_protocol::requests::{AppRoom, ExtensionBody, ThreadSummary};
+use chat_protocol::requests::{AppRoom, ThreadSummary};
 use chat_protocol::server::Message;
-use chat_protocol::{MessageId, ServerFrame, Ts};
+use chat_protocol::{ErrorCode, HistoryRange, MessageId, Refusal, Ts, answer, request};
 use serde_json::{Value, json};
 
 use super::arguments::Arguments;
@@ -82,15 +82,9 @@ pub(super) async fn open(call: &Call) -> Result<Value, ApiError> {
 
 pub(super) async fn members(call: &Call) -> Result<Value, ApiError> {
     let (channel, limit) = (readable_channel(call).await?, call.arguments.limit()?);
-    let request = json!({"type": "room_members", "room": channel.room, "after": call.arguments.text("cursor")});
-    let ExtensionBody::RoomMembers {
-        mut members,
-        mut next,
-        ..
-    } = call.bot.ask(request).await?
-    else {
-        return Err(ApiError::unexpected());
-    };
+    let (room, after) = (channel.room, call.arguments.text("cursor"));
+    let page = call.bot.ask(request::RoomMembers { room, after }).await?;
+    let (mut members, mut next) = (page.members, page.next);
     if members.len() > limit {
         members.truncate(limit);
         next = members.last().map(|member| member.uid.to_string());
@@ -106,10 +100,12 @@ pub(super) async fn history(call: &Call) -> Result<Value, ApiError> {
     let mut before = call.arguments.ts("cursor")?.or(range.latest);
     let (mut found, mut threads, mut more) = (Vec::new(), Threads::default(), true);
     for _ in 0..PAGES_MAX {
-        let request = json!({"type": "history", "room": channel.room, "before": before, "limit": HISTORY_MAX});
-        let ServerFrame::History(mut page) = bot.ask_released(request).await? else {
-            return Err(ApiError::unexpected());
+        let request = request::History {
+            room: channel.room.clone(),
+            range: before.map_or(HistoryRange::Newest, HistoryRange::Before),
+            limit: Some(HISTORY_MAX),
         };
+        let mut page = bot.ask(request).await?;
         more = page.more
             && page
                 .messages
@@ -152,16 +148,15 @@ pub(super) async fn replies(call: &Call) -> Result<Value, ApiError> {
     let id = bot
         .thread_at(&channel, call.arguments.required_ts("ts")?)
         .await?;
-    let read = async |after: Option<Ts>| match bot
-        .ask(json!({"type": "thread", "room": channel.room, "id": id, "after": after}))
-        .await?
-    {
-        ExtensionBody::Thread { messages, more, .. } if after.is_some() || !messages.is_empty() => {
-            Ok((messages, more))
-        }
-        _ => Err(ApiError::unexpected()),
+    let read = async |after: Option<Ts>| {
+        let (room, id) = (channel.room.clone(), id.clone());
+        let page = bot.ask(request::Thread { room, id, after }).await;
+        page.map(|page| (page.messages, page.more))
     };
     let (mut replies, mut more) = read(None).await?;
+    if replies.is_empty() {
+        return Err(Refusal::new(ErrorCode::Internal, "the node has sent an empty thread").into());
+    }
     let first = replies.remove(0);
     let after = call.arguments.ts("cursor")?.unwrap_or(range.oldest);
     if after >= first.ts {
@@ -245,11 +240,10 @@ impl Threads {
         messages: &[Message],
     ) -> Result<(), ApiError> {
         for messages in messages.chunks(HISTORY_MAX) {
-            let ids = Vec::from_iter(messages.iter().map(|message| &message.id));
-            let request = json!({"type": "threads", "room": channel.room, "ids": ids});
-            let ExtensionBody::Threads { threads, roots, .. } = bot.ask(request).await? else {
-                return Err(ApiError::unexpected());
-            };
+            let ids = Vec::from_iter(messages.iter().map(|message| message.id.clone()));
+            let room = channel.room.clone();
+            let answer::Threads { threads, roots, .. } =
+                bot.ask(request::Threads { room, ids }).await?;
             self.by_root.extend(
                 threads
                     .into_iter()

@@ -31,14 +31,6 @@ impl ApiError {
         ApiError::new("invalid_arguments", message)
     }
 
-    pub(super) fn unexpected() -> ApiError {
-        Refusal::new(
-            ErrorCode::Internal,
-            "the node has answered with something else",
-        )
-        .into()
-    }
-
     /// Gives the error another name if it has this code.
     pub(super) fn naming(mut self, code: ErrorCode, name: &'static str) -> ApiError {
         if self.refusal.code == code {

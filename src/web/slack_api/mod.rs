@@ -3,6 +3,10 @@
 //! A call reads its `arguments`, signs in as a `bot`, and runs a method of `posting`, `conversations`, `people` or
 //! `uploads`. `socket` is Socket Mode. `ids` and `messages` give the chat's data Slack's forms. The node decides what
 //! the app may do, as for any session.
+//!
+//! A socket does not translate live frames. They only make it read the node's log again (`src/node/dispatch/bots.rs`),
+//! so a backlog and a failover take the same path. The nodes keep unfinished uploads and the app's confirmations, so
+//! any bridge can continue.
 
 mod arguments;
 mod bot;
@@ -25,6 +29,7 @@ use axum::response::IntoResponse;
 use axum::routing::{get, post};
 use axum::{Extension, Router};
 use chat_protocol::cluster_secret::Secret;
+use chat_protocol::request;
 use futures_util::FutureExt;
 use futures_util::future::BoxFuture;
 use serde_json::{Value, json};
@@ -180,11 +185,7 @@ async fn run(
 
 async fn auth_test(call: &Call) -> Result<Value, ApiError> {
     let bot = &call.bot;
-    let team = bot.ask(json!({"type": "team"})).await?;
-    let name = match team {
-        chat_protocol::requests::ExtensionBody::Team(team) => team.name,
-        _ => None,
-    };
+    let name = bot.ask(request::Team {}).await?.name;
     Ok(json!({
         "url": call.page()?,
         "team": name.as_deref().unwrap_or("chat"),

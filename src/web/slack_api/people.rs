@@ -3,9 +3,9 @@
 use std::collections::{BTreeSet, HashMap};
 
 use chat_markup::fold_name;
-use chat_protocol::Uid;
 use chat_protocol::accounts::UserRef;
-use chat_protocol::requests::{ExtensionBody, FOUND_USERS_MAX, NamedUser, Person, PersonPresence};
+use chat_protocol::requests::{FOUND_USERS_MAX, NamedUser, Person, PersonPresence};
+use chat_protocol::{Uid, answer, request};
 use serde_json::{Value, json};
 
 use super::bot::Bot;
@@ -26,18 +26,12 @@ impl People {
         bot: &Bot,
         users: impl IntoIterator<Item = String>,
     ) -> Result<People, ApiError> {
-        let valid = users
-            .into_iter()
-            .filter(|user| bot.may_read && UserRef::parse(user).is_ok());
-        let users = Vec::from_iter(BTreeSet::from_iter(valid));
+        let names = BTreeSet::from_iter(users.into_iter().filter(|_| bot.may_read));
+        let users = Vec::from_iter(names.iter().filter_map(|it| UserRef::parse(it).ok()));
         let mut found = People::default();
         for users in users.chunks(FOUND_USERS_MAX) {
-            let ExtensionBody::Users { people, apps } = bot
-                .ask(json!({"type": "find_users", "users": users}))
-                .await?
-            else {
-                return Err(ApiError::unexpected());
-            };
+            let users = users.to_vec();
+            let answer::Users { people, apps } = bot.ask(request::FindUsers { users }).await?;
             found.people.extend(people);
             found.apps.extend(apps);
         }
@@ -91,15 +85,9 @@ pub(super) async fn info(call: &Call) -> Result<Value, ApiError> {
 /// The apps follow the people of the first page.
 pub(super) async fn list(call: &Call) -> Result<Value, ApiError> {
     call.bot.check_reads()?;
-    let request = json!({"type": "directory", "after": call.arguments.text("cursor")});
-    let ExtensionBody::Directory {
-        mut people,
-        apps,
-        mut next,
-    } = call.bot.ask(request).await?
-    else {
-        return Err(ApiError::unexpected());
-    };
+    let after = call.arguments.text("cursor");
+    let page = call.bot.ask(request::Directory { after }).await?;
+    let (mut people, apps, mut next) = (page.people, page.apps, page.next);
     // Without a limit, Slack lists all that it can.
     let limit = call
         .arguments

@@ -10,7 +10,7 @@ use chat_markup::slack_markup::emoji;
 use chat_protocol::message_link::link_to;
 use chat_protocol::outgoing_text::messages;
 use chat_protocol::server::Sent;
-use chat_protocol::{ErrorCode, MessageId, ServerFrame, Text};
+use chat_protocol::{ErrorCode, MessageId, Nonce, Text, request};
 use serde_json::{Value, json};
 use tokio::time::Instant;
 
@@ -76,12 +76,16 @@ pub(super) async fn send_parts(
 ) -> Result<Sent, ApiError> {
     let mut first = None;
     for (nonce, text) in part_nonces(nonce, parts.len()).into_iter().zip(parts) {
-        let send = json!({"type": "send", "room": channel.room, "text": text, "nonce": nonce, "reply_to": reply_to});
-        if let ServerFrame::Sent(sent) = bot.ask_released(send).await? {
-            first.get_or_insert(sent);
-        }
+        let send = request::Send {
+            room: channel.room.clone(),
+            text: text.clone(),
+            nonce: Some(Nonce::parse(&nonce)?),
+            reply_to: reply_to.cloned(),
+            after: None,
+        };
+        first.get_or_insert(bot.ask(send).await?);
     }
-    first.ok_or_else(ApiError::unexpected)
+    first.ok_or_else(|| ApiError::new("no_text", "the message has no text"))
 }
 
 /// A post cannot gain messages, because they would stand far from it. Slack too updates no more than one message holds.
@@ -101,11 +105,14 @@ pub(super) async fn update(call: &Call) -> Result<Value, ApiError> {
     );
     // The last message goes first, so that nothing changes if an earlier update has deleted it.
     for (at, (id, text)) in ids.iter().zip(&parts).enumerate().rev() {
-        match call
-            .bot
-            .ask_released(json!({"type": "edit", "room": channel.room, "id": id, "text": text}))
-            .await
-        {
+        let edit = request::Edit {
+            room: channel.room.clone(),
+            id: id.clone(),
+            text: text.clone(),
+            nonce: None,
+            after: None,
+        };
+        match call.bot.ask(edit).await {
             Err(error) if at > 0 && error.refusal.code == ErrorCode::NoSuchMessage => {
                 return Err(too_long());
             }
@@ -152,10 +159,15 @@ pub(super) async fn react(call: &Call, on: bool) -> Result<Value, ApiError> {
     let (id, _) = bot
         .message_at(&channel, arguments.required_ts("timestamp")?)
         .await?;
-    bot.ask_released(
-        json!({"type": "react", "room": channel.room, "id": id, "emoji": emoji, "on": on}),
-    )
-    .await?;
+    let react = request::React {
+        room: channel.room,
+        id,
+        emoji: emoji.to_owned(),
+        on,
+        nonce: None,
+        after: None,
+    };
+    bot.ask(react).await?;
     Ok(json!({}))
 }
 
@@ -201,7 +213,10 @@ fn own_message(call: &Call) -> Value {
 }
 
 /// Returns the ids of all messages of the post at `ts`. `refusal` names the error for another user's message.
-async fn own_post(call: &Call, refusal: &'static str) -> Result<(Channel, Vec<String>), ApiError> {
+async fn own_post(
+    call: &Call,
+    refusal: &'static str,
+) -> Result<(Channel, Vec<MessageId>), ApiError> {
     let Call { bot, arguments, .. } = call;
     let channel = bot
         .writable_channel(&arguments.required("channel")?)
@@ -223,8 +238,8 @@ async fn own_post(call: &Call, refusal: &'static str) -> Result<(Channel, Vec<St
         .unwrap_or((nonce.as_str(), 1));
     let ids = part_nonces(nonce, count)
         .into_iter()
-        .map(|nonce| format!("{}.{nonce}", bot.uid()));
-    Ok((channel, ids.collect()))
+        .map(|nonce| Nonce::parse(&nonce).map(|it| MessageId::new(bot.uid(), &it)));
+    Ok((channel, ids.collect::<Result<_, _>>()?))
 }
 
 fn part_nonces(nonce: &str, count: usize) -> Vec<String> {
@@ -238,12 +253,15 @@ fn part_nonces(nonce: &str, count: usize) -> Vec<String> {
 }
 
 /// The first message goes last, so that a retry still finds the post.
-async fn delete_all(bot: &Bot, channel: &Channel, ids: &[String]) -> Result<(), ApiError> {
+async fn delete_all(bot: &Bot, channel: &Channel, ids: &[MessageId]) -> Result<(), ApiError> {
     for id in ids.iter().rev() {
-        match bot
-            .ask_released(json!({"type": "delete", "room": channel.room, "id": id}))
-            .await
-        {
+        let delete = request::Delete {
+            room: channel.room.clone(),
+            id: id.clone(),
+            nonce: None,
+            after: None,
+        };
+        match bot.ask(delete).await {
             Err(error) if error.refusal.code != ErrorCode::NoSuchMessage => return Err(error),
             _ => {}
         }

@@ -153,7 +153,10 @@ pub(super) async fn complete(call: &Call) -> Result<Value, ApiError> {
             .as_str()
             .and_then(UploadId::decode)
             .ok_or_else(unknown)?;
-        let link = id.upload(bot, headers, &channel.room).link().await;
+        let link = id
+            .upload(bot, headers, &channel.room.to_string())
+            .link()
+            .await;
         let link = link.map_err(|error| {
             ApiError::from(error).naming(ErrorCode::NoSuchMessage, "file_not_found")
         })?;

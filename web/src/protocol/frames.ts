@@ -3,6 +3,7 @@
  * this file gives them the names that the page uses.
  */
 import type {
+  AnswerTypes,
   ClientFrame as GeneratedClientFrame,
   ExtensionBody,
   ExtensionRequest,
@@ -29,3 +30,6 @@ export type Frame<T extends FrameType> = Extract<ServerFrame, { type: T }>;
 
 /** A frame to the server. `re` is a request id, which the server echoes in its response. */
 export type ClientFrame = (GeneratedClientFrame | ExtensionRequest) & { re?: Re };
+/** The types of the frames that answer a request, unless the server rejects it. */
+export type AnswerType<R extends ClientFrame> = AnswerTypes[R["type"]];
+export type AnswerTo<R extends ClientFrame> = Frame<AnswerType<R> | "error">;

@@ -287,7 +287,7 @@ node: string, own_origin?: string, certificate_expires?: Ts,
 entrances: Array<string>, };
 
 /**
- * A client's request, one line of JSON. [`decode`](super::decode::decode) creates it and checks every value.
+ * A client's request, one line of JSON. [`decode`](crate::decode::decode) creates it and checks every value.
  */
 export type ClientFrame = { "type": "user_join", admin?: string, brief?: boolean, } & ({ name: UserName, password?: string, } | { token: string, name?: UserName, } | { ticket: string, name?: UserName, password?: string, }) | { "type": "user_join", admin?: string, brief?: boolean, 
 /**
@@ -1637,6 +1637,117 @@ text: string, until?: Ts,
  * Whether `end_access` takes its id.
  */
 can_end: boolean, };
+
+/** For each type of request, the types of the frames that answer it, apart from `error`. */
+export type AnswerTypes = {
+  access: "access" | "ok";
+  acknowledge: "urgent_messages";
+  add_member: "done";
+  alarm_counts: "alarm_counts";
+  app: "app" | "ok";
+  app_events: "app_events";
+  app_rooms: "app_rooms";
+  archive_room: "room_archived";
+  archived_rooms: "rooms_page";
+  audit: "audit";
+  audit_log: "audit_log";
+  away: "ok";
+  ban: "banned";
+  browse_rooms: "rooms_page";
+  conversation: "conversation";
+  create: "room";
+  delete: "ok";
+  devices: "devices";
+  directory: "directory";
+  edit: "ok";
+  end_access: "access_ended";
+  erase: "erased";
+  external_members: "external_members";
+  extra_figures: "extra_figures";
+  find: "found";
+  find_users: "users";
+  fitness: "fitness";
+  follow_thread: "thread_state";
+  followed_threads: "followed_threads";
+  forget: "ok";
+  former_user: "ok";
+  groups: "groups";
+  health: "health";
+  history: "history";
+  invite_external: "external_invitation";
+  join: "room";
+  keep_alive: "pong";
+  leave: "ok";
+  list_devices: "devices_page";
+  list_people: "people_page";
+  list_rooms: "rooms_page";
+  load_history: "load_history";
+  locate: "located";
+  mark_read: "done";
+  mark_unread: "done";
+  member: "ok";
+  mentions: "mentions";
+  message_at: "located";
+  mute: "ok";
+  nick: "ok";
+  node_state: "node_state";
+  notify: "notify";
+  notify_target: "notify";
+  one_time_code: "done";
+  password: "ok" | "session";
+  people: "people";
+  picture: "picture";
+  ping: "pong";
+  pins: "pins";
+  preferences: "preferences";
+  profile: "directory";
+  quit: "disconnect";
+  rank: "ok" | "ticket";
+  react: "ok";
+  read: "ok";
+  read_message: "done";
+  read_thread: "thread_state";
+  read_up_to: "done";
+  receipts: "done" | "receipts";
+  remove: "removed";
+  remove_room: "ok";
+  rename: "done";
+  rename_room: "room_state";
+  retention: "retention";
+  room_files: "room_files";
+  room_members: "room_members";
+  rooms: "rooms";
+  save: "done";
+  saved: "saved";
+  search: "results";
+  second_factor: "second_factor";
+  second_factor_policy: "second_factor_policy";
+  seen: "done";
+  send: "sent";
+  set_external: "external_set";
+  set_group: "groups";
+  set_picture: "directory";
+  set_team: "team";
+  sign_out: "ok";
+  stats: "stats";
+  team: "team";
+  team_invitation: "team_invitation";
+  thread: "thread";
+  thread_state: "thread_state";
+  threads: "threads";
+  ticket: "ticket";
+  tickets: "tickets";
+  topic: "topic";
+  typing: "error";
+  uncalled: "uncalled";
+  unpin: "done";
+  unread: "unread";
+  urgent: "urgent_messages";
+  urgent_messages: "urgent_messages";
+  user_join: "session";
+  ways_in: "ways_in";
+  who: "user_list_update";
+};
 
 const isLimits = check.objectOf({ line: check.number, text: check.number, name: check.number, room: check.number, history: check.number });
 const isRe = check.oneOf(check.number, check.text);

@@ -58,7 +58,7 @@ impl Attachments {
 
     pub(super) async fn for_node(args: &Import) -> Result<Attachments, ExitError> {
         let mut node = ControlClient::connect(args.data.as_ref()).await?;
-        match node.ask(&ControlRequest::FileRules).await? {
+        match node.control(&ControlRequest::FileRules).await? {
             ControlAnswer::FileRules { max, page } => Ok(Attachments::new(max, page)),
             _ => Err(other_version()),
         }

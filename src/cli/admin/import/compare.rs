@@ -165,7 +165,7 @@ async fn look_up(
             ids.extend(id);
         }
         let request = ControlRequest::FindImported { ids };
-        let ControlAnswer::Found { rooms } = node.ask(&request).await? else {
+        let ControlAnswer::Found { rooms } = node.control(&request).await? else {
             return Err(other_version());
         };
         let mut rooms = rooms.into_iter();

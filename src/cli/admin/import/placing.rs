@@ -122,7 +122,10 @@ async fn find_rooms(
 ) -> Result<Vec<FoundRoom>, ExitError> {
     let mut found = Vec::new();
     for channels in channels.chunks(ROOMS_MAX).map(<[_]>::to_vec) {
-        match node.ask(&ControlRequest::FindRooms { channels }).await? {
+        match node
+            .control(&ControlRequest::FindRooms { channels })
+            .await?
+        {
             ControlAnswer::FoundRooms { rooms } => found.extend(rooms),
             _ => return Err(other_version()),
         }
@@ -139,7 +142,7 @@ async fn used_rooms(
     let asked = Vec::from_iter(split.flat_map(BTreeMap::keys).cloned());
     let mut used = HashSet::new();
     for rooms in asked.chunks(ROOMS_MAX).map(<[_]>::to_vec) {
-        match node.ask(&ControlRequest::UsedRooms { rooms }).await? {
+        match node.control(&ControlRequest::UsedRooms { rooms }).await? {
             ControlAnswer::UsedRooms { rooms } => used.extend(rooms),
             _ => return Err(other_version()),
         }

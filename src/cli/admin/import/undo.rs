@@ -24,7 +24,7 @@ pub(crate) async fn run(args: &UndoImport) -> Result<(), ExitError> {
 async fn undo(node: &mut ControlClient, run: &str, dry_run: bool) -> Result<String, ExitError> {
     let run = run.to_owned();
     let request = ControlRequest::UndoImport { run, dry_run };
-    let ControlAnswer::Undone(counts) = node.ask(&request).await? else {
+    let ControlAnswer::Undone(counts) = node.control(&request).await? else {
         return Err(other_version());
     };
     let lines = [
@@ -41,7 +41,7 @@ async fn undo(node: &mut ControlClient, run: &str, dry_run: bool) -> Result<Stri
     let progress = ProgressLine;
     progress.show("taking the messages out");
     loop {
-        match node.ask(&ControlRequest::ContinueUndo).await? {
+        match node.control(&ControlRequest::ContinueUndo).await? {
             ControlAnswer::Undoing => {}
             ControlAnswer::Done => break,
             _ => return Err(other_version()),
@@ -52,7 +52,8 @@ async fn undo(node: &mut ControlClient, run: &str, dry_run: bool) -> Result<Stri
 }
 
 async fn list(node: &mut ControlClient) -> Result<String, ExitError> {
-    let ControlAnswer::ImportRuns { runs } = node.ask(&ControlRequest::ImportRuns).await? else {
+    let ControlAnswer::ImportRuns { runs } = node.control(&ControlRequest::ImportRuns).await?
+    else {
         return Err(other_version());
     };
     if runs.is_empty() {

@@ -124,7 +124,7 @@ async fn send_batches(
         .add(ask(node, as_request(batch.items)).await?);
     counts.report = settle(node, true, dry_run).await?;
     // All is stored by now, so a node that cannot name the run is no failure.
-    if let Ok(ControlAnswer::CurrentRun { run }) = node.ask(&ControlRequest::CurrentRun).await {
+    if let Ok(ControlAnswer::CurrentRun { run }) = node.control(&ControlRequest::CurrentRun).await {
         counts.run = run;
     }
     Ok(counts)
@@ -140,12 +140,12 @@ async fn send_lists(
         let members = listing.members.as_ref().map_or(0, BTreeSet::len);
         let bytes = EVENT_BYTES + members * MEMBER_BYTES + listing.other_rooms.len() * NAME_BYTES;
         if let Some(rooms) = batch.push(listing.clone(), bytes) {
-            node.ask(&ControlRequest::ImportRooms { rooms, dry_run })
+            node.control(&ControlRequest::ImportRooms { rooms, dry_run })
                 .await?;
         }
     }
     let rooms = batch.items;
-    node.ask(&ControlRequest::ImportRooms { rooms, dry_run })
+    node.control(&ControlRequest::ImportRooms { rooms, dry_run })
         .await?;
     let recorded: HashSet<_> = history.people.iter().map(|person| &person.uid).collect();
     let profiles = history
@@ -156,7 +156,7 @@ async fn send_lists(
         .chunks(LIST_BATCH.items)
         .map(<[_]>::to_vec)
     {
-        node.ask(&ControlRequest::ImportProfiles { profiles, dry_run })
+        node.control(&ControlRequest::ImportProfiles { profiles, dry_run })
             .await?;
     }
     Ok(())
@@ -170,7 +170,7 @@ async fn settle(
     let progress = ProgressLine;
     loop {
         match node
-            .ask(&ControlRequest::SettleImport {
+            .control(&ControlRequest::SettleImport {
                 has_messages,
                 dry_run,
             })
@@ -184,7 +184,7 @@ async fn settle(
 }
 
 async fn ask(node: &mut ControlClient, request: ControlRequest) -> Result<ImportCounts, ExitError> {
-    match node.ask(&request).await? {
+    match node.control(&request).await? {
         ControlAnswer::Imported(counts) => Ok(counts),
         _ => Err(other_version()),
     }

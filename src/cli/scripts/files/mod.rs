@@ -11,11 +11,12 @@ use std::time::Duration;
 use chat_client::file_transfer::FileServers;
 use chat_client::machine::is_reachable;
 use chat_common::dial::is_loopback;
-use chat_protocol::{ClientFrame, ServerFrame};
+use chat_protocol::request;
 use tokio::time::timeout;
 
 use super::script_client::ScriptClient;
 use crate::cli::args::Person;
+use crate::cli::process::asking::Ask;
 use crate::cli::process::exit_error::{ExitError, failure};
 
 /// How long a command waits for its session, and for the list of nodes.
@@ -37,7 +38,7 @@ async fn servers_of_session(
     let mut servers = FileServers::of_session(&address, session.node_key, session.token).await;
     let (every, node) = (None, None);
     if servers.takes_other_nodes()
-        && let ServerFrame::Stats(stats) = script.ask(ClientFrame::Stats { every, node }).await?
+        && let Ok(stats) = script.ask(request::Stats { every, node }).await?
     {
         let others = stats.nodes.iter().filter(|node| node.name != stats.node);
         let others = others.map(|node| &node.address);

@@ -6,9 +6,9 @@ use super::ways_in::tell_of_team_link;
 use chat_protocol::accounts::DeviceInfo;
 use chat_protocol::fact::{Author, Change, Rank};
 use chat_protocol::limits::{ABANDONED_DEVICE_SIGN_INS, DEVICE_IN_USE_US, DEVICES_MAX};
-use chat_protocol::requests::{ExtensionBody, devices_answer};
+use chat_protocol::requests::devices_answer;
 use chat_protocol::soft::DeviceRecord;
-use chat_protocol::{Refusal, Ts, Uid};
+use chat_protocol::{Refusal, Ts, Uid, answer};
 
 use super::moderation::end_access;
 use super::password::undo_until;
@@ -80,10 +80,10 @@ pub(super) async fn list(context: &RequestContext) -> Result<AccountOutcome, Ref
 pub(in crate::dispatch) async fn devices_page(
     context: &RequestContext,
     after: Option<String>,
-) -> Result<ExtensionBody, Refusal> {
+) -> Result<answer::DevicesPage, Refusal> {
     let all = listed(context).await?;
     let Page { items, next } = pages::page(all, after, |device| device.device.as_str());
-    Ok(ExtensionBody::DevicesPage {
+    Ok(answer::DevicesPage {
         devices: items,
         undo_until: undo_until(&context.shared, &context.user),
         next,

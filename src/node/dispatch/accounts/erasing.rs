@@ -2,8 +2,8 @@
 
 use chat_protocol::accounts::UserRef;
 use chat_protocol::fact::{Change, Rank};
-use chat_protocol::requests::{EndedInvitations, Erased, ExtensionBody};
-use chat_protocol::{ChangeErasure, ErrorCode, Refusal, Uid};
+use chat_protocol::requests::{EndedInvitations, Erased};
+use chat_protocol::{ChangeErasure, ErrorCode, Refusal, Uid, answer};
 
 use super::imported_people::find_imported;
 use super::moderation::wait_for_confirmations;
@@ -18,7 +18,7 @@ pub(in crate::dispatch) async fn erase(
     actor: &Actor,
     user: &UserRef,
     is_confirmed: bool,
-) -> Result<ExtensionBody, Refusal> {
+) -> Result<answer::Erased, Refusal> {
     actor.require(Rank::Owner, "erase people")?;
     // The name of an imported person leads nowhere until they are claimed.
     let imported = || find_person(shared, &UserRef::Uid(find_imported(shared, user)?.uid));
@@ -63,7 +63,7 @@ pub(in crate::dispatch) async fn erase(
             .name(uid)
             .map_or_else(|| format!("={uid}"), ToString::to_string)
     };
-    Ok(ExtensionBody::Erased(Erased {
+    Ok(Erased {
         user: name.to_string(),
         uid,
         former: former.iter().map(name_of).collect(),
@@ -73,7 +73,7 @@ pub(in crate::dispatch) async fn erase(
         done: is_confirmed,
         nodes,
         invitations,
-    }))
+    })
 }
 
 async fn decide_and_erase(

@@ -2,15 +2,14 @@
 
 use std::sync::Arc;
 
-use chat_protocol::RoomNameExt;
 use chat_protocol::accounts::{NewTicket, UserRef};
 use chat_protocol::fact::Rank;
 use chat_protocol::fact::extensions::{ExtensionChange, ExternalTerms};
 use chat_protocol::limits::INVITATION_ROOMS_MAX;
-use chat_protocol::requests::{
-    EndedInvitations, ExtensionBody, ExternalInvitation, ExternalMember, ExternalSet,
+use chat_protocol::requests::{EndedInvitations, ExternalInvitation, ExternalMember, ExternalSet};
+use chat_protocol::{
+    ErrorCode, Refusal, RoomName, RoomNameExt, RoomRef, Ts, Uid, UserName, answer, request,
 };
-use chat_protocol::{ErrorCode, Refusal, RoomName, RoomRef, Ts, Uid, UserName};
 
 use super::moderation::wait_for_confirmations;
 use super::ways_in::removal_endings;
@@ -27,7 +26,7 @@ pub(in crate::dispatch) async fn invite(
     days: Option<u32>,
     uses: Option<u32>,
     until: Option<Ts>,
-) -> Result<ExtensionBody, Refusal> {
+) -> Result<answer::ExternalInvitation, Refusal> {
     actor.require(Rank::Administrator, "invite people")?;
     shared.check_external_possible().await?;
     check_end_date(shared, until)?;
@@ -63,20 +62,18 @@ pub(in crate::dispatch) async fn invite(
         }),
     )
     .await?;
-    Ok(ExtensionBody::ExternalInvitation(Box::new(
-        ExternalInvitation {
-            ticket,
-            rooms: names,
-            until,
-        },
-    )))
+    Ok(Box::new(ExternalInvitation {
+        ticket,
+        rooms: names,
+        until,
+    }))
 }
 
 pub(in crate::dispatch) fn page(
     shared: &Shared,
     actor: &Actor,
     after: Option<String>,
-) -> Result<ExtensionBody, Refusal> {
+) -> Result<answer::ExternalMembers, Refusal> {
     actor.require(Rank::Administrator, "list the external members")?;
     let users = shared
         .accounts
@@ -86,7 +83,7 @@ pub(in crate::dispatch) fn page(
         .filter_map(|uid| describe(shared, actor, uid))
         .collect();
     let Page { items, next } = pages::page(all, after, |it: &ExternalMember| it.uid.as_str());
-    Ok(ExtensionBody::ExternalMembers {
+    Ok(answer::ExternalMembers {
         people: items,
         next,
     })
@@ -96,11 +93,19 @@ pub(in crate::dispatch) fn page(
 pub(in crate::dispatch) async fn set(
     shared: &Shared,
     actor: &Actor,
-    user: &UserRef,
-    until: Option<Ts>,
-    add: &[RoomRef],
-    remove: &[RoomRef],
-) -> Result<ExtensionBody, Refusal> {
+    request: request::SetExternal,
+) -> Result<answer::ExternalSet, Refusal> {
+    let (user, until) = (&request.user, request.until);
+    if request.on == Some(false) {
+        return match (until, &request.add, &request.remove) {
+            (None, None, None) => make_full_member(shared, actor, user).await,
+            _ => Err(Refusal::field(
+                "on",
+                "is false, so the request has no other change",
+            )),
+        };
+    }
+    let [add, remove] = [&request.add, &request.remove].map(|it| it.as_deref().unwrap_or_default());
     let (uid, name, before) = find_member(shared, actor, user)?;
     shared.check_external_possible().await?;
     if before.is_none() && add.is_empty() && !remove.is_empty() {
@@ -167,11 +172,11 @@ pub(in crate::dispatch) async fn set(
     Ok(answer(shared, actor, (&uid, &name), invitations, lost))
 }
 
-pub(in crate::dispatch) async fn make_full_member(
+async fn make_full_member(
     shared: &Shared,
     actor: &Actor,
     user: &UserRef,
-) -> Result<ExtensionBody, Refusal> {
+) -> Result<answer::ExternalSet, Refusal> {
     let (uid, name, before) = find_member(shared, actor, user)?;
     if let Some(before) = before {
         let mut changes = before.ending(&uid);
@@ -308,14 +313,14 @@ fn answer(
     (uid, name): (&Uid, &UserName),
     invitations: EndedInvitations,
     lost: Holdings,
-) -> ExtensionBody {
-    ExtensionBody::ExternalSet(Box::new(ExternalSet {
+) -> answer::ExternalSet {
+    Box::new(ExternalSet {
         user: name.to_string(),
         external: describe(shared, actor, uid),
         invitations,
         stopped_apps: lost.apps,
         no_longer_moderates: lost.moderated_rooms,
-    }))
+    })
 }
 
 /// The things that a person can lose as a side effect of becoming external, or of losing a room.

@@ -9,8 +9,8 @@ use chat_protocol::accounts::{
 };
 use chat_protocol::fact::{Author, Change, Rank};
 use chat_protocol::limits::SERVER_LINE_BYTES_MAX;
-use chat_protocol::requests::{Banned, ExtensionBody, sort_people};
-use chat_protocol::{Refusal, Ts, Uid, UserName};
+use chat_protocol::requests::{Banned, sort_people};
+use chat_protocol::{Refusal, Ts, Uid, UserName, answer};
 
 use super::ways_in::removal_endings;
 use super::{AccountOutcome, Actor, external_members, find_person, find_user, forbidden, tickets};
@@ -44,7 +44,7 @@ pub(in crate::dispatch) fn people_page(
     actor: &Actor,
     after: Option<String>,
     only_guests: bool,
-) -> Result<ExtensionBody, Refusal> {
+) -> Result<answer::PeoplePage, Refusal> {
     actor.require(Rank::Administrator, "list the people")?;
     let all = match only_guests {
         true => guests(shared),
@@ -52,7 +52,7 @@ pub(in crate::dispatch) fn people_page(
     };
     let Page { items, next } = pages::page(all, after, |person| person.uid.as_str());
     let access = shared.accounts.look(|accounts| accounts.access());
-    Ok(ExtensionBody::PeoplePage {
+    Ok(answer::PeoplePage {
         people: items,
         access,
         next,

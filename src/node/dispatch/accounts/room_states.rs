@@ -4,9 +4,11 @@
 use chat_protocol::fact::extensions::ExtensionChange;
 use chat_protocol::fact::{Author, Rank};
 use chat_protocol::names::PRIVATE_PREFIX;
-use chat_protocol::requests::{ExtensionBody, RoomArchived, RoomState};
+use chat_protocol::requests::{RoomArchived, RoomState};
 use chat_protocol::version::FOR_ROOM_ACCESS;
-use chat_protocol::{ErrorCode, FIRST_ROOM, Refusal, RoomKey, RoomName, RoomNameExt, RoomRef, Uid};
+use chat_protocol::{
+    ErrorCode, FIRST_ROOM, Refusal, RoomKey, RoomName, RoomNameExt, RoomRef, Uid, answer,
+};
 
 use super::moderation::wait_for_confirmations;
 use super::{Actor, forbidden};
@@ -20,7 +22,7 @@ pub(in crate::dispatch) async fn rename(
     actor: &Actor,
     asked: &RoomRef,
     name: &str,
-) -> Result<ExtensionBody, Refusal> {
+) -> Result<answer::RoomState, Refusal> {
     let (room, by) = room_to_change(shared, actor, asked, "rename").await?;
     let private = shared.is_private(&room);
     if !private && name.starts_with(PRIVATE_PREFIX) {
@@ -45,7 +47,7 @@ pub(in crate::dispatch) async fn rename(
         };
         store(shared, by, change, "renaming a room").await?;
     }
-    Ok(ExtensionBody::RoomState(state(shared, actor, &room)))
+    Ok(state(shared, actor, &room))
 }
 
 pub(in crate::dispatch) async fn archive(
@@ -54,7 +56,7 @@ pub(in crate::dispatch) async fn archive(
     asked: &RoomRef,
     on: bool,
     is_confirmed: bool,
-) -> Result<ExtensionBody, Refusal> {
+) -> Result<answer::RoomArchived, Refusal> {
     let (room, by) = room_to_change(
         shared,
         actor,
@@ -80,11 +82,11 @@ pub(in crate::dispatch) async fn archive(
         }
     }
     let RoomState { room, archived, .. } = state(shared, actor, &room);
-    Ok(ExtensionBody::RoomArchived(RoomArchived {
+    Ok(RoomArchived {
         room,
         archived,
         webhooks,
-    }))
+    })
 }
 
 /// Returns the name in the log of a room that exists. A shell has no labels, so it names a private room as its moderators

@@ -4,7 +4,9 @@ use std::sync::Arc;
 
 use chat_protocol::accounts::{Access, AccountAnswer, PersonInfo, UserRef};
 use chat_protocol::fact::{Author, Change, Rank, RoomRole};
-use chat_protocol::{ErrorCode, FIRST_ROOM, Refusal, RoomKey, RoomName, RoomNameExt, RoomRef, Uid};
+use chat_protocol::{
+    ErrorCode, FIRST_ROOM, Refusal, RoomKey, RoomName, RoomNameExt, RoomRef, Uid, request,
+};
 
 use super::moderation::{listed, wait_for_confirmations};
 use super::tickets::random_uid;
@@ -88,9 +90,14 @@ pub(in crate::dispatch) async fn set_member(
         }
         if matches!(shared.find_room(room, own)?, RoomKey::Room(name) if !shared.is_private(&name))
         {
-            let (this, none) = (std::slice::from_ref(room), &[][..]);
-            let (add, remove) = if on { (this, none) } else { (none, this) };
-            external_members::set(shared, &Actor::of(context), user, None, add, remove).await?;
+            let change = request::SetExternal {
+                user: user.clone(),
+                on: None,
+                until: None,
+                add: on.then(|| vec![room.clone()]),
+                remove: (!on).then(|| vec![room.clone()]),
+            };
+            external_members::set(shared, &Actor::of(context), change).await?;
             return Ok(AccountOutcome::Done);
         }
     }

@@ -5,8 +5,8 @@ use chat_protocol::cluster_secret::Secret;
 use chat_protocol::fact::extensions::ExtensionChange;
 use chat_protocol::fact::{Author, Change, Rank, TicketId, TicketPurpose};
 use chat_protocol::limits::{INVITATION_USES_MAX, TEAM_ROOMS_MAX};
-use chat_protocol::requests::{ExtensionBody, InvitationAction, TeamInvitation, parse_team_name};
-use chat_protocol::{ErrorCode, FIRST_ROOM, Refusal, RoomName, RoomRef, TicketIdExt, Ts};
+use chat_protocol::requests::{InvitationAction, TeamInvitation, parse_team_name};
+use chat_protocol::{ErrorCode, FIRST_ROOM, Refusal, RoomName, RoomRef, TicketIdExt, Ts, answer};
 
 use super::moderation::wait_for_confirmations;
 use super::tickets::{
@@ -21,10 +21,10 @@ use crate::shared::Shared;
 /// Days for which the invitation for the whole team is valid.
 const TEAM_INVITATION_DAYS: i64 = 30;
 
-pub(in crate::dispatch) fn show(shared: &Shared, actor: &Actor) -> ExtensionBody {
+pub(in crate::dispatch) fn show(shared: &Shared, actor: &Actor) -> answer::Team {
     let mut team = shared.team_info(Some(actor.rank()));
     team.welcome &= actor.user.is_some();
-    ExtensionBody::Team(team)
+    team
 }
 
 pub(in crate::dispatch) async fn set(
@@ -33,7 +33,7 @@ pub(in crate::dispatch) async fn set(
     name: Option<String>,
     rooms: Option<Vec<RoomRef>>,
     welcomed: Option<bool>,
-) -> Result<ExtensionBody, Refusal> {
+) -> Result<answer::Team, Refusal> {
     actor.require(Rank::Administrator, "set up the team")?;
     let name = name.as_deref().map(parse_team_name).transpose()?;
     let rooms = rooms.map(|rooms| open_rooms(shared, rooms)).transpose()?;
@@ -88,7 +88,7 @@ pub(in crate::dispatch) async fn invitation(
     shared: &Shared,
     actor: &Actor,
     action: Option<InvitationAction>,
-) -> Result<ExtensionBody, Refusal> {
+) -> Result<answer::TeamInvitation, Refusal> {
     actor.require(Rank::Administrator, "invite people")?;
     let alone = shared.redeeming.lock().await;
     let (revokes, creates) = match action {
@@ -127,7 +127,7 @@ pub(in crate::dispatch) async fn invitation(
         url: shared.public_url().map(|page| page.link_to(&code)),
         expires: Some(expires),
     });
-    Ok(ExtensionBody::TeamInvitation(shown.unwrap_or_default()))
+    Ok(shown.unwrap_or_default())
 }
 
 /// There are several only if nodes have made one without knowing of each other.

@@ -3,8 +3,8 @@
 use chat_protocol::fact::extensions::ExtensionChange;
 use chat_protocol::fact::{Author, Change, TicketId, TicketPurpose};
 use chat_protocol::notify::TargetKind;
-use chat_protocol::requests::{EndedInvitations, ExtensionBody, WayIn};
-use chat_protocol::{Refusal, RoomKey, Uid};
+use chat_protocol::requests::{EndedInvitations, WayIn};
+use chat_protocol::{Refusal, RoomKey, Uid, answer};
 
 use super::moderation::wait_for_confirmations;
 use super::tickets::{MINUTE_US, short_id};
@@ -40,17 +40,17 @@ impl Entry {
 pub(in crate::dispatch) fn page(
     context: &RequestContext,
     after: Option<String>,
-) -> Result<ExtensionBody, Refusal> {
+) -> Result<answer::WaysIn, Refusal> {
     let all = entries(context)?.into_iter().map(|Entry(way, _)| way);
     let Page { items, next } = pages::page(all.collect(), after, |way| &way.id);
-    Ok(ExtensionBody::WaysIn { ways: items, next })
+    Ok(answer::WaysIn { ways: items, next })
 }
 
 /// Answers `end_access`.
 pub(in crate::dispatch) async fn end(
     context: &RequestContext,
     id: Option<String>,
-) -> Result<ExtensionBody, Refusal> {
+) -> Result<answer::AccessEnded, Refusal> {
     let (shared, uid, mut before) = (&context.shared, &context.user.uid, entries(context)?);
     let changes = match id {
         Some(id) => {
@@ -69,7 +69,7 @@ pub(in crate::dispatch) async fn end(
     let nodes = wait_for_confirmations(shared).await;
     let left = entries(context)?;
     before.retain(|Entry(way, _)| left.iter().all(|Entry(other, _)| other.id != way.id));
-    Ok(ExtensionBody::AccessEnded {
+    Ok(answer::AccessEnded {
         more: before.len().saturating_sub(NAMED_MAX) as u32,
         ended: before
             .into_iter()

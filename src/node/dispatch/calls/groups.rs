@@ -4,8 +4,7 @@ use chat_markup::{fold_name, group_words};
 use chat_protocol::accounts::UserRef;
 use chat_protocol::fact::Rank;
 use chat_protocol::fact::extensions::ExtensionChange;
-use chat_protocol::requests::ExtensionBody;
-use chat_protocol::{ErrorCode, Refusal, Uid, UserName};
+use chat_protocol::{ErrorCode, Refusal, Uid, UserName, answer};
 
 use crate::dispatch::Actor;
 use crate::dispatch::accounts::find_person;
@@ -21,7 +20,7 @@ pub(in crate::dispatch) async fn set(
     actor: &Actor,
     name: &str,
     users: &[UserRef],
-) -> Result<ExtensionBody, Refusal> {
+) -> Result<answer::Groups, Refusal> {
     actor.require(Rank::Administrator, "change groups")?;
     let name = UserName::parse(name.strip_prefix('@').unwrap_or(name))?.to_string();
     if users.len() > MEMBERS_MAX {
@@ -49,12 +48,12 @@ pub(in crate::dispatch) async fn set(
         let change = ExtensionChange::Group { name, members }.into_change();
         shared.decide(actor.author(), "", vec![change]).await?;
     }
-    let mut answer = shared.groups();
-    if let ExtensionBody::Groups { warning, .. } = &mut answer {
-        *warning = (!banned.is_empty())
-            .then(|| format!("left out, because banned: {}", banned.join(", ")));
-    }
-    Ok(answer)
+    let warning =
+        (!banned.is_empty()).then(|| format!("left out, because banned: {}", banned.join(", ")));
+    Ok(answer::Groups {
+        warning,
+        ..shared.groups()
+    })
 }
 
 /// Also returns the names of the banned people, whom it leaves out. An on-call schedule that still names one of them must

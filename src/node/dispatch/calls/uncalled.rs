@@ -1,7 +1,6 @@
 //! The request `uncalled`, for a script that does not stay long enough to be told by the frame of that name.
 
-use chat_protocol::MessageId;
-use chat_protocol::requests::ExtensionBody;
+use chat_protocol::{MessageId, answer};
 
 use crate::dispatch::message_links::readable_message;
 use crate::dispatch::{RequestContext, RequestError};
@@ -9,7 +8,7 @@ use crate::dispatch::{RequestContext, RequestError};
 pub(in crate::dispatch) async fn words(
     context: &RequestContext,
     id: MessageId,
-) -> Result<ExtensionBody, RequestError> {
+) -> Result<answer::Uncalled, RequestError> {
     let (shared, uid) = (&context.shared, &context.user.uid);
     let (room, message) = readable_message(context, &id).await?;
     let own_text = message.text.filter(|_| id.uid() == *uid);
@@ -21,5 +20,5 @@ pub(in crate::dispatch) async fn words(
         }
     }
     let room = context.room_label(&room);
-    Ok(ExtensionBody::Uncalled { room, id, words })
+    Ok(answer::Uncalled { room, id, words })
 }

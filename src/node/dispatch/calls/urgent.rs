@@ -9,9 +9,9 @@ use chat_common::spawn::SpawnBoxed;
 use chat_protocol::fact::Author;
 use chat_protocol::fact::extensions::ExtensionChange;
 use chat_protocol::health::{NodeFrame, PagingNews};
-use chat_protocol::requests::{ACKNOWLEDGED, ExtensionBody, URGENT_SIGN, Urgency};
+use chat_protocol::requests::{ACKNOWLEDGED, URGENT_SIGN, Urgency};
 use chat_protocol::server::Message;
-use chat_protocol::{Body, ErrorCode, MessageId, Refusal, RoomKey, Ts, Uid, UserName};
+use chat_protocol::{Body, ErrorCode, MessageId, Refusal, RoomKey, Ts, Uid, UserName, answer};
 
 use crate::accounts::facts::{Accounts, Urgent};
 use crate::clock::NodeClock;
@@ -21,8 +21,7 @@ use crate::dispatch::writes::new_nonce;
 use crate::dispatch::{RequestContext, RequestError};
 use crate::shared::Shared;
 use crate::shared::urgent::UrgentState;
-use crate::store::Clock;
-use crate::store::NewEvent;
+use crate::store::{Clock, NewEvent};
 
 const HOUR_US: i64 = 3_600_000_000;
 const PEOPLE_MAX: usize = 50;
@@ -39,7 +38,7 @@ pub(in crate::dispatch) async fn change(
     context: &RequestContext,
     id: MessageId,
     on: bool,
-) -> Result<ExtensionBody, RequestError> {
+) -> Result<answer::UrgentMessages, RequestError> {
     let shared = &context.shared;
     if id.uid() != context.user.uid {
         return Err(forbidden("only its author can make a message urgent, or resolve it").into());
@@ -152,7 +151,7 @@ fn check_sender(accounts: &Accounts, uid: &Uid, clock: &NodeClock) -> Result<(),
 /// Answers `urgent_messages`.
 pub(in crate::dispatch) async fn list(
     context: &RequestContext,
-) -> Result<ExtensionBody, RequestError> {
+) -> Result<answer::UrgentMessages, RequestError> {
     context.shared.watchers.add(&context.user.uid);
     answer(context, context.shared.recent_urgent()).await
 }
@@ -161,7 +160,7 @@ pub(in crate::dispatch) async fn list(
 pub(in crate::dispatch) async fn acknowledge(
     context: &RequestContext,
     id: Option<MessageId>,
-) -> Result<ExtensionBody, RequestError> {
+) -> Result<answer::UrgentMessages, RequestError> {
     let mut own = context.shared.recent_urgent();
     own.retain(|it| {
         it.people.contains(&context.user.uid) && id.as_ref().is_none_or(|id| *id == it.id)
@@ -262,12 +261,15 @@ async fn states(
     Ok(Arc::clone(&context.shared).urgent_states(all).await?)
 }
 
-async fn answer(context: &RequestContext, all: Vec<Urgent>) -> Result<ExtensionBody, RequestError> {
+async fn answer(
+    context: &RequestContext,
+    all: Vec<Urgent>,
+) -> Result<answer::UrgentMessages, RequestError> {
     let states = states(context, all).await?;
     let shown = states
         .iter()
         .filter_map(|it| context.shared.show_urgent(it, &context.user.uid));
-    Ok(ExtensionBody::UrgentMessages {
+    Ok(answer::UrgentMessages {
         messages: shown.collect(),
     })
 }

@@ -6,8 +6,7 @@ use std::collections::BTreeSet;
 use chat_protocol::accounts::UserRef;
 use chat_protocol::fact::{Author, Change, RoomRole};
 use chat_protocol::limits::{CONVERSATION_PEOPLE_MAX, ROOM_CHARS_MAX};
-use chat_protocol::requests::ExtensionBody;
-use chat_protocol::{ErrorCode, Refusal, RoomKey, RoomName, RoomNameExt, Uid};
+use chat_protocol::{ErrorCode, Refusal, RoomKey, RoomName, RoomNameExt, Uid, answer};
 
 use super::{check_may_add, find_recipient};
 use crate::dispatch::accounts::find_person;
@@ -20,7 +19,7 @@ const FALLBACK_LABEL: &str = "conversation";
 pub(in crate::dispatch) async fn open(
     context: &RequestContext,
     users: &[UserRef],
-) -> Result<ExtensionBody, Refusal> {
+) -> Result<answer::Conversation, Refusal> {
     let (shared, own) = (&context.shared, &context.user.uid);
     let too_many = || {
         let why = format!(
@@ -59,7 +58,7 @@ pub(in crate::dispatch) async fn open(
         ..=2 => RoomKey::direct(own, people.iter().find(|uid| *uid != own).unwrap_or(own)),
         _ => RoomKey::Room(find_or_begin(context, &people).await?),
     };
-    Ok(ExtensionBody::Conversation {
+    Ok(answer::Conversation {
         room: context.room_label(&room),
         people: shared.conversation_people(&room, own).unwrap_or_default(),
     })

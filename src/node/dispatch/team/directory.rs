@@ -5,8 +5,8 @@ use std::collections::BTreeSet;
 
 use chat_protocol::accounts::UserRef;
 use chat_protocol::presence::UserRecord;
-use chat_protocol::requests::{ExtensionBody, FOUND_USERS_MAX};
-use chat_protocol::{Refusal, Ts, Uid};
+use chat_protocol::requests::FOUND_USERS_MAX;
+use chat_protocol::{Refusal, Ts, Uid, answer};
 
 use crate::accounts::ALARMS_APP;
 use crate::accounts::facts::{Accounts, DeviceSignIn};
@@ -23,7 +23,7 @@ const OFFLINE_GUESTS_MAX: usize = 500;
 pub(in crate::dispatch) async fn page(
     context: &RequestContext,
     after: Option<String>,
-) -> Result<ExtensionBody, StoreError> {
+) -> Result<answer::Directory, StoreError> {
     let (shared, now) = (&context.shared, context.shared.now());
     // Notices would tell an app of messages in other rooms.
     if context.user.rights == Rights::Everything {
@@ -52,7 +52,7 @@ pub(in crate::dispatch) async fn page(
     users.retain(|uid| shared.may_know(&context.user.uid, uid));
     let Page { items, next } =
         pages::page(shared.persons(&users), after, |person| person.uid.as_str());
-    Ok(ExtensionBody::Directory {
+    Ok(answer::Directory {
         people: items,
         apps,
         next,
@@ -62,7 +62,7 @@ pub(in crate::dispatch) async fn page(
 pub(in crate::dispatch) fn find(
     context: &RequestContext,
     users: &[UserRef],
-) -> Result<ExtensionBody, Refusal> {
+) -> Result<answer::Users, Refusal> {
     if users.len() > FOUND_USERS_MAX {
         return Err(Refusal::field(
             "users",
@@ -79,7 +79,7 @@ pub(in crate::dispatch) fn find(
         .look(|it| it.apps_seen_by(&context.user.uid));
     apps.push(ALARMS_APP.clone());
     apps.retain(|app| known.remove(app));
-    Ok(ExtensionBody::Users {
+    Ok(answer::Users {
         people: shared.persons(&known),
         apps: apps.iter().map(|app| shared.named_user(app)).collect(),
     })

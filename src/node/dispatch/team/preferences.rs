@@ -5,8 +5,7 @@ use base64::engine::general_purpose::STANDARD;
 use chat_protocol::accounts::UserRef;
 use chat_protocol::fact::extensions::ExtensionChange;
 use chat_protocol::register::{Preference, RoomFlag};
-use chat_protocol::requests::ExtensionBody;
-use chat_protocol::{Refusal, RoomRef};
+use chat_protocol::{Refusal, answer, request};
 
 use super::settings::{decide, store_preferences};
 use crate::dispatch::unread::existing_room;
@@ -16,23 +15,17 @@ use crate::dispatch::{RequestContext, RequestError};
 const PICTURE_BYTES_MAX: usize = 8 * 1024;
 const JPEG_START: [u8; 3] = [0xff, 0xd8, 0xff];
 
-/// The fields of `preferences`.
-pub(in crate::dispatch) struct PreferenceChange {
-    pub room: Option<RoomRef>,
-    pub flags: [(RoomFlag, Option<bool>); 2],
-    pub bare_names: Option<bool>,
-    pub urgent_when_quiet: Option<bool>,
-    pub alarms_when_quiet: Option<bool>,
-}
-
 pub(in crate::dispatch) async fn change(
     context: &RequestContext,
-    change: PreferenceChange,
-) -> Result<ExtensionBody, RequestError> {
+    change: request::Preferences,
+) -> Result<answer::Preferences, RequestError> {
     let (shared, uid) = (&context.shared, &context.user.uid);
     let (room, mut flags) = (existing_room(context, change.room).await?, Vec::new());
-    for (flag, on) in change
-        .flags
+    let wanted = [
+        (RoomFlag::Favourite, change.favourite),
+        (RoomFlag::Muted, change.muted),
+    ];
+    for (flag, on) in wanted
         .into_iter()
         .filter_map(|(flag, on)| Some((flag, on?)))
     {
@@ -64,14 +57,14 @@ pub(in crate::dispatch) async fn change(
     }
     store_preferences(context, &flags).await?;
     shared.watchers.add(uid);
-    Ok(ExtensionBody::Preferences(shared.user_preferences(uid)))
+    Ok(shared.user_preferences(uid))
 }
 
 /// The node decodes no picture: clients do, as they do with any file.
 pub(in crate::dispatch) async fn set_picture(
     context: &RequestContext,
     data: Option<String>,
-) -> Result<ExtensionBody, Refusal> {
+) -> Result<answer::Directory, Refusal> {
     let (shared, uid) = (&context.shared, &context.user.uid);
     let is_jpeg =
         |bytes: Vec<u8>| bytes.starts_with(&JPEG_START) && bytes.len() <= PICTURE_BYTES_MAX;
@@ -97,7 +90,7 @@ pub(in crate::dispatch) async fn set_picture(
         )
         .await?;
     }
-    Ok(ExtensionBody::Directory {
+    Ok(answer::Directory {
         people: shared.persons([uid]),
         apps: Vec::new(),
         next: None,
@@ -107,13 +100,13 @@ pub(in crate::dispatch) async fn set_picture(
 pub(in crate::dispatch) fn picture(
     context: &RequestContext,
     user: &UserRef,
-) -> Result<ExtensionBody, Refusal> {
+) -> Result<answer::Picture, Refusal> {
     let (uid, _) = context.find_known_user(user)?;
     let picture = context
         .shared
         .accounts
         .look(|it| it.settings(&uid).picture.filter(|_| !it.is_removed(&uid)));
-    Ok(ExtensionBody::Picture {
+    Ok(answer::Picture {
         uid,
         data: picture.map(|(_, data)| data.to_string()),
     })

@@ -3,8 +3,8 @@
 use chat_common::lock::lock;
 use chat_protocol::health::NodeFrame;
 use chat_protocol::limits::RECEIPTS_BYTES_MAX;
-use chat_protocol::requests::{ExtensionBody, RoomReceipts};
-use chat_protocol::{ErrorCode, Refusal};
+use chat_protocol::requests::{Either, RoomReceipts};
+use chat_protocol::{ErrorCode, Refusal, answer};
 
 use crate::dispatch::RequestContext;
 
@@ -12,7 +12,7 @@ pub(in crate::dispatch) fn save_or_show(
     context: &RequestContext,
     client: String,
     rooms: Option<RoomReceipts>,
-) -> Result<ExtensionBody, Refusal> {
+) -> Result<Either<answer::Receipts, answer::Done>, Refusal> {
     let (shared, uid) = (&context.shared, context.user.uid.clone());
     if shared.accounts.look(|accounts| accounts.is_guest(&uid)) {
         return Err(Refusal::new(
@@ -22,7 +22,7 @@ pub(in crate::dispatch) fn save_or_show(
     }
     let Some(rooms) = rooms else {
         let rooms = lock(&shared.receipts).get(&uid, &client);
-        return Ok(ExtensionBody::Receipts { rooms });
+        return Ok(Either::First(answer::Receipts { rooms }));
     };
     if client.len() + serde_json::json!(rooms).to_string().len() > RECEIPTS_BYTES_MAX {
         return Err(Refusal::field("rooms", "is too long"));
@@ -32,5 +32,5 @@ pub(in crate::dispatch) fn save_or_show(
         .health
         .peers
         .send_to_all(&NodeFrame::Receipts { uid, client, rooms });
-    Ok(ExtensionBody::Done {})
+    Ok(Either::Second(answer::Done {}))
 }

@@ -2,9 +2,8 @@
 
 use chat_protocol::accounts::UserRef;
 use chat_protocol::limits::SESSION_ROOMS_MAX;
-use chat_protocol::requests::ExtensionBody;
 use chat_protocol::server::MemberInfo;
-use chat_protocol::{ErrorCode, Refusal, RoomKey, RoomName, RoomRef, Uid};
+use chat_protocol::{ErrorCode, Refusal, RoomKey, RoomName, RoomRef, Uid, answer};
 
 use super::{check_may_add, find_recipient};
 use crate::dispatch::accounts::{check_internal, set_member};
@@ -15,7 +14,7 @@ pub(in crate::dispatch) async fn page(
     context: &RequestContext,
     room: &RoomRef,
     after: Option<String>,
-) -> Result<ExtensionBody, RequestError> {
+) -> Result<answer::RoomMembers, RequestError> {
     let (shared, key) = (&context.shared, context.authorize_room(room)?);
     let as_member = |uid: &Uid| {
         let user = shared.named_user(uid);
@@ -38,7 +37,7 @@ pub(in crate::dispatch) async fn page(
     };
     context.check_still_visible(&key)?;
     let Page { items, next } = pages::page(members, after, |member| member.uid.as_str());
-    Ok(ExtensionBody::RoomMembers {
+    Ok(answer::RoomMembers {
         room: context.room_label(&key),
         members: items,
         next,
@@ -49,7 +48,7 @@ pub(in crate::dispatch) async fn add(
     context: &RequestContext,
     room: &RoomRef,
     user: Option<UserRef>,
-) -> Result<ExtensionBody, RequestError> {
+) -> Result<answer::Done, RequestError> {
     let (shared, own) = (&context.shared, &context.user.uid);
     let RoomKey::Room(name) = context.authorize_room(room)? else {
         let message = "a direct conversation has two people: begin a new one with all of them";
@@ -77,7 +76,7 @@ pub(in crate::dispatch) async fn add(
             .into());
         }
     }
-    Ok(ExtensionBody::Done {})
+    Ok(answer::Done {})
 }
 
 async fn add_other(

@@ -4,8 +4,8 @@ use std::cmp::Reverse;
 use std::sync::Arc;
 
 use chat_protocol::register::{ListedRow, MessageKey, Register, RegisterList};
-use chat_protocol::requests::{ExtensionBody, SavedMessage};
-use chat_protocol::{ErrorCode, MessageId, Refusal, RoomKey, Ts, Uid};
+use chat_protocol::requests::SavedMessage;
+use chat_protocol::{ErrorCode, MessageId, Refusal, RoomKey, Ts, Uid, answer};
 
 use crate::dispatch::message_links::readable_message;
 use crate::dispatch::{RequestContext, RequestError};
@@ -23,7 +23,7 @@ pub(in crate::dispatch) async fn save(
     id: MessageId,
     on: bool,
     remind_at: Option<Ts>,
-) -> Result<ExtensionBody, RequestError> {
+) -> Result<answer::Done, RequestError> {
     let (shared, uid) = (Arc::clone(&context.shared), context.user.uid.clone());
     if remind_at.is_some_and(|at| !(0..=REMINDER_AHEAD_MAX_US).contains(&(at.0 - shared.now().0))) {
         return Err(Refusal::field("remind_at", "must be in the next five years").into());
@@ -49,7 +49,7 @@ pub(in crate::dispatch) async fn save(
     };
     let rows = shared.store.read(read).await?.ok_or_else(full)?;
     shared.show_marks(&shared.store_rows(rows).await?);
-    Ok(ExtensionBody::Done {})
+    Ok(answer::Done {})
 }
 
 /// Messages that are gone do not count, because the user cannot remove them.
@@ -62,7 +62,7 @@ fn is_full(shared: &Shared, reader: &Reader, uid: &Uid) -> Result<bool, StoreErr
 pub(in crate::dispatch) async fn page(
     context: &RequestContext,
     before: Option<Ts>,
-) -> Result<ExtensionBody, RequestError> {
+) -> Result<answer::Saved, RequestError> {
     let (shared, uid) = (Arc::clone(&context.shared), context.user.uid.clone());
     shared.watchers.add(&uid);
     let read = move |reader: &Reader| {
@@ -82,7 +82,7 @@ pub(in crate::dispatch) async fn page(
         context.view(&room).apply_to(&mut entry.message);
         entry
     });
-    Ok(ExtensionBody::Saved {
+    Ok(answer::Saved {
         entries: entries.collect(),
         next,
     })

@@ -7,11 +7,10 @@ use chat_protocol::accounts::UserRef;
 use chat_protocol::fact::Author;
 use chat_protocol::fact::extensions::{ExtensionChange, Ignored};
 use chat_protocol::limits::{FULL_NAME_CHARS_MAX, PAUSE_MINUTES_MAX, STATUS_CHARS_MAX};
-use chat_protocol::notify::{NotifyChange, NotifyLevel, NotifySettings, QuietHours};
+use chat_protocol::notify::{NotifyLevel, NotifySettings, QuietHours};
 use chat_protocol::register::{Preference, Register};
-use chat_protocol::requests::ExtensionBody;
 use chat_protocol::text::parse_line;
-use chat_protocol::{ErrorCode, Refusal, RoomRef, VersionVector};
+use chat_protocol::{ErrorCode, Refusal, RoomRef, VersionVector, answer, request};
 use jiff::tz::TimeZone;
 
 use crate::accounts::facts::Accounts;
@@ -24,7 +23,7 @@ pub(in crate::dispatch) async fn profile(
     context: &RequestContext,
     full_name: Option<String>,
     status: Option<String>,
-) -> Result<ExtensionBody, Refusal> {
+) -> Result<answer::Directory, Refusal> {
     let (shared, uid) = (&context.shared, &context.user.uid);
     let stored = shared.accounts.look(|accounts| accounts.settings(uid));
     let full_name =
@@ -43,7 +42,7 @@ pub(in crate::dispatch) async fn profile(
         };
         decide(context, change, "a full name and a status").await?;
     }
-    Ok(ExtensionBody::Directory {
+    Ok(answer::Directory {
         people: shared.persons([uid]),
         apps: Vec::new(),
         next: None,
@@ -52,9 +51,9 @@ pub(in crate::dispatch) async fn profile(
 
 pub(in crate::dispatch) async fn notify(
     context: &RequestContext,
-    mut change: NotifyChange,
+    mut change: request::Notify,
     is_secure: bool,
-) -> Result<ExtensionBody, RequestError> {
+) -> Result<answer::Notify, RequestError> {
     let (shared, uid) = (&context.shared, &context.user.uid);
     let preferences = [
         changed_level(context, change.room.take(), change.level).await?,
@@ -67,7 +66,7 @@ pub(in crate::dispatch) async fn notify(
     }
     store_preferences(context, &Vec::from_iter(preferences.into_iter().flatten())).await?;
     shared.watchers.add(uid);
-    Ok(ExtensionBody::Notify(notify_answer(context).await))
+    Ok(notify_answer(context).await)
 }
 
 pub(super) async fn store_preferences(
@@ -92,7 +91,7 @@ pub(in crate::dispatch) async fn seen(
     context: &RequestContext,
     room: RoomRef,
     since: VersionVector,
-) -> Result<ExtensionBody, RequestError> {
+) -> Result<answer::Done, RequestError> {
     let (shared, uid) = (&context.shared, &context.user.uid);
     let room = existing_room(context, Some(room)).await?;
     let has_targets = shared
@@ -104,7 +103,7 @@ pub(in crate::dispatch) async fn seen(
         let rows = Register::notify_seen(uid, room).rows(&VersionVector::new(), &since);
         shared.store_rows(rows).await?;
     }
-    Ok(ExtensionBody::Done {})
+    Ok(answer::Done {})
 }
 
 /// Returns the user's settings. The first member who asks makes the chat's key for Web Push.
@@ -164,7 +163,7 @@ fn changed_pause(
 /// Returns the change of those settings that are facts; `None` if they stay as they are.
 fn changed_settings(
     context: &RequestContext,
-    change: NotifyChange,
+    change: request::Notify,
 ) -> Result<Option<ExtensionChange>, Refusal> {
     let uid = &context.user.uid;
     let stored = context

@@ -8,10 +8,9 @@ use chat_protocol::fact::Author;
 use chat_protocol::fact::extensions::ExtensionChange;
 use chat_protocol::fact::targets::{Target, TargetAddress, TargetId};
 use chat_protocol::limits::{TARGET_URL_BYTES_MAX, TARGETS_MAX};
-use chat_protocol::notify::{TargetChange, TargetKind, TargetText, TestResult};
+use chat_protocol::notify::{TargetKind, TargetText, TestResult};
 use chat_protocol::public_url::PublicUrl;
-use chat_protocol::requests::ExtensionBody;
-use chat_protocol::{ErrorCode, Refusal};
+use chat_protocol::{ErrorCode, Refusal, answer, request};
 use futures_util::future::join_all;
 
 use super::settings::{check_member, check_secure, decide, notify_answer};
@@ -28,9 +27,9 @@ const WHAT: &str = "notification targets";
 
 pub(in crate::dispatch) async fn change(
     context: &RequestContext,
-    change: TargetChange,
+    change: request::NotifyTarget,
     is_secure: bool,
-) -> Result<ExtensionBody, Refusal> {
+) -> Result<answer::Notify, Refusal> {
     let (is_removal, is_test) = (change.on == Some(false), change.test == Some(true));
     if !is_removal {
         check_member(context, WHAT)?;
@@ -50,13 +49,13 @@ pub(in crate::dispatch) async fn change(
     };
     let mut answer = notify_answer(context).await;
     (answer.target, answer.tests) = (id.map(String::from), tests);
-    Ok(ExtensionBody::Notify(answer))
+    Ok(answer)
 }
 
 async fn add(
     context: &RequestContext,
     kind: TargetKind,
-    change: &TargetChange,
+    change: &request::NotifyTarget,
 ) -> Result<TargetId, Refusal> {
     check_offered(context, kind)?;
     let (shared, sign_in) = (&context.shared, context.user.sign_in());
@@ -155,7 +154,7 @@ async fn send_while_waiting(
 async fn checked_address(
     context: &RequestContext,
     kind: TargetKind,
-    change: &TargetChange,
+    change: &request::NotifyTarget,
 ) -> Result<TargetAddress, Refusal> {
     let shared = &context.shared;
     let needed = |name: &str, value: &Option<String>| {
@@ -234,7 +233,7 @@ fn check_token(token: String) -> Result<String, Refusal> {
 async fn update(
     context: &RequestContext,
     (id, known): (TargetId, Arc<Target>),
-    change: &TargetChange,
+    change: &request::NotifyTarget,
 ) -> Result<TargetId, Refusal> {
     let (shared, uid) = (&context.shared, &context.user.uid);
     let mut target = Target::clone(&known);

@@ -7,8 +7,8 @@ use std::rc::Rc;
 
 use chat_markup::excerpt;
 use chat_protocol::register::{MessageKey, Register, RegisterList};
-use chat_protocol::requests::{ExtensionBody, ThreadState};
-use chat_protocol::{MessageId, RoomKey, Seq, Ts};
+use chat_protocol::requests::ThreadState;
+use chat_protocol::{MessageId, RoomKey, Seq, Ts, answer};
 
 use super::counter::{NEVER, ReadState};
 use super::following::UserThread;
@@ -32,7 +32,7 @@ pub(in crate::dispatch) async fn change_thread(
     context: &RequestContext,
     id: MessageId,
     action: ThreadAction,
-) -> Result<ExtensionBody, RequestError> {
+) -> Result<answer::ThreadState, RequestError> {
     let (shared, uid) = (&context.shared, &context.user.uid);
     let (room, message) = readable_message(context, &id).await?;
     let (asked, key) = (id.clone(), room.clone());
@@ -68,7 +68,7 @@ pub(in crate::dispatch) async fn change_thread(
     let (state, _) = with_counter(context, MessageFilter::of(context), look).await?;
     context.check_still_visible(&room)?;
     shared.watchers.add(uid);
-    Ok(ExtensionBody::ThreadState(state))
+    Ok(state)
 }
 
 /// Answers `followed_threads`.
@@ -76,7 +76,7 @@ pub(in crate::dispatch) async fn followed_threads(
     context: &RequestContext,
     before: Option<Ts>,
     only_unread: bool,
-) -> Result<ExtensionBody, RequestError> {
+) -> Result<answer::FollowedThreads, RequestError> {
     context.shared.watchers.add(&context.user.uid);
     let list = move |counter: &Counter<'_>| {
         let (mut threads, mut next) = (Vec::new(), None);
@@ -99,7 +99,7 @@ pub(in crate::dispatch) async fn followed_threads(
         .into_iter()
         .filter(|(room, _)| context.check_still_visible(room).is_ok());
     let threads = visible.map(|(_, state)| state).collect();
-    Ok(ExtensionBody::FollowedThreads { threads, next })
+    Ok(answer::FollowedThreads { threads, next })
 }
 
 impl Counter<'_> {

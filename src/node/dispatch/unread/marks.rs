@@ -3,8 +3,8 @@
 use std::ops::ControlFlow;
 
 use chat_protocol::register::{MessageKey, Register};
-use chat_protocol::requests::{ExtensionBody, Membership};
-use chat_protocol::{MessageId, RoomKey, RoomRef, Ts, Uid};
+use chat_protocol::requests::Membership;
+use chat_protocol::{MessageId, RoomKey, RoomRef, Ts, Uid, answer};
 
 use super::counter::NEVER;
 use super::{Counter, MessageFilter, existing_room, with_counter};
@@ -17,7 +17,7 @@ pub(in crate::dispatch) async fn mark_unread(
     context: &RequestContext,
     room: &RoomRef,
     id: MessageId,
-) -> Result<ExtensionBody, RequestError> {
+) -> Result<answer::Done, RequestError> {
     let room = context.authorize_room(room)?;
     let (shared, uid) = (&context.shared, &context.user.uid);
     let (rooms, register) = (
@@ -34,7 +34,7 @@ pub(in crate::dispatch) async fn mark_unread(
     let rows = shared.store.read(read).await?;
     shared.store_rows(rows.into()).await?;
     shared.show_unread_changed(uid, Some(&room));
-    Ok(ExtensionBody::Done {})
+    Ok(answer::Done {})
 }
 
 /// Returns the rows that end "mark as unread" in a room; none if the user has no such mark there.
@@ -52,7 +52,7 @@ pub(in crate::dispatch) fn clear_mark(
 pub(in crate::dispatch) async fn mark_read(
     context: &RequestContext,
     room: Option<RoomRef>,
-) -> Result<ExtensionBody, RequestError> {
+) -> Result<answer::Done, RequestError> {
     let (shared, uid) = (&context.shared, &context.user.uid);
     let room = existing_room(context, room).await?;
     let only = room.clone();
@@ -92,7 +92,7 @@ pub(in crate::dispatch) async fn mark_read(
         shared.show_read(uid, room, since.clone(), None);
     }
     shared.show_unread_changed(uid, room.as_ref());
-    Ok(ExtensionBody::Done {})
+    Ok(answer::Done {})
 }
 
 pub(in crate::dispatch) async fn read_up_to(
@@ -100,7 +100,7 @@ pub(in crate::dispatch) async fn read_up_to(
     room: &RoomRef,
     id: MessageId,
     is_folded: bool,
-) -> Result<ExtensionBody, RequestError> {
+) -> Result<answer::Done, RequestError> {
     let (shared, uid, room) = (
         &context.shared,
         &context.user.uid,
@@ -135,13 +135,13 @@ pub(in crate::dispatch) async fn read_up_to(
         shared.show_marks(&changed);
         shared.show_unread_changed(uid, Some(&room));
     }
-    Ok(ExtensionBody::Done {})
+    Ok(answer::Done {})
 }
 
 pub(in crate::dispatch) async fn read_message(
     context: &RequestContext,
     id: MessageId,
-) -> Result<ExtensionBody, RequestError> {
+) -> Result<answer::Done, RequestError> {
     let (room, message) = readable_message(context, &id).await?;
     let find_row = move |counter: &Counter<'_>| {
         let state = counter.read_state(&room, room.clone())?;
@@ -159,5 +159,5 @@ pub(in crate::dispatch) async fn read_message(
             .shared
             .show_marks(&context.shared.store_rows(vec![row]).await?);
     }
-    Ok(ExtensionBody::Done {})
+    Ok(answer::Done {})
 }

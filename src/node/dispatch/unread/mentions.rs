@@ -3,8 +3,7 @@
 use std::cmp::Reverse;
 use std::ops::{ControlFlow, Range};
 
-use chat_protocol::requests::ExtensionBody;
-use chat_protocol::{MessageId, OriginExt, RoomKey, Ts};
+use chat_protocol::{MessageId, OriginExt, RoomKey, Ts, answer};
 
 use super::counter::{NEVER, ReadState};
 use super::{Counter, MessageFilter, with_counter};
@@ -43,7 +42,7 @@ pub(in crate::dispatch) async fn mentions(
     context: &RequestContext,
     before: Option<Ts>,
     filter: MessageFilter,
-) -> Result<ExtensionBody, RequestError> {
+) -> Result<answer::Mentions, RequestError> {
     let find = move |counter: &Counter<'_>| {
         let (found, searched_from) = search(counter, before.unwrap_or(NEVER))?;
         let messages = found
@@ -69,7 +68,7 @@ pub(in crate::dispatch) async fn mentions(
         .into_iter()
         .filter(|found| found.is_unread && is_listed(&found.id));
     let unread = unread.map(|found| found.id).collect();
-    Ok(ExtensionBody::Mentions {
+    Ok(answer::Mentions {
         messages,
         unread,
         next,

@@ -15,9 +15,9 @@ mod mentions;
 use std::sync::Arc;
 
 use chat_protocol::register::{MessageKey, Register};
-use chat_protocol::requests::{ExtensionBody, Membership, RoomUnread};
+use chat_protocol::requests::{Membership, RoomUnread};
 use chat_protocol::server::Message;
-use chat_protocol::{ErrorCode, Refusal, RoomKey, RoomRef, Uid, VersionVector};
+use chat_protocol::{ErrorCode, Refusal, RoomKey, RoomRef, Uid, VersionVector, answer};
 
 use self::counter::Cache;
 pub(super) use self::counter::Counter;
@@ -37,7 +37,7 @@ pub(super) async fn counts(
     room: Option<RoomRef>,
     after: Option<String>,
     filter: MessageFilter,
-) -> Result<ExtensionBody, RequestError> {
+) -> Result<answer::Unread, RequestError> {
     let (shared, uid) = (&context.shared, &context.user.uid);
     let room = existing_room(context, room).await?;
     // The user watches before the count begins, so that no change falls between the two.
@@ -68,7 +68,7 @@ pub(super) async fn counts(
         });
     }
     let Page { items, next } = pages::page(rooms, after, |room| &room.room);
-    Ok(ExtensionBody::Unread {
+    Ok(answer::Unread {
         rooms: items,
         since: shared.retirement().shorten(&held),
         next,

@@ -1,6 +1,7 @@
 //! The commands that need requests from after version 0.2.0, and the frames that answer them. A program that drives
 //! [`TextMode`] itself takes only released requests, and so has none of these.
 
+use chat_protocol::request;
 use chat_protocol::requests::{
     AnyRequest, ExtensionBody, ExtensionFrame, ExtensionRequest, UrgentAlert, UrgentMessage,
 };
@@ -19,15 +20,15 @@ impl TextMode {
         self.extension_lines.pop_front()
     }
 
-    fn ask(&mut self, re: &str, request: ExtensionRequest) {
-        let line = AnyRequest::from(request).encode(Some(Re::Text(re.to_owned())));
+    fn ask(&mut self, re: &str, request: impl Into<AnyRequest>) {
+        let line = request.into().encode(Some(Re::Text(re.to_owned())));
         self.extension_lines
             .push_back(String::from_utf8_lossy(&line).trim_end().to_owned());
     }
 
     pub(super) fn watch_urgent(&mut self) {
         if self.has_extensions {
-            self.ask(WATCHING_RE, ExtensionRequest::UrgentMessages {});
+            self.ask(WATCHING_RE, request::UrgentMessages {});
         }
     }
 
@@ -35,7 +36,7 @@ impl TextMode {
         self.awaited = Some(super::AwaitedRequest::Search);
         self.ask(
             AWAITED_RE,
-            ExtensionRequest::Find {
+            request::Find {
                 query,
                 room: None,
                 before: None,
@@ -51,7 +52,7 @@ impl TextMode {
         if let (Some(ClientFrame::Send { nonce, .. }), Some(user)) = (queued, &self.user) {
             let id = MessageId::new(&user.uid, nonce.insert(own));
             self.last_urgent = Some(id.clone());
-            self.ask(COMMAND_RE, ExtensionRequest::Urgent { id, on: None });
+            self.ask(COMMAND_RE, request::Urgent { id, on: None });
         }
         Ok(())
     }
@@ -60,7 +61,7 @@ impl TextMode {
         let id = self.last_urgent.clone();
         let id = id.ok_or("you have sent no urgent message on this connection")?;
         let on = Some(false);
-        self.ask(COMMAND_RE, ExtensionRequest::Urgent { id, on });
+        self.ask(COMMAND_RE, request::Urgent { id, on });
         Ok(())
     }
 

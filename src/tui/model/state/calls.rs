@@ -3,10 +3,9 @@
 use chat_markup::{Calls, fold_name, group_words, signed_names};
 use chat_protocol::requests::{Group, ThreadState, UrgentAlert, UrgentMessage};
 use chat_protocol::server::Message;
-use chat_protocol::{MessageId, Nonce, Ts, Uid};
+use chat_protocol::{MessageId, Ts, Uid};
 
 use super::State;
-use super::purposes::Asked;
 use crate::model::room::TuiRoom;
 
 #[derive(Clone, Debug, Default)]
@@ -36,34 +35,6 @@ pub(crate) enum Support {
     No,
 }
 
-/// A request about threads, groups or urgent messages. `update/calls.rs` has a case for each.
-#[derive(Clone, Debug)]
-pub(crate) enum CallRequest {
-    UnreadThreads,
-    /// A page for the open list of threads.
-    ThreadList {
-        before: Option<Ts>,
-    },
-    /// Reads the open thread, or only asks for its state.
-    ReadThread,
-    /// Learns whether the user follows the thread, to change that.
-    ToggleFollow,
-    Follow,
-    Groups,
-    SetGroup(String),
-    UrgentList,
-    /// Makes the user's message with this nonce urgent.
-    MakeUrgent(Nonce),
-    Acknowledge,
-    Resolve,
-}
-
-impl From<CallRequest> for Asked {
-    fn from(request: CallRequest) -> Asked {
-        Asked::Calls(request)
-    }
-}
-
 impl State {
     /// Returns whether the node has followed threads, groups, urgent messages, preferences and `find`.
     pub(crate) fn has_calls(&self) -> bool {
@@ -72,8 +43,9 @@ impl State {
 
     /// Returns an error for the user if the node is known to lack them.
     pub(crate) fn check_has_calls(&self) -> Result<(), &'static str> {
-        let why = "this node is too old for that: it has to be upgraded";
-        (self.calls.support != Support::No).then_some(()).ok_or(why)
+        (self.calls.support != Support::No)
+            .then_some(())
+            .ok_or(super::asking::NODE_TOO_OLD)
     }
 
     /// Returns the ways in which a text calls the user.
@@ -171,6 +143,27 @@ impl State {
         let mut threads = self.calls.unread_threads.iter();
         self.calls.are_threads_stale |=
             threads.any(|thread| room.is_none_or(|room| thread.room == room));
+    }
+
+    /// Applies what the node says of one thread.
+    pub(crate) fn apply_thread_state(&mut self, thread: &ThreadState) {
+        if let Some(pane) = self
+            .thread
+            .as_deref_mut()
+            .filter(|pane| pane.root == thread.id)
+        {
+            pane.is_followed = Some(thread.following);
+        }
+        let unread = &mut self.calls.unread_threads;
+        if let Some(at) = unread.iter().position(|known| known.id == thread.id) {
+            match thread.following && thread.unread > 0 {
+                true => unread[at] = thread.clone(),
+                false => drop(unread.remove(at)),
+            }
+        }
+        if let Some(room) = self.find(&thread.room) {
+            room.count.is_stale |= room.unread > 0;
+        }
     }
 
     pub(crate) fn urgent_message(&self, id: &MessageId) -> Option<&UrgentMessage> {

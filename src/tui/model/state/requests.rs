@@ -3,10 +3,12 @@
 
 use chat_client::{ClientEvent, Command};
 use chat_protocol::accounts::{TicketCode, UserRef};
-use chat_protocol::{ClientFrame, MessageId, Re, Ts, UserName};
+use chat_protocol::requests::RoomCounts;
+use chat_protocol::{ClientFrame, ErrorCode, MessageId, Re, Ts, UserName, answer, request};
 
 use super::State;
 use crate::model::event::Effect;
+use crate::model::outcome::Outcome;
 
 /// Maximum number of requests whose purpose the client remembers. This bounds the memory of a client that runs for
 /// years, even if some responses never come.
@@ -128,7 +130,7 @@ impl State {
     }
 
     /// Returns the effect that sends a request, and remembers its purpose until the response arrives. It serves the
-    /// functions that promise other programs such an effect; a new handler calls `request`.
+    /// functions that promise other programs such an effect; a new handler calls `ask_node`.
     pub fn send_request(&mut self, about: PendingRequest, frame: ClientFrame) -> Effect {
         let re = self.next_request_id;
         self.next_request_id += 1;
@@ -136,7 +138,38 @@ impl State {
         Effect::Net(Command::Ask { re, frame })
     }
 
-    pub(super) fn remember_request(&mut self, re: i64, about: PendingRequest) {
+    /// Like [`State::send_request`], but fails without a connection.
+    pub(crate) fn request(&mut self, about: PendingRequest, frame: ClientFrame) -> Outcome {
+        self.check_online()?;
+        Ok(vec![self.send_request(about, frame)])
+    }
+
+    /// Asks for the list of rooms. Only `/rooms` shows its counts, and so has a user who waits for it.
+    pub(crate) fn ask_rooms(&mut self, asked: PendingRequest) -> Vec<Effect> {
+        if !self.has_current_node() {
+            return vec![self.send_request(asked, ClientFrame::Rooms)];
+        }
+        let (after, counts, is_shown) = (None, RoomCounts::None, asked.room().is_some());
+        let (old, same) = (ErrorCode::UnknownType, asked.clone());
+        let whole = |state: &mut State| state.request(same, ClientFrame::Rooms);
+        let keep = |state: &mut State, all: answer::RoomsPage| {
+            state.requests.room_list = Some((asked, all.rooms))
+        };
+        let sent = match is_shown {
+            true => self
+                .ask_node(request::ListRooms { after })
+                .or_at(old, whole)
+                .then_all_pages(keep),
+            false => self
+                .ask_node(request::BrowseRooms { counts, after })
+                .quietly()
+                .or_at(old, whole)
+                .then_all_pages(keep),
+        };
+        sent.unwrap_or_default()
+    }
+
+    fn remember_request(&mut self, re: i64, about: PendingRequest) {
         if self.asked.len() >= PENDING_REQUESTS_MAX {
             self.asked
                 .retain(|_, asked| is_room_request(asked, &RoomRequest::Leaving));

@@ -111,7 +111,7 @@ impl Incident<'_> {
                 && self.has_paged_for_all(key, firing).await?
             {
                 return Ok(self.is_quiet(message).await?
-                    || self.hook.urgency(message).await? == Some(Urgency::Acknowledged));
+                    || self.hook.urgency(message).await == Some(Urgency::Acknowledged));
             }
         }
         Ok(false)

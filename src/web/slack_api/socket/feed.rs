@@ -6,9 +6,7 @@ use std::sync::{Arc, Mutex, Weak};
 use std::time::Duration;
 
 use chat_common::lock::lock;
-use chat_protocol::requests::ExtensionBody;
-use chat_protocol::{ServerFrame, Ts, Uid, VersionVector};
-use serde_json::json;
+use chat_protocol::{ServerFrame, Ts, Uid, VersionVector, answer, request};
 use tokio::sync::{OwnedSemaphorePermit, Semaphore, mpsc, watch};
 use tokio::time::{Instant, sleep, sleep_until};
 
@@ -92,29 +90,25 @@ impl Feed {
             self.join_rooms().await?;
             self.refresh_at = Instant::now() + REFRESH_EVERY;
         }
-        let ExtensionBody::AppEvents {
-            events,
-            after,
-            since,
-            more,
-        } = self.ask_for_events().await?
-        else {
-            return Err(ApiError::unexpected());
-        };
-        self.after = Some(after);
-        let envelopes = envelopes(&self.bot, &events).await?;
+        let page = self.ask_for_events().await?;
+        let since = page.since;
+        self.after = Some(page.after);
+        let envelopes = envelopes(&self.bot, &page.events).await?;
         self.since = since.clone();
         if !envelopes.is_empty() {
             let _ = batches.send(Batch { envelopes, since }).await;
         }
-        Ok(more)
+        Ok(page.more)
     }
 
-    async fn ask_for_events(&mut self) -> Result<ExtensionBody, ApiError> {
+    async fn ask_for_events(&mut self) -> Result<answer::AppEvents, ApiError> {
         let done = self.done.borrow_and_update().clone();
         let news = Some(&done).filter(|done| **done != self.saved);
-        let request =
-            json!({"type": "app_events", "after": self.after, "since": self.since, "done": news});
+        let request = request::AppEvents {
+            after: self.after,
+            since: Some(self.since.clone()),
+            done: news.cloned(),
+        };
         let answer = self.bot.ask(request).await?;
         self.saved = done;
         Ok(answer)

@@ -1,5 +1,5 @@
 /** The context in which an action is handled: the state, the time, a random number, and the list of effects to run. */
-import type { ClientFrame, ServerFrame } from "../../protocol/frames";
+import type { AnswerTo, ClientFrame, ServerFrame } from "../../protocol/frames";
 import { TOAST_MS } from "../../protocol/limits";
 import type { Effect, Handler, Moment } from "./actionTypes";
 import { currentRoom, type PendingRequest, type Room, type State, type Toast } from "./state";
@@ -33,8 +33,8 @@ export class UpdateContext {
   }
 
   /** Sends a request. `onAnswer` gets null if no answer comes. */
-  ask(frame: ClientFrame, onAnswer: (answer: ServerFrame | null, context: UpdateContext) => void): void {
-    this.request(frame, { kind: "callback", onAnswer });
+  ask<R extends ClientFrame>(frame: R, onAnswer: OnAnswer<AnswerTo<R> | null>): void {
+    this.request(frame, { kind: "callback", onAnswer: onAnswer as OnAnswer<ServerFrame | null> });
   }
 
   showToast(text: string, tone: Toast["tone"] = "info"): void {
@@ -44,6 +44,8 @@ export class UpdateContext {
     if (toasts.length > 3) toasts.shift();
   }
 }
+
+export type OnAnswer<A> = (answer: A, context: UpdateContext) => void;
 
 type WithoutTime<T> = T extends unknown ? Omit<T, "waitsSince"> : never;
 

@@ -1,17 +1,18 @@
 /**
  * Sends the requests of the dialogs that manage users, for example to invite or remove somebody.
  */
-import type { ClientFrame, Frame, ServerFrame } from "../../protocol/frames";
+import type { AnswerTo, AnswerType, ClientFrame, Frame, ServerFrame } from "../../protocol/frames";
 import type { DeviceInfo, PersonInfo, WayIn } from "../../protocol/generated";
 import type { Run } from "../model/actionTypes";
-import type { UpdateContext } from "../model/updateContext";
+import type { OnAnswer, UpdateContext } from "../model/updateContext";
 
 /** Sends a request, and calls `onAnswer` with the server's answer, or with an error frame if no answer arrives. */
-export function requestAnswer(
+export function requestAnswer<R extends ClientFrame>(
   context: UpdateContext,
-  frame: ClientFrame,
-  onAnswer: (answer: ServerFrame, context: UpdateContext) => void,
+  frame: R,
+  handle: OnAnswer<AnswerTo<R>>,
 ): void {
+  const onAnswer = handle as OnAnswer<ServerFrame>;
   if (frame.type === "devices") requestDevicePages(context, [], undefined, onAnswer);
   else if (frame.type === "ways_in") requestWayPages(context, [], undefined, onAnswer);
   else requestOnce(context, frame, onAnswer);
@@ -26,11 +27,7 @@ export function requestWithToast(context: UpdateContext, frame: ClientFrame, suc
   });
 }
 
-function requestOnce(
-  context: UpdateContext,
-  frame: ClientFrame,
-  onAnswer: (answer: ServerFrame, context: UpdateContext) => void,
-): void {
+function requestOnce(context: UpdateContext, frame: ClientFrame, onAnswer: OnAnswer<ServerFrame>): void {
   if (context.state.connection.phase !== "up")
     return onAnswer(problem("There is no connection at the moment."), context);
   context.request(frame, {
@@ -61,7 +58,7 @@ function requestPeoplePages(
   guests: boolean,
   soFar: PersonInfo[],
   after: string | undefined,
-  onAnswer: (answer: ServerFrame, context: UpdateContext) => void,
+  onAnswer: OnAnswer<ServerFrame>,
 ): void {
   const request: ClientFrame = { type: "list_people", guests, ...(after === undefined ? {} : { after }) };
   requestAnswer(context, request, (page, context) => {
@@ -81,7 +78,7 @@ function requestDevicePages(
   context: UpdateContext,
   soFar: DeviceInfo[],
   after: string | undefined,
-  onAnswer: (answer: ServerFrame, context: UpdateContext) => void,
+  onAnswer: OnAnswer<ServerFrame>,
 ): void {
   const request: ClientFrame = { type: "list_devices", ...(after === undefined ? {} : { after }) };
   requestOnce(context, request, (page, context) => {
@@ -101,7 +98,7 @@ function requestWayPages(
   context: UpdateContext,
   soFar: WayIn[],
   after: string | undefined,
-  onAnswer: (answer: ServerFrame, context: UpdateContext) => void,
+  onAnswer: OnAnswer<ServerFrame>,
 ): void {
   requestOnce(context, { type: "ways_in", ...(after === undefined ? {} : { after }) }, (page, context) => {
     if (page.type !== "ways_in") return onAnswer(page, context);
@@ -112,10 +109,10 @@ function requestWayPages(
 }
 
 /** Sends a request from a dialog. Resolves with a frame of the expected `type`, or with an error frame. */
-export function ask<T extends ServerFrame["type"]>(
+export function ask<R extends ClientFrame, T extends AnswerType<R>>(
   run: Run,
   type: T,
-  frame: ClientFrame,
+  frame: R,
 ): Promise<Frame<T> | Frame<"error">> {
   return new Promise((resolve) => {
     const onAnswer = (answer: ServerFrame) =>

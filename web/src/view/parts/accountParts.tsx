@@ -3,7 +3,7 @@ import { createSignal, Show, type JSX } from "solid-js";
 import { ask } from "../../machine/people/accountRequests";
 import type { Overlay } from "../../machine/model/state";
 import { setOverlay } from "../../machine/panels/ui";
-import type { ClientFrame, Frame, ServerFrame } from "../../protocol/frames";
+import type { AnswerType, ClientFrame, Frame, ServerFrame } from "../../protocol/frames";
 import { sanitizeLine, sanitizeText } from "../../text/sanitize";
 import { useChat } from "../context";
 import { formatClock, formatDay } from "./displayTime";
@@ -71,7 +71,7 @@ export function useRequests() {
     return null;
   };
   /** Sends a request on the page's connection, and waits for an answer of this `type`. */
-  const request = <T extends ServerFrame["type"]>(type: T, frame: ClientFrame) =>
+  const request = <R extends ClientFrame, T extends AnswerType<R>>(type: T, frame: R) =>
     wait<Frame<T>>(ask(run, type, frame));
   const problem = () => refusal()?.message ?? null;
   return { request, wait, refusal, forgetRefusal: () => setRefusal(null), problem, isBusy };

@@ -8,6 +8,12 @@
 //! - [`claims`] hands people over and takes them back, and [`overview`] lists them.
 //! - [`access`] gives a holder the roles that follow, and [`landing`] the rooms in their list.
 //! - [`decided_here`] finds the decisions of people, which all these leave alone.
+//!
+//! Each run writes its own log, and records the export's members as facts. A claim moves no message, so undoing it
+//! takes one fact: a holder sees the messages through `RoomView` and `stored_rooms`, and edits them in the imported
+//! person's name. A group message stays in its own room, and is shown in the conversation of its people's holders. A
+//! message of a split channel changes its room by an older copy. Roles get the reason `import`, by which a later run
+//! tells them from people's decisions.
 
 mod access;
 mod claims;

@@ -14,9 +14,9 @@ use chat_protocol::accounts::UserRef;
 use chat_protocol::fact::extensions::ExtensionChange;
 use chat_protocol::fact::{Author, Change, Rank};
 use chat_protocol::password::Password;
-use chat_protocol::requests::{ExtensionBody, FactorAction, FactorPolicy, FactorStatus, Hidden};
+use chat_protocol::requests::{FactorAction, FactorPolicy, FactorStatus, Hidden};
 use chat_protocol::version::FOR_SECOND_FACTOR;
-use chat_protocol::{ErrorCode, Refusal, Uid};
+use chat_protocol::{ErrorCode, Refusal, Uid, answer, request};
 pub(in crate::dispatch) use checking::{at_sign_in, check};
 pub(in crate::dispatch) use tokens::{check_token, issue_token, known};
 
@@ -40,20 +40,12 @@ const RESET_NOTICE: &str = "The operator has reset two-factor authentication for
 /// Maximum names in the answer to `second_factor_policy`.
 const NAMES_MAX: usize = 200;
 
-/// The fields of `second_factor`.
-pub(in crate::dispatch) struct FactorRequest {
-    pub action: Option<FactorAction>,
-    pub setup: Option<String>,
-    pub code: Option<Hidden>,
-    pub password: Option<Hidden>,
-}
-
 /// Answers `second_factor`.
 pub(in crate::dispatch) async fn change(
     context: &RequestContext,
-    request: FactorRequest,
+    request: request::SecondFactor,
     from: IpAddr,
-) -> Result<ExtensionBody, Refusal> {
+) -> Result<answer::SecondFactor, Refusal> {
     let (shared, uid) = (&context.shared, &context.user.uid);
     Actor::of(context).require_password("use two-factor authentication")?;
     let mut setup = None;
@@ -89,13 +81,13 @@ pub(in crate::dispatch) async fn change(
             setup,
         }
     });
-    Ok(ExtensionBody::SecondFactor(Box::new(status)))
+    Ok(Box::new(status))
 }
 
 /// It needs the password, or a thief with a device could lock the member out.
 async fn turn_on(
     context: &RequestContext,
-    request: FactorRequest,
+    request: request::SecondFactor,
     from: IpAddr,
 ) -> Result<(), Refusal> {
     let (shared, uid) = (&context.shared, &context.user.uid);
@@ -158,7 +150,7 @@ pub(in crate::dispatch) async fn policy(
     actor: &Actor,
     required: Option<bool>,
     reset: Option<UserRef>,
-) -> Result<ExtensionBody, Refusal> {
+) -> Result<answer::SecondFactorPolicy, Refusal> {
     actor.require(
         Rank::Administrator,
         "see who uses two-factor authentication",
@@ -169,30 +161,28 @@ pub(in crate::dispatch) async fn policy(
     if let Some(on) = required {
         set_required(shared, actor, on).await?;
     }
-    Ok(ExtensionBody::SecondFactorPolicy(shared.accounts.look(
-        |accounts| {
-            let members = accounts
-                .users()
-                .filter(|(_, it)| !it.removed)
-                .map(|(uid, _)| uid);
-            let (with, others): (Vec<_>, Vec<_>) = members.partition(|uid| {
-                accounts.second_factor(uid).is_some() && !accounts.is_second_factor_due(uid)
-            });
-            let without = others
-                .into_iter()
-                .filter(|uid| accounts.has_chosen_password(uid));
-            let mut names: Vec<String> = without.map(|uid| accounts.name_of(uid)).collect();
-            let without = names.len() as u32;
-            names.sort_unstable();
-            names.truncate(NAMES_MAX);
-            FactorPolicy {
-                required: accounts.second_factors.is_required,
-                with: with.len() as u32,
-                without,
-                names,
-            }
-        },
-    )))
+    Ok(shared.accounts.look(|accounts| {
+        let members = accounts
+            .users()
+            .filter(|(_, it)| !it.removed)
+            .map(|(uid, _)| uid);
+        let (with, others): (Vec<_>, Vec<_>) = members.partition(|uid| {
+            accounts.second_factor(uid).is_some() && !accounts.is_second_factor_due(uid)
+        });
+        let without = others
+            .into_iter()
+            .filter(|uid| accounts.has_chosen_password(uid));
+        let mut names: Vec<String> = without.map(|uid| accounts.name_of(uid)).collect();
+        let without = names.len() as u32;
+        names.sort_unstable();
+        names.truncate(NAMES_MAX);
+        FactorPolicy {
+            required: accounts.second_factors.is_required,
+            with: with.len() as u32,
+            without,
+            names,
+        }
+    }))
 }
 
 /// Administrators make reset links, so they must not be able to take the second factor too.

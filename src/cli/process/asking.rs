@@ -1,0 +1,59 @@
+//! The one way in which commands make a request: on a node's control socket, or in a session.
+
+use chat_protocol::requests::{AnyFrame, AnyRequest, Page, Paged, TypedRequest};
+use chat_protocol::{ErrorCode, Refusal};
+
+use super::exit_error::{ExitError, failure};
+
+pub(crate) const OLDER_NODE: &str = "the node has an older version: restart it with this one";
+
+/// The outer error is that of the connection, and the inner one is the node's refusal.
+pub(crate) type Asked<A> = Result<Result<A, Refusal>, ExitError>;
+
+pub(crate) trait Ask {
+    /// Sends a request, and returns the frame that answers it.
+    async fn exchange(&mut self, request: AnyRequest) -> Result<AnyFrame, ExitError>;
+
+    async fn ask<R: TypedRequest>(&mut self, request: R) -> Asked<R::Answer> {
+        Ok(self.exchange(request.into()).await?.into_answer())
+    }
+
+    async fn ask_all_pages<R: Paged>(&mut self, request: R) -> Asked<R::Answer> {
+        self.ask_pages(request, |next, _| Some(next)).await
+    }
+
+    /// Joins pages. `go_on` sees them before each further request, and may change that request or end the reading.
+    async fn ask_pages<R: Paged>(
+        &mut self,
+        mut request: R,
+        go_on: impl Fn(R, &R::Answer) -> Option<R>,
+    ) -> Asked<R::Answer> {
+        let mut earlier = None;
+        loop {
+            let page = match self.ask(request.clone()).await? {
+                Ok(page) => page,
+                refused => return Ok(refused),
+            };
+            let (next, all) = (request.after(&page), page.with_earlier(earlier));
+            match next.and_then(|next| go_on(next, &all)) {
+                Some(next) => (request, earlier) = (next, Some(all)),
+                None => return Ok(Ok(all)),
+            }
+        }
+    }
+}
+
+pub(crate) fn refused(refusal: Refusal) -> ExitError {
+    failure(match refusal.code {
+        ErrorCode::UnknownType => OLDER_NODE,
+        _ => &refusal.message,
+    })
+}
+
+/// Returns `None` if the node is too old for the request.
+pub(crate) fn unless_too_old<A>(answer: Result<A, Refusal>) -> Result<Option<A>, ExitError> {
+    match answer {
+        Err(refusal) if refusal.code != ErrorCode::UnknownType => Err(refused(refusal)),
+        answer => Ok(answer.ok()),
+    }
+}

@@ -1,0 +1,252 @@
+//! [`State::ask_node`], by which a handler sends a request together with the functions that take its answer or its failure.
+
+use std::collections::HashMap;
+use std::panic::RefUnwindSafe;
+use std::sync::Arc;
+
+use chat_client::Command;
+use chat_client::extensions::AnyCommand;
+use chat_protocol::requests::{AnyFrame, AnyRequest, Page, Paged, TypedRequest};
+use chat_protocol::server::RoomInfo;
+use chat_protocol::{ErrorCode, Re, Refusal};
+
+use super::{PendingRequest, State};
+use crate::model::event::Effect;
+use crate::model::outcome::Outcome;
+
+pub(crate) const CONNECTION_LOST: &str = "the connection was lost before the answer came";
+pub(crate) const NODE_TOO_OLD: &str = "this node is too old for that: it has to be upgraded";
+
+/// The requests on their way to the node and back.
+#[derive(Clone, Debug, Default)]
+pub(crate) struct Requests {
+    /// Whether somebody sends `outgoing`. Another program that calls `update` sends only the effects.
+    pub are_sent: bool,
+    /// The commands that the public `Effect` cannot hold. The runtime sends them after the effects of the same event.
+    pub outgoing: Vec<AnyCommand>,
+    /// By request id. The network client answers each request, or reports it as unanswered.
+    pub pending: HashMap<i64, Pending>,
+    /// A list of rooms whose last page has just come. It goes to the same handler as an answer to `rooms`.
+    pub room_list: Option<(PendingRequest, Vec<RoomInfo>)>,
+}
+
+/// The things for which the client asks by itself, with one request at a time.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub(crate) enum Topic {
+    Unread,
+    UnreadThreads,
+    Directory,
+    Members,
+    Membership,
+    Threads,
+    Pins,
+    Muting,
+    Urgency,
+    Monitor,
+}
+
+/// Why a request has no answer.
+#[derive(Clone, Debug)]
+pub(crate) struct Failure {
+    /// `None` if the answer was lost with the connection.
+    pub code: Option<ErrorCode>,
+    pub why: String,
+}
+
+/// A request that is sent by [`Asking::then`]. Unless the caller says otherwise, a failure appears on the bottom line.
+#[must_use]
+pub(crate) struct Asking<'a, R> {
+    state: &'a mut State,
+    request: R,
+    topic: Option<Topic>,
+    on_failure: Stored<Failure>,
+}
+
+#[derive(Clone)]
+pub(crate) struct Pending {
+    pub topic: Option<Topic>,
+    /// Takes the frame that answers, or `None` if that was lost.
+    pub finish: Stored<Option<AnyFrame>>,
+}
+
+type Stored<T> = Arc<dyn Fn(&mut State, T) -> Vec<Effect> + Send + Sync + RefUnwindSafe>;
+
+/// The traits that the public `State` has, and so all that it keeps.
+pub(crate) trait Keepable: Clone + Send + Sync + RefUnwindSafe + 'static {}
+
+impl<T: Clone + Send + Sync + RefUnwindSafe + 'static> Keepable for T {}
+
+/// The result of a function that takes an answer: nothing, effects, or the outcome of a further request.
+pub(crate) trait Handled {
+    fn into_effects(self, state: &mut State) -> Vec<Effect>;
+}
+
+impl State {
+    pub(crate) fn ask_node<R: TypedRequest>(&mut self, request: R) -> Asking<'_, R> {
+        let on_failure = store(|state, failure: Failure| state.flash_news(failure.why));
+        Asking {
+            state: self,
+            request,
+            topic: None,
+            on_failure,
+        }
+    }
+
+    pub(crate) fn is_asking(&self, topic: Topic) -> bool {
+        self.requests
+            .pending
+            .values()
+            .any(|it| it.topic == Some(topic))
+    }
+
+    pub(crate) fn take_pending(&mut self, re: Option<&Re>) -> Option<Pending> {
+        match re {
+            Some(Re::Number(re)) => self.requests.pending.remove(re),
+            Some(Re::Text(_)) | None => None,
+        }
+    }
+}
+
+impl<R: TypedRequest> Asking<'_, R> {
+    /// Lets [`State::is_asking`] find the request.
+    pub(crate) fn about(mut self, topic: Topic) -> Self {
+        self.topic = Some(topic);
+        self
+    }
+
+    pub(crate) fn on_failure<H: Handled>(
+        mut self,
+        handle: impl FnOnce(&mut State, Failure) -> H + Keepable,
+    ) -> Self {
+        self.on_failure = store(handle);
+        self
+    }
+
+    /// Ignores a failure, because nobody waits for the answer, and the next session asks again.
+    pub(crate) fn quietly(self) -> Self {
+        self.on_failure(|_, _| ())
+    }
+
+    /// Makes another request if this one fails with this code.
+    pub(crate) fn or_at(
+        self,
+        code: ErrorCode,
+        instead: impl FnOnce(&mut State) -> Outcome + Keepable,
+    ) -> Self {
+        let otherwise = Arc::clone(&self.on_failure);
+        self.on_failure(move |state, failure| match failure.code == Some(code) {
+            true => instead(state),
+            false => Ok(otherwise(state, failure)),
+        })
+    }
+
+    /// Sends the request. Without a connection it fails at once, and neither function runs. Only a request of version
+    /// 0.2.0 has an effect for the caller to pass on.
+    pub(crate) fn then<H: Handled>(
+        self,
+        handle: impl FnOnce(&mut State, R::Answer) -> H + Keepable,
+    ) -> Outcome {
+        let (state, topic, on_failure) = (self.state, self.topic, self.on_failure);
+        let finish =
+            store(
+                move |state, frame: Option<AnyFrame>| match frame.map(AnyFrame::into_answer) {
+                    Some(Ok(answer)) => handle(state, answer).into_effects(state),
+                    failed => on_failure(state, Failure::of(failed.and_then(Result::err))),
+                },
+            );
+        send(state, self.request.into(), Pending { topic, finish })
+    }
+}
+
+impl<R: Paged<Answer: Keepable> + Keepable> Asking<'_, R> {
+    /// Like [`Asking::then`], but joins all pages of the list.
+    pub(crate) fn then_all_pages<H: Handled>(
+        self,
+        handle: impl FnOnce(&mut State, R::Answer) -> H + Keepable,
+    ) -> Outcome {
+        self.pages_after(None, store(handle))
+    }
+
+    fn pages_after(self, earlier: Option<R::Answer>, handle: Stored<R::Answer>) -> Outcome {
+        let (asked, topic) = (self.request.clone(), self.topic);
+        let on_failure = Arc::clone(&self.on_failure);
+        self.then(
+            move |state, page| match (asked.after(&page), page.with_earlier(earlier)) {
+                (Some(request), all) => Asking {
+                    state,
+                    request,
+                    topic,
+                    on_failure,
+                }
+                .pages_after(Some(all), handle),
+                (None, all) => Ok(handle(state, all)),
+            },
+        )
+    }
+}
+
+fn send(state: &mut State, request: AnyRequest, pending: Pending) -> Outcome {
+    state.check_online()?;
+    let (re, mut effects) = (state.next_request_id, Vec::new());
+    match request {
+        AnyRequest::Released(frame) => effects.push(Effect::Net(Command::Ask { re, frame })),
+        AnyRequest::Extension(request) if state.requests.are_sent => state
+            .requests
+            .outgoing
+            .push(AnyCommand::Ask { re, request }),
+        AnyRequest::Extension(_) => return Err("this program cannot send that request".to_owned()),
+    }
+    state.next_request_id += 1;
+    state.requests.pending.insert(re, pending);
+    Ok(effects)
+}
+
+/// Clones of the state share the function, so each call runs a copy.
+fn store<T, H: Handled>(handle: impl FnOnce(&mut State, T) -> H + Keepable) -> Stored<T> {
+    Arc::new(move |state, input| handle.clone()(state, input).into_effects(state))
+}
+
+impl Failure {
+    fn of(refusal: Option<Refusal>) -> Failure {
+        let code = refusal.as_ref().map(|it| it.code);
+        let why = match refusal {
+            None => CONNECTION_LOST.to_owned(),
+            Some(it) if it.code == ErrorCode::UnknownType => NODE_TOO_OLD.to_owned(),
+            Some(it) => it.message,
+        };
+        Failure { code, why }
+    }
+
+    pub(crate) fn is_too_old(&self) -> bool {
+        self.code == Some(ErrorCode::UnknownType)
+    }
+
+    /// Returns whether the same request may succeed later.
+    pub(crate) fn is_passing(&self) -> bool {
+        self.code.is_none_or(ErrorCode::is_passing)
+    }
+}
+
+impl Handled for () {
+    fn into_effects(self, _: &mut State) -> Vec<Effect> {
+        Vec::new()
+    }
+}
+
+impl Handled for Vec<Effect> {
+    fn into_effects(self, _: &mut State) -> Vec<Effect> {
+        self
+    }
+}
+
+impl Handled for Outcome {
+    fn into_effects(self, state: &mut State) -> Vec<Effect> {
+        state.flash_if_failed(self)
+    }
+}
+
+impl std::fmt::Debug for Pending {
+    fn fmt(&self, f: &mut std::fmt::Formatter<'_>) -> std::fmt::Result {
+        f.debug_tuple("Pending").field(&self.topic).finish()
+    }
+}

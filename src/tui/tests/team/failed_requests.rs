@@ -1,0 +1,102 @@
+//! Tests requests whose answer is lost, and those that the node rejects or does not know.
+
+use super::*;
+
+/// Commands whose user waits for the answer, each with its request.
+const AWAITED: &[(&str, &str)] = &[
+    ("/health", "health"),
+    ("/erase bob", "erase"),
+    ("/2fa", "second_factor"),
+    ("/team", "team"),
+    ("/status on call", "profile"),
+    ("/room archived", "archived_rooms"),
+    ("/room rename hall", "rename_room"),
+    ("/external", "external_members"),
+    ("/invite @ivo", "add_member"),
+    ("/group db bob", "set_group"),
+    ("/favourite", "preferences"),
+    ("/msg bob,ivo", "conversation"),
+    ("/readall", "mark_read"),
+    ("/mentions", "mentions"),
+    ("/saved", "saved"),
+    ("/threads", "followed_threads"),
+    ("/files", "room_files"),
+];
+
+fn after(command: &str) -> Alice {
+    let mut alice = Alice::with_calls(vec![message(1, "bob", "hello")]);
+    alice.state.size = (160, 24);
+    alice.request("none");
+    alice.requests.clear();
+    alice.submit(command);
+    alice
+}
+
+fn lose(alice: &mut Alice, kind: &str) {
+    let re = alice.request(kind).expect(kind)["re"].as_i64().unwrap();
+    alice.client_event(ClientEvent::Unanswered { re });
+}
+
+#[test]
+fn the_user_is_told_of_a_lost_answer() {
+    for (command, kind) in AWAITED {
+        let mut alice = after(command);
+        lose(&mut alice, kind);
+        alice.sees("the connection was lost");
+    }
+}
+
+#[test]
+fn the_user_is_told_of_a_refusal_and_of_a_node_that_is_too_old() {
+    for (command, kind) in AWAITED {
+        for (code, shown) in [("forbidden", "not today"), ("unknown_type", "too old")] {
+            let mut alice = after(command);
+            alice.refuse(kind, code, "not today");
+            alice.sees(shown);
+        }
+    }
+}
+
+#[test]
+fn an_older_node_gets_the_older_request_instead() {
+    for (command, kind, older) in [
+        ("/devices", "list_devices", "devices"),
+        ("/audit", "audit_log", "audit"),
+        ("/ban bob", "ban", "remove"),
+        ("/rooms", "list_rooms", "rooms"),
+    ] {
+        let mut alice = after(command);
+        alice.refuse(kind, "unknown_type", "no");
+        assert!(alice.request_id(|it| json!(it)["type"] == older).is_some());
+        alice.does_not_see("too old");
+    }
+}
+
+#[test]
+fn a_list_whose_second_page_is_lost_is_not_shown_as_complete() {
+    let mut alice = after("/room archived");
+    alice.answer(
+        "archived_rooms",
+        json!({"type": "rooms_page", "rooms": [], "next": "m"}),
+    );
+    lose(&mut alice, "archived_rooms");
+    alice.sees("the connection was lost");
+    alice.does_not_see("no room is archived");
+}
+
+#[test]
+fn a_lost_answer_that_nobody_waits_for_is_not_reported() {
+    let mut alice = Alice::in_lobby(vec![message(1, "bob", "hello")]);
+    for kind in [
+        "preferences",
+        "groups",
+        "followed_threads",
+        "urgent_messages",
+        "notify",
+        "team",
+        "pins",
+    ] {
+        lose(&mut alice, kind);
+        alice.does_not_see("the connection was lost");
+    }
+}
