@@ -22,8 +22,7 @@ use std::process::ExitCode;
 use chat_client::bridge_stream;
 use clap::CommandFactory;
 
-use self::admin::machine;
-use self::admin::{backup, files, import, import_files, manage_people, operator, team};
+use self::admin::{backup, files, import, machine, manage_people, operator, team};
 use self::args::{
     AnyChat, AnyChatCommand, AnyImport, AnyOwner, ChatCommand, Common, FileOptions, Passed,
 };
@@ -176,7 +175,7 @@ fn run_any_command(chat: AnyChat) -> Result<(), ExitError> {
             run_command(ChatCommand::Import(*args), &chat.files)
         }
         AnyChatCommand::Import(AnyImport::Undo(args)) => {
-            run_async(&args.common, "warn", import::undo::run(&args))
+            run_async(&args.common, "warn", import::undo(&args))
         }
         AnyChatCommand::Released(command) => run_command(*command, &chat.files),
         AnyChatCommand::Doctor(args) => {
@@ -263,9 +262,7 @@ fn run_command(command: ChatCommand, files: &FileOptions) -> Result<(), ExitErro
             run_async(&export.common, "warn", export::run(&export, &files.export))
         }
         ChatCommand::Import(args) => run_async(&args.common, "warn", async {
-            let found = import_files::find(&args, &files.import)?;
-            import::run(&args, &files.import).await?;
-            import_files::send(&args, &found).await
+            import::run(&args, &files.import).await
         }),
         ChatCommand::People(command) => run_async(
             &command.shell().common,

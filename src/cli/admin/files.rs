@@ -4,7 +4,7 @@ use std::cmp::Reverse;
 
 use chat_node::store::backup::{BackupError, LOG_FILE};
 use chat_node::store::file_folder::FileFolder;
-use chat_protocol::files::{ByteSize, FileKey};
+use chat_protocol::files::{ByteSize, FileKey, count};
 
 use crate::cli::args::FilesArgs;
 use crate::cli::discovery::local_nodes;
@@ -41,10 +41,4 @@ fn list(title: &str, mut files: Vec<FileKey>, limit: usize) -> String {
         text += &format!("  and {} more; --all lists them\n", files.len() - limit);
     }
     text
-}
-
-/// Returns a text like `3 files, 1.5 MiB`.
-pub(super) fn count(files: usize, bytes: u64) -> String {
-    let noun = if files == 1 { "file" } else { "files" };
-    format!("{files} {noun}, {}", ByteSize(bytes))
 }

@@ -6,7 +6,7 @@ pub(super) mod control_client;
 pub(super) mod files;
 mod forget;
 pub(super) mod import;
-pub(super) mod import_files;
+
 pub(super) mod machine;
 pub(super) mod manage_people;
 pub(super) mod operator;

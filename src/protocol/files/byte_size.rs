@@ -55,3 +55,9 @@ impl fmt::Display for ByteSize {
         f.pad(&text)
     }
 }
+
+/// Returns a text like `3 files, 1.5 MiB`.
+pub fn count(files: usize, bytes: u64) -> String {
+    let noun = if files == 1 { "file" } else { "files" };
+    format!("{files} {noun}, {}", ByteSize(bytes))
+}

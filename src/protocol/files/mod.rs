@@ -13,7 +13,7 @@ mod tests;
 
 use serde::{Deserialize, Serialize};
 
-pub use self::byte_size::ByteSize;
+pub use self::byte_size::{ByteSize, count};
 pub use self::link::{FileId, FileKey, FileLink, FileMessage};
 pub use self::name::{FileName, NAME_BYTES_MAX, start_of};
 

@@ -14,7 +14,6 @@ use chat_node::store::backup::{self, Contents, OtherNodes, Progress, SavedFiles}
 use chat_protocol::cluster_secret::Secret;
 use chat_protocol::{SecretKeys, Ts};
 
-use super::files;
 use crate::cli::args::{Backup, BackupFiles};
 use crate::cli::discovery::local_nodes;
 use crate::cli::process::exit_error::{ExitError, failure, print_notice, usage_error};
@@ -73,7 +72,10 @@ pub(crate) fn save(args: &Backup, options: &BackupFiles) -> Result<(), ExitError
         None => println!("{node} is saved in {file}, without the cluster's secret"),
     }
     if files.count > 0 {
-        println!("it has {}", files::count(files.count, files.bytes));
+        println!(
+            "it has {}",
+            chat_protocol::files::count(files.count, files.bytes)
+        );
     }
     for notice in notices {
         print_notice("chat backup", &notice);

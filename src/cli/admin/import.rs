@@ -1,0 +1,81 @@
+//! `chat import`: gives the crate `chat-import` its options, the node on this machine, and the terminal.
+
+use chat_import::{Host, ImportError, Node};
+use chat_protocol::control::{ControlAnswer, ControlRequest};
+
+use super::control_client::ControlClient;
+use super::manage_people::local_time;
+use crate::cli::args::{Import, ImportFiles, ImportFormat, UndoImport};
+use crate::cli::process::exit_error::{ExitError, print_notice, print_output};
+
+pub(crate) async fn run(args: &Import, files: &ImportFiles) -> Result<(), ExitError> {
+    let options = chat_import::Import {
+        source: match args.source {
+            ImportFormat::Slack => chat_import::ImportFormat::Slack,
+            ImportFormat::Mattermost => chat_import::ImportFormat::Mattermost,
+            ImportFormat::Irc => chat_import::ImportFormat::Irc,
+            ImportFormat::Json => chat_import::ImportFormat::Json,
+        },
+        files: args.files.clone(),
+        dry_run: args.dry_run,
+        room: args.room.clone(),
+        encoding: args.encoding,
+        zone: args.zone.clone(),
+        files_folder: files.files_folder.clone(),
+        download: files.download.clone(),
+        slack_token_file: files.slack_token_file.clone(),
+        allow: files.allow.clone(),
+    };
+    chat_import::run(&options, &Shell(args))
+        .await
+        .map_err(exit_error)
+}
+
+pub(crate) async fn undo(args: &UndoImport) -> Result<(), ExitError> {
+    let mut node = ControlClient::connect(args.data.as_ref()).await?;
+    let text = match &args.run {
+        Some(run) => chat_import::undo::undo(&mut node, run, args.dry_run).await,
+        None => chat_import::undo::list(&mut node, local_time).await,
+    };
+    print_output(&text.map_err(exit_error)?).map(drop)
+}
+
+struct Shell<'a>(&'a Import);
+
+impl Host for Shell<'_> {
+    async fn connect(&self) -> Result<impl Node, ImportError> {
+        let connected = ControlClient::connect(self.0.data.as_ref()).await;
+        connected.map_err(import_error)
+    }
+
+    fn print(&self, text: &str) -> Result<(), ImportError> {
+        print_output(text).map(drop).map_err(import_error)
+    }
+
+    fn notice(&self, line: &str) {
+        print_notice("chat", line);
+    }
+}
+
+impl Node for ControlClient {
+    async fn control(&mut self, request: &ControlRequest) -> Result<ControlAnswer, ImportError> {
+        let answer = ControlClient::control(self, request).await;
+        answer.map_err(import_error)
+    }
+}
+
+fn exit_error(error: ImportError) -> ExitError {
+    match error {
+        ImportError::Wrong(why) => ExitError::Wrong(why),
+        ImportError::Failed(why) => ExitError::Failed(why),
+    }
+}
+
+fn import_error(error: ExitError) -> ImportError {
+    match error {
+        ExitError::Usage(why) => ImportError::Wrong(why.to_string()),
+        ExitError::Wrong(why) => ImportError::Wrong(why),
+        ExitError::Failed(why) => ImportError::Failed(why),
+        ExitError::Quietly => ImportError::Failed("the import has failed".to_owned()),
+    }
+}

@@ -1,0 +1,187 @@
+//! The files that are attached to posts. A link contains the file's hash, so each file is read before the posts, and again
+//! when the node has them. That needs no space for a copy of all files.
+
+use std::collections::HashMap;
+use std::fs::File;
+use std::path::{Path, PathBuf};
+
+use chat_node::files::prepare_import;
+use chat_protocol::control::{ControlAnswer, ControlRequest};
+use chat_protocol::files::{FileId, FileKey, FileLink, FileMessage, FileName, MESSAGE_FILES_MAX};
+use chat_protocol::limits::TEXT_CHARS_MAX;
+
+use super::archive::{Archive, ImportedPost};
+use super::files::{Bundle, BundledFile, ReadError, temporary_file_problem};
+use super::ids;
+use super::skipped::Skipped;
+use super::upload::{ProgressLine, other_version};
+use crate::file_upload;
+use crate::host::{Host, ImportError, Node, failure};
+use crate::options::Import;
+
+#[derive(Default)]
+pub(super) struct Attachments {
+    /// The size of the largest file that the node takes. 0 turns files off.
+    pub bytes_max: u64,
+    /// The base of links.
+    page: String,
+    /// The bundles that have been read; `None` for one to which no post links.
+    bundles: Vec<Option<Bundle>>,
+    /// By the keys under which posts name them. A file that is too large has no id.
+    measured: HashMap<String, (Source, Option<FileId>)>,
+    linked: Vec<(FileKey, Source)>,
+}
+
+#[derive(Clone)]
+enum Source {
+    /// The number is the bundle's index.
+    Bundled(usize, BundledFile),
+    Downloaded(PathBuf),
+}
+
+/// A file that can be imported.
+pub(super) struct AttachedFile {
+    source: Source,
+    id: FileId,
+    name: FileName,
+}
+
+impl Attachments {
+    pub(super) fn new(bytes_max: u64, page: String) -> Attachments {
+        Attachments {
+            bytes_max,
+            page,
+            ..Attachments::default()
+        }
+    }
+
+    pub(super) async fn for_node(host: &impl Host) -> Result<Attachments, ImportError> {
+        let mut node = host.connect().await?;
+        match node.control(&ControlRequest::FileRules).await? {
+            ControlAnswer::FileRules { max, page } => Ok(Attachments::new(max, page)),
+            _ => Err(other_version()),
+        }
+    }
+
+    /// Reads files of a bundle, each with its key. `ahead` is the number of bundles that will be kept before this one.
+    pub(super) fn measure(
+        &mut self,
+        bundle: &mut Bundle,
+        ahead: usize,
+        files: Vec<(String, BundledFile)>,
+    ) -> Result<(), ReadError> {
+        let (total, progress) = (files.len(), ProgressLine);
+        for (done, (key, file)) in files.into_iter().enumerate() {
+            progress.show(&format!("reading attached files: {done} of {total}"));
+            let id = prepare_bundled(bundle, &file, self.bytes_max)?.map(|(_, id)| id);
+            let source = Source::Bundled(self.bundles.len() + ahead, file);
+            self.measured.insert(key, (source, id));
+        }
+        Ok(())
+    }
+
+    pub(super) fn measure_downloaded(&mut self, key: &str, path: PathBuf) -> Result<(), ReadError> {
+        let id = prepare_downloaded(&path, self.bytes_max)?.map(|(_, id)| id);
+        self.measured
+            .insert(key.to_owned(), (Source::Downloaded(path), id));
+        Ok(())
+    }
+
+    pub(super) fn has(&self, key: &str) -> bool {
+        self.measured.contains_key(key)
+    }
+
+    /// Takes the next bundle, once all posts that can link to its files are read.
+    pub(super) fn keep(&mut self, bundle: Bundle) {
+        self.measured.clear();
+        let is_its =
+            |source: &Source| matches!(source, Source::Bundled(at, _) if *at == self.bundles.len());
+        let is_needed = self.linked.iter().any(|(_, source)| is_its(source));
+        self.bundles.push(is_needed.then_some(bundle));
+    }
+
+    pub(super) fn find(&self, key: &str, name: &str) -> Result<AttachedFile, Skipped> {
+        let (source, id) = self.measured.get(key).ok_or(Skipped::MissingFiles)?.clone();
+        let (id, name) = (id.ok_or(Skipped::LargeFiles)?, FileName::nearest(name));
+        Ok(AttachedFile { source, id, name })
+    }
+
+    /// Adds the post with links to its files. Those that do not fit go into further messages. Returns whether the post can
+    /// be imported.
+    pub(super) fn add_post(
+        &mut self,
+        archive: &mut Archive,
+        mut post: ImportedPost,
+        mut files: Vec<AttachedFile>,
+    ) -> Result<bool, String> {
+        if files.is_empty() {
+            return archive.add_post(post);
+        }
+        // A link always fits into an empty message, because names and the page's address are short.
+        while !files.is_empty() {
+            let message =
+                FileMessage::new(&post.author, post.nonce.as_str()).expect("hex digits suit files");
+            let mut linked = 0;
+            for file in files.iter().take(MESSAGE_FILES_MAX) {
+                let separator = if post.markdown.is_empty() { "" } else { "\n" };
+                let (key, name) = (message.key(file.id), file.name.clone());
+                let line = format!("{separator}{}", FileLink { key, name }.markdown(&self.page));
+                if post.markdown.chars().chain(line.chars()).count() > TEXT_CHARS_MAX {
+                    break;
+                }
+                post.markdown += &line;
+                linked += 1;
+            }
+            let next = post.continuation(ids::nonce(&["files", post.nonce.as_str()]));
+            if !archive.add_post(std::mem::replace(&mut post, next))? {
+                return Ok(false);
+            }
+            let added = files
+                .drain(..linked)
+                .map(|file| (message.key(file.id), file.source));
+            self.linked.extend(added);
+        }
+        Ok(true)
+    }
+
+    pub(super) async fn send(mut self, args: &Import, host: &impl Host) -> Result<(), ImportError> {
+        let keys: Vec<&FileKey> = self.linked.iter().map(|(key, _)| key).collect();
+        let open = |at: usize| {
+            let (prepared, name) = match &self.linked[at].1 {
+                Source::Bundled(bundle, file) => {
+                    let bundle = self.bundles[*bundle].as_mut();
+                    let prepared = bundle.map(|it| prepare_bundled(it, file, self.bytes_max));
+                    (prepared.unwrap_or(Ok(None)), file.name.clone())
+                }
+                Source::Downloaded(path) => (
+                    prepare_downloaded(path, self.bytes_max),
+                    path.display().to_string(),
+                ),
+            };
+            let unreadable =
+                || file_upload::incomplete(failure(format!("{name} cannot be read again")));
+            Ok(prepared.ok().flatten().ok_or_else(unreadable)?.0)
+        };
+        file_upload::send_all(args, &keys, open, host).await
+    }
+}
+
+/// Returns the bytes to store; `None` if the file is too large.
+fn prepare_bundled(
+    bundle: &mut Bundle,
+    file: &BundledFile,
+    bytes_max: u64,
+) -> Result<Option<(File, FileId)>, ReadError> {
+    let unpacked = bundle.unpack(file, bytes_max)?.filter(|_| bytes_max > 0);
+    let failed = |error| ReadError::new(&bundle.path_of(&file.name), temporary_file_problem(error));
+    unpacked.map(prepare_import).transpose().map_err(failed)
+}
+
+fn prepare_downloaded(path: &Path, bytes_max: u64) -> Result<Option<(File, FileId)>, ReadError> {
+    let prepare = || {
+        let file = File::open(path)?;
+        let fits = bytes_max > 0 && file.metadata()?.len() <= bytes_max;
+        fits.then(|| prepare_import(file)).transpose()
+    };
+    prepare().map_err(|error| ReadError::new(path, error))
+}

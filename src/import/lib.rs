@@ -1,0 +1,107 @@
+//! `chat import`: brings the history of another chat into this one.
+//!
+//! A reader for each format fills an [`Archive`], which becomes a [`history::ImportedHistory`]. Its texts wait in a
+//! temporary file. Only when all files have been read does [`upload`] send it to a node, so a damaged file stores nothing.
+
+mod archive;
+mod attachments;
+mod compare;
+mod file_upload;
+mod files;
+mod history;
+mod host;
+mod ids;
+mod irc;
+mod json;
+mod limits;
+mod mattermost;
+mod names;
+mod options;
+mod placing;
+mod skipped;
+mod slack;
+mod summary;
+#[cfg(test)]
+mod test_support;
+pub mod undo;
+mod upload;
+
+use self::archive::Archive;
+use self::attachments::Attachments;
+use self::files::ReadError;
+pub use self::host::{Host, ImportError, Node};
+use self::host::{failure, usage_error};
+pub use self::options::{Import, ImportFormat};
+use self::skipped::Skipped;
+use self::slack::Downloader;
+
+pub async fn run(args: &Import, host: &impl Host) -> Result<(), ImportError> {
+    let exported_files = file_upload::find(args)?;
+    check_options(args)?;
+    let downloader = Downloader::new(args)?;
+    let mut attachments = match args.source {
+        ImportFormat::Slack | ImportFormat::Mattermost => Attachments::for_node(host).await?,
+        ImportFormat::Irc | ImportFormat::Json => Attachments::default(),
+    };
+    let mut archive = read(args, &mut attachments, downloader.as_ref(), host).await?;
+    if args.files_folder.is_some() {
+        archive.skipped.counts.remove(&Skipped::UnnamedFolder);
+    }
+    let mut history = archive.into_history().map_err(failure)?;
+    if history.posts.entries.is_empty() {
+        return Err(failure(summary::nothing_found(&history)));
+    }
+    let mut node = host.connect().await?;
+    let known = compare::compare(&mut history, args.source, &mut node).await?;
+    let mut counts = upload::send(&history, &mut node, args.dry_run).await?;
+    counts.messages.known += known;
+    host.print(&summary::format(&history, &counts, args.dry_run))?;
+    attachments.send(args, host).await?;
+    summary::check_understood(&history, counts.messages.future).map_err(failure)?;
+    summary::check_downloaded(&history).map_err(failure)?;
+    file_upload::send(args, &exported_files, host).await
+}
+
+fn check_options(args: &Import) -> Result<(), ImportError> {
+    if args.download.is_some() && args.source != ImportFormat::Slack {
+        return Err(usage_error(
+            "--download works only with chat import slack: leave it out",
+        ));
+    }
+    let irc_options = [
+        ("--room", args.room.is_some()),
+        ("--encoding", args.encoding.is_some()),
+        ("--zone", args.zone.is_some()),
+    ];
+    match irc_options.iter().find(|(_, is_given)| *is_given) {
+        Some((option, _)) if args.source != ImportFormat::Irc => Err(usage_error(format!(
+            "{option} works only with chat import irc: leave it out"
+        ))),
+        Some(_) | None => Ok(()),
+    }
+}
+
+async fn read(
+    args: &Import,
+    attachments: &mut Attachments,
+    downloader: Option<&Downloader>,
+    host: &impl Host,
+) -> Result<Archive, ImportError> {
+    let (mut archive, paths) = (Archive::default(), &args.files);
+    let read: Result<(), ReadError> = match args.source {
+        ImportFormat::Slack => {
+            let mut exports =
+                slack::Exports::open(paths, &mut archive, attachments).map_err(failure)?;
+            if let Some(downloader) = downloader {
+                exports
+                    .download(downloader, attachments, args.dry_run, host)
+                    .await?;
+            }
+            exports.read(&mut archive, attachments)
+        }
+        ImportFormat::Mattermost => mattermost::read(paths, &mut archive, attachments),
+        ImportFormat::Irc => irc::read(paths, &irc::IrcOptions::new(args), &mut archive),
+        ImportFormat::Json => json::read(paths, &mut archive),
+    };
+    read.map(|()| archive).map_err(failure)
+}

@@ -1,0 +1,266 @@
+//! Sends a history to a node, in batches.
+
+use std::collections::{BTreeSet, HashSet};
+use std::io::{IsTerminal, Write};
+
+use chat_protocol::control::{
+    ControlAnswer, ControlRequest, ImportCounts, ImportReport, ImportedEvent, REQUEST_BYTES_MAX,
+};
+use chat_protocol::fact::ImportedPerson;
+use chat_protocol::{Body, RoomKey};
+
+use super::history::ImportedHistory;
+use crate::file_upload::incomplete;
+use crate::host::{ImportError, Node, failure};
+
+/// The node stores a batch in one transaction, during which new messages wait.
+const EVENT_BATCH: BatchLimit = BatchLimit {
+    items: 1000,
+    bytes: REQUEST_BYTES_MAX / 2,
+};
+
+/// The node turns a batch into one fact, which has to fit into a frame between nodes.
+const PEOPLE_BATCH: BatchLimit = BatchLimit {
+    items: 100,
+    bytes: 128 * 1024,
+};
+
+/// The node may read the store for each room.
+const LIST_BATCH: BatchLimit = BatchLimit {
+    items: 500,
+    bytes: REQUEST_BYTES_MAX / 2,
+};
+
+/// An upper bound for the JSON bytes of a member in a list.
+const MEMBER_BYTES: usize = 32;
+
+/// An upper bound for the JSON bytes of an event without its text.
+const EVENT_BYTES: usize = 2048;
+
+/// An upper bound for the JSON bytes of a person without rooms, and of each room.
+const NAME_BYTES: usize = 512;
+
+/// JSON writes a control character, which is one byte, as `\u0001`.
+const ESCAPED_BYTES: usize = 6;
+
+/// What the node has stored, or would store in a dry run.
+#[derive(Default)]
+pub(super) struct UploadCounts {
+    pub people: ImportCounts,
+    pub messages: ImportCounts,
+    pub reactions: usize,
+    pub edits: usize,
+    pub rooms: BTreeSet<RoomKey>,
+    /// The id by which `--undo` names this run; `None` if it has stored no event.
+    pub run: Option<String>,
+    pub report: ImportReport,
+}
+
+#[derive(Clone, Copy)]
+struct BatchLimit {
+    items: usize,
+    bytes: usize,
+}
+
+/// Collects items up to a limit. An item that exceeds it alone is a batch by itself.
+struct Batch<T> {
+    limit: BatchLimit,
+    items: Vec<T>,
+    bytes: usize,
+}
+
+/// A line on standard error, if that is a terminal. It is erased on drop.
+pub(super) struct ProgressLine;
+
+pub(super) async fn send(
+    history: &ImportedHistory,
+    node: &mut impl Node,
+    dry_run: bool,
+) -> Result<UploadCounts, ImportError> {
+    match send_batches(node, history, dry_run).await {
+        Err(error) if !dry_run => Err(incomplete(error)),
+        result => result,
+    }
+}
+
+pub(super) fn other_version() -> ImportError {
+    failure("the node has another version: restart it with this one")
+}
+
+async fn send_batches(
+    node: &mut impl Node,
+    history: &ImportedHistory,
+    dry_run: bool,
+) -> Result<UploadCounts, ImportError> {
+    let mut counts = UploadCounts::default();
+    let steps = history.events().map_err(failure)?;
+    let mut batch = Batch::new(PEOPLE_BATCH);
+    let as_request = |people| ControlRequest::ImportPeople { people, dry_run };
+    for person in &history.people {
+        if let Some(full) = batch.push(person.clone(), person_bytes(person)) {
+            counts.people.add(ask(node, as_request(full)).await?);
+        }
+    }
+    counts.people.add(ask(node, as_request(batch.items)).await?);
+    send_lists(node, history, dry_run).await?;
+    settle(node, false, dry_run).await?;
+
+    let (mut batch, total, progress) = (Batch::new(EVENT_BATCH), steps.len(), ProgressLine);
+    let as_request = |events| ControlRequest::ImportEvents { events, dry_run };
+    let activity = if dry_run { "checking" } else { "importing" };
+    for (done, events) in steps.enumerate() {
+        for event in events.map_err(failure)? {
+            counts.note(&event);
+            let bytes = event_bytes(&event);
+            if let Some(full) = batch.push(event, bytes) {
+                counts.messages.add(ask(node, as_request(full)).await?);
+                progress.show(&format!("{activity}: {}%", done * 100 / total));
+            }
+        }
+    }
+    counts
+        .messages
+        .add(ask(node, as_request(batch.items)).await?);
+    counts.report = settle(node, true, dry_run).await?;
+    // All is stored by now, so a node that cannot name the run is no failure.
+    if let Ok(ControlAnswer::CurrentRun { run }) = node.control(&ControlRequest::CurrentRun).await {
+        counts.run = run;
+    }
+    Ok(counts)
+}
+
+async fn send_lists(
+    node: &mut impl Node,
+    history: &ImportedHistory,
+    dry_run: bool,
+) -> Result<(), ImportError> {
+    let mut batch = Batch::new(LIST_BATCH);
+    for listing in &history.listings {
+        let members = listing.members.as_ref().map_or(0, BTreeSet::len);
+        let bytes = EVENT_BYTES + members * MEMBER_BYTES + listing.other_rooms.len() * NAME_BYTES;
+        if let Some(rooms) = batch.push(listing.clone(), bytes) {
+            node.control(&ControlRequest::ImportRooms { rooms, dry_run })
+                .await?;
+        }
+    }
+    let rooms = batch.items;
+    node.control(&ControlRequest::ImportRooms { rooms, dry_run })
+        .await?;
+    let recorded: HashSet<_> = history.people.iter().map(|person| &person.uid).collect();
+    let profiles = history
+        .profiles
+        .iter()
+        .filter(|it| recorded.contains(&it.uid));
+    for profiles in Vec::from_iter(profiles.cloned())
+        .chunks(LIST_BATCH.items)
+        .map(<[_]>::to_vec)
+    {
+        node.control(&ControlRequest::ImportProfiles { profiles, dry_run })
+            .await?;
+    }
+    Ok(())
+}
+
+async fn settle(
+    node: &mut impl Node,
+    has_messages: bool,
+    dry_run: bool,
+) -> Result<ImportReport, ImportError> {
+    let progress = ProgressLine;
+    loop {
+        match node
+            .control(&ControlRequest::SettleImport {
+                has_messages,
+                dry_run,
+            })
+            .await?
+        {
+            ControlAnswer::Unfinished => progress.show("giving people their rooms"),
+            ControlAnswer::Settled(report) => return Ok(report),
+            _ => return Err(other_version()),
+        }
+    }
+}
+
+async fn ask(node: &mut impl Node, request: ControlRequest) -> Result<ImportCounts, ImportError> {
+    match node.control(&request).await? {
+        ControlAnswer::Imported(counts) => Ok(counts),
+        _ => Err(other_version()),
+    }
+}
+
+impl UploadCounts {
+    fn note(&mut self, event: &ImportedEvent) {
+        self.reactions += usize::from(matches!(event.body, Body::React { .. }));
+        self.edits += usize::from(matches!(event.body, Body::Edit { .. }));
+        self.rooms.insert(event.room.clone());
+    }
+}
+
+impl<T> Batch<T> {
+    fn new(limit: BatchLimit) -> Batch<T> {
+        Batch {
+            limit,
+            items: Vec::new(),
+            bytes: 0,
+        }
+    }
+
+    /// Returns the earlier items, if this one does not fit to them.
+    fn push(&mut self, item: T, bytes: usize) -> Option<Vec<T>> {
+        let fits = self.items.len() < self.limit.items && self.bytes + bytes <= self.limit.bytes;
+        let mut full = None;
+        if !fits && !self.items.is_empty() {
+            (full, self.bytes) = (Some(std::mem::take(&mut self.items)), 0);
+        }
+        self.items.push(item);
+        self.bytes += bytes;
+        full
+    }
+}
+
+fn event_bytes(event: &ImportedEvent) -> usize {
+    let text = match &event.body {
+        Body::Message { text, .. } | Body::Edit { text, .. } => text.as_str(),
+        Body::Topic { topic } => topic,
+        Body::Delete { .. } | Body::React { .. } => "",
+    };
+    EVENT_BYTES + text.len() * ESCAPED_BYTES
+}
+
+fn person_bytes(person: &ImportedPerson) -> usize {
+    NAME_BYTES * (1 + person.rooms.len())
+}
+
+impl ProgressLine {
+    pub(super) fn show(&self, line: &str) {
+        let mut stderr = std::io::stderr();
+        if stderr.is_terminal() {
+            let _ = write!(stderr, "\r\x1b[K{line}");
+        }
+    }
+}
+
+impl Drop for ProgressLine {
+    fn drop(&mut self) {
+        self.show("");
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn a_batch_ends_at_either_limit() {
+        let limit = BatchLimit {
+            items: 3,
+            bytes: 10,
+        };
+        let mut batch = Batch::new(limit);
+        let sizes = [1, 1, 1, 1, 9, 1, 11].into_iter();
+        let mut split: Vec<_> = sizes.filter_map(|size| batch.push(size, size)).collect();
+        split.push(batch.items);
+        assert_eq!(split, [&[1, 1, 1][..], &[1, 9], &[1], &[11]]);
+    }
+}
