@@ -190,8 +190,8 @@ fn no_folder_is_a_heap_of_files() {
 /// Maximum files directly in one folder.
 const FILES_MAX: usize = 25;
 
-/// Folders that may have more files: a list of public modules, and a list of tests.
-const FLAT_FOLDERS: &[&str] = &["src/protocol", "src/tui/tests"];
+/// Folders that may have more files: a list of tests.
+const FLAT_FOLDERS: &[&str] = &["src/tui/tests"];
 
 /// Maximum lines of a source file, including its tests.
 const LINES_MAX: usize = 600;

@@ -2,56 +2,36 @@
 //! file. `docs/PROTOCOL.md` describes the protocol. Tests parse all of its examples, and compare the code with the
 //! recorded lines in `tests/golden/`.
 
-pub mod account_text;
-pub mod accounts;
-mod apply_update;
-pub mod audit;
-mod audit_text;
 pub mod bridge;
-pub mod checkup;
-pub mod client;
-pub mod cluster_secret;
-pub mod control;
-pub mod dates;
-pub mod decode;
+mod cluster;
 mod deprecated_aliases;
 #[cfg(test)]
 mod docs_tests;
-pub mod erasure;
-pub mod error;
-pub mod event;
-pub mod extra_figures;
 pub mod fact;
 pub mod files;
+mod frames;
 #[cfg(test)]
 mod golden_tests;
 pub mod health;
 pub mod ids;
 pub mod limits;
-pub mod line;
-pub mod message_link;
 pub mod names;
-pub mod notify;
-pub mod outgoing_text;
-pub mod password;
-pub mod peer;
-pub mod presence;
-pub mod printed;
-pub mod public_url;
+mod operating;
+mod people;
 pub mod register;
 pub mod requests;
-mod response_id;
-pub mod retired;
-pub mod server;
-pub mod soft;
-pub mod stats;
-mod telnet;
-pub mod text;
-pub mod ticket_code;
-pub mod typed_line;
+mod texts;
 #[cfg(test)]
 mod typescript;
-pub mod version;
+
+// These modules have the same paths here as in the public API.
+pub use cluster::{cluster_secret, event, peer, presence, retired, soft, version};
+pub use frames::{client, decode, error, line, server};
+use frames::{response_id, telnet};
+pub use operating::{checkup, control, extra_figures, public_url, stats};
+use people::audit_text;
+pub use people::{account_text, accounts, audit, erasure, notify, password, ticket_code};
+pub use texts::{dates, message_link, outgoing_text, printed, text, typed_line};
 
 pub use crate::deprecated_aliases::protocol::*;
 pub use accounts::AccessExt;

@@ -5,6 +5,8 @@
 //! bridge → node   k1 {"ask":"sign_on",…}    only if `bridge_ready` lists the question in `asks`
 //! node → bridge   k1 {"token":"…"}          the answer to question 1, or an `error` frame
 //! ```
+//!
+//! If its node is too old for a question, the bridge moves to another node.
 
 use std::fmt;
 use std::io::Write as _;

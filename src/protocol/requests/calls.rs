@@ -4,8 +4,7 @@ use serde::{Deserialize, Serialize};
 
 use super::{ExtensionRequest, NamedUser};
 use crate::accounts::UserRef;
-use crate::request;
-use crate::{ErrorCode, MessageId, Refusal, Ts, Uid};
+use crate::{ErrorCode, MessageId, Refusal, Ts, Uid, request};
 
 /// The reaction by which a person whom an urgent message names acknowledges it.
 pub const ACKNOWLEDGED: &str = "✅";

@@ -5,11 +5,9 @@ use std::cmp::Reverse;
 use serde::{Deserialize, Serialize};
 
 use crate::accounts::{Access, AccountAnswer, AccountRequest, DeviceInfo, PersonInfo};
-use crate::answer;
 use crate::limits::SERVER_LINE_BYTES_MAX;
-use crate::request;
 use crate::server::{ErrorFrame, RoomInfo};
-use crate::{ErrorCode, Re, Refusal, ServerFrame, ServerFrameExt, Ts};
+use crate::{ErrorCode, Re, Refusal, ServerFrame, ServerFrameExt, Ts, answer, request};
 
 /// Returns whether an answer to `rooms` may lack rooms. Nodes of version 0.2.0 cut the list when this estimate of its
 /// bytes reaches the length of a line. The estimate is never too low, so it also covers nodes that count exactly.
@@ -125,8 +123,7 @@ impl answer::Found {
 #[cfg(test)]
 mod tests {
     use super::*;
-    use crate::server::CloseReason;
-    use crate::server::Disconnect;
+    use crate::server::{CloseReason, Disconnect};
 
     #[test]
     fn a_frame_one_byte_past_a_line_becomes_an_error() {

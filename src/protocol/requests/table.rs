@@ -65,7 +65,7 @@ requests! {
         "create" Create { room: RoomRef } -> Room => Internal, Other, Names(room), Relay::JoinPrivate;
         "member" Member { room: RoomRef, user: UserRef, on: bool, manager: bool } -> Ok => Person, Other, Names(room), Forward;
         "access" CloseRoom { room: RoomRef, close: bool, keep: Vec<UserRef> } -> Access => Person, Other, Names(room), Forward;
-        "access" Access { access: Option<accounts::Access>, keep: Vec<UserRef> } -> Access => Person, Other, NoRoom, Forward;
+        "access" Access { access: Option<accounts::Access>, keep: Vec<UserRef> } -> Access | Ok => Person, Other, NoRoom, Forward;
         "tickets" Tickets { revoke: Option<String> } -> Tickets => Person, Other, NoRoom, Forward;
         "nick" Nick { name: UserName, user: Option<UserRef> } -> Ok => Person, Other, NoRoom, Forward;
         "devices" Devices {} -> Devices => Person, Other, NoRoom, Forward;

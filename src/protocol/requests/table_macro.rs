@@ -25,7 +25,8 @@ macro_rules! requests {
         ];
 
         /// Pairs the name of each request with each type in [`answer`] that answers it.
-        pub const ANSWERS: &[(&str, &str)] = &[
+        #[cfg(test)]
+        pub(crate) const ANSWERS: &[(&str, &str)] = &[
             $($(($r_name, stringify!($r_answer)),)+)* $($(($a_name, stringify!($a_answer)),)+)*
             $($(($name, stringify!($answer)),)+)*
         ];

@@ -4,9 +4,8 @@ use serde::{Deserialize, Serialize};
 
 use super::ExtensionRequest;
 use crate::limits::TEAM_NAME_CHARS_MAX;
-use crate::request;
 use crate::text::parse_line;
-use crate::{Refusal, RoomRef, Ts};
+use crate::{Refusal, RoomRef, Ts, request};
 
 /// What administrators read if the chat is open, and other machines can reach it.
 pub const OPEN_WARNING: &str = "This chat is open: everybody who can reach it can read and write.";

@@ -1,6 +1,6 @@
 /**
  * Tests how a long text is split into messages. The terminal client has the same tests, for its function `messages` in
- * `src/protocol/outgoing_text.rs`.
+ * `src/protocol/texts/outgoing_text.rs`.
  */
 import { describe, expect, test } from "vitest";
 import { parseMarkdown } from "./markdown";

@@ -1,6 +1,6 @@
 /**
  * Splits a text that is too long for one message into several messages, each of which is valid Markdown by itself. The
- * terminal client follows the same rules, in the function `messages` in `src/protocol/outgoing_text.rs`.
+ * terminal client follows the same rules, in the function `messages` in `src/protocol/texts/outgoing_text.rs`.
  */
 import { countScalars } from "./countScalars";
 

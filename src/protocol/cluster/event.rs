@@ -1,0 +1,82 @@
+//! The events in the log: messages and their changes, reactions, and topics.
+
+use serde::{Deserialize, Serialize};
+
+use crate::ids::{MessageId, Nonce, Origin, Seq, Ts, Uid};
+use crate::names::{RoomKey, UserName};
+use crate::text::Text;
+
+/// An entry of the log, as nodes store and exchange it. It never changes, except that its content can be erased.
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+pub struct Event {
+    pub origin: Origin,
+    pub seq: Seq,
+    pub ts: Ts,
+    pub room: RoomKey,
+    /// The user who created the event.
+    pub uid: Uid,
+    /// The user's name when the event was created.
+    pub name: UserName,
+    /// Events with the same `(uid, nonce)` are the same event, whichever node accepted them.
+    pub nonce: Nonce,
+    pub body: Body,
+}
+
+/// The content of an event.
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+#[serde(tag = "kind", rename_all = "snake_case")]
+pub enum Body {
+    /// A message; its id follows from the event's `uid` and `nonce`.
+    Message {
+        text: Text,
+        #[serde(skip_serializing_if = "Option::is_none", default)]
+        reply_to: Option<MessageId>,
+    },
+    /// A new text for the message `id`.
+    Edit { id: MessageId, text: Text },
+    /// The final deletion of the message `id`.
+    Delete { id: MessageId },
+    /// A reaction to the message `id`, added or removed.
+    React {
+        id: MessageId,
+        emoji: String,
+        on: bool,
+    },
+    /// The room's new topic.
+    Topic { topic: String },
+}
+
+/// Methods of [`Body`] that are not in the public API.
+pub trait Tombstone {
+    /// Returns the body that replaces an expired event's content. The event itself stays, because a log has no gaps. No
+    /// real message has an empty text.
+    fn tombstone() -> Body;
+
+    fn is_tombstone(&self) -> bool;
+}
+
+impl Tombstone for Body {
+    fn tombstone() -> Body {
+        Body::Message {
+            text: Text::stored(String::new()),
+            reply_to: None,
+        }
+    }
+
+    fn is_tombstone(&self) -> bool {
+        matches!(self, Body::Message { text, .. } if text.as_str().is_empty())
+    }
+}
+
+impl Event {
+    /// Returns the id of the message that this event creates or changes; `None` for a topic.
+    pub fn message_id(&self) -> Option<MessageId> {
+        match &self.body {
+            Body::Message { .. } => Some(MessageId::new(&self.uid, &self.nonce)),
+            Body::Edit { id, .. } | Body::Delete { id } | Body::React { id, .. } => {
+                Some(id.clone())
+            }
+            Body::Topic { .. } => None,
+        }
+    }
+}

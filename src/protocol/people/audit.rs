@@ -1,0 +1,415 @@
+//! The entries of the audit log as data, and the one place that makes sentences of them.
+
+use serde::{Deserialize, Serialize};
+
+use crate::Ts;
+use crate::account_text::{kept_for, rank_text};
+use crate::accounts::{Access, AuditEntry};
+use crate::fact::{Rank, RoomRole};
+
+/// An entry of the audit log. The fields are those of [`AuditEntry`], with a [`Decision`] in place of its phrase.
+#[derive(Clone, Debug, PartialEq, Serialize, Deserialize)]
+#[cfg_attr(test, derive(ts_rs::TS), ts(optional_fields))]
+pub struct AuditRecord {
+    pub ts: Ts,
+    /// Absent for an operator at a shell.
+    #[serde(skip_serializing_if = "Option::is_none", default)]
+    pub by: Option<String>,
+    #[cfg_attr(test, ts(skip))]
+    pub decision: Decision,
+    #[serde(skip_serializing_if = "Option::is_none", default)]
+    pub user: Option<String>,
+    pub node: String,
+    pub why: String,
+    pub void: bool,
+    /// Who decided what, and why. Clients show this, so they need not know the kind.
+    pub text: String,
+}
+
+/// What was decided. Most kinds are about the entry's `user`.
+#[derive(Clone, Debug, PartialEq, Serialize, Deserialize)]
+#[serde(tag = "kind", rename_all = "snake_case")]
+pub enum Decision {
+    Banned,
+    Unbanned,
+    Erased,
+    Ranked {
+        rank: Rank,
+    },
+    Named {
+        name: String,
+    },
+    AccessSet {
+        access: Access,
+    },
+    Invited,
+    OwnerLinkMade,
+    PasswordCodeMade,
+    CodeRevoked,
+    AppCreated {
+        name: String,
+    },
+    AppTokenMade {
+        reads: bool,
+    },
+    AppTokenRevoked,
+    RoleSet {
+        role: RoomRole,
+    },
+    RoomClosed {
+        room: String,
+    },
+    /// Without `from`, it is the private room whose log this is.
+    RoomRenamed {
+        from: Option<String>,
+        to: String,
+    },
+    RoomArchived {
+        room: String,
+        on: bool,
+    },
+    /// Without `on`, the user is a full member again. `until` is the end date in words.
+    ExternalSet {
+        on: bool,
+        until: Option<String>,
+    },
+    ExternalRoomSet {
+        room: String,
+        on: bool,
+    },
+    /// `rooms` leaves the private ones out.
+    InvitedExternal {
+        rooms: Vec<String>,
+    },
+    MessageDeleted,
+    Unpinned,
+    /// Without a room, in the whole chat or in the private room whose log this is.
+    Muted {
+        room: Option<String>,
+    },
+    Unmuted {
+        room: Option<String>,
+    },
+    /// `place` is a room's name, `the room` or `the chat`.
+    RetentionSet {
+        place: String,
+        days: u32,
+        at_once: bool,
+    },
+    /// Without a room, the webhook ends.
+    OutgoingWebhookSet {
+        name: String,
+        room: Option<String>,
+    },
+    ImportUndone {
+        run: String,
+    },
+    Claimed {
+        person: String,
+        owner: String,
+    },
+    ClaimUndone {
+        person: String,
+        owner: String,
+    },
+    ImportFinished {
+        run: String,
+    },
+    SignOnLinked {
+        issuer: String,
+    },
+    SignOnUnlinked,
+    SecondFactorReset,
+    SecondFactorAdded,
+    SecondFactorRequired {
+        on: bool,
+    },
+    /// Without members, the group is gone.
+    GroupSet {
+        name: String,
+        members: Vec<String>,
+    },
+    /// `version` is such as `version 0.4.0`.
+    VersionRequired {
+        version: String,
+    },
+    EverybodySignedOut,
+    TeamStarted {
+        name: String,
+    },
+    TeamSet {
+        name: Option<String>,
+        rooms: Option<Vec<String>>,
+    },
+    /// A kind of a later version.
+    #[serde(other)]
+    Other,
+}
+
+impl AuditRecord {
+    /// Returns the entry for a released client.
+    pub fn into_released(self) -> AuditEntry {
+        AuditEntry {
+            did: self
+                .decision
+                .released_phrase(self.user.as_deref().unwrap_or_default()),
+            ts: self.ts,
+            by: self.by,
+            user: self.user,
+            node: self.node,
+            why: self.why,
+            void: self.void,
+        }
+    }
+}
+
+/// Completes `words`, which follow the author's name.
+pub fn sentence(by: Option<&str>, words: &str, why: &str, is_void: bool) -> String {
+    let mut text = format!("{} {words}", by.unwrap_or("a shell"));
+    if !why.is_empty() {
+        text += &format!(": {why}");
+    }
+    if is_void {
+        text += " (does not count: the author had lost the rank)";
+    }
+    text
+}
+
+impl Decision {
+    /// Returns the words that follow the author's name, such as `removed bob`.
+    pub fn words(&self, by: Option<&str>, user: Option<&str>) -> String {
+        let (is_own, user) = (user.is_some() && by == user, user.unwrap_or("somebody"));
+        let place = |room: &Option<String>| {
+            room.as_ref()
+                .map_or(String::new(), |it| format!(" in {it}"))
+        };
+        match self {
+            Decision::Banned => format!("removed {user}"),
+            Decision::Unbanned => format!("let {user} in again"),
+            Decision::Erased => format!("erased the messages, reactions and devices of {user}"),
+            Decision::Ranked {
+                rank: rank @ (Rank::Owner | Rank::Administrator),
+            } => {
+                format!("made {user} an {}", rank_text(*rank))
+            }
+            Decision::Ranked { rank } => format!("made {user} a {}", rank_text(*rank)),
+            Decision::Named { name } if is_own => format!("took the name {name}"),
+            Decision::Named { name } if name == user => format!("renamed somebody to {name}"),
+            Decision::Named { name } => format!("gave {user} the name {name}"),
+            Decision::AccessSet {
+                access: Access::Open,
+            } => "opened the chat to everybody".to_owned(),
+            Decision::AccessSet { .. } => "made the chat invite-only".to_owned(),
+            Decision::Invited => "made an invitation".to_owned(),
+            Decision::PasswordCodeMade => format!("made a password reset code for {user}"),
+            Decision::CodeRevoked => "revoked a code or an invitation".to_owned(),
+            Decision::AppCreated { name } => format!("created the app {name}"),
+            Decision::AppTokenMade { reads: false } => format!("made a token for the app {user}"),
+            Decision::AppTokenMade { .. } => {
+                format!("made a token for the app {user}, which can read")
+            }
+            Decision::AppTokenRevoked => format!("revoked the token of the app {user}"),
+            Decision::RoleSet { role } => match (role, is_own) {
+                (RoomRole::None, true) => "left the room".to_owned(),
+                (RoomRole::None, false) => format!("removed {user} from the room"),
+                (RoomRole::Member, true) => "stopped managing the room".to_owned(),
+                (RoomRole::Member, false) => format!("added {user}"),
+                (RoomRole::Manager, true) => "became the moderator".to_owned(),
+                (RoomRole::Manager, false) => format!("made {user} a moderator"),
+            },
+            Decision::RoomClosed { room } => format!("made {room} private"),
+            Decision::RoomRenamed { from, to } => {
+                format!("renamed {} to {to}", from.as_deref().unwrap_or("the room"))
+            }
+            Decision::RoomArchived { room, on: true } => format!("archived {room}"),
+            Decision::RoomArchived { room, .. } => format!("unarchived {room}"),
+            Decision::MessageDeleted => format!("deleted a message of {user}"),
+            Decision::Unpinned => format!("removed a pin of {user}"),
+            Decision::Muted { room } => format!("muted {user}{}", place(room)),
+            Decision::Unmuted { room } => format!("let {user} write again{}", place(room)),
+            Decision::OutgoingWebhookSet { name, room: None } => {
+                format!("ended the outgoing webhook {name}")
+            }
+            Decision::ImportUndone { run } => format!("set the import {run} to be undone"),
+            Decision::SecondFactorReset => format!("reset the two-factor authentication of {user}"),
+            Decision::EverybodySignedOut => {
+                "ended everybody's access, after a change of the secret".to_owned()
+            }
+            Decision::Claimed { person, owner } if by == Some(owner) => {
+                format!("claimed the imported {person}")
+            }
+            Decision::ClaimUndone { person, owner } => {
+                format!("took the imported {person} back from {owner}")
+            }
+            Decision::ImportFinished { run } => format!("imported history, as the run {run}"),
+            // These phrases are good sentences.
+            _ => self.released_phrase(user),
+        }
+    }
+
+    /// Returns the `did` of an [`AuditEntry`]. Released clients parse it, and show one that begins with `set` as it is.
+    fn released_phrase(&self, user: &str) -> String {
+        let place = |room: &Option<String>| {
+            room.as_ref()
+                .map_or(String::new(), |it| format!(" in {it}"))
+        };
+        match self {
+            Decision::Banned => "remove".to_owned(),
+            Decision::Unbanned => "let in again".to_owned(),
+            Decision::Erased => "erase".to_owned(),
+            Decision::Ranked { rank } => format!("rank {}", rank_text(*rank)),
+            Decision::Named { name } | Decision::AppCreated { name } => format!("name {name}"),
+            Decision::AccessSet {
+                access: Access::Open,
+            } => "access open".to_owned(),
+            Decision::AccessSet { .. } => "access closed".to_owned(),
+            Decision::Invited => "invite".to_owned(),
+            Decision::OwnerLinkMade => "set up a link for the first owner".to_owned(),
+            Decision::PasswordCodeMade => "ticket for a new password".to_owned(),
+            Decision::CodeRevoked => "revoke a code".to_owned(),
+            Decision::AppTokenMade { reads: false } => "token for an app".to_owned(),
+            Decision::AppTokenMade { .. } => "token for an app that reads".to_owned(),
+            Decision::AppTokenRevoked => "revoke the token of the app".to_owned(),
+            Decision::RoleSet {
+                role: RoomRole::None,
+            } => "take out of the room".to_owned(),
+            Decision::RoleSet {
+                role: RoomRole::Member,
+            } => "add to the room".to_owned(),
+            Decision::RoleSet { .. } => "make manager of the room".to_owned(),
+            Decision::RoomClosed { room } => format!("close {room}"),
+            Decision::MessageDeleted => "delete a message".to_owned(),
+            Decision::Unpinned => "unpin".to_owned(),
+            Decision::Muted { room } => format!("mute{}", place(room)),
+            Decision::Unmuted { room } => format!("end muting{}", place(room)),
+            Decision::RetentionSet {
+                place,
+                days,
+                at_once,
+            } => {
+                let when = if *at_once { ", at once" } else { "" };
+                format!("set messages in {place} to be {}{when}", kept_for(*days))
+            }
+            Decision::OutgoingWebhookSet { name, room } => {
+                format!(
+                    "set the outgoing webhook {name} to post {}",
+                    room.as_deref().unwrap_or("no room")
+                )
+            }
+            Decision::ImportUndone { run } => format!("set the import {run} to be undone"),
+            Decision::Claimed { person, owner } => {
+                format!("set {owner} as the owner of the imported {person}")
+            }
+            Decision::SignOnLinked { issuer } => format!("set {user} to sign on at {issuer}"),
+            Decision::SignOnUnlinked => format!("set {user} to no longer use single sign-on"),
+            Decision::SecondFactorReset => {
+                format!("set {user} to have no two-factor authentication")
+            }
+            Decision::SecondFactorAdded => format!("set {user} to have two-factor authentication"),
+            Decision::GroupSet { name, members } => group_phrase(name, members),
+            Decision::SecondFactorRequired { on } => {
+                let rule = if *on { "required" } else { "optional" };
+                format!("set two-factor authentication to be {rule}")
+            }
+            Decision::VersionRequired { version } => {
+                format!("set all nodes and bridges to need {version}")
+            }
+            Decision::EverybodySignedOut => "set everybody to be signed out".to_owned(),
+            Decision::TeamStarted { name } => format!("set up the team {name}"),
+            Decision::TeamSet { name, rooms } => team_phrase(name.as_deref(), rooms.as_deref()),
+            _ => self.room_access_phrase(user),
+        }
+    }
+
+    fn room_access_phrase(&self, user: &str) -> String {
+        match self {
+            Decision::RoomRenamed { from, to } => format!(
+                "set the name of {} to {to}",
+                from.as_deref().unwrap_or("the room")
+            ),
+            Decision::RoomArchived { room, on: true } => format!("set {room} to be archived"),
+            Decision::RoomArchived { room, .. } => format!("set {room} to be in use again"),
+            Decision::ExternalSet { on: false, .. } => format!("set {user} to be a full member"),
+            Decision::ExternalSet { until, .. } => {
+                let until = until
+                    .as_ref()
+                    .map_or(String::new(), |it| format!(" until {it}"));
+                format!("set {user} to be an external member{until}")
+            }
+            Decision::ExternalRoomSet { room, on } => {
+                let sees = if *on { "see" } else { "no longer see" };
+                format!("set the external member {user} to {sees} {room}")
+            }
+            Decision::InvitedExternal { rooms } if rooms.is_empty() => {
+                "set up an invitation for external members".to_owned()
+            }
+            Decision::InvitedExternal { rooms } => {
+                format!(
+                    "set up an invitation for external members of {}",
+                    rooms.join(", ")
+                )
+            }
+            Decision::ClaimUndone { person, owner } => {
+                format!("set {owner} to no longer own the imported {person}")
+            }
+            Decision::ImportFinished { run } => format!("set up the history of the import {run}"),
+            _ => "set something".to_owned(),
+        }
+    }
+
+    /// Returns the decision whose released phrase this is, unless that begins with `set`.
+    pub(crate) fn of_released_phrase(did: &str) -> Option<Decision> {
+        let last_word = || did.rsplit(' ').next().unwrap_or_default().to_owned();
+        let ranks =
+            [Rank::Member, Rank::Administrator, Rank::Owner].map(|rank| Decision::Ranked { rank });
+        let roles = [RoomRole::None, RoomRole::Member, RoomRole::Manager]
+            .map(|role| Decision::RoleSet { role });
+        let others = [
+            Decision::Banned,
+            Decision::Unbanned,
+            Decision::Erased,
+            Decision::Named { name: last_word() },
+            Decision::AccessSet {
+                access: Access::Open,
+            },
+            Decision::AccessSet {
+                access: Access::Closed,
+            },
+            Decision::Invited,
+            Decision::PasswordCodeMade,
+            Decision::CodeRevoked,
+            Decision::AppTokenMade { reads: false },
+            Decision::AppTokenMade { reads: true },
+            Decision::AppTokenRevoked,
+            Decision::RoomClosed { room: last_word() },
+            Decision::MessageDeleted,
+            Decision::Unpinned,
+            Decision::Muted { room: None },
+            Decision::Muted {
+                room: Some(last_word()),
+            },
+            Decision::Unmuted { room: None },
+            Decision::Unmuted {
+                room: Some(last_word()),
+            },
+        ];
+        let mut all = ranks.into_iter().chain(roles).chain(others);
+        all.find(|decision| decision.released_phrase("") == did)
+    }
+}
+
+fn group_phrase(name: &str, members: &[String]) -> String {
+    match members {
+        [] => format!("set the group @{name} to be removed"),
+        _ => format!("set the group @{name} to {}", members.join(", ")),
+    }
+}
+
+fn team_phrase(name: Option<&str>, rooms: Option<&[String]>) -> String {
+    let name = name.map(|name| format!("the team's name to \"{name}\""));
+    let rooms = rooms.map(|it| format!("the rooms of new members to {}", it.join(", ")));
+    format!(
+        "set {}",
+        Vec::from_iter(name.into_iter().chain(rooms)).join(", and ")
+    )
+}

@@ -1,0 +1,59 @@
+//! The placeholder for erased texts, and the change that erases a person.
+
+use crate::ChangeExt;
+use crate::event::Body;
+use crate::fact::Change;
+use crate::fact::extensions::ExtensionChange;
+use crate::ids::Uid;
+
+/// Stands in an event for a text or an emoji that was erased. No user can send it, because it has no visible character.
+/// It is not empty, because an empty message is a tombstone, which has no id.
+pub const ERASED_TEXT: &str = " ";
+
+/// Readers see this for a message whose text was erased, until the edit or deletion reaches their node too.
+const TEXT_TO_FOLLOW: &str = "…";
+
+/// Methods of [`Change`] that are not in the public API.
+pub trait ChangeErasure {
+    fn erase(uid: Uid) -> Change;
+
+    /// Returns the user whom this change erases.
+    fn erased_user(&self) -> Option<Uid>;
+}
+
+impl ChangeErasure for Change {
+    fn erase(uid: Uid) -> Change {
+        ExtensionChange::Erased { uid }.into_change()
+    }
+
+    fn erased_user(&self) -> Option<Uid> {
+        match self.extension()? {
+            ExtensionChange::Erased { uid } => Some(uid),
+            _ => None,
+        }
+    }
+}
+
+/// Methods of [`Body`] that are not in the public API.
+pub trait BodyErasure {
+    /// Returns whether the event's text or emoji was erased.
+    fn is_erased(&self) -> bool;
+}
+
+impl BodyErasure for Body {
+    fn is_erased(&self) -> bool {
+        match self {
+            Body::Message { text, .. } | Body::Edit { text, .. } => text.as_str() == ERASED_TEXT,
+            Body::React { emoji, .. } => emoji == ERASED_TEXT,
+            Body::Delete { .. } | Body::Topic { .. } => false,
+        }
+    }
+}
+
+/// Returns what readers see for a stored text.
+pub fn shown_text(stored: &str) -> String {
+    match stored {
+        ERASED_TEXT => TEXT_TO_FOLLOW.to_owned(),
+        text => text.to_owned(),
+    }
+}

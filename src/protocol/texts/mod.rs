@@ -1,0 +1,8 @@
+//! The rules for what people and scripts write: messages, commands, dates and links.
+
+pub mod dates;
+pub mod message_link;
+pub mod outgoing_text;
+pub mod printed;
+pub mod text;
+pub mod typed_line;
