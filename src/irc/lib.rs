@@ -8,8 +8,8 @@
 mod capabilities;
 mod connection;
 pub mod formatting;
-mod frame_cache;
-mod line;
+pub mod frame_cache;
+pub mod line;
 #[cfg(test)]
 mod member_tests;
 mod names;
@@ -24,7 +24,7 @@ mod roster;
 mod test_client;
 #[cfg(test)]
 mod tests;
-mod translator;
+pub mod translator;
 
 use std::fmt;
 use std::sync::Arc;

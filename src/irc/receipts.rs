@@ -7,9 +7,8 @@ use std::sync::Mutex;
 
 use chat_common::lock::lock;
 use chat_protocol::limits::RECEIPTS_BYTES_MAX;
-use chat_protocol::request;
 use chat_protocol::requests::RoomReceipts;
-use chat_protocol::{Uid, VersionVector};
+use chat_protocol::{Uid, VersionVector, request};
 
 /// Maximum clients with receipts, as many as a bridge has sessions. The one that has been silent longest is evicted.
 const CLIENTS_MAX: usize = 10_000;

@@ -6,15 +6,19 @@
 //!
 //! Invariants: A file has its name only when it is whole and on the disk. No byte leaves the node before the file's hash
 //! was checked. Each change of a message's folder holds the lock `usage`, and ends with a look at the log.
+//!
+//! Clients and bridges transfer files by HTTP, on a second connection to the client port. Between nodes they travel
+//! through the engine, because a client port may listen on loopback only. A node asks for two parts at a time, of 64 to
+//! 256 KiB, so events wait behind little. A forwarded file is an upload from the node's own disk.
 
 mod copying;
 mod figures;
 mod following;
-mod images;
+pub mod images;
 mod import;
 mod incoming;
 mod kind;
-mod location;
+pub mod location;
 mod part_size;
 mod peers;
 mod quota;

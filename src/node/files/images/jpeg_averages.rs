@@ -44,7 +44,7 @@ struct Frame {
 }
 
 /// `size` is the one that the caller has checked.
-pub(super) fn decode(mut file: &File, size: (u32, u32)) -> Option<DynamicImage> {
+pub fn decode(mut file: &File, size: (u32, u32)) -> Option<DynamicImage> {
     file.rewind().ok()?;
     let mut input = Input {
         bytes: BufReader::new(file).bytes(),

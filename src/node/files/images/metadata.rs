@@ -25,7 +25,7 @@ const PNG_COLOURS_BYTES_MAX: u32 = 32;
 const WEBP_HAS_XMP: u8 = 0x04;
 
 /// Returns whether the image has its end.
-pub(in crate::files) fn copy_without_metadata(
+pub fn copy_without_metadata(
     format: ImageFormat,
     from: impl Read,
     to: impl Write,

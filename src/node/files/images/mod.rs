@@ -1,7 +1,7 @@
 //! Measures images, makes their previews, and removes their metadata. All functions block.
 
 mod jpeg;
-mod jpeg_averages;
+pub mod jpeg_averages;
 mod metadata;
 #[cfg(test)]
 mod tests;
@@ -18,7 +18,8 @@ use image::{
     imageops,
 };
 
-pub(super) use self::metadata::{bare_exif, copy_without_metadata};
+pub(super) use self::metadata::bare_exif;
+pub use self::metadata::copy_without_metadata;
 use crate::store::file_folder::PreviewPart;
 
 /// A larger image is a plain attachment. Phones take photos of up to 200 megapixels.
@@ -52,7 +53,7 @@ struct Decoded {
 }
 
 /// Returns the width and the height as the image is shown; `None` if it is too large or cannot be read.
-pub(super) fn pixels(file: File, format: ImageFormat) -> Option<(u32, u32)> {
+pub fn pixels(file: File, format: ImageFormat) -> Option<(u32, u32)> {
     let (size, orientation) = match format {
         ImageFormat::Jpeg => jpeg::measure(&file)?,
         _ => open(&file, format).map(|(decoder, turn)| (decoder.dimensions(), turn))?,
@@ -61,7 +62,7 @@ pub(super) fn pixels(file: File, format: ImageFormat) -> Option<(u32, u32)> {
 }
 
 /// Returns a small, upright copy of the first frame, in its colours: a PNG for a PNG or for transparency, else a JPEG.
-pub(super) fn preview(file: &File, format: ImageFormat, part: PreviewPart) -> Option<Vec<u8>> {
+pub fn preview(file: &File, format: ImageFormat, part: PreviewPart) -> Option<Vec<u8>> {
     let decoded = match format {
         ImageFormat::Jpeg => jpeg::decode(file, part)?,
         _ => decode(file, format)?,

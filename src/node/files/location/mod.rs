@@ -40,21 +40,21 @@ struct Part {
 }
 
 /// A stretch of a file, and what replaces it: `start`, and then `filler` up to its end.
-pub(super) struct Blank {
+pub struct Blank {
     range: Range<u64>,
     start: Vec<u8>,
     filler: u8,
 }
 
 #[derive(Default)]
-pub(super) struct Finding {
+pub struct Finding {
     /// The stretches to overwrite.
     pub blanks: Vec<Blank>,
     /// Whether the file has a location outside of them, or metadata that cannot be read.
     pub remains: bool,
 }
 
-pub(super) fn find(file: &File) -> io::Result<Finding> {
+pub fn find(file: &File) -> io::Result<Finding> {
     let size = file.metadata()?.len();
     let start = read(file, 0..size.min(READ_BYTES))?;
     let mut finding = Finding::default();
@@ -81,7 +81,7 @@ pub(super) fn find(file: &File) -> io::Result<Finding> {
 }
 
 /// Copies a file with its blanks. Nothing moves, so all positions in it stay right.
-pub(super) fn copy_with(file: &File, mut blanks: Vec<Blank>, to: &mut dyn Write) -> io::Result<()> {
+pub fn copy_with(file: &File, mut blanks: Vec<Blank>, to: &mut dyn Write) -> io::Result<()> {
     let size = file.metadata()?.len();
     blanks.sort_by_key(|blank| blank.range.start);
     let (mut blanks, mut at) = (blanks.into_iter().peekable(), 0);

@@ -37,7 +37,7 @@ pub struct FileFolder {
 
 /// The part of an image that a preview shows.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub(crate) enum PreviewPart {
+pub enum PreviewPart {
     Whole,
     /// All of a long screenshot would be a thin strip.
     Top,
