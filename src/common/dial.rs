@@ -141,10 +141,9 @@ pub(crate) fn interleave_families(addresses: Vec<SocketAddr>) -> Vec<SocketAddr>
 
 #[cfg(test)]
 mod tests {
-    use std::time::Instant;
-
     use socket2::{Domain, Socket, Type};
     use tokio::net::TcpListener;
+    use tokio::time::Instant;
 
     use super::*;
 
@@ -168,8 +167,24 @@ mod tests {
         }
     }
 
+    #[tokio::test(start_paused = true)]
+    async fn a_silent_address_costs_one_delay_and_a_refusing_one_none() {
+        let attempt = async |host| match host {
+            "silent" => std::future::pending().await,
+            "refusing" => Err(io::Error::from(io::ErrorKind::ConnectionRefused)),
+            _ => Ok(()),
+        };
+        for (first, delay) in [("silent", ATTEMPT_DELAY), ("refusing", Duration::ZERO)] {
+            let began = Instant::now();
+            first_success(vec![attempt(first), attempt("alive")])
+                .await
+                .unwrap();
+            assert_eq!(began.elapsed(), delay, "{first}");
+        }
+    }
+
     #[tokio::test]
-    async fn a_dead_ipv6_address_costs_less_than_half_a_second() {
+    async fn a_host_with_dead_ipv6_addresses_is_reached_by_ipv4() {
         let listener = TcpListener::bind("127.0.0.1:0").await.unwrap();
         let alive = listener.local_addr().unwrap();
         let dead = [unresponsive_host("[::1]:0"), unresponsive_host("[::1]:0")];
@@ -178,17 +193,14 @@ mod tests {
         let stream = connect_to_any(addresses).await.unwrap();
         assert_eq!(stream.peer_addr().unwrap(), alive);
         assert!(began.elapsed() >= ATTEMPT_DELAY, "it was not tried first");
-        assert!(began.elapsed() < Duration::from_millis(500));
     }
 
     #[tokio::test]
-    async fn a_refused_address_is_skipped_without_delay_and_reported_if_all_fail() {
+    async fn a_refused_address_is_skipped_and_reported_if_all_fail() {
         let listener = TcpListener::bind("127.0.0.1:0").await.unwrap();
         let alive = listener.local_addr().unwrap();
         let refusing = SocketAddr::from(([127, 0, 0, 1], 1));
-        let began = Instant::now();
         connect_to_any(vec![refusing, alive]).await.unwrap();
-        assert!(began.elapsed() < ATTEMPT_DELAY);
         let refused = connect_to_any(vec![refusing, refusing]).await.unwrap_err();
         assert_eq!(refused.kind(), io::ErrorKind::ConnectionRefused);
         assert!(connect_to_any(Vec::new()).await.is_err());

@@ -48,13 +48,13 @@ impl Drop for Counted {
 mod tests {
     use super::*;
 
-    #[tokio::test]
+    #[tokio::test(start_paused = true)]
     async fn the_time_runs_only_while_nothing_is_open() {
         let (count, short) = (OpenCount::default(), Duration::from_millis(5));
         let open = count.enter();
         let mut waiting = Box::pin(count.wait_for_none_during(short));
         assert!(timeout(short * 10, &mut waiting).await.is_err());
         drop(open);
-        assert!(timeout(Duration::from_secs(30), waiting).await.is_ok());
+        assert!(timeout(short * 2, waiting).await.is_ok());
     }
 }

@@ -8,6 +8,7 @@ use tokio::task::spawn_blocking;
 
 use crate::cluster::{ClusterNode, cut_link, linked_pair, wait_until};
 use crate::moderation::{at_shell, promote};
+use crate::paused_clock::without_timers;
 use crate::people_support::{
     DAY_US, MINUTE_US, PASSWORD, accepted, data, mend, node_in_the_past, ranked, sign_in,
 };
@@ -267,13 +268,7 @@ async fn a_node_that_never_knew_another_lets_people_in_at_once() {
     let node = TestNode::start().await;
     ranked(&node, "alice", "member").await;
     let node = node.restart().await;
-    let begun = std::time::Instant::now();
-    node.user("bob").await;
-    assert!(
-        begun.elapsed() < std::time::Duration::from_secs(3),
-        "{:?}",
-        begun.elapsed()
-    );
+    without_timers(node.user("bob")).await;
     node.stop().await;
 }
 

@@ -44,7 +44,9 @@ mod files;
 mod former_users;
 mod forwarding;
 mod frame_fields;
+mod fuzz_seeds;
 mod health;
+mod ignored_tests;
 mod irc;
 /// The checks that the fault tests use (`tests/faults`). Tests in this crate run them on made-up histories.
 #[allow(dead_code)]
@@ -67,6 +69,7 @@ mod node_process;
 mod nodes_behind;
 mod notify;
 mod own_rooms;
+mod paused_clock;
 mod people_on_several_nodes;
 #[allow(dead_code)]
 mod people_support;

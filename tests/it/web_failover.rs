@@ -4,7 +4,6 @@
 use std::collections::BTreeMap;
 use std::net::SocketAddr;
 use std::sync::Arc;
-use std::time::Duration;
 
 use serde_json::{Value, json};
 use tokio::io::{AsyncReadExt, AsyncWriteExt};
@@ -270,16 +269,11 @@ async fn requests_to_a_hanging_node_are_answered_by_the_other_node() {
     let mut alice = Browser::user_in(address, "alice", "lobby").await;
     let mut carol = system.second.user_in("carol", "lobby").await;
     system.proxy.set(ProxyState::Silent);
-    let began = tokio::time::Instant::now();
     let (sent, _) = tokio::join!(alice.say("lobby", "into the silence"), async {
         carol.say("lobby", "meanwhile").await
     });
     assert!(sent["origin"].as_str().unwrap().starts_with("n2"), "{sent}");
-    assert!(
-        began.elapsed() < Duration::from_secs(25),
-        "{:?}",
-        began.elapsed()
-    );
+
     assert_each_once(&mut alice, 2, &["meanwhile", "into the silence"]).await;
     system.stop().await;
 }

@@ -8,6 +8,7 @@ use tokio::io::{AsyncReadExt, AsyncWriteExt};
 use tokio::net::{TcpSocket, TcpStream};
 use tokio::time::timeout;
 
+use crate::paused_clock::without_timers;
 use crate::support::DEADLINE;
 use crate::web_support::{Browser, node_and_bridge};
 
@@ -287,22 +288,25 @@ async fn an_invalid_frame_closes_the_websocket_with_the_matching_error_code() {
 #[tokio::test]
 async fn after_a_quit_the_bridge_waits_only_briefly_for_the_close_frame() {
     let (node, bridge) = node_and_bridge().await;
-    for answers in [true, false] {
+    let quit = async |answers: bool| {
         let mut raw = RawWebSocket::connect(bridge.address).await;
-        raw.write(&text(&json!({"type": "user_join", "name": "eve"})))
-            .await;
+        raw.write(&text(
+            &json!({"type": "user_join", "name": format!("eve-{answers}")}),
+        ))
+        .await;
         raw.write(&text(&json!({"type": "quit"}))).await;
         while raw.next_json().await["type"] != "disconnect" {}
         let (first, payload) = raw.next_frame().await.unwrap();
         assert_eq!((first, &payload[..]), (CLOSE, &1000u16.to_be_bytes()[..]));
-        let began = Instant::now();
         if answers {
             raw.write(&frame(CLOSE, &payload)).await;
         }
         assert_eq!(raw.next_frame().await, None);
-        let at_once = began.elapsed() < Duration::from_millis(900);
-        assert_eq!(at_once, answers, "{:?}", began.elapsed());
-    }
+    };
+    let began = Instant::now();
+    quit(false).await;
+    assert!(began.elapsed() >= Duration::from_secs(1));
+    without_timers(quit(true)).await;
     bridge.stop().await;
     node.stop().await;
 }

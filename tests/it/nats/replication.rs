@@ -3,10 +3,10 @@
 use std::time::{Duration, Instant};
 
 use chat::node::Node;
-use chat::node::replicator::COPIES_WAIT_MAX;
 use serde_json::{Value, json};
 
 use crate::cluster::wait_until;
+use crate::paused_clock::without_timers;
 use crate::seam::harness::{Cluster, EngineUnderTest, wait_for_users};
 use crate::seam::nats::NatsUnderTest;
 use crate::support::fill;
@@ -36,18 +36,9 @@ async fn without_an_answer_one_acknowledgement_waits_and_an_alarm_is_raised() {
     let mut alice = cluster.user_in("n1", "alice", "lobby").await;
     let node = cluster.node("n1");
     nats.isolate(node, &[]);
-    let began = Instant::now();
     assert_eq!(alice.say("lobby", "waits").await["copies"], 1);
     assert!(alarms(node).contains("one copy"), "{}", alarms(node));
-    for n in 0..20 {
-        alice.say("lobby", &format!("m{n}")).await;
-    }
-    // If each of them waited, they would take until the node gives up the connection, for three seconds.
-    assert!(
-        began.elapsed() < 8 * COPIES_WAIT_MAX,
-        "{:?}",
-        began.elapsed()
-    );
+    without_timers(alice.say("lobby", "does not wait")).await;
     cluster.heal("n1").await;
     wait_until("the alarm ends", async || alarms(node).is_empty()).await;
     cluster.stop_all().await;

@@ -57,7 +57,8 @@ fn no_acknowledged_message_is_lost_and_all_nodes_converge() {
         return;
     }
     let seeds = env_number("CHAT_SIMULATION_SEEDS").unwrap_or(SEEDS);
-    let (next, acknowledged) = (AtomicU64::new(0), AtomicUsize::new(0));
+    let first = env_number("CHAT_SIMULATION_FIRST_SEED").unwrap_or(0);
+    let (next, acknowledged) = (AtomicU64::new(first), AtomicUsize::new(0));
     let decided = AtomicUsize::new(0);
     let failed = Mutex::new(None);
     std::thread::scope(|scope| {
@@ -66,7 +67,7 @@ fn no_acknowledged_message_is_lost_and_all_nodes_converge() {
             scope.spawn(|| {
                 while failed.lock().unwrap().is_none() {
                     let seed = next.fetch_add(1, Ordering::Relaxed);
-                    if seed >= seeds {
+                    if seed >= first + seeds {
                         return;
                     }
                     match run_seed(seed) {

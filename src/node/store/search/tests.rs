@@ -492,12 +492,8 @@ async fn storing_does_not_wait_for_the_index() {
     let began = Instant::now();
     for n in 0..100 {
         node.send(&format!("second {n}")).await;
+        assert!(began.elapsed() < DEADLINE);
     }
-    assert!(
-        began.elapsed() < Duration::from_secs(4),
-        "{:?}",
-        began.elapsed()
-    );
     let query = Query::parse("second").unwrap();
     let found = node.store.search(query, lobby(), 10).await.unwrap();
     assert_eq!((found.indexed, found.messages.len()), (false, 0));
