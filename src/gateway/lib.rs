@@ -6,6 +6,21 @@
 //! - [`link`] connects the switchboard to one of the [`nodes`].
 //! - [`announcements`] tells the node about the entrance itself.
 //! - [`entrance`] accepts the connections of SSH and IRC.
+//!
+//! The link is one TCP connection to a node's client port, inside TLS between two machines. Both sides first prove that
+//! they know the cluster's secret. The node reads each room once for the whole link, and sends each line once, with a
+//! list of the sessions that must not get it.
+//!
+//! The gateway learns the addresses of all nodes from its own node. It fails over when the connection breaks, after
+//! five seconds of silence, or when another node has been fitter for two seconds. Then it reopens all sessions:
+//!
+//! 1. Each session signs in with its token, which every node accepts, because a key from the secret has signed it.
+//! 2. For each room, the gateway sends the version vector of its sessions, and the node reads what they missed from its
+//!    log. A node that is behind later leaves out what they have (`src/node/transport/bridge/resume.rs`).
+//! 3. The gateway repeats unanswered requests with the same nonces.
+//!
+//! A browser then gets a new `session` frame and reloads the messages on its screen, because the new node may know
+//! other reactions. Without any node, requests fail with `unavailable` after four seconds, and clients retry later.
 
 mod announcements;
 #[cfg(test)]

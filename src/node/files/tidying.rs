@@ -1,5 +1,8 @@
 //! Makes the folder of a message agree with the log: removes the files that the message does not link to, and notes those
 //! that the node lacks. All functions but `install` block.
+//!
+//! It runs after each stored file, for each event that may concern one, for each expired message, and for all folders
+//! after a start and once an hour.
 
 use std::io;
 use std::sync::Arc;

@@ -1,5 +1,8 @@
 //! The nodes and bridges that count. One that was seen counts until the operator forgets it, or another takes its place.
 //! Nodes pass on whom they miss and whom they have forgotten, so all come to the same list.
+//!
+//! The list is kept in `health.json` and not as facts, because a node with a full disk must still judge, and a backup
+//! should not bring back an old list of machines.
 
 use std::collections::BTreeSet;
 

@@ -1,4 +1,6 @@
 //! Tells clients when an open room comes or goes.
+//!
+//! So clients need not poll. They wait a random time before they react, because the notice reaches all of them.
 
 use std::sync::Arc;
 use std::time::Duration;

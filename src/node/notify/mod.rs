@@ -3,6 +3,15 @@
 //!
 //! Reading order: `audience` and `preferences` (whom a message notifies), `schedule` and `pager` (which node sends, and when),
 //! `content` (what it says), `delivery` with `web_push`, `ntfy` and `mail` (one attempt), `health` (problems and alarms).
+//!
+//! Every node notes each new message for the targets that it concerns. It looks the words up in a `WordIndex`, so a
+//! message without mentions costs the same in any team. At its turn, a node reads the message, the user's markers and
+//! the room's access again. After a success it moves a register, at which the other nodes drop their notes.
+//!
+//! Targets, keywords, quiet hours and the key for Web Push are facts; those of a removed target or an erased person are
+//! overwritten. Levels, pauses, and what was seen and sent change often, and so are registers. Groups are facts with
+//! all their earlier members, so a message notifies the same people on every node and at any later time. A fact makes a
+//! message urgent, and a reaction acknowledges it.
 
 mod audience;
 mod content;

@@ -7,9 +7,8 @@ use std::sync::atomic::{AtomicBool, Ordering};
 use std::time::{Duration, Instant};
 
 use chat_common::lock::lock;
-use chat_protocol::answer;
 use chat_protocol::health::{Alarm, AlarmKind};
-use chat_protocol::{ErrorCode, OriginExt, Refusal, VersionVector};
+use chat_protocol::{ErrorCode, OriginExt, Refusal, VersionVector, answer};
 use tokio::sync::{Notify, watch};
 use tokio::time::{sleep, timeout};
 

@@ -3,9 +3,8 @@
 use std::collections::BTreeSet;
 
 use chat_markup::{fold_name, group_words, signed_mentions};
-use chat_protocol::answer;
 use chat_protocol::requests::{Group, UncalledWord};
-use chat_protocol::{RoomKey, Ts, Uid, UserName};
+use chat_protocol::{RoomKey, Ts, Uid, UserName, answer};
 
 use super::Shared;
 use crate::clock::is_future;

@@ -1,4 +1,7 @@
 //! Keeps out the nodes and bridges that are too old for a feature which the chat uses.
+//!
+//! The feature's first use stores the required version. The handshakes of the mesh and of bridges then reject older
+//! programs. On NATS, the nodes change their key.
 
 use std::collections::BTreeMap;
 use std::sync::Mutex;

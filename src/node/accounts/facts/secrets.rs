@@ -1,5 +1,7 @@
 //! Whoever knows the cluster's secret can make a way in for any account. So a fact that makes one names the secret of
 //! its time, and counts only while that secret is trusted. A start with a wrong secret therefore destroys nothing.
+//!
+//! A second factor's seed follows from that secret and a salt, and is stored nowhere.
 
 use std::collections::HashMap;
 use std::fmt;

@@ -1,4 +1,7 @@
 //! Calculates the accounts, one [`Subject`] at a time.
+//!
+//! A new fact updates only the users, rooms and tickets that it names. All accounts are calculated again, on another
+//! thread, only if it may change which other facts count, or comes with many others.
 
 use std::collections::BTreeSet;
 use std::sync::Arc;

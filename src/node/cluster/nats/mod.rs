@@ -17,6 +17,8 @@
 //! replicas and `sync_interval: always`. In NATS 2.15.1, if all servers lose power 3 to 6 s after a purge or `max_age`
 //! has emptied a stream, all replicas can come back without messages and elect no leader (4 of 12 such power cuts). The
 //! price of a plain bus is that a node gets what it has missed only while another node that has it is up.
+//!
+//! Presence, facts and soft rows use the mesh's frames. Events name the facts that they need, and wait for them.
 
 mod batch;
 mod broker;

@@ -8,6 +8,11 @@
 //! - `rows` erases it, and `duplicates` helps to find all copies.
 //! - `wiping` has the second step, for which `pages` and `unclean_pages` find the copies. The search index wipes its own
 //!   files with them.
+//!
+//! The cost depends on what is erased, not on the size of the history. Expiry has no event, so the table
+//! `removed_messages` lists expired messages. The search index deletes words in place, by FTS5's `secure-delete`. After
+//! each commit, a writer finds the pages with copies in the write-ahead log and cleans them, so only the first wipe
+//! after a start reads the whole file.
 
 mod duplicates;
 mod findings;

@@ -1,5 +1,8 @@
 //! The deadlines of a connection: for signing in with `user_join`, for repeated `stats` frames, for `keep_alive`, and for
 //! pauses in text mode, the plain-text interface for people at `telnet`.
+//!
+//! A session's answers come in order, so a `ping` would wait behind a long count of unread messages. After
+//! `keep_alive`, a node sends `pong` by itself while it works, and a bridge does so every two seconds.
 
 use std::time::Duration;
 

@@ -1,12 +1,11 @@
 //! The commands that need requests from after version 0.2.0, and the frames that answer them. A program that drives
 //! [`TextMode`] itself takes only released requests, and so has none of these.
 
-use chat_protocol::request;
 use chat_protocol::requests::{
     AnyRequest, ExtensionBody, ExtensionFrame, ExtensionRequest, UrgentAlert, UrgentMessage,
 };
 use chat_protocol::server::Results;
-use chat_protocol::{ClientFrame, MessageId, Nonce, Re, Refusal, ServerFrame};
+use chat_protocol::{ClientFrame, MessageId, Nonce, Re, Refusal, ServerFrame, request};
 
 use super::line_parts::{self, write_notice};
 use super::{AWAITED_RE, COMMAND_RE, TextMode};

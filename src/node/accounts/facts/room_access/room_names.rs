@@ -3,6 +3,8 @@
 //! The log keeps the name under which a room was created. A rename adds a name, and every name that a room has had still
 //! leads to it. A name never leads to two rooms: if nodes have given it out twice, one room gets a substitute such as
 //! `design-4821937`.
+//!
+//! A room has a ring for each name that is read, so a script keeps the name by which it has joined.
 
 use std::collections::{HashMap, HashSet};
 
