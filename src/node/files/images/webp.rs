@@ -37,7 +37,7 @@ struct Chunk {
     kind: [u8; 4],
     content: Range<u64>,
     /// The first bytes of the content, and zeros behind the end of the file.
-    start: [u8; 10],
+    start: [u8; 12],
 }
 
 /// Returns whether the first frame of an image with so many pixels can be decoded within the limit.
@@ -64,7 +64,11 @@ fn without_tables(file: &File, pixels: u64) -> Option<(Vec<Chunk>, u64)> {
     let mut pixel_bytes = PIXEL_BYTES;
     if let Some(frame) = all.iter().find(|chunk| &chunk.kind == b"ANMF") {
         let inside = frame.content.start + FRAME_HEAD_BYTES..frame.content.end;
-        all.extend(chunks(file, inside)?);
+        let inside = chunks(file, inside)?;
+        // The decoder panics if lossy data with transparency has another size than its frame.
+        let mut sizes = inside.iter().filter_map(Chunk::lossy_size);
+        sizes.all(|it| it == frame.frame_size()).then_some(())?;
+        all.extend(inside);
         pixel_bytes += ANIMATION_PIXEL_BYTES;
     }
     let lossless = all.iter().filter(|chunk| chunk.lossless_bytes().is_some());
@@ -73,7 +77,10 @@ fn without_tables(file: &File, pixels: u64) -> Option<(Vec<Chunk>, u64)> {
         _ => ALPHA_PIXEL_BYTES,
     });
     pixel_bytes += extra.max().unwrap_or(0);
-    let lossy = all.iter().filter_map(Chunk::lossy_pixels);
+    let lossy = all
+        .iter()
+        .filter_map(Chunk::lossy_size)
+        .map(|it| it.0 * it.1);
     let bytes = size + lossy.fold(pixels, u64::max) * pixel_bytes;
     Some((all, bytes))
 }
@@ -86,7 +93,7 @@ pub(super) fn decoding_bytes(file: &File, pixels: u64) -> Option<u64> {
 fn chunks(file: &File, within: Range<u64>) -> Option<Vec<Chunk>> {
     let (mut found, mut at) = (Vec::new(), within.start);
     while at < within.end {
-        let mut head = [0; 18];
+        let mut head = [0; 20];
         file.read_at(&mut head, at).ok()?;
         let [a, b, c, d, e, f, g, h, start @ ..] = head;
         let length = u64::from(u32::from_le_bytes([e, f, g, h]));
@@ -131,11 +138,17 @@ impl Chunk {
 
     /// Lossy data has a size of its own. The decoder compares it with the image's only afterwards, and does not always
     /// look at the chunk's kind.
-    fn lossy_pixels(&self) -> Option<u64> {
-        let [_, _, _, 0x9d, 0x01, 0x2a, a, b, c, d] = self.start else {
+    fn lossy_size(&self) -> Option<(u64, u64)> {
+        let [_, _, _, 0x9d, 0x01, 0x2a, a, b, c, d, ..] = self.start else {
             return None;
         };
         let side = |bytes| u64::from(u16::from_le_bytes(bytes) & 0x3fff);
-        Some(side([a, b]) * side([c, d]))
+        Some((side([a, b]), side([c, d])))
+    }
+
+    fn frame_size(&self) -> (u64, u64) {
+        let [.., a, b, c, d, e, f] = self.start;
+        let side = |bytes| u64::from(u32::from_le_bytes(bytes)) + 1;
+        (side([a, b, c, 0]), side([d, e, f, 0]))
     }
 }

@@ -8,7 +8,6 @@ use chat::protocol::MessageId;
 use serde_json::{Value, json};
 
 use crate::cluster::wait_until;
-use crate::paused_clock::without_timers;
 use crate::seam::harness::{Cluster, EngineUnderTest, nodes_up};
 
 /// A tolerance for busy machines, added to [`COPIES_WAIT_MAX`]: the longest time that a node delays an acknowledgement
@@ -28,7 +27,7 @@ pub async fn an_acknowledgement_counts_the_nodes_that_have_stored_the_message(
     let cluster = Cluster::start_nodes(engine, &["n1", "n2"]).await;
     let mut alice = cluster.user_in("n1", "alice", "lobby").await;
     for n in 0..20 {
-        let sent = without_timers(alice.say("lobby", &format!("m{n}"))).await;
+        let sent = alice.say("lobby", &format!("m{n}")).await;
         assert_eq!(sent["copies"], 2, "message {n}");
         assert!(has_message(cluster.node("n2"), &sent).await, "message {n}");
     }
