@@ -1,7 +1,7 @@
 //! The bridge's IRC server. Each connection is one session of the gateway, like a browser's tab, so the node decides on
 //! rights and limits, and the gateway changes nodes. `docs/IRC.md` is the manual.
 //!
-//! - [`line`] is the grammar; [`names`], [`formatting`] and [`render`] convert names and texts.
+//! - [`mod@line`] is the grammar; [`names`], [`formatting`] and [`render`] convert names and texts.
 //! - [`translator`] has the commands and the frames, without I/O. [`connection`] connects it to a socket.
 //! - Connections share only [`frame_cache`] and [`roster`], to save time and memory, and [`receipts`].
 

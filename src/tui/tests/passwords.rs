@@ -463,7 +463,8 @@ fn the_way_back_to_a_former_user_ends_after_30_days() {
         })));
         phone.submit(line);
         phone.online_as("zoe", "n1");
-        phone.wait(days * 24 * 3600);
+        phone.state.now.0 += days * 24 * 3_600_000_000;
+        phone.wait(1);
         phone.take_effects();
         phone.submit("/former");
         let goes_back =

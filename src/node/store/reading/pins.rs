@@ -1,4 +1,4 @@
-//! Pinned messages: those with the reaction [`PIN`].
+//! Pinned messages: those with the reaction `PIN`.
 
 use std::cmp::Reverse;
 

@@ -1,6 +1,6 @@
 //! A client's connection: one task, one socket, one session.
 //!
-//! The connection only moves bytes: the [`NodeSession`](crate::session::NodeSession) interprets the client's lines, and
+//! The connection only moves bytes: the [`NodeSession`] interprets the client's lines, and
 //! the rooms supply the frames that the client gets. Empty buffers are freed, so an idle client costs only a task and a
 //! socket.
 //!
