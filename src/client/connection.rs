@@ -29,6 +29,7 @@ use super::bridge_stream::NO_NODE;
 use super::dialing::{self, Candidate, Progress};
 use super::event::{ClientEvent, Command, Effect, Input, Moment, Options, Seek};
 use super::extensions::{AnyCommand, AnyEffect, AnyEvent, AnyInput};
+use super::keyring::Keyring;
 use super::machine::{Machine, PROBE_TIMEOUT_MS, SILENCE_MS};
 use super::node_stream::{Reader, Writer};
 use super::ssh_bridge::{self, SshBridge};
@@ -74,7 +75,7 @@ pub struct Handle {
 impl Client {
     /// Starts a client that connects and stays connected until its handle is closed or dropped.
     pub fn connect(options: Options) -> (Handle, mpsc::Receiver<ClientEvent>) {
-        Client::start(options, None, false, EventSender::Released)
+        Client::start(options, None, None, false, EventSender::Released)
     }
 
     /// Starts a client that also looks for other nodes whenever none of the known ones responds.
@@ -82,7 +83,7 @@ impl Client {
         options: Options,
         seek: Box<dyn Seek>,
     ) -> (Handle, mpsc::Receiver<ClientEvent>) {
-        Client::start(options, Some(seek), false, EventSender::Released)
+        Client::start(options, Some(seek), None, false, EventSender::Released)
     }
 
     /// Starts a client for a script that only sends something. Other users do not see the script join, and the node
@@ -91,12 +92,13 @@ impl Client {
         options: Options,
         seek: Box<dyn Seek>,
     ) -> (Handle, mpsc::Receiver<ClientEvent>) {
-        Client::start(options, Some(seek), true, EventSender::Released)
+        Client::start(options, Some(seek), None, true, EventSender::Released)
     }
 
     fn start<E>(
         options: Options,
         seek: Option<Box<dyn Seek>>,
+        keyring: Option<Box<dyn Keyring>>,
         brief: bool,
         sender: fn(mpsc::Sender<E>) -> EventSender,
     ) -> (Handle, mpsc::Receiver<E>) {
@@ -121,6 +123,7 @@ impl Client {
         let client = ClientTask {
             machine,
             discovery: seek,
+            keyring,
             started: Instant::now(),
             connection: SocketState::Closed,
             stays_here,
@@ -149,6 +152,7 @@ pub trait ClientExt {
     fn connect_with_extensions(
         options: Options,
         seek: Option<Box<dyn Seek>>,
+        keyring: Option<Box<dyn Keyring>>,
         brief: bool,
     ) -> (Handle, mpsc::Receiver<AnyEvent>);
 }
@@ -157,9 +161,10 @@ impl ClientExt for Client {
     fn connect_with_extensions(
         options: Options,
         seek: Option<Box<dyn Seek>>,
+        keyring: Option<Box<dyn Keyring>>,
         brief: bool,
     ) -> (Handle, mpsc::Receiver<AnyEvent>) {
-        Client::start(options, seek, brief, EventSender::Any)
+        Client::start(options, seek, keyring, brief, EventSender::Any)
     }
 }
 
@@ -270,6 +275,7 @@ fn ensure_nonce(frame: &mut ClientFrame) -> Nonce {
 struct ClientTask {
     machine: Machine,
     discovery: Option<Box<dyn Seek>>,
+    keyring: Option<Box<dyn Keyring>>,
     started: Instant,
     connection: SocketState,
     stays_here: bool,

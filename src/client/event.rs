@@ -9,7 +9,6 @@ use chat_protocol::password::Password;
 use chat_protocol::server::{ErrorFrame, Place, Sent, Session};
 use chat_protocol::{ClientFrame, Nonce, RoomRef, ServerFrame, Ts, UserName};
 
-use super::keyring::Keyring;
 use super::known_keys::KnownKeys;
 
 /// A client's settings.
@@ -60,12 +59,6 @@ pub trait Seek: Send {
     /// cluster has issued, because the operator of `chat` could use it to impersonate the user there.
     fn may_show_token(&self, _token: &str, _chat: &str) -> bool {
         true
-    }
-
-    /// Only for this project's own programs. A keyring takes the place of the two methods above.
-    #[doc(hidden)]
-    fn keyring(&self) -> Option<&dyn Keyring> {
-        None
     }
 
     /// Returns addresses at which nodes may be running now.

@@ -9,8 +9,8 @@ pub struct Server {
     pub keys: Vec<String>,
 }
 
-/// The tokens of this project's own programs.
-pub trait Keyring {
+/// The tokens of this project's own programs. A keyring takes the place of the methods for tokens in [`crate::Seek`].
+pub trait Keyring: Send {
     /// Returns the saved token of the server's chat. The client asks this until it has had a session.
     fn saved_token(&self, server: &Server) -> Option<String>;
 

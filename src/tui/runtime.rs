@@ -6,6 +6,7 @@ use std::io::Write;
 use std::time::Duration;
 
 use chat_client::extensions::{AnyCommand, AnyEvent};
+use chat_client::keyring::Keyring;
 use chat_client::{Client, ClientExt, Command, Handle, HandleExt, Options};
 use chat_protocol::accounts::TicketCode;
 use chat_protocol::{MessageId, Ts};
@@ -92,6 +93,7 @@ pub struct StartOptions {
     pub images: ImageSetting,
     pub confinement: Confinement,
     pub keep_chat: Option<KeepChat>,
+    pub keyring: Option<Box<dyn Keyring>>,
 }
 
 /// Called once the client is connected, and again with each name of the team, to save how this chat is found.
@@ -103,7 +105,13 @@ pub type KeepChat = Box<dyn FnMut(Option<&str>) -> std::io::Result<()> + Send>;
 /// If there is no terminal, if it fails, or if the state cannot be saved for the next start.
 pub async fn run_with(config: Config, options: StartOptions) -> Result<(), TerminalError> {
     let (guard, screen) = Guard::take(config.mouse)?;
-    let mut runtime = Runtime::new(config, screen, options.images, options.confinement)?;
+    let mut runtime = Runtime::new(
+        config,
+        screen,
+        options.images,
+        options.confinement,
+        options.keyring,
+    )?;
     runtime.state.opens_own_rooms = options.opens_own_rooms;
     runtime.keep_chat = options.keep_chat;
     runtime.state.files.has_desktop = runtime.confinement.has_desktop();
@@ -181,6 +189,7 @@ impl Runtime {
         screen: Screen,
         images: ImageSetting,
         confinement: Confinement,
+        keyring: Option<Box<dyn Keyring>>,
     ) -> Result<Runtime, TerminalError> {
         let theme = Theme::new(config.ground, config.colour);
         set_emoji_mode(config.emoji.unwrap_or(if Speaks::supports_joined_emoji() {
@@ -220,7 +229,7 @@ impl Runtime {
             state.flash_news(words.join("; "));
         }
         state.is_new_device = config.token.is_none();
-        let (client, heard) = connect(&mut config);
+        let (client, heard) = connect(&mut config, keyring);
         // The command queue of a new client is empty, so this call cannot fail.
         let _ = client.command(Command::StayAfterRemoval);
         let mut runtime = Runtime {
@@ -524,7 +533,10 @@ fn panic_if_asked(event: &TerminalEvent) {
     }
 }
 
-fn connect(config: &mut Config) -> (Handle, mpsc::Receiver<AnyEvent>) {
+fn connect(
+    config: &mut Config,
+    keyring: Option<Box<dyn Keyring>>,
+) -> (Handle, mpsc::Receiver<AnyEvent>) {
     let options = Options {
         nodes: config.nodes.clone(),
         name: config.name.clone(),
@@ -533,7 +545,7 @@ fn connect(config: &mut Config) -> (Handle, mpsc::Receiver<AnyEvent>) {
         admin: config.admin.clone(),
         stays_here: config.monitor,
     };
-    Client::connect_with_extensions(options, config.seek.take(), config.monitor)
+    Client::connect_with_extensions(options, config.seek.take(), keyring, config.monitor)
 }
 
 fn now() -> Ts {

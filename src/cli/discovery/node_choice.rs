@@ -9,7 +9,7 @@ use std::io;
 use std::path::PathBuf;
 use std::time::Duration;
 
-use chat_client::keyring::{Keyring, Server};
+use chat_client::keyring::Server;
 use chat_client::{Found, KnownKeys, Seek, query};
 use chat_common::{resolver, text_file};
 use chat_protocol::UserName;
@@ -299,10 +299,6 @@ impl Seek for NodeSearch {
 
     fn keys(&mut self, read: &mut dyn FnMut(&mut KnownKeys)) -> io::Result<()> {
         node_keys::change(read)
-    }
-
-    fn keyring(&self) -> Option<&dyn Keyring> {
-        Some(self.identity.as_ref()?)
     }
 
     fn seek(&mut self) -> Found {

@@ -68,7 +68,7 @@ pub(crate) async fn run(
     let config = chat_tui::Config {
         nodes: search.start_nodes.clone(),
         seek: Some(Box::new(search)),
-        token: identity.token,
+        token: identity.token.clone(),
         admin: local_nodes::admin_tokens(),
         keep_session: Box::new(move |session| keeper.store_token(&session.token)),
         words: args.highlight.clone(),
@@ -90,6 +90,7 @@ pub(crate) async fn run(
         images,
         confinement: Confinement::None,
         keep_chat: Some(keep_chat),
+        keyring: Some(Box::new(identity)),
     };
     chat_tui::run_with(config, options).await.map_err(failure)
 }

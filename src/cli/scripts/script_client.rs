@@ -153,7 +153,9 @@ impl ScriptClient {
         sign_in: SignIn,
     ) -> Result<ScriptClient, ExitError> {
         let stop = stop_signal::stop_signal()?;
-        let (client, events) = Client::connect_with_extensions(options, seek, true);
+        // Without a search, the only server is the bridge of an SSH session.
+        let keyring = seek.is_some().then(|| Box::new(identity.clone()) as _);
+        let (client, events) = Client::connect_with_extensions(options, seek, keyring, true);
         Ok(ScriptClient {
             client,
             stop,

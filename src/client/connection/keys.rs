@@ -48,7 +48,7 @@ impl SeenKeys {
 impl ClientTask {
     /// Tells the keyring which server a token comes from, before the program gets to save it.
     pub(super) fn note_token(&self, token: &str) {
-        if let Some(keyring) = self.discovery.as_ref().and_then(|seek| seek.keyring()) {
+        if let Some(keyring) = self.keyring.as_deref() {
             keyring.issued(token, &self.keys.server());
         }
     }
@@ -67,10 +67,7 @@ impl ClientTask {
             address: self.keys.address.clone(),
             keys,
             cluster_key: self.keys.cluster.clone(),
-            wants_proof: self
-                .discovery
-                .as_ref()
-                .is_some_and(|seek| seek.keyring().is_some()),
+            wants_proof: self.keyring.is_some(),
         })
     }
 
@@ -110,7 +107,7 @@ impl ClientTask {
         if !self.is_private && self.keys.chat != self.keys.address {
             self.keys.proved = vec![self.keys.chat.clone()];
         }
-        if let Some(keyring) = self.discovery.as_ref().and_then(|seek| seek.keyring()) {
+        if let Some(keyring) = self.keyring.as_deref() {
             return self.machine.choose_token(keyring, &self.keys.server());
         }
         let (Some(seek), Some(token)) = (&self.discovery, self.machine.token()) else {

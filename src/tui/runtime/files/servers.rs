@@ -3,7 +3,6 @@
 use std::io;
 
 use chat_client::file_transfer::{FileServers, TransferError};
-use chat_client::keyring::Keyring;
 use chat_client::{ClientEvent, Found, KnownKeys, Seek};
 use chat_protocol::ServerFrame;
 use tokio::sync::watch;
@@ -88,10 +87,6 @@ impl Seek for WatchedSeek {
 
     fn token_issued(&mut self, token: &str, chat: &str) {
         self.inner.token_issued(token, chat);
-    }
-
-    fn keyring(&self) -> Option<&dyn Keyring> {
-        self.inner.keyring()
     }
 
     fn may_show_token(&self, token: &str, chat: &str) -> bool {
