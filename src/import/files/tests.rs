@@ -126,3 +126,13 @@ fn attached_files_are_ignored_but_a_channel_called_users_is_not() {
     .unwrap();
     assert_eq!(names, [day]);
 }
+
+#[test]
+fn a_file_in_a_tar_that_would_fill_the_disk_is_not_unpacked() {
+    let mut header = tar::Header::new_gnu();
+    header.set_path("huge.json").unwrap();
+    header.set_size(1 << 60);
+    header.set_cksum();
+    let error = texts(header.as_bytes()).unwrap_err();
+    assert!(error.contains("would fill the disk"), "{error}");
+}
