@@ -1,5 +1,6 @@
 //! Saves messages for later, with or without a reminder.
 
+use chat_protocol::requests::Paged;
 use chat_protocol::{MessageId, Ts, request};
 
 use crate::model::outcome::Outcome;
@@ -7,20 +8,19 @@ use crate::model::state::State;
 
 /// Saves a message, or forgets it if it is saved. Only the node's list tells which.
 pub fn toggle(state: &mut State, id: MessageId) -> Outcome {
-    toggle_from(state, id, None)
+    toggle_from(state, id, request::Saved { before: None })
 }
 
-fn toggle_from(state: &mut State, id: MessageId, before: Option<Ts>) -> Outcome {
-    state
-        .ask_node(request::Saved { before })
-        .then(|state, page| {
-            let done = "saved for later; /saved lists it";
-            match page.entries.iter().any(|entry| entry.message.id == id) {
-                true => forget(state, id),
-                false if page.next.is_some() => toggle_from(state, id, page.next),
-                false => save(state, id, true, None, done.to_owned()),
-            }
-        })
+fn toggle_from(state: &mut State, id: MessageId, asked: request::Saved) -> Outcome {
+    state.ask_node(asked.clone()).then(|state, page| {
+        let done = "saved for later; /saved lists it";
+        let is_saved = page.entries.iter().any(|entry| entry.message.id == id);
+        match asked.after(&page) {
+            _ if is_saved => forget(state, id),
+            Some(next) => toggle_from(state, id, next),
+            None => save(state, id, true, None, done.to_owned()),
+        }
+    })
 }
 
 pub fn forget(state: &mut State, id: MessageId) -> Outcome {
