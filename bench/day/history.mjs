@@ -79,7 +79,8 @@ export async function has_indexed(node, { token }, deadline_s) {
   try {
     await script.ask({ type: "join", room: ALERT_ROOM, limit: 0 });
     while (await calm([node], deadline_s)) {
-      const { indexed = true } = await script.ask({ type: "search", query: "nowhere", room: ALERT_ROOM });
+      const search = () => script.ask({ type: "search", query: "nowhere", room: ALERT_ROOM });
+      const { indexed = true } = await until("the node opens its index", search, 60_000);
       if (indexed) return true;
     }
     return false;

@@ -22,6 +22,10 @@ pub fn jpeg(input: &[u8]) {
     }
 }
 
+pub fn png(input: &[u8]) {
+    upload(ImageFormat::Png, input);
+}
+
 pub fn webp(input: &[u8]) {
     upload(ImageFormat::WebP, input);
     assert_eq!(

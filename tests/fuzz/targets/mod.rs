@@ -22,6 +22,7 @@ pub fn named(name: &str) -> Target {
         "irc" => irc::run,
         "jpeg" => images::jpeg,
         "markdown" => markup::markdown,
+        "png" => images::png,
         "slack-markup" => markup::slack,
         "telnet" => telnet::run,
         "webp" => images::webp,

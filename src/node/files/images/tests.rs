@@ -229,10 +229,15 @@ fn a_webp_image_is_judged_by_what_its_chunks_can_make_the_decoder_take() {
         ]
         .concat()
     };
-    let frame = |chunk: Vec<u8>| riff(b"ANMF", &[vec![0; 16], chunk].concat());
+    let frame = |side: u32, chunk: Vec<u8>| {
+        let size = (side - 1).to_le_bytes()[..3].repeat(2);
+        riff(b"ANMF", &[vec![0; 6], size, vec![0; 4], chunk].concat())
+    };
+    assert!(fits(&[frame(20, riff(b"VP8 ", &lossy(20)))]));
+    assert!(!fits(&[frame(20, riff(b"VP8 ", &lossy(19)))]));
     assert!(fits(&[riff(b"VP8 ", &lossy(6000))]));
     assert!(!fits(&[riff(b"VP8 ", &lossy(16_383))]));
-    assert!(!fits(&[frame(riff(b"JUNK", &lossy(6000)))]));
+    assert!(!fits(&[frame(6000, riff(b"JUNK", &lossy(6000)))]));
     assert!(fits(&[
         riff(b"VP8L", &[0; 1000]),
         riff(b"ALPH", &vec![0; 400_000])
