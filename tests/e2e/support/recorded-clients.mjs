@@ -19,8 +19,10 @@ async function cuttable_proxy(target, on_connection = () => {}) {
     const server_side = connect({ host, port: Number(port), noDelay: true });
     for (const socket of [client, server_side]) sockets.add(socket.on("error", () => {}));
     client.pipe(server_side);
-    // The terminal client would learn the node's own address from `stats`, and reconnect there.
-    server_side.on("data", (chunk) => client.write(chunk.toString("latin1").replaceAll(target, address), "latin1"));
+    // The terminal client would learn the node's own address from `stats`, and reconnect there. It would also
+    // accept the offer of TLS, and so hide its requests.
+    const changed = (text) => text.replaceAll(target, address).replace(/,"tls":"[^"]*"/, "");
+    server_side.on("data", (chunk) => client.write(changed(chunk.toString("latin1")), "latin1"));
     on_connection(client);
   });
   await once(server.listen(0, "127.0.0.1"), "listening");
@@ -81,10 +83,15 @@ export async function real_terminal({ servers, node, account, rooms, record }) {
       .on("line", on_line)
       .on("error", () => {}),
   );
-  const tokens = join(servers.space.env().XDG_STATE_HOME, "chat/tokens");
-  mkdirSync(tokens, { recursive: true });
-  writeFileSync(join(tokens, account.name), account.token, { mode: 0o600 });
+  const state = join(servers.space.env().XDG_STATE_HOME, "chat");
+  for (const folder of ["tokens", "chats"]) mkdirSync(join(state, folder), { recursive: true });
+  writeFileSync(join(state, "tokens", account.name), account.token, { mode: 0o600 });
+  // Without TLS, a token goes only to an address at which it has worked before.
+  const known = { signed_in_at: [proxy.address], tokens: [{ file: account.name, user: account.uid }] };
+  writeFileSync(join(state, "chats/known.json"), JSON.stringify([known]));
   const tmux = terminals(servers.space);
+  // If the first visit fails, the open proxy would keep the test from ending.
+  servers.endings.push(proxy.close, () => tmux.close());
   const start = async (...more) => {
     const options = ["--node", proxy.address, "--name", account.name, ...more];
     const opened = tmux.open([join(servers.programs, "chat-tui"), ...options]);
@@ -112,10 +119,10 @@ export async function real_terminal({ servers, node, account, rooms, record }) {
     reply: (text) => press_on_newest("r").then(() => window.say(text)),
     edit: (text) => press_on_newest("e", "C-u").then(() => window.say(text)),
     react: () => press_on_newest("+", "Enter", "Escape"),
-    delete: () => press_on_newest("d", "d", "Escape"),
+    delete: () => press_on_newest("d", "C-y", "Escape"),
     search: (query) => (window.say(`/search ${query}`), close_panel(query)),
     show_mentions: () => (window.press("M-i"), close_panel("entions")),
     lose_connection: proxy.cut,
-    close: () => (tmux.close(), proxy.close()),
+    close: () => {},
   };
 }
