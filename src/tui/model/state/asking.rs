@@ -6,9 +6,9 @@ use std::sync::Arc;
 
 use chat_client::Command;
 use chat_client::extensions::AnyCommand;
-use chat_protocol::requests::{AnyFrame, AnyRequest, Page, Paged, TypedRequest};
+use chat_protocol::requests::{Answer, AnyFrame, AnyRequest, Page, Paged, TypedRequest};
 use chat_protocol::server::RoomInfo;
-use chat_protocol::{ErrorCode, Re, Refusal};
+use chat_protocol::{ErrorCode, Re, ServerFrame};
 
 use super::{PendingRequest, State};
 use crate::model::event::Effect;
@@ -147,13 +147,12 @@ impl<R: TypedRequest> Asking<'_, R> {
         handle: impl FnOnce(&mut State, R::Answer) -> H + Keepable,
     ) -> Outcome {
         let (state, topic, on_failure) = (self.state, self.topic, self.on_failure);
-        let finish =
-            store(
-                move |state, frame: Option<AnyFrame>| match frame.map(AnyFrame::into_answer) {
-                    Some(Ok(answer)) => handle(state, answer).into_effects(state),
-                    failed => on_failure(state, Failure::of(failed.and_then(Result::err))),
-                },
-            );
+        let finish = store(
+            move |state, frame: Option<AnyFrame>| match answer_in(frame) {
+                Ok(answer) => handle(state, answer).into_effects(state),
+                Err(failure) => on_failure(state, failure),
+            },
+        );
         send(state, self.request.into(), Pending { topic, finish })
     }
 }
@@ -206,17 +205,24 @@ fn store<T, H: Handled>(handle: impl FnOnce(&mut State, T) -> H + Keepable) -> S
     Arc::new(move |state, input| handle.clone()(state, input).into_effects(state))
 }
 
-impl Failure {
-    fn of(refusal: Option<Refusal>) -> Failure {
-        let code = refusal.as_ref().map(|it| it.code);
-        let why = match refusal {
-            None => CONNECTION_LOST.to_owned(),
-            Some(it) if it.code == ErrorCode::UnknownType => NODE_TOO_OLD.to_owned(),
-            Some(it) => it.message,
-        };
-        Failure { code, why }
+fn answer_in<A: Answer>(frame: Option<AnyFrame>) -> Result<A, Failure> {
+    let failure = |code, why: &str| Failure {
+        code,
+        why: why.to_owned(),
+    };
+    match frame {
+        None => Err(failure(None, CONNECTION_LOST)),
+        Some(AnyFrame::Released(ServerFrame::Error(it))) if it.code != ErrorCode::UnknownType => {
+            Err(failure(Some(it.code), &it.message))
+        }
+        // A node that answers with another frame does not know the request either, so a retry would not help.
+        Some(frame) => frame
+            .into_answer()
+            .map_err(|_| failure(Some(ErrorCode::UnknownType), NODE_TOO_OLD)),
     }
+}
 
+impl Failure {
     pub(crate) fn is_too_old(&self) -> bool {
         self.code == Some(ErrorCode::UnknownType)
     }

@@ -100,3 +100,12 @@ fn a_lost_answer_that_nobody_waits_for_is_not_reported() {
         alice.does_not_see("the connection was lost");
     }
 }
+
+#[test]
+fn a_node_that_answers_with_another_frame_counts_as_too_old() {
+    for (command, kind) in AWAITED {
+        let mut alice = after(command);
+        alice.answer(kind, json!({"type": "ok"}));
+        alice.sees("too old");
+    }
+}
