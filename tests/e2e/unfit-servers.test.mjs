@@ -59,21 +59,22 @@ describe("unfit servers", { concurrency: true }, () => {
   test("a page passes a machine that answers the race under two names, but gives no session", async (t) => {
     const chat = await machines(t, ["a", "b"]);
     const refusal = { type: "error", code: "unavailable", message: "not now" };
-    const on_sign_in = (act) => (page) =>
-      page.routeWebSocket(/\/\/(chat|a)\.localhost/, (socket) => {
-        const server = socket.connectToServer();
-        socket.onMessage((text) => (text.includes("user_join") ? act(socket, JSON.parse(text).re) : server.send(text)));
-      });
     const faults = [
-      ["", on_sign_in(() => {})],
-      ["", on_sign_in((socket, re) => socket.send(JSON.stringify({ ...refusal, re })))],
-      ["?transport=poll", (page) => page.route(/\/\/(chat|a)\.localhost.*\/send/, (route) => route.fulfill({ status: 503, json: refusal }))],
+      ["", () => {}],
+      ["", (socket, re) => socket.send(JSON.stringify({ ...refusal, re }))],
+      ["?transport=poll", () => assert.fail("a page that polls has opened a WebSocket")],
     ];
-    const passes = async ([query, break_sign_in], at) => {
+    const passes = async ([query, on_sign_in], at) => {
       const page = await visit(t, chat.url + query, `ann${at}`);
-      await break_sign_in(page);
+      await page.routeWebSocket(/\/\/(chat|a)\.localhost/, (socket) => {
+        const server = socket.connectToServer();
+        socket.onMessage((text) => (text.includes("user_join") ? on_sign_in(socket, JSON.parse(text).re) : server.send(text)));
+      });
+      // Any page polls if its first WebSocket is slow to open.
+      await page.route(/\/\/(chat|a)\.localhost.*\/send/, (route) => route.fulfill({ status: 503, json: refusal }));
       await page.reload();
-      await status(page).and(page.getByTitle(query ? "Connected to b, polling" : "Connected to b", { exact: true })).waitFor({ timeout: 60_000 });
+      // An unanswered sign-in takes 25 seconds under each name.
+      await status(page).and(page.getByTitle(/^Connected to b\b/)).waitFor({ timeout: 150_000 });
       await say_and_wait(page, `hello ${at}`);
     };
     await Promise.all(faults.map(passes));
