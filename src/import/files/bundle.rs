@@ -17,9 +17,6 @@ use super::{ReadError, temporary_file_problem, unreadable};
 /// Maximum archives within each other. An archive can contain itself.
 const NESTING_MAX: usize = 3;
 
-/// Unpacking leaves this much free, or a twentieth of a small disk, because a node may use the same disk.
-const SPARE_BYTES: u64 = 256 << 20;
-
 const ARCHIVE_ENDINGS: [&str; 4] = [".zip", ".tar", ".tar.gz", ".tgz"];
 
 /// The files that macOS, Windows and Git put beside people's files.
@@ -330,18 +327,9 @@ fn copy(mut from: impl Read, to: &mut File, path: &Path) -> Result<u64, ReadErro
     }
 }
 
-/// A small archive can unpack to terabytes.
 fn check_space(file: &File, bytes: u64, path: &Path) -> Result<(), ReadError> {
-    // Some file systems tell no size.
-    let Some(disk) = rustix::fs::fstatvfs(file).ok().filter(|it| it.f_blocks > 0) else {
-        return Ok(());
-    };
-    let [size, free] = [disk.f_blocks, disk.f_bavail].map(|it| it.saturating_mul(disk.f_frsize));
-    if bytes <= free.saturating_sub(SPARE_BYTES.min(size / 20)) {
-        return Ok(());
-    }
-    let error = io::Error::other("the unpacked files would fill the disk");
-    Err(ReadError::new(path, temporary_file_problem(error)))
+    super::check_space(file, bytes)
+        .map_err(|error| ReadError::new(path, temporary_file_problem(error)))
 }
 
 /// Some packers on Windows separate folders by `\`, and `tar` keeps a leading `./`.

@@ -4,6 +4,7 @@
 
 mod bundle;
 pub(super) mod code_pages;
+mod disk_space;
 mod objects;
 #[cfg(test)]
 mod tests;
@@ -15,6 +16,7 @@ use std::io;
 use std::path::Path;
 
 pub(super) use self::bundle::{Bundle, BundledFile, for_each_bundle, inner_name, slack_file_id};
+pub(super) use self::disk_space::check_space;
 pub(super) use self::objects::JsonFormat;
 
 pub(super) const MIB: usize = 1024 * 1024;

@@ -7,7 +7,7 @@ use std::os::unix::fs::FileExt;
 use chat_protocol::{MessageId, Nonce, Ts, Uid};
 use serde::{Deserialize, Serialize};
 
-use crate::files::temporary_file_problem;
+use crate::files::{check_space, temporary_file_problem};
 use crate::{ids, limits};
 
 #[derive(Default)]
@@ -195,6 +195,10 @@ impl Posts {
             none => none.insert(BufWriter::new(tempfile::tempfile()?)),
         };
         let json = serde_json::to_vec(post)?;
+        let waiting = file.buffer().len() + json.len();
+        if waiting >= file.capacity() {
+            check_space(file.get_ref(), waiting as u64)?;
+        }
         file.write_all(&json)?;
         u32::try_from(json.len()).map_err(io::Error::other)
     }
