@@ -302,6 +302,7 @@ function checkNode(context: UpdateContext): void {
  */
 export function onSocketProbed(context: UpdateContext, greeting: ServerFrame | null): void {
   if (greeting?.type === "connect") context.state.connection.isChatClosed = greeting.access === "closed";
+  context.state.connection.socketWorked = true;
   switchToSocket(context);
 }
 
