@@ -43,6 +43,7 @@ test("a room is renamed, shared with an external member, and archived", { timeou
   await article(cleo, "by the former name").waitFor();
   assert.doesNotMatch(await cleo.locator("body").textContent(), /lobby/);
   await olga.getByText("cleo is external and can read this").waitFor();
+  await cleo.locator("[data-state=online]").waitFor({ state: "attached" });
   await say_and_wait(cleo, "my phone number");
   await say_and_wait(cleo, "the logo is ready");
 
@@ -57,6 +58,7 @@ test("a room is renamed, shared with an external member, and archived", { timeou
   await until("the page sends the deletion", () => sent.includes('"type":"delete"'));
   await olga.getByRole("button", { name: "Unarchive" }).click();
   await composer(cleo).waitFor();
+  await article(olga, "my phone number").waitFor({ state: "detached" });
   assert.equal(await composer(olga).inputValue(), "half a thought");
 
   await say(cleo, "/msg olga goodbye");

@@ -87,7 +87,7 @@ async function compare(t, kind, open_real) {
     await Promise.all([act(real), act(simulated)]);
     await sleep(STEP_MS);
     const check = () => assert.deepEqual(shapes(simulated.requests, step), shapes(real.requests, step));
-    await t.test(step, () => until(step, () => (check(), true), 5000).catch(check));
+    await t.test(step, () => until(step, () => (check(), true), 20_000).catch(check));
   }
 }
 

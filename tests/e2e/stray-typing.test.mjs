@@ -18,6 +18,7 @@ test("typing outside the composer", { timeout: 120_000 }, async (t) => {
   await bo.send("the runbook");
   const page = await team.sign_in("olga");
   await room_link(page, "ops").click();
+  await page.locator("[data-state=online]").waitFor();
   t.beforeEach(() => (sent = []));
   const sent_of = (...types) => sent.filter(({ type }) => types.includes(type));
   const click = (name) => page.getByRole("button", { name, exact: true }).click();

@@ -33,13 +33,14 @@ describe("unfit servers", { concurrency: true }, () => {
     const pages = await Promise.all(TRANSPORTS.map(([, query], at) => visit(t, `${chat.url}${query}#room${at}`, `ann${at}`)));
     const each_page = (act) => Promise.all(pages.map(act));
     await each_page((page) => say_and_wait(page, "before"));
+    await pages[0].locator("[data-state=online]").waitFor();
 
     await Promise.all(others.flatMap(({ node, bridge }) => [node.kill(), bridge.kill()]));
     await each_page(async (page) => {
       await say_and_wait(page, "the database is on fire");
       await page.getByRole("alert").getByText("Some people may not see new messages yet").waitFor();
       await article(page, "on fire").getByTitle("Saved on a server that is cut off").waitFor();
-      assert.equal(await status(page).innerText(), "Cut off");
+      await status(page).getByText("Cut off").waitFor();
       assert.equal(await article(page, "on fire").getByText("Sent").count(), 0);
     });
 

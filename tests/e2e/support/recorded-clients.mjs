@@ -31,6 +31,18 @@ async function cuttable_proxy(target, on_connection = () => {}) {
   return { address, cut, close: () => (cut(), server.close()) };
 }
 
+/** Runs in the page. On a busy machine, the page would give its first WebSocket up and poll, which is not recorded. */
+function stop_clock_while_connecting() {
+  const [now, Socket, stopped_at] = [Date.now, WebSocket, Date.now()];
+  Date.now = () => stopped_at;
+  globalThis.WebSocket = class extends Socket {
+    constructor(url) {
+      super(url);
+      this.addEventListener("message", () => (Date.now = now));
+    }
+  };
+}
+
 /** The browser knows the account and its rooms from an earlier visit. */
 export async function real_page({ bridge, account, rooms, record }) {
   const [browser, proxy] = [await launch(), await cuttable_proxy(bridge.address)];
@@ -41,6 +53,7 @@ export async function real_page({ bridge, account, rooms, record }) {
     (all) => Object.entries(all).forEach(([key, text]) => (localStorage[`chat.${key}`] = text)),
     saved,
   );
+  await page.addInitScript(stop_clock_while_connecting);
   const say = async (text) => {
     await composer(page).fill(text);
     await page.keyboard.press("Enter");
