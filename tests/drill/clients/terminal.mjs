@@ -191,7 +191,8 @@ async function set_up_ssh(home) {
   const own = [`User sue`, `IdentityFile ${home}/key`, `UserKnownHostsFile ${home}/known_hosts`];
   writeFileSync(
     `${home}/config`,
-    [...manual_lines("SSH.md", /^Host chat\n( .*\n)+/m).slice(0, 1), ...own].join("\n"),
+    // ssh takes the first value of each option.
+    [...own, ...manual_lines("SSH.md", /^Host chat\n( .*\n)+/m).slice(0, 1)].join("\n"),
   );
 }
 
