@@ -12,8 +12,8 @@ use std::marker::PhantomData;
 use std::sync::LazyLock;
 
 pub use self::message_marks::{
-    FollowingSince, ListedRow, MessageKey, PagedRounds, ReadAlone, RegisterList, SavedMarks,
-    ThreadMarks,
+    FOLLOWER_PREFIX, FollowingSince, MarkKind, MarkName, MarkTimes, MessageKey, PagedRounds,
+    ReadAlone, SavedMarks, ThreadMarks,
 };
 pub use self::notifications::{Preference, RoomFlag, Sent, Stamped};
 use self::notifications::{ROOM_FLAGS_PREFIX, first_room};

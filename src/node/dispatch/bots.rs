@@ -206,11 +206,8 @@ impl EventPage {
             Body::React { emoji, .. } => (AppEventKind::ReactionRemoved, Some(emoji.clone())),
             _ => return Ok(None),
         };
-        let mut roots = reader.thread_roots(
-            std::slice::from_ref(&event.room),
-            std::slice::from_ref(&message.id),
-        )?;
-        let root = roots.remove(&message.id).filter(|root| *root != message.id);
+        let thread = reader.thread(std::slice::from_ref(&event.room), &message.id)?;
+        let root = thread.map(|it| it.id).filter(|root| *root != message.id);
         let root = root
             .map(|root| reader.message(&root))
             .transpose()?

@@ -1,13 +1,13 @@
 //! The requests `threads` and `thread`.
 
-use std::collections::BTreeSet;
+use std::collections::BTreeMap;
 
 use chat_protocol::limits::{HISTORY_MAX, THREAD_REPLIES_COUNTED};
 use chat_protocol::requests::{NamedUser, ThreadSummary};
 use chat_protocol::{MessageId, Refusal, RoomRef, Ts, answer};
 
 use super::{RequestContext, RequestError};
-use crate::store::{HeldLogs, Reader, StoreError, ThreadMessage};
+use crate::store::{HeldLogs, Reader, StoreError, Thread};
 
 /// A summary names this many of the people who have replied.
 const PEOPLE_NAMED: usize = 5;
@@ -23,13 +23,14 @@ pub(super) async fn summaries(
     }
     let rooms = context.stored_rooms(&room);
     let read = move |reader: &Reader| {
-        let roots = reader.thread_roots(&rooms, &ids)?;
-        let mut threads = Vec::new();
-        for root in roots.values().collect::<BTreeSet<_>>() {
-            let replies = reader.thread_replies(&rooms, root, THREAD_REPLIES_COUNTED as usize)?;
-            threads.extend(summary(root, &replies));
+        let (mut roots, mut threads) = (Vec::new(), BTreeMap::new());
+        for (id, thread) in reader.threads(&rooms, &ids)? {
+            roots.push((id, thread.id.clone()));
+            if thread.replies > 0 && !threads.contains_key(&thread.id) {
+                threads.insert(thread.id.clone(), summary(reader, thread)?);
+            }
         }
-        Ok((roots, threads))
+        Ok((roots, Vec::from_iter(threads.into_values())))
     };
     let (roots, mut threads) = context.shared.store.read(read).await?;
     context.check_still_visible(&room)?;
@@ -54,20 +55,17 @@ pub(super) async fn summaries(
     })
 }
 
-fn summary(root: &MessageId, replies: &[ThreadMessage]) -> Option<ThreadSummary> {
-    let mut people: Vec<NamedUser> = Vec::new();
-    for reply in replies {
-        let uid = reply.id.uid();
-        if people.len() < PEOPLE_NAMED && people.iter().all(|user| user.uid != uid) {
-            let name = reply.from.clone();
-            people.push(NamedUser { name, uid });
-        }
-    }
-    Some(ThreadSummary {
-        id: root.clone(),
-        replies: replies.len().min(THREAD_REPLIES_COUNTED as usize) as u32,
-        people,
-        last: replies.last()?.ts,
+fn summary(reader: &Reader, thread: Thread) -> Result<ThreadSummary, StoreError> {
+    let first = reader.first_replies(&thread, PEOPLE_NAMED)?.into_iter();
+    let people = first.map(|reply| NamedUser {
+        uid: reply.id.uid(),
+        name: reply.from,
+    });
+    Ok(ThreadSummary {
+        id: thread.id,
+        replies: thread.replies.min(THREAD_REPLIES_COUNTED),
+        people: people.collect(),
+        last: thread.last,
     })
 }
 
@@ -80,11 +78,10 @@ pub(super) async fn page(
     let room = context.authorize_room(room)?;
     let rooms = context.stored_rooms(&room);
     let read = move |reader: &Reader, _: &HeldLogs| {
-        let root = reader
-            .thread_roots(&rooms, std::slice::from_ref(&id))?
-            .remove(&id);
-        let root = root.ok_or(StoreError::NoSuchMessage)?;
-        Ok((reader.thread_page(&rooms, &root, after)?, root))
+        let thread = reader
+            .thread(&rooms, &id)?
+            .ok_or(StoreError::NoSuchMessage)?;
+        Ok((reader.thread_page(&thread, after)?, thread.id))
     };
     let (page, id) = context
         .read_current(&room, read, |(page, _)| &mut page.messages)

@@ -134,9 +134,11 @@ async fn call_followers(
     let Some(effect) = effect.await? else {
         return Ok(());
     };
-    // Every node stores the same rows, so they need not travel at once.
-    let changed = shared.store.merge_soft(effect.rows).await?;
-    shared.replicator().soft_written(&changed);
+    if !effect.rows.is_empty() {
+        // Every node stores the same rows, so they need not travel at once.
+        let changed = shared.store.merge_soft(effect.rows).await?;
+        shared.replicator().soft_written(&changed);
+    }
     for uid in &effect.called {
         let is_in_room = match room {
             RoomKey::Room(name) => shared

@@ -11,6 +11,15 @@ use chat_protocol::{ErrorCode, Refusal};
 use super::Shared;
 
 impl Shared {
+    /// Returns whether any known node has an older version, whether it is up or not.
+    pub(crate) fn knows_node_before(&self, version: Version) -> bool {
+        let now = self.now();
+        let members = lock(&self.health.record).roster.members(now);
+        members
+            .iter()
+            .any(|(it, _)| it.role == Role::Node && Version::of_server(&it.server) < version)
+    }
+
     /// Checks that no known node or bridge is too old for `feature`, whether it is up or not.
     ///
     /// # Errors

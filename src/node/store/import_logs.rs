@@ -103,18 +103,8 @@ impl Reader {
         room: &RoomKey,
         id: &MessageId,
     ) -> Result<bool, StoreError> {
-        let rooms = std::slice::from_ref(room);
-        for root in self.thread_roots(rooms, std::slice::from_ref(id))?.values() {
-            for reply in self.thread_replies(rooms, root, usize::MAX)? {
-                if self
-                    .message_log(&reply.id)?
-                    .is_some_and(|(log, _)| !log.is_of_import())
-                {
-                    return Ok(true);
-                }
-            }
-        }
-        Ok(false)
+        let thread = self.thread(std::slice::from_ref(room), id)?;
+        Ok(thread.is_some_and(|it| it.is_native))
     }
 
     pub(crate) fn message_count(&self, room: &RoomKey) -> Result<usize, StoreError> {

@@ -35,7 +35,7 @@
 //!
 //! # Reading order
 //!
-//! `writing` (the thread, and the effects of events), `tables`, `reading`, `soft` (soft state), `disk` (the files),
+//! `writing` (the thread, and the effects of events), `tables`, `reading`, `threads`, `soft` (soft state), `disk` (the files),
 //! `search` (full-text search), `erasing` (deleted texts leave the files).
 
 mod day_index;
@@ -51,6 +51,7 @@ pub(crate) mod simulated;
 mod soft;
 mod stats;
 mod tables;
+mod threads;
 mod writing;
 
 use std::path::Path;
@@ -78,13 +79,13 @@ pub use reading::pages::Page;
 pub use reading::reader::{Reader, RoomSummary, Topic};
 use reading::reader_pool::ReaderPool;
 pub use reading::slow_reader_replay::{Replay, Replayed};
-pub(crate) use reading::threads::ThreadMessage;
 pub use retirement::Retirement;
 use search::SearchService;
 pub use search::{Query, Scope, SearchHits};
 pub use soft::read_markers::HeldLogs;
 pub use stats::Figures;
 use tables::schema;
+pub(crate) use threads::{Participant, Thread, ThreadMessage};
 use tokio::sync::{Notify, mpsc, oneshot, watch};
 pub use writing::clock::{Clock, ManualClock};
 pub use writing::commit::BeforeCommit;

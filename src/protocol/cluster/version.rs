@@ -22,6 +22,9 @@ pub const FOR_ROOM_ACCESS: Requirement = FOR_SECOND_FACTOR;
 /// Servers answer the request `fitness` from this version on.
 pub const WITH_FITNESS: Version = Version(0, 5, 0);
 
+/// From this version on, nodes find a user's threads in their own index, and not by replicated rows.
+pub const WITH_THREAD_INDEX: Version = Version(0, 5, 0);
+
 /// The newest data format that this version reads.
 pub const NEWEST_FORMAT: u8 = FOR_SECOND_FACTOR.format;
 

@@ -14,7 +14,7 @@ const READ_ALONE: &str = "0r";
 const SAVED: &str = "0s";
 const PAGED: &str = "0u";
 /// This one has the key first, so that a thread's followers can be listed.
-const FOLLOWER: &str = "0f";
+pub const FOLLOWER_PREFIX: &str = "0f";
 const KEY_CHARS: usize = 12;
 const USER_CHARS_MAX: usize = 18;
 
@@ -36,24 +36,37 @@ static DONE: LazyLock<Origin> = LazyLock::new(|| slot("done"));
 #[derive(Clone, Debug, PartialEq, Eq, Hash)]
 pub struct MessageKey(String);
 
-/// Asks for one row of each register whose dummy user begins with `prefix`.
-pub struct RegisterList {
-    pub prefix: String,
-    pub slot: &'static Origin,
+/// The kinds of registers that belong to a user and a message.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub enum MarkKind {
+    Thread,
+    ReadAlone,
+    Saved,
+    Paged,
 }
 
-/// A row of a [`RegisterList`].
-pub struct ListedRow {
-    /// The dummy user without the prefix.
-    pub rest: String,
-    pub room: RoomKey,
-    pub number: Seq,
+/// The parts of such a register's dummy user.
+pub struct MarkName {
+    pub kind: MarkKind,
+    pub user: Uid,
+    pub key: MessageKey,
+}
+
+/// The times by which a store finds such a register.
+#[derive(Default)]
+pub struct MarkTimes {
+    /// The time of its message, or of a reply to it.
+    pub at: Option<Ts>,
+    /// Its place in the user's list of saved messages, of messages read alone, or of threads with held replies.
+    pub listed: Option<Ts>,
+    /// The reminder that is yet to be sent.
+    pub due: Option<Ts>,
+    /// The last reminder, even if it is sent or cancelled.
+    pub reminder: Option<Ts>,
 }
 
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
 pub struct ThreadMarks {
-    /// The time of the first message.
-    pub at: Ts,
     /// Whether the user has begun or stopped following by hand, and when.
     pub choice: Stamped,
     /// The replies up to this time are read.
@@ -88,69 +101,108 @@ impl MessageKey {
     pub fn of(id: &MessageId) -> MessageKey {
         MessageKey(blake3::hash(id.as_str().as_bytes()).to_hex()[..KEY_CHARS].to_owned())
     }
+
+    pub fn as_str(&self) -> &str {
+        &self.0
+    }
 }
 
-impl RegisterList {
-    /// A user's threads. Each row has the time of the last reply.
-    pub fn threads(uid: &Uid) -> RegisterList {
-        RegisterList::new(of_user(THREAD, uid), &ACTIVE)
-    }
+impl MarkKind {
+    const ALL: [MarkKind; 4] = [
+        MarkKind::Thread,
+        MarkKind::ReadAlone,
+        MarkKind::Saved,
+        MarkKind::Paged,
+    ];
 
-    /// A user's threads that have held replies, and those that the user has read. Each row has the last such time.
-    pub fn held_and_read(uid: &Uid) -> [RegisterList; 2] {
-        [&HELD[1], &*READ].map(|slot| RegisterList::new(of_user(THREAD, uid), slot))
-    }
-
-    /// The users who have ever chosen to follow a thread.
-    pub fn followers(thread: &MessageKey) -> RegisterList {
-        RegisterList::new(format!("{FOLLOWER}{}", thread.0), &CHOICE)
-    }
-
-    /// The messages that a user has read alone. Each row has the message's time.
-    pub fn read_alone(uid: &Uid) -> RegisterList {
-        RegisterList::new(of_user(READ_ALONE, uid), &AT)
-    }
-
-    /// The messages that a user has ever saved. Each row has the choice.
-    pub fn saved(uid: &Uid) -> RegisterList {
-        RegisterList::new(of_user(SAVED, uid), &CHOICE)
-    }
-
-    /// Everybody's saved messages that have ever had a reminder. A row's number changes with its reminder.
-    pub fn reminders() -> RegisterList {
-        RegisterList::new(SAVED.to_owned(), &REMIND[0])
+    /// Returns how the dummy users of this user's marks begin.
+    pub fn prefix_of(self, uid: &Uid) -> String {
+        of_user(self.prefix(), uid)
     }
 
     /// Returns how all dummy users begin that hold a user's marks and preferences.
-    pub fn prefixes_of(uid: &Uid) -> [String; 4] {
+    pub fn all_prefixes_of(uid: &Uid) -> [String; 4] {
         [THREAD, READ_ALONE, SAVED, super::ROOM_FLAGS_PREFIX].map(|prefix| of_user(prefix, uid))
     }
 
-    fn new(prefix: String, slot: &'static Origin) -> RegisterList {
-        RegisterList { prefix, slot }
+    fn prefix(self) -> &'static str {
+        match self {
+            MarkKind::Thread => THREAD,
+            MarkKind::ReadAlone => READ_ALONE,
+            MarkKind::Saved => SAVED,
+            MarkKind::Paged => PAGED,
+        }
     }
 }
 
-impl ListedRow {
-    /// Returns `None` for the row of another user, whose id only begins like the one in the prefix.
-    pub fn key(&self) -> Option<MessageKey> {
-        (self.rest.len() == KEY_CHARS).then(|| MessageKey(self.rest.clone()))
+impl MarkName {
+    /// A follower's row belongs to their marks of the thread.
+    pub fn parse(dummy: &str) -> Option<MarkName> {
+        if let Some(rest) = dummy.strip_prefix(FOLLOWER_PREFIX) {
+            let (key, user) = rest.split_at_checked(KEY_CHARS)?;
+            return MarkName::parse(&format!("{THREAD}{user}{key}"));
+        }
+        MarkKind::ALL.into_iter().find_map(|kind| {
+            let (user, key) = user_and_key(dummy.strip_prefix(kind.prefix())?)?;
+            Some(MarkName { kind, user, key })
+        })
     }
 
-    pub fn user(&self) -> Option<Uid> {
-        Uid::parse(&self.rest).ok()
+    pub fn dummy(&self) -> Uid {
+        dummy(self.kind.prefix(), &self.user, &self.key)
     }
 
-    pub fn user_and_key(&self) -> Option<(Uid, MessageKey)> {
-        user_and_key(&self.rest)
+    /// Returns the dummy user under which a thread lists this follower.
+    pub fn follower(&self) -> Option<Uid> {
+        let follower = format!("{FOLLOWER_PREFIX}{}{}", self.key.0, self.user);
+        Uid::parse(&follower)
+            .ok()
+            .filter(|_| self.kind == MarkKind::Thread)
     }
 
-    pub fn time(&self) -> Ts {
-        time(self.number)
+    /// `rows` are all that are stored for the register.
+    pub fn times(&self, room: RoomKey, rows: VersionVector) -> MarkTimes {
+        let at = [&*AT, &*READ]
+            .map(|slot| rows.get(slot))
+            .into_iter()
+            .find(|number| *number > 0)
+            .map(time);
+        let halves = REMIND.each_ref().map(|slot| Stamped(rows.get(slot)));
+        let reminder = halves[0].chosen().map(|_| reminder_time(halves));
+        let (listed, due) = match self.kind {
+            MarkKind::Thread => {
+                let marks =
+                    ThreadMarks::from_rows(&Register::thread(&self.user, room, &self.key), rows);
+                (marks.held_from(), None)
+            }
+            MarkKind::Saved => {
+                let marks =
+                    SavedMarks::from_rows(&Register::saved(&self.user, room, &self.key), rows);
+                (
+                    marks.choice.is_on().then(|| marks.choice.changed_at()),
+                    marks.remind_at,
+                )
+            }
+            MarkKind::ReadAlone => (at, None),
+            MarkKind::Paged => (None, None),
+        };
+        MarkTimes {
+            at,
+            listed,
+            due,
+            reminder,
+        }
     }
+}
 
-    pub fn choice(&self) -> Stamped {
-        Stamped(self.number)
+impl SavedMarks {
+    /// Returns a number that differs for each reminder that the user sets. Nodes of all versions put it into the id of the
+    /// reminder's message.
+    pub fn reminder_version(&self) -> Seq {
+        let seconds = self
+            .remind_at
+            .map_or(0, |due| due.0 / 1_000_000 - REMINDERS_BEGIN_S);
+        self.choice.with_value((seconds >> u16::BITS) as u16).0
     }
 }
 
@@ -159,8 +211,13 @@ impl ThreadMarks {
         (self.held[0]..=self.held[1]).contains(&reply)
     }
 
-    pub fn holds_any(&self) -> bool {
-        self.held[1] > self.read
+    /// Returns `None` once the user has read the held replies.
+    pub fn held_from(&self) -> Option<Ts> {
+        (self.held[1] > self.read).then_some(self.held[0])
+    }
+
+    pub fn held_to(&self) -> Ts {
+        self.held[1]
     }
 }
 
@@ -175,7 +232,12 @@ impl Register<ThreadMarks> {
             .or_else(|| user_in(row, READ_ALONE, &[&AT]))
     }
 
-    /// Returns the rows that put the thread into the user's list.
+    /// Returns where a user's read marks of threads are: what precedes the thread's key in the dummy user, and the origin.
+    pub fn read_rows_of(uid: &Uid) -> (String, &'static Origin) {
+        (of_user(THREAD, uid), &READ)
+    }
+
+    /// Returns the rows that put the thread into the user's list on nodes of version 0.4.0.
     pub fn listed_rows(&self, first: Ts, last: Ts) -> [SoftRow; 2] {
         [
             self.row_at(&AT, number(first)),
@@ -184,19 +246,15 @@ impl Register<ThreadMarks> {
     }
 
     pub fn choice_rows(&self, choice: Stamped) -> Vec<SoftRow> {
-        let follower = self.follower().filter(|_| choice.is_on());
+        let follower = MarkName::parse(self.uid.as_str())
+            .and_then(|name| name.follower())
+            .filter(|_| choice.is_on());
         let follower = follower
             .map(|user| Register::<()>::new(user, self.room.clone(), None).row_at(&CHOICE, 1));
         follower
             .into_iter()
             .chain([self.row_at(&CHOICE, choice.0)])
             .collect()
-    }
-
-    /// Returns the dummy user under which the thread lists this follower.
-    pub fn follower(&self) -> Option<Uid> {
-        let (uid, key) = user_and_key(self.uid.as_str().strip_prefix(THREAD)?)?;
-        Uid::parse(&format!("{FOLLOWER}{}{uid}", key.0)).ok()
     }
 
     pub fn read_row(&self, up_to: Ts) -> SoftRow {
@@ -283,7 +341,6 @@ impl Value for ReadAlone {
 impl Value for ThreadMarks {
     fn from_rows(_: &Register<ThreadMarks>, rows: VersionVector) -> ThreadMarks {
         ThreadMarks {
-            at: time(rows.get(&AT)),
             choice: Stamped(rows.get(&CHOICE)),
             read: time(rows.get(&READ)),
             held: HELD.each_ref().map(|slot| time(rows.get(slot))),
@@ -298,15 +355,14 @@ impl Value for SavedMarks {
         let is_of_choice = halves
             .iter()
             .all(|half| half.changed_at() == choice.changed_at());
-        let [high, low] = halves.map(|half| i64::from(half.value()));
+
         let is_reminded = rows.get(&DONE) >= choice.0;
         let is_pending = choice.is_on() && is_of_choice && !is_reminded;
         SavedMarks {
             at: time(rows.get(&AT)),
             choice,
             is_reminded,
-            remind_at: is_pending
-                .then(|| Ts((REMINDERS_BEGIN_S + (high << u16::BITS | low)) * 1_000_000)),
+            remind_at: is_pending.then(|| reminder_time(halves)),
         }
     }
 }
@@ -322,6 +378,11 @@ impl Value for FollowingSince {
         let stored = Some(rows.get(&AT)).filter(|number| *number > 0);
         FollowingSince(stored.map(|number| time(TIME_MAX.saturating_sub(number))))
     }
+}
+
+fn reminder_time(halves: [Stamped; 2]) -> Ts {
+    let [high, low] = halves.map(|half| i64::from(half.value()));
+    Ts((REMINDERS_BEGIN_S + (high << u16::BITS | low)) * 1_000_000)
 }
 
 fn user_in<'a>(row: &'a SoftRow, prefix: &str, slots: &[&Origin]) -> Option<(Uid, &'a RoomKey)> {

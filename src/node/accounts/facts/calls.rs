@@ -60,6 +60,20 @@ impl Groups {
             .map_or(&[], |it| it.members_at(ts))
     }
 
+    /// Returns everybody who has been in the group at this time or later.
+    pub(crate) fn members_since(&self, name: &str, ts: Ts) -> Vec<Uid> {
+        let versions = self
+            .0
+            .get(&fold_name(name))
+            .into_iter()
+            .flat_map(|it| &it.versions);
+        let later = versions
+            .rev()
+            .take_while(|(since, _)| *since > ts)
+            .flat_map(|(_, members)| members);
+        later.chain(self.members_at(name, ts)).cloned().collect()
+    }
+
     /// Returns when the group's members last changed.
     pub(crate) fn changed_at(&self, name: &str) -> Option<Ts> {
         Some(self.0.get(&fold_name(name))?.versions.last()?.0)

@@ -1,9 +1,8 @@
 //! The requests `save` and `saved`: the messages that a user keeps for later.
 
-use std::cmp::Reverse;
 use std::sync::Arc;
 
-use chat_protocol::register::{ListedRow, MessageKey, Register, RegisterList};
+use chat_protocol::register::{MarkKind, MessageKey, Register};
 use chat_protocol::requests::SavedMessage;
 use chat_protocol::{ErrorCode, MessageId, Refusal, RoomKey, Ts, Uid, answer};
 
@@ -54,9 +53,8 @@ pub(in crate::dispatch) async fn save(
 
 /// Messages that are gone do not count, because the user cannot remove them.
 fn is_full(shared: &Shared, reader: &Reader, uid: &Uid) -> Result<bool, StoreError> {
-    let rows = chosen(reader, uid)?;
-    Ok(rows.len() >= SAVED_MAX
-        && entries(shared, reader, uid, &rows, SAVED_MAX)?.len() == SAVED_MAX)
+    Ok(reader.saved_count(uid)? >= SAVED_MAX
+        && entries(shared, reader, uid, None, SAVED_MAX)?.len() == SAVED_MAX)
 }
 
 pub(in crate::dispatch) async fn page(
@@ -65,11 +63,7 @@ pub(in crate::dispatch) async fn page(
 ) -> Result<answer::Saved, RequestError> {
     let (shared, uid) = (Arc::clone(&context.shared), context.user.uid.clone());
     shared.watchers.add(&uid);
-    let read = move |reader: &Reader| {
-        let mut rows = chosen(reader, &uid)?;
-        rows.retain(|row| before.is_none_or(|before| row.choice().changed_at() < before));
-        entries(&shared, reader, &uid, &rows, PAGE_MESSAGES + 1)
-    };
+    let read = move |reader: &Reader| entries(&shared, reader, &uid, before, PAGE_MESSAGES + 1);
     let mut found = context.shared.store.read(read).await?;
     let has_more = found.len() > PAGE_MESSAGES;
     found.truncate(PAGE_MESSAGES);
@@ -88,41 +82,36 @@ pub(in crate::dispatch) async fn page(
     })
 }
 
-/// Returns the rows of the messages that the user has saved, the last saved first.
-fn chosen(reader: &Reader, uid: &Uid) -> Result<Vec<ListedRow>, StoreError> {
-    let mut rows = reader.list(&RegisterList::saved(uid))?;
-    rows.retain(|row| row.choice().is_on());
-    rows.sort_by_key(|row| Reverse(row.number));
-    Ok(rows)
-}
-
-/// Returns the first `limit` of these messages that still exist, and that the user may read.
+/// Returns the last `limit` saved messages that still exist, and that the user may read.
 fn entries(
     shared: &Shared,
     reader: &Reader,
     uid: &Uid,
-    rows: &[ListedRow],
+    before: Option<Ts>,
     limit: usize,
 ) -> Result<Vec<(RoomKey, SavedMessage)>, StoreError> {
-    let entry = |row: &ListedRow| {
-        let Some(key) = row.key().filter(|_| shared.may_see(&row.room, uid)) else {
-            return Ok(None);
-        };
-        let marks = reader.register(&Register::saved(uid, row.room.clone(), &key))?;
-        let id = reader.message_with_key(&row.room, marks.at, &key)?;
-        let message = id.map(|id| reader.message(&id)).transpose()?.flatten();
-        let entry = message
-            .filter(|message| !message.deleted)
-            .map(|message| SavedMessage {
-                message,
-                saved_at: marks.choice.changed_at(),
-                remind_at: marks.remind_at,
-            });
-        Ok(entry.map(|entry| (row.room.clone(), entry)))
-    };
-    rows.iter()
-        .map(entry)
-        .filter_map(Result::transpose)
-        .take(limit)
-        .collect()
+    let mut found = Vec::new();
+    reader.visit_marks(
+        MarkKind::Saved,
+        uid,
+        before.unwrap_or(Ts(i64::MAX)),
+        |room, key| {
+            if !shared.may_see(&room, uid) {
+                return Ok(true);
+            }
+            let marks = reader.register(&Register::saved(uid, room.clone(), &key))?;
+            let id = reader.message_with_key(&room, marks.at, &key)?;
+            let message = id.map(|id| reader.message(&id)).transpose()?.flatten();
+            let entry = message
+                .filter(|message| !message.deleted)
+                .map(|message| SavedMessage {
+                    message,
+                    saved_at: marks.choice.changed_at(),
+                    remind_at: marks.remind_at,
+                });
+            found.extend(entry.map(|entry| (room, entry)));
+            Ok(found.len() < limit)
+        },
+    )?;
+    Ok(found)
 }

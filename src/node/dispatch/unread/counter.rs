@@ -5,22 +5,22 @@
 //! nor do those that are deleted, imported or from ignored people.
 
 use std::cell::{OnceCell, RefCell};
-use std::collections::{BTreeSet, HashMap, HashSet};
+use std::collections::{BTreeMap, BTreeSet, HashMap};
 use std::ops::{ControlFlow, Range};
 use std::rc::Rc;
 
 use chat_protocol::limits::UNREAD_MAX;
-use chat_protocol::register::{ListedRow, Register, RegisterList, Switch, UnreadMarks};
+use chat_protocol::register::{Register, Switch, UnreadMarks};
 use chat_protocol::requests::{FirstUnread, Membership};
 use chat_protocol::{
     FIRST_ROOM, MessageId, Origin, OriginExt, RoomKey, RoomName, RoomNameExt, Seq, Ts, Uid,
     VersionVector,
 };
 
-use super::following::{Thread, UserThread, following_since};
+use super::following::{UserThread, following_since};
 use super::{MessageFilter, is_listed};
 use crate::shared::Shared;
-use crate::store::{HeldLogs, Reader, ScannedMessage, StoreError};
+use crate::store::{HeldLogs, Reader, ScannedMessage, StoreError, Thread};
 
 /// A mention from outside of a membership counts for this many microseconds: 30 days.
 const OUTSIDE_MENTION_US: i64 = 30 * 24 * 3600 * 1_000_000;
@@ -47,9 +47,10 @@ pub(in crate::dispatch) struct Counter<'a> {
 pub(super) struct Cache {
     /// Leads from each message of a thread to the thread.
     threads: RefCell<HashMap<MessageId, Rc<UserThread>>>,
-    read_alone: OnceCell<HashSet<(RoomKey, Ts)>>,
+    /// The time of the newest message that the user has read alone.
+    last_read_alone: OnceCell<Ts>,
     following_since: OnceCell<Ts>,
-    listed_threads: OnceCell<Vec<ListedRow>>,
+    rooms_with_threads: OnceCell<BTreeMap<RoomKey, Ts>>,
 }
 
 pub(in crate::dispatch) struct Counted {
@@ -73,6 +74,7 @@ pub(super) struct ReadState {
     pub marks: UnreadMarks,
     last: Ts,
     counts_mentions: bool,
+    uncovered: OnceCell<Option<Ts>>,
 }
 
 impl ReadState {
@@ -134,10 +136,10 @@ impl Counter<'_> {
         let mut rooms: BTreeSet<RoomKey> = names.into_iter().map(RoomKey::Room).collect();
         rooms.extend(reader.visited_rooms(uid)?);
         let active = self
-            .listed_threads()?
+            .rooms_with_threads()?
             .iter()
-            .filter(|row| row.time() >= mentioned_since);
-        rooms.extend(active.map(|row| row.room.clone()));
+            .filter(|(_, end)| **end > mentioned_since);
+        rooms.extend(active.map(|(room, _)| room.clone()));
         rooms.extend(reader.rooms_that_mention(&self.filter.signed_words(), mentioned_since)?);
         let mut found = Vec::new();
         for room in rooms {
@@ -221,6 +223,7 @@ impl Counter<'_> {
             marks,
             last,
             counts_mentions: true,
+            uncovered: OnceCell::new(),
         })
     }
 
@@ -276,31 +279,28 @@ impl Counter<'_> {
         room: &RoomKey,
         id: &MessageId,
     ) -> Result<Option<Rc<UserThread>>, StoreError> {
-        let mut threads = self.cache.threads.borrow_mut();
-        if let Some(known) = threads.get(id) {
+        if let Some(known) = self.cache.threads.borrow().get(id) {
             return Ok(Some(Rc::clone(known)));
         }
-        let Some(root) = Thread::root_of(self.reader, room, id)? else {
+        let Some(thread) = self.reader.thread(std::slice::from_ref(room), id)? else {
             return Ok(None);
         };
-        if !threads.contains_key(&root)
-            && let Some(thread) = Thread::read(self.reader, room, &root)?
-        {
-            let own = Rc::new(UserThread::new(
-                self.reader,
-                Rc::new(thread),
-                self.uid,
-                self.filter,
-            )?);
-            let ids = own
-                .thread
-                .replies
-                .iter()
-                .map(|reply| &reply.id)
-                .chain([&root]);
-            threads.extend(ids.map(|id| (id.clone(), Rc::clone(&own))));
+        let own = self.own_thread(thread)?;
+        self.cache
+            .threads
+            .borrow_mut()
+            .insert(id.clone(), Rc::clone(&own));
+        Ok(Some(own))
+    }
+
+    pub(super) fn own_thread(&self, thread: Thread) -> Result<Rc<UserThread>, StoreError> {
+        let mut threads = self.cache.threads.borrow_mut();
+        if let Some(known) = threads.get(&thread.id) {
+            return Ok(Rc::clone(known));
         }
-        Ok(threads.get(&root).cloned())
+        let own = Rc::new(UserThread::new(self.reader, thread, self.uid, self.filter)?);
+        threads.insert(own.thread.id.clone(), Rc::clone(&own));
+        Ok(own)
     }
 
     /// Returns how many messages of threads the counter has read.
@@ -308,36 +308,24 @@ impl Counter<'_> {
         self.cache.threads.borrow().len()
     }
 
-    pub(super) fn listed_threads(&self) -> Result<&[ListedRow], StoreError> {
-        if let Some(listed) = self.cache.listed_threads.get() {
-            return Ok(listed);
-        }
-        let listed = self.reader.list(&RegisterList::threads(self.uid))?;
-        Ok(self.cache.listed_threads.get_or_init(|| listed))
+    pub(super) fn rooms_with_threads(&self) -> Result<&BTreeMap<RoomKey, Ts>, StoreError> {
+        read_once(&self.cache.rooms_with_threads, || {
+            self.reader.rooms_with_threads(&self.filter.participants())
+        })
     }
 
     pub(super) fn following_since(&self) -> Result<Ts, StoreError> {
-        match self.cache.following_since.get() {
-            Some(since) => Ok(*since),
-            None => following_since(self.shared, self.reader)
-                .map(|since| *self.cache.following_since.get_or_init(|| since)),
-        }
+        read_once(&self.cache.following_since, || {
+            following_since(self.shared, self.reader)
+        })
+        .copied()
     }
 
     pub(super) fn is_read_alone(&self, room: &RoomKey, ts: Ts) -> Result<bool, StoreError> {
-        if self.cache.read_alone.get().is_none() {
-            let rows = self.reader.list(&RegisterList::read_alone(self.uid))?;
-            self.cache.read_alone.get_or_init(|| {
-                rows.iter()
-                    .map(|row| (row.room.clone(), row.time()))
-                    .collect()
-            });
-        }
-        Ok(self
-            .cache
-            .read_alone
-            .get()
-            .is_some_and(|all| !all.is_empty() && all.contains(&(room.clone(), ts))))
+        let last = read_once(&self.cache.last_read_alone, || {
+            self.reader.last_read_alone(self.uid)
+        })?;
+        Ok(ts <= *last && self.reader.is_read_alone(self.uid, room, ts)?)
     }
 
     /// Returns the thread of a reply.
@@ -402,9 +390,10 @@ impl Counter<'_> {
         if state.member_since == NEVER {
             return Ok((Ts(0), NEVER));
         }
-        let uncovered = self
-            .reader
-            .first_uncovered_time(&state.room, &state.marker, self.logs)?;
+        let uncovered = read_once(&state.uncovered, || {
+            self.reader
+                .first_uncovered_time(&state.room, &state.marker, self.logs)
+        })?;
         let uncovered = uncovered.unwrap_or(NEVER);
         Ok((
             uncovered,
@@ -438,7 +427,7 @@ impl Counter<'_> {
         let before = uncovered.max(state.outside_since)..from;
         if state.counts_mentions && !before.is_empty() {
             self.add_mentions(state, before.clone(), &self.filter.signed_words(), counted)?;
-            self.scan_followed(state, before, |message| {
+            self.scan_followed(state, before, true, |message| {
                 self.add_call(state, message, counted)
             })?;
         }
@@ -499,5 +488,15 @@ impl Counted {
             self.first = Some(FirstUnread { id, ts });
         }
         Ok(())
+    }
+}
+
+fn read_once<T>(
+    cell: &OnceCell<T>,
+    read: impl FnOnce() -> Result<T, StoreError>,
+) -> Result<&T, StoreError> {
+    match cell.get() {
+        Some(known) => Ok(known),
+        None => read().map(|value| cell.get_or_init(|| value)),
     }
 }

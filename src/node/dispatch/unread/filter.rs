@@ -10,7 +10,7 @@ use chat_protocol::{NameKey, Refusal, Ts, Uid, UserName, UserNameExt};
 
 use crate::dispatch::RequestContext;
 use crate::shared::Shared;
-use crate::store::ScannedMessage;
+use crate::store::{Participant, Reader, ScannedMessage, StoreError, Thread};
 
 pub(in crate::dispatch) struct MessageFilter {
     /// The user, and the guest accounts that the same person used earlier.
@@ -108,6 +108,39 @@ impl MessageFilter {
         let own = signed.iter().chain(&self.keywords);
         let own = own.map(|word| word.trim_start_matches('@').to_owned());
         own.chain(group_words().map(str::to_owned)).collect()
+    }
+
+    /// Returns all that can stand for the user in the thread index.
+    pub(super) fn participants(&self) -> Vec<Participant> {
+        let authors = self.identities.iter().cloned().map(Participant::Author);
+        let named = self.signed_words().into_iter().map(Participant::Named);
+        let follower = self.identities.first().cloned().map(Participant::Follower);
+        authors.chain(named).chain(follower).collect()
+    }
+
+    /// Returns when the user has first written or was first named in the thread, from this time on.
+    pub(super) fn first_turn(
+        &self,
+        reader: &Reader,
+        thread: &Thread,
+        from: Ts,
+    ) -> Result<Option<Ts>, StoreError> {
+        let mut turns = Vec::new();
+        let authors = self.identities.iter().cloned().map(Participant::Author);
+        for who in authors.chain(self.names.iter().cloned().map(Participant::Named)) {
+            turns.extend(reader.first_turn(thread, &who, from)?);
+        }
+        for (name, times) in &self.groups {
+            let group = Participant::Named(name.clone());
+            for time in times
+                .iter()
+                .filter(|it| it.end > thread.first && it.start <= thread.last)
+            {
+                let turn = reader.first_turn(thread, &group, from.max(time.start))?;
+                turns.extend(turn.filter(|ts| *ts < time.end));
+            }
+        }
+        Ok(turns.into_iter().min())
     }
 
     pub(super) fn is_replied_to(&self, message: &ScannedMessage<'_>) -> bool {

@@ -1,21 +1,19 @@
 //! The requests about followed threads: their state, their list, following them and reading them.
 
-use std::cmp::Reverse;
 use std::collections::HashMap;
-use std::ops::{ControlFlow, Range};
 use std::rc::Rc;
 
 use chat_markup::excerpt;
-use chat_protocol::register::{MessageKey, Register, RegisterList};
 use chat_protocol::requests::ThreadState;
-use chat_protocol::{MessageId, RoomKey, Seq, Ts, answer};
+use chat_protocol::{MessageId, RoomKey, Ts, answer};
 
 use super::counter::{NEVER, ReadState};
 use super::following::UserThread;
+use super::thread_lists::REPLIES_MAX;
 use super::{Counter, MessageFilter, with_counter};
 use crate::dispatch::message_links::readable_message;
 use crate::dispatch::{RequestContext, RequestError};
-use crate::store::{ScannedMessage, SoftRow, StoreError, ThreadMessage};
+use crate::store::{SoftRow, StoreError, ThreadMessage};
 
 /// Threads on a page.
 const PAGE_THREADS: usize = 50;
@@ -45,7 +43,7 @@ pub(in crate::dispatch) async fn change_thread(
             ThreadAction::Read => vec![own.register.read_row(message.ts)],
             ThreadAction::Follow(on) => {
                 // A choice has milliseconds, and must come after the messages that the user has seen.
-                let now = Ts(counter.shared.now().max(own.thread.last()).0 + 1000);
+                let now = Ts(counter.shared.now().max(own.thread.last).0 + 1000);
                 [
                     own.register.choice_rows(own.marks.choice.turned(now, on)),
                     own.listed_rows().into(),
@@ -80,18 +78,14 @@ pub(in crate::dispatch) async fn followed_threads(
     context.shared.watchers.add(&context.user.uid);
     let list = move |counter: &Counter<'_>| {
         let (mut threads, mut next) = (Vec::new(), None);
-        counter.visit_threads(
-            before.unwrap_or(NEVER),
-            only_unread,
-            |own, state, active| {
-                let found = counter.thread_state(own, state)?;
-                if found.following && found.replies > 0 && (found.unread > 0 || !only_unread) {
-                    threads.push((own.thread.room.clone(), found));
-                }
-                next = (threads.len() == PAGE_THREADS).then_some(active);
-                Ok(next.is_none())
-            },
-        )?;
+        counter.visit_threads(before.unwrap_or(NEVER), only_unread, |own, state| {
+            let found = counter.thread_state(own, state)?;
+            if found.following && found.replies > 0 && (found.unread > 0 || !only_unread) {
+                threads.push((own.thread.room.clone(), found));
+            }
+            next = (threads.len() == PAGE_THREADS).then_some(own.thread.last);
+            Ok(next.is_none())
+        })?;
         Ok((threads, next))
     };
     let ((threads, next), _) = with_counter(context, MessageFilter::of(context), list).await?;
@@ -103,126 +97,25 @@ pub(in crate::dispatch) async fn followed_threads(
 }
 
 impl Counter<'_> {
-    /// Passes the user's threads to `visit`, the last active first, while it returns true. With `may_be_unread`, leaves
-    /// out those that are surely read.
-    fn visit_threads(
-        &self,
-        before: Ts,
-        may_be_unread: bool,
-        mut visit: impl FnMut(&UserThread, &ReadState, Ts) -> Result<bool, StoreError>,
-    ) -> Result<(), StoreError> {
-        let mut listed = Vec::from_iter(
-            self.listed_threads()?
-                .iter()
-                .filter(|row| row.time() < before),
-        );
-        listed.sort_by_key(|row| Reverse(row.number));
-        let [held, read] = RegisterList::held_and_read(self.uid);
-        let mut held: HashMap<String, Seq> = self
-            .reader
-            .list(&held)?
-            .into_iter()
-            .map(|it| (it.rest, it.number))
-            .collect();
-        for read in self.reader.list(&read)? {
-            if held
-                .get(&read.rest)
-                .is_some_and(|held| *held <= read.number)
-            {
-                held.remove(&read.rest);
-            }
-        }
-        let mut rooms: HashMap<RoomKey, Option<(ReadState, Ts)>> = HashMap::new();
-        for row in listed {
-            if !rooms.contains_key(&row.room) {
-                rooms.insert(row.room.clone(), self.state_of_own_room(&row.room)?);
-            }
-            let (Some((state, uncovered)), Some(key)) = (&rooms[&row.room], row.key()) else {
-                continue;
-            };
-            if may_be_unread && row.time() < *uncovered && !held.contains_key(&row.rest) {
-                continue;
-            }
-            if let Some(own) = self.thread_with_key(&row.room, &key)?
-                && !visit(&own, state, row.time())?
-            {
-                break;
-            }
-        }
-        Ok(())
-    }
-
-    fn thread_with_key(
-        &self,
-        room: &RoomKey,
-        key: &MessageKey,
-    ) -> Result<Option<Rc<UserThread>>, StoreError> {
-        let at = self
-            .reader
-            .register(&Register::thread(self.uid, room.clone(), key))?
-            .at;
-        let root = self.reader.message_with_key(room, at, key)?;
-        Ok(root
-            .map(|root| self.thread(room, &root))
-            .transpose()?
-            .flatten())
-    }
-
-    /// Passes the replies of this time in the user's threads of a room to `visit`, except those that name the user,
-    /// which the mention index finds.
-    pub(super) fn scan_followed(
-        &self,
-        state: &ReadState,
-        time: Range<Ts>,
-        mut visit: impl FnMut(&ScannedMessage<'_>) -> Result<(), StoreError>,
-    ) -> Result<(), StoreError> {
-        let listed = self.listed_threads()?.iter();
-        for key in listed
-            .filter(|row| row.room == state.room && row.time() >= time.start)
-            .filter_map(|row| row.key())
-        {
-            let Some(own) = self.thread_with_key(&state.room, &key)? else {
-                continue;
-            };
-            for reply in own
-                .thread
-                .replies
-                .iter()
-                .filter(|reply| time.contains(&reply.ts))
-            {
-                self.reader
-                    .scan_forward(&state.room, reply.ts..Ts(reply.ts.0 + 1), |message| {
-                        if message.seq == reply.seq
-                            && !self.filter.calls_in(message.text, message.ts).signed_name
-                        {
-                            visit(message)?;
-                        }
-                        Ok(ControlFlow::Continue(()))
-                    })?;
-            }
-        }
-        Ok(())
-    }
-
-    /// Returns how far the user has read a room, and from which time on it may have unread messages.
-    fn state_of_own_room(&self, room: &RoomKey) -> Result<Option<(ReadState, Ts)>, StoreError> {
-        if !self.shared.may_see(room, self.uid) {
-            return Ok(None);
-        }
-        let state = self.read_state(room, room.clone())?;
-        let (uncovered, from) = self.unread_from(&state)?;
-        let from = from.min(uncovered.max(state.outside_since));
-        Ok(Some((state, from)))
-    }
-
     /// Returns the replies that have called the user, and that the user has read neither in the thread nor in the room.
-    fn unread_replies<'t>(
+    fn unread_replies(
         &self,
-        own: &'t UserThread,
+        own: &UserThread,
         state: &ReadState,
-    ) -> Result<Vec<&'t ThreadMessage>, StoreError> {
+    ) -> Result<Vec<ThreadMessage>, StoreError> {
         let (since, mut unread) = (self.following_since()?, Vec::new());
-        for reply in &own.thread.replies {
+        let followed = own.followed_time();
+        let new_from = self
+            .calls_unread_from(state)?
+            .min(own.marks.held_from().unwrap_or(NEVER));
+        let from = new_from
+            .max(own.marks.read)
+            .min(state.marks.marked.unwrap_or(NEVER));
+        for reply in self.reader.thread_replies(
+            &own.thread,
+            from.max(followed.start)..followed.end,
+            REPLIES_MAX,
+        )? {
             let is_call = reply.ts >= since
                 && own.follows_anew(state.follows_from(reply.ts), reply.ts)
                 && self
@@ -243,13 +136,17 @@ impl Counter<'_> {
 
     fn thread_state(&self, own: &UserThread, state: &ReadState) -> Result<ThreadState, StoreError> {
         let (thread, unread) = (&own.thread, self.unread_replies(own, state)?);
+        let first = self
+            .reader
+            .message(&thread.id)?
+            .ok_or(StoreError::NoSuchMessage)?;
         Ok(ThreadState {
             room: self.shared.room_label(&thread.room, self.uid),
-            id: thread.first.id.clone(),
-            from: thread.first.from.clone(),
-            text: excerpt(thread.first.text.as_deref().unwrap_or_default()),
-            replies: thread.replies.len() as u32,
-            last: thread.last(),
+            id: thread.id.clone(),
+            from: first.from,
+            text: excerpt(first.text.as_deref().unwrap_or_default()),
+            replies: thread.replies,
+            last: thread.last,
             following: own.follows_at(NEVER) == Some(true),
             unread: unread.len() as u32,
             first_unread: unread.first().map(|reply| reply.id.clone()),
@@ -267,7 +164,7 @@ impl Counter<'_> {
         for id in self.reader.replies_in(&state.room, time)? {
             threads.extend(
                 self.thread(&state.room, &id)?
-                    .map(|own| (own.thread.first.id.clone(), own)),
+                    .map(|own| (own.thread.id.clone(), own)),
             );
         }
         let mut rows = Vec::new();
@@ -287,24 +184,28 @@ impl Counter<'_> {
         &self,
         only: Option<&RoomKey>,
     ) -> Result<Vec<SoftRow>, StoreError> {
-        let mut rows = Vec::new();
-        self.visit_threads(NEVER, true, |own, _, _| {
-            if own.marks.holds_any() && only.is_none_or(|room| *room == own.thread.room) {
-                rows.push(own.register.read_row(own.thread.last()));
-            }
-            Ok(true)
-        })?;
-        Ok(rows)
+        let held = self
+            .held_threads()?
+            .into_iter()
+            .filter(|it| only.is_none_or(|room| *room == it.room));
+        held.map(|thread| {
+            let own = self.own_thread(thread)?;
+            Ok(own
+                .register
+                .read_row(own.thread.last.max(own.marks.held_to())))
+        })
+        .collect()
     }
 
     /// Counts the replies that are unread only in their threads.
     pub(super) fn count_held_replies(&self) -> Result<u32, StoreError> {
         let mut count = 0;
-        self.visit_threads(NEVER, true, |own, state, _| {
-            let unread = self.unread_replies(own, state)?.into_iter();
+        for thread in self.held_threads()? {
+            let state = self.read_state(&thread.room, thread.room.clone())?;
+            let own = self.own_thread(thread)?;
+            let unread = self.unread_replies(&own, &state)?.into_iter();
             count += unread.filter(|reply| own.marks.holds(reply.ts)).count() as u32;
-            Ok(true)
-        })?;
+        }
         Ok(count)
     }
 }

@@ -2,32 +2,24 @@
 //! nodes agree on it, whichever of them took the messages.
 
 use std::collections::BTreeSet;
-use std::rc::Rc;
+use std::ops::Range;
 
-use chat_protocol::register::{MessageKey, Register, RegisterList, ThreadMarks};
-use chat_protocol::server::Message;
+use chat_protocol::register::{MessageKey, Register, ThreadMarks};
+use chat_protocol::version::WITH_THREAD_INDEX;
 use chat_protocol::{MessageId, RoomKey, Ts, Uid};
 
 use super::MessageFilter;
 use crate::shared::Shared;
-use crate::store::{Reader, SoftRow, StoreError, ThreadMessage};
-
-/// Maximum replies that decide who follows a thread.
-const REPLIES_MAX: usize = 5_000;
-
-pub(super) struct Thread {
-    pub room: RoomKey,
-    pub first: Message,
-    /// The oldest first.
-    pub replies: Vec<ThreadMessage>,
-}
+use crate::store::{Participant, Reader, SoftRow, StoreError, Thread};
 
 /// A thread as one user has it.
 pub(super) struct UserThread {
-    pub thread: Rc<Thread>,
+    pub thread: Thread,
     pub register: Register<ThreadMarks>,
     pub marks: ThreadMarks,
-    /// When the user has begun or stopped following, the oldest first.
+    /// When the user last left the room, or marked it as read from outside.
+    dismissed: Ts,
+    /// When the user has begun or stopped following, the oldest first. Turns that change nothing are left out.
     changes: Vec<(Ts, bool)>,
 }
 
@@ -41,77 +33,55 @@ pub(crate) struct ReplyEffect {
     pub called_outside: Vec<Uid>,
     /// They have stopped following, so the reply does not call them even if it answers them.
     pub stopped: Vec<Uid>,
-    /// These put the thread on top of its followers' lists.
+    /// The node stores these. Usually there are none.
     pub rows: Vec<SoftRow>,
-}
-
-impl Thread {
-    pub(super) fn root_of(
-        reader: &Reader,
-        room: &RoomKey,
-        id: &MessageId,
-    ) -> Result<Option<MessageId>, StoreError> {
-        Ok(reader
-            .thread_roots(std::slice::from_ref(room), std::slice::from_ref(id))?
-            .remove(id))
-    }
-
-    pub(super) fn read(
-        reader: &Reader,
-        room: &RoomKey,
-        root: &MessageId,
-    ) -> Result<Option<Thread>, StoreError> {
-        let replies = reader.thread_replies(std::slice::from_ref(room), root, REPLIES_MAX)?;
-        let thread = |first| Thread {
-            room: room.clone(),
-            first,
-            replies,
-        };
-        Ok(reader.message(root)?.map(thread))
-    }
-
-    pub(super) fn last(&self) -> Ts {
-        self.replies.last().map_or(self.first.ts, |reply| reply.ts)
-    }
-
-    /// Returns each message's time and author, and its text if that may name somebody.
-    fn messages(&self) -> impl Iterator<Item = (Ts, Uid, Option<&str>)> {
-        let first = (
-            self.first.ts,
-            self.first.uid.clone(),
-            self.first.text.as_deref(),
-        );
-        let replies = self
-            .replies
-            .iter()
-            .map(|it| (it.ts, it.id.uid(), it.signed_text.as_deref()));
-        std::iter::once(first).chain(replies)
-    }
 }
 
 impl UserThread {
     pub(super) fn new(
         reader: &Reader,
-        thread: Rc<Thread>,
+        thread: Thread,
         uid: &Uid,
         filter: &MessageFilter,
     ) -> Result<UserThread, StoreError> {
-        let register =
-            Register::thread(uid, thread.room.clone(), &MessageKey::of(&thread.first.id));
+        let register = Register::thread(uid, thread.room.clone(), &MessageKey::of(&thread.id));
         let marks = reader.register(&register)?;
-        let joins = thread.messages().filter(|(ts, author, text)| {
-            filter.identities.contains(author)
-                || text.is_some_and(|text| filter.calls_in(text, *ts).signed_name)
-        });
-        let mut changes = Vec::from_iter(joins.map(|(ts, ..)| (ts, true)));
-        changes.extend(marks.choice.chosen());
+        let (mut changes, mut dismissed) = (Vec::from_iter(marks.choice.chosen()), Ts(0));
+        let first = filter.first_turn(reader, &thread, Ts(0))?;
+        if first.is_some() || !changes.is_empty() {
+            dismissed = reader
+                .register(&Register::unread_marks(uid, thread.room.clone()))?
+                .dismissed;
+        }
+        if let Some(first) = first {
+            changes.push((first, true));
+            for from in [marks.choice.changed_at(), dismissed]
+                .into_iter()
+                .filter(|from| *from > first)
+            {
+                changes.extend(
+                    filter
+                        .first_turn(reader, &thread, from)?
+                        .map(|ts| (ts, true)),
+                );
+            }
+        }
         changes.sort_unstable();
         Ok(UserThread {
             thread,
             register,
             marks,
+            dismissed,
             changes,
         })
+    }
+
+    /// Returns the time outside of which the user has never followed.
+    pub(super) fn followed_time(&self) -> Range<Ts> {
+        let first = self.changes.iter().find(|(_, follows)| *follows);
+        let last = self.changes.last().filter(|(_, follows)| !follows);
+        let [start, end] = [first, last].map(|change| change.map_or(Ts(i64::MAX), |(at, _)| *at));
+        start..end
     }
 
     /// Returns whether the user follows once the message of this time is there; `None` if the user never has.
@@ -126,9 +96,10 @@ impl UserThread {
         last.is_some_and(|(at, follows)| *follows && *at >= dismissed)
     }
 
+    /// Returns the rows by which nodes of version 0.4.0 list the thread for the user.
     pub(super) fn listed_rows(&self) -> [SoftRow; 2] {
         self.register
-            .listed_rows(self.thread.first.ts, self.thread.last())
+            .listed_rows(self.thread.first, self.thread.last)
     }
 }
 
@@ -150,37 +121,42 @@ pub(crate) fn reply_effect(
     if ts < since {
         return Ok(None);
     }
-    let root = Thread::root_of(reader, room, id)?.filter(|root| root != id);
-    let Some(thread) = root
-        .map(|root| Thread::read(reader, room, &root))
-        .transpose()?
-        .flatten()
+    let Some(thread) = reader
+        .thread(std::slice::from_ref(room), id)?
+        .filter(|it| it.id != *id)
     else {
         return Ok(None);
     };
-    let thread = Rc::new(thread);
     let mut effect = ReplyEffect {
-        thread: thread.first.id.clone(),
+        thread: thread.id.clone(),
         called: Vec::new(),
         called_outside: Vec::new(),
         stopped: Vec::new(),
-        rows: vec![Register::following_since().since_row(since)],
+        rows: Vec::new(),
     };
-    let reply = thread.replies.iter().find(|reply| reply.id == *id);
+    if reader.register(&Register::following_since())?.0 != Some(since) {
+        effect
+            .rows
+            .push(Register::following_since().since_row(since));
+    }
+    // An older node derives the rows too, but skips replies when it catches up.
+    let needs_rows = shared.knows_node_before(WITH_THREAD_INDEX);
+    let replies = reader.thread_replies(&thread, ts..Ts(ts.0 + 1), usize::MAX)?;
+    let reply = replies.iter().find(|reply| reply.id == *id);
     for uid in possible_followers(shared, reader, &thread)? {
         let filter = MessageFilter::of_user(shared, &uid);
-        let own = UserThread::new(reader, Rc::clone(&thread), &uid, &filter)?;
+        let own = UserThread::new(reader, thread.clone(), &uid, &filter)?;
         match own.follows_at(ts) {
             Some(true) => {
-                effect.rows.extend(own.listed_rows());
+                if needs_rows {
+                    effect.rows.extend(own.listed_rows());
+                }
                 let is_heard =
                     reply.is_some_and(|it| filter.accepts_author(id.uid().as_str(), &it.from));
-                let dismissed = reader
-                    .register(&Register::unread_marks(&uid, room.clone()))?
-                    .dismissed;
+
                 effect
                     .called_outside
-                    .extend((is_heard && own.follows_anew(dismissed, ts)).then(|| uid.clone()));
+                    .extend((is_heard && own.follows_anew(own.dismissed, ts)).then(|| uid.clone()));
                 effect.called.extend(is_heard.then_some(uid));
             }
             Some(false) => effect.stopped.push(uid),
@@ -195,16 +171,25 @@ fn possible_followers(
     reader: &Reader,
     thread: &Thread,
 ) -> Result<BTreeSet<Uid>, StoreError> {
-    let chosen = reader.list(&RegisterList::followers(&MessageKey::of(&thread.first.id)))?;
-    let mut users = BTreeSet::from_iter(chosen.iter().filter_map(|row| row.user()));
-    for (ts, author, text) in thread.messages() {
-        users.extend(
-            text.iter()
-                .flat_map(|text| shared.people_named_in(text, ts)),
-        );
-        let people = shared.people();
-        let successor = people.names.successor(&author, &people.presence).cloned();
-        users.insert(successor.unwrap_or(author));
+    let mut users = BTreeSet::new();
+    for participant in reader.participants(thread)? {
+        match participant {
+            Participant::Follower(uid) => users.extend([uid]),
+            Participant::Named(word) => {
+                users.extend(shared.people_named(&word, thread.first));
+                users.extend(shared.people_named(&word, thread.last));
+                users.extend(
+                    shared
+                        .accounts
+                        .look(|it| it.groups.members_since(&word, thread.first)),
+                );
+            }
+            Participant::Author(uid) => {
+                let people = shared.people();
+                let successor = people.names.successor(&uid, &people.presence).cloned();
+                users.insert(successor.unwrap_or(uid));
+            }
+        }
     }
     let is_person = |uid: &Uid| {
         shared

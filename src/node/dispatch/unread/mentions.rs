@@ -124,7 +124,9 @@ impl Search<'_> {
         let outside = from..time.end.min(state.member_since);
         if !outside.is_empty() {
             let counter = self.counter;
-            counter.scan_followed(state, outside.clone(), |message| self.add(state, message))?;
+            counter.scan_followed(state, outside.clone(), false, |message| {
+                self.add(state, message)
+            })?;
             let add = |message: &ScannedMessage<'_>| self.add(state, message);
             let seen_from =
                 reader.scan_mentions(&state.room, outside, &filter.signed_words(), add)?;

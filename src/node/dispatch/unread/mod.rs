@@ -2,7 +2,7 @@
 //!
 //! - `filter` says whose messages a user sees, and which of them call the user.
 //! - `counter` counts in one room.
-//! - `following` says who follows a thread, and `followed_threads` has the requests about that.
+//! - `following` says who follows a thread, `thread_lists` finds a user's threads, and `followed_threads` has the requests about that.
 //! - `marks` has the requests that mark messages as unread or read, and `mentions` the list of mentions.
 
 mod counter;
@@ -11,6 +11,7 @@ mod followed_threads;
 mod following;
 mod marks;
 mod mentions;
+mod thread_lists;
 
 use std::sync::Arc;
 
@@ -111,15 +112,18 @@ pub(crate) fn is_read_apart(
     {
         return Ok(true);
     }
-    let root = message
-        .reply_to
-        .as_ref()
-        .map(|_| following::Thread::root_of(reader, room, &message.id));
-    let Some(root) = root.transpose()?.flatten() else {
+    let Some(thread) = reader
+        .thread(std::slice::from_ref(room), &message.id)?
+        .filter(|_| message.reply_to.is_some())
+    else {
         return Ok(false);
     };
     Ok(reader
-        .register(&Register::thread(uid, room.clone(), &MessageKey::of(&root)))?
+        .register(&Register::thread(
+            uid,
+            room.clone(),
+            &MessageKey::of(&thread.id),
+        ))?
         .read
         >= message.ts)
 }

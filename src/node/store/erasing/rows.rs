@@ -8,7 +8,6 @@ use super::duplicates::{duplicates, remember_duplicate};
 use super::findings::{Findings, PEOPLE_KEY, cursor_key};
 use super::{meta_number, set_meta_number};
 use crate::store::error::StoreError;
-use crate::store::soft::register_lists::erase_marks;
 use crate::store::soft::soft_state::REV_FLOOR_KEY;
 use crate::store::tables::event_rows::{StoredPosition, kind};
 use crate::store::tables::interner::Oid;
@@ -74,6 +73,9 @@ impl Log {
             .query_map([id.as_str()], |row| Ok((row.get(0)?, row.get(1)?)))?
             .collect::<Result<_, _>>()?;
         let message = self.message_positions.position(&self.conn, uid, nonce)?;
+        if let Some(message) = message.filter(|_| changes.deleted) {
+            self.check_marks_at(message.rid, message.position.ts)?;
+        }
         events.extend(message.map(|message| (message.position.oid, message.position.seq)));
         events.extend(duplicates(&self.conn, id)?);
         let mut overwrite = self.conn.prepare_cached(
@@ -118,9 +120,9 @@ impl Log {
         let mut delete = self
             .conn
             .prepare("DELETE FROM soft_devices WHERE uid = ?1")?;
-        let deleted = people.iter().map(|uid| {
-            Ok(delete.execute([uid.as_str()])? + erase_marks(&self.conn, &self.interner, uid)?)
-        });
+        let deleted = people
+            .iter()
+            .map(|uid| Ok(delete.execute([uid.as_str()])? + self.erase_marks(uid)?));
         deleted.sum()
     }
 }

@@ -13,4 +13,3 @@ pub(super) mod reader;
 pub(super) mod reader_pool;
 mod room_logs;
 pub(super) mod slow_reader_replay;
-pub(super) mod threads;

@@ -1,7 +1,8 @@
 //! The tables of soft state: rooms, names, read markers and devices.
 
 pub(super) mod device_rows;
+pub(super) mod mark_index;
+pub(super) mod mark_lists;
 pub(super) mod read_markers;
-pub(super) mod register_lists;
 pub(super) mod removed_rooms;
 pub(super) mod soft_state;

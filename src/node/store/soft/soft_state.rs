@@ -43,7 +43,7 @@ pub(crate) fn greatest_rev(conn: &Connection) -> Result<i64, StoreError> {
 impl Log {
     /// Merges rows of soft state from this node or a peer. Returns the rows that changed, in their new state.
     pub(crate) fn merge_soft(&mut self, rows: Vec<SoftRow>) -> Result<Vec<SoftRow>, StoreError> {
-        let mut news = Vec::new();
+        let (mut news, rev) = (Vec::new(), self.soft_rev);
         for row in rows {
             let changed = match row {
                 SoftRow::Room { room } => self.merge_room(room)?,
@@ -58,6 +58,7 @@ impl Log {
             };
             news.extend(changed);
         }
+        self.index_marks_after(rev)?;
         Ok(news)
     }
 
@@ -226,7 +227,8 @@ impl Reader {
             "SELECT uid, (SELECT seq FROM soft_reads o WHERE o.uid = r.uid AND o.rid = r.rid AND o.oid = ?3)
              FROM soft_reads r INDEXED BY readers WHERE rid = ?1 AND uid > ?2 AND length(uid) < 26 ORDER BY uid LIMIT 1",
         )?;
-        let (rid, mut visitors, mut after) = (self.rid(room)?, HashMap::new(), String::new());
+        // The dummy users of marks begin with a zero, and no user does.
+        let (rid, mut visitors, mut after) = (self.rid(room)?, HashMap::new(), "1".to_owned());
         while let Some((uid, count)) = select
             .query_row((rid, &after, own), |row| {
                 <(String, Option<i64>)>::try_from(row)

@@ -1,8 +1,5 @@
 //! The mention index: for each word that follows an `@`, the rooms and times of the messages that have it now. It names
 //! only candidates, which readers check against the log. Imported messages call nobody, and are left out.
-//!
-//! The writer changes the index together with the messages. Older programs do not, so the table `meta` has a cursor for
-//! each origin, and a starting store indexes the events behind it. If the table is missing, that rebuilds the index.
 
 use std::collections::BTreeSet;
 use std::ops::Range;
@@ -12,16 +9,14 @@ use chat_protocol::text::clean;
 use chat_protocol::{MessageId, OriginExt, RoomKey, Ts};
 use rusqlite::{Connection, OptionalExtension};
 
-use super::event_rows::StoredPosition;
-use super::interner::{Interner, Oid, Rid, all_oids};
-use crate::store::erasing::{meta_number, set_meta_number};
+use super::index_cursor::IndexCursor;
+use super::interner::{Interner, Rid};
 use crate::store::error::StoreError;
 use crate::store::reading::current_message::MESSAGE_JOINS;
 use crate::store::reading::reader::Reader;
 use crate::store::writing::log::Log;
 
-/// The writer moves an origin's cursor after this many events. A start reads fewer again in a few milliseconds.
-const CURSOR_EVERY_EVENTS: i64 = 4096;
+pub(in crate::store) const CURSOR: IndexCursor = IndexCursor("mentions");
 
 /// One lookup returns at most this many times for a word.
 const FOUND_MAX: usize = 5_000;
@@ -88,21 +83,6 @@ pub(in crate::store) fn update(
     Ok(())
 }
 
-/// Records now and then that the index has all events of an origin up to this one.
-pub(in crate::store) fn move_cursor(
-    conn: &Connection,
-    at: StoredPosition,
-) -> Result<(), StoreError> {
-    match at.seq % CURSOR_EVERY_EVENTS {
-        0 => set_meta_number(conn, &cursor_key(at.oid), at.seq),
-        _ => Ok(()),
-    }
-}
-
-fn cursor_key(oid: Oid) -> String {
-    format!("mentions/{oid}")
-}
-
 fn hash(word: &str) -> i32 {
     let mut unspaced = word.char_indices().filter(|(_, c)| is_unspaced(*c));
     let end = unspaced
@@ -120,10 +100,9 @@ impl Log {
             "SELECT rid, ts, iif(kind = 0, NULL, target) FROM events
              WHERE oid = ?1 AND seq > ?2 AND (kind IN (1, 2) OR (kind = 0 AND instr(text, '@')))",
         )?;
-        for oid in all_oids(conn)? {
-            let (cursor, last) = (meta_number(conn, &cursor_key(oid))?, self.last_seq(oid));
-            if cursor == last || self.interner.origin(conn, oid)?.is_of_import() {
-                continue;
+        CURSOR.catch_up(self, |oid, cursor| {
+            if self.interner.origin(conn, oid)?.is_of_import() {
+                return Ok(());
             }
             let mut rows = select.query((oid, cursor))?;
             while let Some(row) = rows.next()? {
@@ -135,9 +114,8 @@ impl Log {
                     update(conn, &self.interner, rid, ts)?;
                 }
             }
-            set_meta_number(conn, &cursor_key(oid), last)?;
-        }
-        Ok(())
+            Ok(())
+        })
     }
 
     fn room_and_time(&self, message: &str) -> Result<Option<(Rid, i64)>, StoreError> {

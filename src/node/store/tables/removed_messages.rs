@@ -25,13 +25,15 @@ pub(in crate::store) fn add(conn: &Connection, at: StoredPosition) -> Result<(),
     Ok(())
 }
 
+pub(in crate::store) fn count(conn: &Connection) -> Result<i64, StoreError> {
+    let mut select = conn.prepare_cached("SELECT coalesce(max(id), 0) FROM removed_messages")?;
+    Ok(select.query_row([], |row| row.get(0))?)
+}
+
 impl Reader {
     /// Returns how many messages have ever been removed.
     pub(crate) fn removed_count(&self) -> Result<i64, StoreError> {
-        let mut select = self
-            .conn()
-            .prepare_cached("SELECT coalesce(max(id), 0) FROM removed_messages")?;
-        Ok(select.query_row([], |row| row.get(0))?)
+        count(self.conn())
     }
 
     /// Returns up to `limit` messages that were removed after the first `count`; `None` if the list no longer has them.

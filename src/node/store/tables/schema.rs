@@ -9,6 +9,8 @@ use rusqlite::{Connection, OpenFlags};
 use super::{mention_index, removed_messages};
 use crate::store::disk::wal::WAL_BYTES_KEPT;
 use crate::store::error::StoreError;
+use crate::store::soft::mark_index;
+use crate::store::threads;
 
 /// The version of the tables. If you change a table, increase this number, and let `migrate` upgrade older logs.
 pub(super) const SCHEMA_VERSION: i64 = 2;
@@ -42,7 +44,7 @@ const READER_CACHE_KIB: i64 = 4 * 1024;
 
 /// Capacity of each connection's cache of prepared statements. All SQL statements of the store fit into it, so a
 /// connection parses each statement only once.
-const STATEMENT_CACHE_SIZE: usize = 176;
+const STATEMENT_CACHE_SIZE: usize = 224;
 
 /// - `meta`: the store's own origin, and the identity of the log's file.
 /// - `origins`, `rooms`: a number for each origin (`oid`) and for each room (`rid`). The other tables use these numbers
@@ -129,8 +131,15 @@ pub(crate) fn open_writer(path: &Path) -> Result<Connection, StoreError> {
     let conn = open(path)?;
     check_or_create(&conn, path)?;
     conn.pragma_update(None, "secure_delete", true)?;
-    // Older programs ignore these two tables, so they need no version either.
-    let tables = [mention_index::TABLE, removed_messages::TABLE].concat();
+    // Older programs ignore these tables, so they need no version either. The threads come first, because the mention
+    // index removes the trace of version 0.3.0.
+    let tables = [
+        threads::TABLES,
+        mention_index::TABLE,
+        removed_messages::TABLE,
+        mark_index::TABLE,
+    ]
+    .concat();
     conn.execute_batch(&format!("BEGIN; {LATER_INDEXES} {tables} COMMIT;"))?;
     conn.pragma_update(None, "synchronous", "FULL")?;
     conn.pragma_update(None, "cache_size", -WRITER_CACHE_KIB)?;

@@ -22,21 +22,6 @@ impl TestStore {
         );
         texts
     }
-
-    async fn apply(&mut self, nonce: &str, body: Body) -> WriteReceipt {
-        self.submit(new_event(ALICE, nonce, body)).await.unwrap()
-    }
-
-    /// Stops the store, changes its file as another program would, and starts it again.
-    async fn restart_after(self, sql: &str) -> TestStore {
-        self.store.close().await;
-        let file = self.dir.path().join(disk::data_folder::LOG_FILE);
-        rusqlite::Connection::open(file)
-            .unwrap()
-            .execute_batch(sql)
-            .unwrap();
-        self.restart("n1").await
-    }
 }
 
 #[tokio::test]

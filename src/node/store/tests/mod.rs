@@ -5,6 +5,7 @@ mod data_folder;
 mod disk_limits;
 mod erasing;
 mod expiry;
+mod marks;
 mod mention_index;
 mod merging;
 mod message_id_index;
@@ -13,6 +14,7 @@ mod reading;
 mod room_logs;
 mod room_sync;
 mod soft_state;
+mod thread_index;
 mod updates;
 
 use std::sync::Arc;
@@ -89,10 +91,40 @@ impl TestStore {
         placed
     }
 
+    async fn apply(&mut self, nonce: &str, body: Body) -> WriteReceipt {
+        self.submit(new_event(ALICE, nonce, body)).await.unwrap()
+    }
+
+    /// Stops the store, changes its file as another program would, and starts it again.
+    async fn restart_after(self, sql: &str) -> TestStore {
+        self.store.close().await;
+        let file = self.dir.path().join(disk::data_folder::LOG_FILE);
+        rusqlite::Connection::open(file)
+            .unwrap()
+            .execute_batch(sql)
+            .unwrap();
+        self.restart("n1").await
+    }
+
     /// Returns all events committed since the last call.
     fn committed(&mut self) -> Vec<Committed> {
         let rest = std::iter::from_fn(|| self.commits.try_next()).flatten();
         self.taken.drain(..).chain(rest).collect()
+    }
+
+    fn row_count(&self, table: &str) -> u32 {
+        let count = |reader: &Reader| {
+            Ok(reader
+                .conn()
+                .query_row(&format!("SELECT count(*) FROM {table}"), [], |row| {
+                    row.get(0)
+                })?)
+        };
+        self.store.read_blocking(count).unwrap()
+    }
+
+    async fn expire_before(&self, cutoff: Ts) {
+        while self.store.expire(None, cutoff).await.unwrap().more {}
     }
 
     fn newest(&self, limit: usize) -> Page {
@@ -136,6 +168,13 @@ fn message_body(text: &str) -> Body {
     Body::Message {
         text: Text::parse(text).unwrap(),
         reply_to: None,
+    }
+}
+
+fn reply_body(to: &MessageId, text: &str) -> Body {
+    Body::Message {
+        text: Text::parse(text).unwrap(),
+        reply_to: Some(to.clone()),
     }
 }
 

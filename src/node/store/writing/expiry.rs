@@ -1,4 +1,4 @@
-//! Deletes messages that are older than their room's retention limit, together with their edits and reactions.
+//! Deletes messages that are older than their room's retention limit, together with their edits, reactions and marks.
 //!
 //! A log has no gaps, so each of these events stays as a tombstone: its position, room, author and nonce remain, and
 //! its content is overwritten. Peers that still lack the event receive the tombstone. Topics never expire.
@@ -42,6 +42,12 @@ pub(super) struct OldEvent {
     pub message: String,
 }
 
+impl OldEvent {
+    pub(super) fn message_id(&self) -> Result<MessageId, StoreError> {
+        MessageId::parse(&self.message).map_err(StoreError::damaged("a target"))
+    }
+}
+
 impl Log {
     /// Deletes the next messages that were written before `cutoff`: in `room`, or everywhere if `room` is `None`.
     pub(crate) fn expire(&self, room: Option<&RoomKey>, cutoff: Ts) -> Result<Expired, StoreError> {
@@ -53,6 +59,7 @@ impl Log {
             rid => rid.flatten(),
         };
         let (mut expired, mut left) = (Vec::new(), BATCH_EVENTS_MAX);
+        let mut messages = Vec::new();
         for oid in all_oids(&self.conn)? {
             let cursor = format!(
                 "expired/{}/{oid}",
@@ -65,7 +72,9 @@ impl Log {
             };
             for candidate in &candidates {
                 for position in self.expire_event(candidate, cutoff)? {
-                    remove_from_timeline(&self.conn, &self.interner, candidate.rid, position)?;
+                    if remove_from_timeline(&self.conn, &self.interner, candidate.rid, position)? {
+                        messages.push((candidate.rid, candidate.message_id()?));
+                    }
                     expired.push(position);
                 }
             }
@@ -75,8 +84,9 @@ impl Log {
                 break;
             }
         }
+        self.threads().remove(&messages)?;
         let events = self.replace_by_tombstones(&expired)?;
-        let more = left == 0;
+        let more = left == 0 || self.expire_marks(rid, cutoff, left)? == left;
         Ok(Expired { events, more })
     }
 
@@ -133,7 +143,7 @@ impl Log {
         if matches!(event.kind, kind::TOPIC | kind::EXPIRED) {
             return Ok(Vec::new());
         }
-        let id = MessageId::parse(&event.message).map_err(StoreError::damaged("a target"))?;
+        let id = event.message_id()?;
         let (uid, nonce) = (id.uid(), id.nonce());
         let key = (uid.as_str(), nonce.as_str());
         let message = self.message_positions.position(&self.conn, key.0, key.1)?;

@@ -16,7 +16,6 @@ use super::merge::{self, Merge};
 use super::registers;
 use crate::store::disk::high_water_mark::HighWaterMark;
 use crate::store::disk::origin;
-use crate::store::erasing;
 use crate::store::error::StoreError;
 use crate::store::soft::device_rows;
 use crate::store::tables::event_rows::StoredPosition;
@@ -24,6 +23,7 @@ use crate::store::tables::fact_rows;
 use crate::store::tables::interner::{Interner, Oid, Rid, all_oids};
 use crate::store::tables::mention_index;
 use crate::store::tables::message_id_index::{MessagePosition, MessagePositions};
+use crate::store::{erasing, threads};
 use crate::support::injected_faults::{InjectedFault, is_injected};
 
 /// The `seq` and timestamp of the newest stored event of one origin.
@@ -42,7 +42,7 @@ pub(crate) struct Log {
     own: (Oid, Origin),
     node: String,
     hybrid_clock: HybridClock,
-    clock: Arc<dyn Clock>,
+    pub(in crate::store) clock: Arc<dyn Clock>,
     /// The latest revision of the soft state, which grows by one with each change. Soft state is the rooms, names and
     /// read markers, which nodes exchange outside the log.
     pub(crate) soft_rev: i64,
@@ -58,8 +58,8 @@ pub(crate) struct Log {
     is_origin_abandoned: bool,
     /// Whether the open transaction has erased something.
     pub(crate) has_erased: Cell<bool>,
-    /// Whether the mention index has all events, so that its cursors may move.
-    has_all_mentions: bool,
+    /// Whether the indexes have all events, so that their cursors may move.
+    pub(in crate::store) has_whole_indexes: bool,
 }
 
 /// An appended event and its visible effect.
@@ -98,14 +98,14 @@ impl Log {
             high_water_mark: mark,
             is_origin_abandoned: false,
             has_erased: Cell::new(false),
-            has_all_mentions: false,
+            has_whole_indexes: false,
         };
         log.begin()?;
         // With a full disk, the node can still serve what it has.
-        match log.index_missing_mentions().and_then(|()| log.commit()) {
-            Ok(()) => log.has_all_mentions = true,
+        match log.complete_indexes().and_then(|()| log.commit()) {
+            Ok(()) => log.has_whole_indexes = true,
             Err(error) => {
-                tracing::warn!(%error, "the store cannot complete its mention index; counts may lack mentions until the next start");
+                tracing::warn!(%error, "the store cannot complete its indexes; mentions, threads and saved messages may be missing until the next start");
                 log.roll_back();
                 // The attempt may have filled the disk with a write-ahead log.
                 let _ = log.conn.execute_batch("PRAGMA wal_checkpoint(TRUNCATE)");
@@ -115,6 +115,12 @@ impl Log {
         }
         log.record_high_water_mark();
         Ok(log)
+    }
+
+    fn complete_indexes(&self) -> Result<(), StoreError> {
+        self.index_missing_mentions()?;
+        self.index_missing_threads()?;
+        self.index_missing_marks()
     }
 
     /// Begins a transaction. If the last transaction failed, first loads the state in memory from the tables again.
@@ -378,8 +384,9 @@ impl Log {
             now,
         };
         let outcome = merge.append(event, place, rid, before)?;
-        if self.has_all_mentions {
-            mention_index::move_cursor(&self.conn, place)?;
+        if self.has_whole_indexes {
+            mention_index::CURSOR.advance(&self.conn, place)?;
+            threads::CURSOR.advance(&self.conn, place)?;
         }
         let head = LogHead {
             seq: place.seq,

@@ -27,6 +27,7 @@ use crate::store::tables::interner::{Interner, Rid};
 use crate::store::tables::message_id_index::{MessagePosition, MessagePositions};
 use crate::store::tables::schema::{EXPIRY_VERSION, raise_version};
 use crate::store::tables::{mention_index, removed_messages};
+use crate::store::threads::ThreadIndexer;
 use crate::support::injected_faults::{InjectedFault, is_injected};
 
 /// The writer's database connection with its caches, within the open transaction.
@@ -82,6 +83,7 @@ impl Merge<'_> {
                 return Ok(Outcome::Hidden);
             }
             remove_from_timeline(self.conn, self.interner, standing.rid, standing.position)?;
+            self.threads().count_removed(1)?;
             remember_duplicate(self.conn, &format!("{uid}.{nonce}"), standing.position)?;
         }
         let late = !event.origin.is_of_import() && self.is_late(rid, place.ts)?;
@@ -110,11 +112,27 @@ impl Merge<'_> {
         if let Some(text) = view.text.as_ref().filter(|_| !event.origin.is_of_import()) {
             mention_index::add(self.conn, rid, place.ts, text)?;
         }
+        let is_reply = matches!(
+            event.body,
+            Body::Message {
+                reply_to: Some(_),
+                ..
+            }
+        );
+        self.threads().add(&view.id, is_reply || before.is_some())?;
         Ok(match before {
             None => Outcome::Message(view),
             Some(_) if is_injected(InjectedFault::HidesMoves) => Outcome::Hidden,
             Some(_) => Outcome::Moved(view),
         })
+    }
+
+    fn threads(&self) -> ThreadIndexer<'_> {
+        ThreadIndexer {
+            conn: self.conn,
+            interner: self.interner,
+            message_positions: self.message_positions,
+        }
     }
 
     fn message_position(
@@ -207,6 +225,7 @@ impl Merge<'_> {
         };
         if kind != UpdateKind::Reactions {
             mention_index::update(self.conn, self.interner, standing.rid, standing.position.ts)?;
+            self.threads().update(vec![id])?;
         }
         let view = current_message::message_at(self.conn, self.interner, standing.position)?;
         if view.deleted && kind != UpdateKind::Delete {
@@ -216,13 +235,13 @@ impl Merge<'_> {
     }
 }
 
-/// Takes the message at this position out of its room, if there is one.
+/// Takes the message at this position out of its room, and returns whether there was one.
 pub(super) fn remove_from_timeline(
     conn: &Connection,
     interner: &Interner,
     rid: Rid,
     place: StoredPosition,
-) -> Result<(), StoreError> {
+) -> Result<bool, StoreError> {
     let removed = conn
         .prepare_cached(
             "DELETE FROM timeline WHERE rid = ?1 AND ts = ?2 AND oid = ?3 AND seq = ?4",
@@ -232,7 +251,7 @@ pub(super) fn remove_from_timeline(
         mention_index::update(conn, interner, rid, place.ts)?;
         removed_messages::add(conn, place)?;
     }
-    Ok(())
+    Ok(removed > 0)
 }
 
 /// Returns the time of the room's newest message.

@@ -2,7 +2,7 @@
 //!
 //! A message takes its edits and reactions along, whoever has made them. Replies are messages of other logs, and stay.
 
-use chat_protocol::{MessageId, Origin, Ts};
+use chat_protocol::{Origin, Ts};
 
 use super::expiry::{BATCH_EVENTS_MAX, Expired, OldEvent};
 use super::log::Log;
@@ -50,6 +50,8 @@ impl Log {
         }
         let removed = self.expire_event(event, NO_CUTOFF)?;
         remove_from_timeline(&self.conn, &self.interner, rid, position)?;
+        self.remove_marks_at(rid, position.ts)?;
+        self.threads().remove(&[(rid, event.message_id()?)])?;
         Ok(removed)
     }
 
@@ -68,13 +70,15 @@ impl Log {
                 now: Ts(at.ts),
             };
             merge.rebuild(target)?;
+            self.threads()
+                .update(Vec::from_iter(event.message_id().ok()))?;
         }
         Ok(at)
     }
 
     /// Returns whether the message of an edit is, or was, in the same log. It is mostly a few events before.
     fn follows_its_message(&self, edit: &OldEvent) -> Result<bool, StoreError> {
-        let id = MessageId::parse(&edit.message).map_err(StoreError::damaged("a target"))?;
+        let id = edit.message_id()?;
         let (uid, nonce, at) = (id.uid(), id.nonce(), edit.position);
         let (uid, nonce) = (uid.as_str(), nonce.as_str());
         if self
