@@ -48,9 +48,6 @@ use crate::jobs::standing;
 /// after this wait, so that their messages get correct timestamps.
 const FIRST_CONTACT_MAX: Duration = Duration::from_millis(500);
 
-/// Maximum soft rows that are read from the store at a time.
-const ROWS_PER_PAGE: usize = 10_000;
-
 /// Why a node does not start: one line for the person who starts it.
 #[derive(Debug, thiserror::Error)]
 pub enum StartError {
@@ -294,8 +291,14 @@ fn open_blocking(
     let mut random = [0; 8];
     getrandom::fill(&mut random).map_err(|error| StartError::NoRandom(error.to_string()))?;
     let incarnation = u64::from_le_bytes(random);
-    let mut preferences = Vec::new();
-    let mut names = Names::new(load_users(&store, &mut preferences).map_err(in_folder)?);
+    let preferences = store
+        .read_blocking(|reader| reader.preferences())
+        .map_err(in_folder)?;
+    let mut names = Names::new(
+        store
+            .read_blocking(|reader| reader.users())
+            .map_err(in_folder)?,
+    );
     accounts.look(|accounts| names.reserve(accounts, now));
     let people = People {
         // Node names are not unique, so nodes identify each other by their origin.
@@ -313,24 +316,4 @@ fn open_blocking(
         record,
         incarnation: Incarnation(incarnation),
     })
-}
-
-/// Returns the users, and collects their levels and pauses on the way.
-fn load_users(
-    store: &Store,
-    preferences: &mut Vec<(Uid, Preference)>,
-) -> Result<Vec<UserRecord>, StoreError> {
-    let (mut users, mut rev) = (Vec::new(), 0);
-    loop {
-        let page = store.read_blocking(|reader| reader.soft_since(rev, ROWS_PER_PAGE))?;
-        rev = page.rev;
-        preferences.extend(page.rows.iter().filter_map(Preference::in_row));
-        users.extend(page.rows.into_iter().filter_map(|row| match row {
-            SoftRow::User(user) => Some(user),
-            SoftRow::Room { .. } | SoftRow::Read { .. } | SoftRow::Device(_) => None,
-        }));
-        if !page.more {
-            return Ok(users);
-        }
-    }
 }

@@ -348,6 +348,25 @@ impl NodeHandle {
         self.shared.store.read(read).await
     }
 
+    /// Returns up to which revisions this node had its peers' soft rows before it started. After an error, it fetches all.
+    pub(crate) fn peer_revisions(&self) -> Vec<(Origin, u64)> {
+        self.shared
+            .store
+            .read_blocking(Reader::peer_revisions)
+            .unwrap_or_default()
+    }
+
+    pub(crate) async fn save_peer_revision(&self, peer: &Origin, rev: u64) {
+        if let Err(error) = self
+            .shared
+            .store
+            .save_peer_revision(peer.clone(), rev)
+            .await
+        {
+            tracing::debug!(%error, "the next start fetches more soft rows than it needs");
+        }
+    }
+
     /// Stores another node's soft rows, and notifies this node's clients of the changes.
     ///
     /// # Errors

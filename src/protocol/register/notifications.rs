@@ -101,6 +101,9 @@ impl Stamped {
 }
 
 impl Preference {
+    /// The dummy users of all preferences begin with one of these.
+    pub const PREFIXES: [&str; 2] = [PREFERENCES_PREFIX, ROOM_FLAGS_PREFIX];
+
     pub fn row(&self, uid: &Uid) -> SoftRow {
         let (prefix, room, slot, value) = match self {
             Preference::Pause(value) => (PREFERENCES_PREFIX, &first_room(), &*PAUSE, value),

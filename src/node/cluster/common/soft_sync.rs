@@ -26,6 +26,9 @@ pub const SOFT_ROWS_MAX: usize = 1000;
 /// Time after which an unanswered request for soft rows counts as lost.
 const REQUEST_TIMEOUT: Duration = Duration::from_secs(5);
 
+/// A peer's revision is saved when it has moved this far. Each saving is a commit, and a restart fetches fewer rows again.
+const SAVE_EVERY_REVS: u64 = 256;
+
 /// Returns the heartbeat frame. It contains the latest revisions of this node's presence, soft rows and account
 /// facts, so that peers can request the changes that they lack. It also contains the URL of the web page that this
 /// node's web bridges serve.
@@ -48,14 +51,50 @@ pub struct SoftProgress {
 struct NodeProgress {
     /// This node has stored the other node's soft rows up to this revision.
     stored_rev: u64,
+    saved_rev: u64,
+    /// Whether the peer has announced its revision on the present link.
+    has_announced: bool,
     request_expires: Option<Moment>,
 }
 
 impl SoftProgress {
+    pub(crate) fn new(saved: Vec<(Origin, u64)>) -> SoftProgress {
+        let progress = |rev| NodeProgress {
+            stored_rev: rev,
+            saved_rev: rev,
+            ..NodeProgress::default()
+        };
+        SoftProgress {
+            nodes: saved
+                .into_iter()
+                .map(|(node, rev)| (node, progress(rev)))
+                .collect(),
+        }
+    }
+
+    pub(crate) fn stored_rev(&self, node: &Origin) -> u64 {
+        self.nodes.get(node).map_or(0, |it| it.stored_rev)
+    }
+
+    /// Returns the peer's revision if it is time to save it.
+    pub(crate) fn take_unsaved(&mut self, node: &Origin) -> Option<u64> {
+        let progress = self.nodes.get_mut(node)?;
+        let is_near = (progress.saved_rev..progress.saved_rev + SAVE_EVERY_REVS)
+            .contains(&progress.stored_rev);
+        (!is_near).then(|| {
+            progress.saved_rev = progress.stored_rev;
+            progress.saved_rev
+        })
+    }
+
     /// Handles a peer's announcement that its soft rows have reached revision `rev`. Returns the revision after which
     /// to request rows. Returns `None` if this node has all rows, or if an earlier request is still open.
     pub fn next_request(&mut self, now: Moment, node: &Origin, rev: u64) -> Option<u64> {
         let progress = self.nodes.entry(node.clone()).or_default();
+        // Up to version 0.4.0, a node keeps its origin after a rollback that has lost only soft rows.
+        if !std::mem::replace(&mut progress.has_announced, true) && rev < progress.stored_rev {
+            progress.stored_rev = 0;
+        }
         let waits = progress.request_expires.is_some_and(|until| now < until);
         if rev <= progress.stored_rev || waits {
             return None;
@@ -84,6 +123,7 @@ impl SoftProgress {
     pub fn link_lost(&mut self, node: &Origin) {
         if let Some(progress) = self.nodes.get_mut(node) {
             progress.request_expires = None;
+            progress.has_announced = false;
         }
     }
 }
@@ -139,6 +179,15 @@ mod tests {
         );
         soft.link_lost(&node);
         assert_eq!(soft.next_request(SECOND * 9, &node, 10), Some(9));
+    }
+
+    #[test]
+    fn a_restart_continues_at_the_saved_revision_unless_the_peer_has_gone_back() {
+        let node = Origin::parse("n2-0000").unwrap();
+        for (announced, requested) in [(900, None), (950, Some(900)), (899, Some(0))] {
+            let mut soft = SoftProgress::new(vec![(node.clone(), 900)]);
+            assert_eq!(soft.next_request(SECOND, &node, announced), requested);
+        }
     }
 
     #[test]

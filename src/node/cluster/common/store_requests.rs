@@ -55,6 +55,10 @@ pub async fn store_soft_page(
         lock(progress).link_lost(peer);
         return None;
     }
-    let since = lock(progress).rows_stored(started.elapsed(), peer, page.rev, page.more)?;
-    Some(PeerFrame::SoftAsk { since })
+    let next = lock(progress).rows_stored(started.elapsed(), peer, page.rev, page.more);
+    let unsaved = lock(progress).take_unsaved(peer);
+    if let Some(rev) = unsaved {
+        node.save_peer_revision(peer, rev).await;
+    }
+    next.map(|since| PeerFrame::SoftAsk { since })
 }

@@ -113,6 +113,7 @@ impl Driver {
         Driver {
             announced_facts: node.facts_revision(),
             origin_renewal: OriginRenewal::new(node.clone(), Arc::clone(&nodes), tasks.clone()),
+            soft_progress: Arc::new(Mutex::new(SoftProgress::new(node.peer_revisions()))),
             node,
             links,
             inputs,
@@ -126,7 +127,6 @@ impl Driver {
             core,
             peers: BTreeMap::new(),
             ingest_queue,
-            soft_progress: Arc::default(),
             beat_timer: BeatTimer::default(),
             figure_requests: FigureRequests::default(),
         }

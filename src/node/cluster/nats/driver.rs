@@ -125,6 +125,8 @@ pub struct NatsDriver {
     /// True if soft rows have changed, and the previous node in the ring has not been told.
     soft_changed: Arc<AtomicBool>,
     soft_progress: Arc<Mutex<SoftProgress>>,
+    /// Until then, the next node in the ring may only stand in for the usual one.
+    ring_settles_at: Moment,
     scrub: Scrub,
     figure_requests: FigureRequests,
     store_jobs: Arc<Semaphore>,
@@ -149,7 +151,8 @@ impl NatsDriver {
             heartbeat_due: Moment::ZERO,
             soft_rows: Vec::new(),
             soft_rows_due: Moment::ZERO,
-            soft_progress: Arc::default(),
+            ring_settles_at: ring::SETTLES_AFTER_START,
+            soft_progress: Arc::new(Mutex::new(SoftProgress::new(node.peer_revisions()))),
             scrub: Scrub::new(node.tuning().compare_every.unwrap_or(PIECE_EVERY)),
             figure_requests: FigureRequests::default(),
             store_jobs: Arc::new(Semaphore::new(STORE_JOBS_MAX)),
@@ -484,6 +487,7 @@ impl NatsDriver {
     }
 
     fn link_down(&mut self, id: LinkId, reason: &str) {
+        self.await_neighbour(id);
         let Some(peer) = self.peers.remove(&id) else {
             return;
         };

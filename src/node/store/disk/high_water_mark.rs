@@ -36,6 +36,8 @@ pub(super) struct SentSeqs {
     pub(crate) origin: Origin,
     pub(crate) event: Seq,
     pub(crate) fact: Seq,
+    /// The revision of the soft rows. Peers would skip rows that get a revision for the second time.
+    pub(crate) soft_rev: Seq,
 }
 
 /// The file that records which of a store's own events and facts other nodes may have received.
@@ -80,19 +82,22 @@ impl HighWaterMark {
 
     /// Raises the mark to the sequence numbers `event` and `fact`. Call this before sending those events or facts to
     /// peers.
-    pub(crate) fn record(&mut self, origin: &Origin, event: Seq, fact: Seq) {
+    pub(crate) fn record(&mut self, origin: &Origin, event: Seq, fact: Seq, soft_rev: Seq) {
         let noted = self.recorded.as_ref();
         let noted = noted.filter(|noted| noted.origin == *origin);
-        if noted.is_some_and(|noted| noted.event >= event && noted.fact >= fact) {
+        if noted.is_some_and(|noted| {
+            noted.event >= event && noted.fact >= fact && noted.soft_rev >= soft_rev
+        }) {
             return;
         }
         let mark = SentSeqs {
             origin: origin.clone(),
             event: event.max(noted.map_or(0, |noted| noted.event)),
             fact: fact.max(noted.map_or(0, |noted| noted.fact)),
+            soft_rev: soft_rev.max(noted.map_or(0, |noted| noted.soft_rev)),
         };
         let Some(file) = &self.file else { return };
-        let line = format!("{origin} {} {}", mark.event, mark.fact);
+        let line = format!("{origin} {} {} {}", mark.event, mark.fact, mark.soft_rev);
         match file.write_all_at(format!("{line:<MARK_BYTES$}").as_bytes(), 0) {
             Ok(()) => self.recorded = Some(mark),
             Err(error) => {
@@ -137,8 +142,9 @@ fn read(file: &File) -> Option<SentSeqs> {
     Some(SentSeqs {
         origin: Origin::parse(words.next()?).ok()?,
         event: words.next()?.parse().ok()?,
-        // Earlier versions of this program did not write a `seq` for facts.
+        // Earlier versions of this program did not write these.
         fact: words.next().map_or(Ok(0), str::parse).ok()?,
+        soft_rev: words.next().map_or(Ok(0), str::parse).ok()?,
     })
 }
 
@@ -171,6 +177,7 @@ mod tests {
             origin,
             event,
             fact,
+            soft_rev: 0,
         }
     }
 
@@ -181,13 +188,13 @@ mod tests {
         std::fs::write(&log, "").unwrap();
         let mut file = HighWaterMark::open(dir.path(), &log);
         assert_eq!(file.recorded(), None);
-        file.record(&origin("n1-4f2a"), 153, 2);
-        file.record(&origin("n1-4f2a"), 7, 3);
+        file.record(&origin("n1-4f2a"), 153, 2, 0);
+        file.record(&origin("n1-4f2a"), 7, 3, 0);
         assert_eq!(
             HighWaterMark::open(dir.path(), &log).recorded(),
             Some(&mark("n1-4f2a", 153, 3))
         );
-        file.record(&origin("n1-0000"), 1, 0);
+        file.record(&origin("n1-0000"), 1, 0, 0);
         assert_eq!(
             HighWaterMark::open(dir.path(), &log).recorded(),
             Some(&mark("n1-0000", 1, 0)),
@@ -214,7 +221,7 @@ mod tests {
         std::fs::write(&mark.path, "n1-4f2a 15").unwrap();
         assert_eq!(HighWaterMark::open(dir.path(), &log).recorded(), None);
         let mut mark = HighWaterMark::open(Path::new("/proc/nowhere"), &log);
-        mark.record(&origin("n1-4f2a"), 1, 0);
+        mark.record(&origin("n1-4f2a"), 1, 0, 0);
         assert_eq!(mark.recorded(), None);
     }
 }

@@ -7,6 +7,7 @@ use rusqlite::{Connection, OptionalExtension, Transaction, TransactionBehavior};
 
 use super::high_water_mark::HighWaterMark;
 use crate::store::error::StoreError;
+use crate::store::soft::{peer_revisions, soft_state};
 use crate::store::tables::fact_rows;
 use crate::store::tables::interner::{Interner, Oid};
 use crate::support::injected_faults::{InjectedFault, is_injected};
@@ -27,11 +28,17 @@ pub(crate) fn load_or_create(
     mark: &HighWaterMark,
 ) -> Result<(Oid, Origin), StoreError> {
     let transaction = Transaction::new_unchecked(conn, TransactionBehavior::Immediate)?;
-    let is_same_file = meta(conn, "file")?.as_deref() == Some(identity);
+    let former = meta(conn, "file")?.unwrap_or_default();
+    let is_same_file = former == identity;
     let own = match load(conn, names)? {
         Some(own) if is_injected(InjectedFault::KeepsItsOrigin) => own,
         Some(own) if is_same_file && reaches_mark(conn, &own, mark)? => own,
         Some(_) | None => {
+            // An identity is the file's place and the boot. A reboot, or a new container, leaves the place and loses the mark.
+            let is_in_place = former.split(' ').next() == identity.split(' ').next();
+            if !is_in_place || mark.recorded().is_some() {
+                peer_revisions::forget_all(conn)?;
+            }
             set_meta(conn, "file", identity)?;
             create(conn, names, node)?
         }
@@ -40,7 +47,7 @@ pub(crate) fn load_or_create(
     Ok(own)
 }
 
-/// Returns whether the log has all of its own events and facts that peers may have received.
+/// Returns whether the log has all of its own events, facts and soft rows that peers may have received.
 fn reaches_mark(
     conn: &Connection,
     (oid, origin): &(Oid, Origin),
@@ -51,7 +58,8 @@ fn reaches_mark(
     };
     Ok(sent.origin == *origin
         && sent.event <= last_seq(conn, *oid)?
-        && sent.fact <= fact_rows::last_seq(conn, *oid)?)
+        && sent.fact <= fact_rows::last_seq(conn, *oid)?
+        && sent.soft_rev <= soft_state::greatest_rev(conn)? as Seq)
 }
 
 /// Reads the store's current origin from the database.

@@ -9,7 +9,7 @@
 use std::collections::HashMap;
 
 use chat_protocol::presence::UserRecord;
-use chat_protocol::register::{self, Register, Switch, Value};
+use chat_protocol::register::{self, Preference, Register, Switch, Value};
 use chat_protocol::retired::{RETIRED, RetiredEntry};
 use chat_protocol::soft::{SoftPage, SoftRow};
 use chat_protocol::{
@@ -166,6 +166,28 @@ impl Reader {
             rows: found.into_iter().map(|(_, row)| row).collect(),
             more,
         })
+    }
+
+    pub(crate) fn users(&self) -> Result<Vec<UserRecord>, StoreError> {
+        let mut select = self.conn().prepare(
+            "SELECT uid, name, claimed_at, last_seen FROM soft_users WHERE rev > 0 ORDER BY rev",
+        )?;
+        let users = select.query_and_then([], read_user)?;
+        users.collect()
+    }
+
+    /// Returns everybody's preferences.
+    pub(crate) fn preferences(&self) -> Result<Vec<(Uid, Preference)>, StoreError> {
+        let mut select = self.conn().prepare(
+            "SELECT uid, rid, oid, seq FROM soft_reads WHERE uid > ?1 AND uid < ?1 || '~'",
+        )?;
+        let mut found = Vec::new();
+        for prefix in Preference::PREFIXES {
+            for row in select.query_and_then([prefix], |row| self.read_marker_row(row))? {
+                found.extend(Preference::in_row(&row?));
+            }
+        }
+        Ok(found)
     }
 
     /// Returns the user's name, and when the user was last online; `None` if this node does not know the user.

@@ -196,3 +196,24 @@ proptest! {
         prop_assert_eq!(one, other);
     }
 }
+
+#[tokio::test]
+async fn a_rollback_of_soft_rows_alone_makes_both_sides_fetch_everything() {
+    let node = TestStore::start("n1");
+    let (origin, peer) = (node.store.origin(), Origin::parse("n2-0000").unwrap());
+    let saved = |node: &TestStore| node.store.read_blocking(Reader::peer_revisions).unwrap();
+    node.merge(vec![read(ALICE, "n2-0000", 5)]).await;
+    node.store
+        .save_peer_revision(peer.clone(), 900)
+        .await
+        .unwrap();
+    let node = node.restart("n1").await;
+    assert_eq!(
+        (node.store.origin(), saved(&node)),
+        (origin.clone(), vec![(peer, 900)])
+    );
+
+    let node = node.restart_after("DELETE FROM soft_reads").await;
+    assert_ne!(node.store.origin(), origin);
+    assert_eq!(saved(&node), []);
+}

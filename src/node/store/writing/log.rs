@@ -190,8 +190,12 @@ impl Log {
 
     fn record_high_water_mark(&mut self) {
         let own = self.heads.get(&self.own.0).copied().unwrap_or_default();
-        self.high_water_mark
-            .record(&self.own.1, own.seq as Seq, self.last_fact);
+        self.high_water_mark.record(
+            &self.own.1,
+            own.seq as Seq,
+            self.last_fact,
+            self.soft_rev as Seq,
+        );
     }
 
     /// Rolls back the open transaction, if any. The next `begin` reloads the state in memory.

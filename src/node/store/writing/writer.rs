@@ -23,6 +23,7 @@ use crate::store::disk::wal::Checkpointer;
 use crate::store::erasing::{self, Findings, UncleanPages, WalStep, WipeStep};
 use crate::store::error::StoreError;
 use crate::store::retirement::{INDEXED_FROM_LOGS, SharedDayIndex};
+use crate::store::soft::peer_revisions;
 use crate::store::stats::Counters;
 
 /// Capacity of the writer's request queue. The writer usually works through a full queue in less than 100 ms.
@@ -50,6 +51,7 @@ pub(crate) enum WriteRequest {
     ),
     Ingest(Vec<Arc<Event>>, Instant, ReplyCallback<Ingested>),
     MergeSoft(Vec<SoftRow>, ReplySender<Vec<SoftRow>>),
+    SavePeerRevision(Origin, u64, ReplySender<()>),
     /// Facts, and whether this node has made them.
     StoreFacts(Vec<Arc<Fact>>, bool, ReplySender<bool>),
     BeginNewOrigin(ReplySender<Origin>),
@@ -83,6 +85,7 @@ impl WriteRequest {
             | WriteRequest::Wipe(..)
             | WriteRequest::ClearWal(..) => BATCH_EVENTS_MAX,
             WriteRequest::Submit(..)
+            | WriteRequest::SavePeerRevision(..)
             | WriteRequest::Probe(_)
             | WriteRequest::BeginNewOrigin(_)
             | WriteRequest::Close(_) => 1,
@@ -334,6 +337,11 @@ impl Writer {
             }
             WriteRequest::MergeSoft(rows, reply) => {
                 batch.run(reply, |_| log.merge_soft(rows).map(Ok))
+            }
+            WriteRequest::SavePeerRevision(peer, rev, reply) => {
+                batch.run(reply, |_| {
+                    peer_revisions::save(&log.conn, &peer, rev).map(Ok)
+                });
             }
             WriteRequest::StoreFacts(facts, is_own, reply) => {
                 batch.run(reply, |_| log.store_facts(&facts, is_own).map(Ok));

@@ -7,6 +7,7 @@
 
 use std::sync::Arc;
 use std::sync::atomic::Ordering;
+use std::time::Duration;
 
 use chat_common::lock::lock;
 use chat_protocol::PieceExt;
@@ -19,7 +20,19 @@ use crate::cluster::common::store_requests::store_soft_page;
 use crate::cluster::replication::limits::PIECE_EVENTS;
 use crate::cluster::replication::{LinkId, Moment};
 
+/// A node has recent revisions only of its usual neighbour. So before it fetches many rows from another one, it waits this
+/// long for the usual one: after its own start, and after that neighbour has left. Broadcasts bring new rows meanwhile.
+pub(super) const SETTLES_AFTER_START: Duration = Duration::from_secs(3);
+const SETTLES_AFTER_LOSS: Duration = Duration::from_secs(120);
+const MANY_ROWS: u64 = 5_000;
+
 impl NatsDriver {
+    pub(super) fn await_neighbour(&mut self, lost: LinkId) {
+        if self.ring().first() == Some(&lost) {
+            self.ring_settles_at = self.now() + SETTLES_AFTER_LOSS;
+        }
+    }
+
     /// Returns the linked nodes in the order of the ring, beginning after this one.
     fn ring(&self) -> Vec<LinkId> {
         let own = &self.announced_origin;
@@ -76,7 +89,10 @@ impl NatsDriver {
 
     /// Requests a peer's new soft rows, if the peer is the next node in the ring.
     pub(super) fn handle_soft_revision(&self, id: LinkId, rev: u64) {
+        let is_far =
+            || rev > lock(&self.soft_progress).stored_rev(&self.peers[&id].origin) + MANY_ROWS;
         if self.ring().first() == Some(&id)
+            && (self.now() >= self.ring_settles_at || !is_far())
             && let Some(since) =
                 lock(&self.soft_progress).next_request(self.now(), &self.peers[&id].origin, rev)
         {

@@ -1,0 +1,41 @@
+//! Up to which revision the store has each peer's soft rows, so that a restart fetches only the later ones. The numbers are
+//! in the same file as the rows, and are written after them. So no rollback leaves a number without its rows.
+
+use chat_protocol::Origin;
+use rusqlite::Connection;
+
+use crate::store::erasing::set_meta_number;
+use crate::store::writing::writer::WriteRequest;
+use crate::store::{Reader, Store, StoreError};
+
+impl Store {
+    pub(crate) async fn save_peer_revision(
+        &self,
+        peer: Origin,
+        rev: u64,
+    ) -> Result<(), StoreError> {
+        self.send_request(|reply| WriteRequest::SavePeerRevision(peer, rev, reply))
+            .await
+    }
+}
+
+impl Reader {
+    pub(crate) fn peer_revisions(&self) -> Result<Vec<(Origin, u64)>, StoreError> {
+        let mut select = self.conn().prepare("SELECT substr(key, length('fetched/') + 1), CAST(value AS INTEGER) FROM meta WHERE key GLOB 'fetched/*'")?;
+        let all = select.query_and_then([], |row| {
+            let peer = Origin::parse(&row.get::<_, String>(0)?)
+                .map_err(StoreError::damaged("an origin"))?;
+            Ok((peer, row.get::<_, i64>(1)? as u64))
+        })?;
+        all.collect()
+    }
+}
+
+pub(in crate::store) fn save(conn: &Connection, peer: &Origin, rev: u64) -> Result<(), StoreError> {
+    set_meta_number(conn, &format!("fetched/{peer}"), rev as i64)
+}
+
+/// Makes the node fetch all rows again.
+pub(in crate::store) fn forget_all(conn: &Connection) -> Result<(), StoreError> {
+    Ok(conn.execute_batch("DELETE FROM meta WHERE key GLOB 'fetched/*'")?)
+}
