@@ -17,6 +17,9 @@ const HERE_CALLS: usize = 8;
 const HALF_BITS: u32 = 26;
 const HALF_MASK: Seq = (1 << HALF_BITS) - 1;
 
+/// The counter ends in this many bits of the time's upper half. So of two concurrent marks, one wins both rows.
+const TIE_BITS: u32 = 16;
+
 static JOINED: LazyLock<Origin> = LazyLock::new(|| slot("joined"));
 static DISMISSED: LazyLock<Origin> = LazyLock::new(|| slot("dismissed"));
 static MARKED: LazyLock<[Origin; 2]> = LazyLock::new(|| ["marked-high", "marked-low"].map(slot));
@@ -72,7 +75,9 @@ impl Register<UnreadMarks> {
 
     /// Returns the rows that set or remove the mark.
     pub fn marked_rows(&self, stored: &UnreadMarks, from: Option<Ts>) -> [SoftRow; 2] {
-        let (time, counter) = (from.map_or(0, number), stored.changes_of_marked + 1);
+        let time = from.map_or(0, number);
+        let changes = (stored.changes_of_marked >> TIE_BITS) + 1;
+        let counter = changes << TIE_BITS | ((time >> HALF_BITS) % (1 << TIE_BITS));
         let row = |slot, half: Seq| self.row_at(slot, counter << HALF_BITS | half & HALF_MASK);
         [row(&MARKED[0], time >> HALF_BITS), row(&MARKED[1], time)]
     }
@@ -140,6 +145,16 @@ mod tests {
         for from in [Some(NOON), Some(NOON - 99_000_001), None, Some(NOON + 1)] {
             marks = merge(&mut stored, register().marked_rows(&marks, from.map(Ts)));
             assert_eq!(marks.marked, from.map(Ts));
+        }
+    }
+
+    #[test]
+    fn of_two_concurrent_marks_one_counts() {
+        for seconds in 1..300 {
+            let times = [NOON, NOON + seconds * 1_000_003].map(|time| Some(Ts(time)));
+            let rows = times.map(|from| register().marked_rows(&UnreadMarks::default(), from));
+            let merged = merge(&mut VersionVector::new(), rows.concat());
+            assert!(times.contains(&merged.marked), "{seconds} s apart");
         }
     }
 
