@@ -159,7 +159,7 @@ impl Chat {
     }
 
     fn index_all(&mut self) {
-        while self.index.index_next(&self.log).unwrap() == Step::Indexed {}
+        while self.index.index_next(&self.log).unwrap() == Step::Behind {}
     }
 
     fn index_and_wipe(&mut self) {

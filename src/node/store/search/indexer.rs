@@ -51,8 +51,9 @@ pub(super) struct Index {
 /// The outcome of [`Index::index_next`].
 #[derive(Clone, Copy, PartialEq, Eq)]
 pub(super) enum Step {
-    Idle,
-    Indexed,
+    Complete,
+    /// The batch was full.
+    Behind,
     /// So many messages were removed that the index has to be rebuilt.
     Outdated,
 }
@@ -111,13 +112,18 @@ impl Index {
             .collect()
     }
 
+    /// Returns whether the index still has messages that have left the log.
+    pub(super) fn has_removed_messages(&self, log: &Reader) -> Result<bool, StoreError> {
+        Ok(log.removed_count()? != self.removed)
+    }
+
     /// Indexes the next changes of the log.
     pub(super) fn index_next(&mut self, log: &Reader) -> Result<Step, IndexError> {
         let Some(batch) = log.in_snapshot(|log| self.read_batch(log))? else {
             return Ok(Step::Outdated);
         };
         if batch.events + batch.removed == 0 {
-            return Ok(Step::Idle);
+            return Ok(Step::Complete);
         }
         if self.terms.len() > TERMS_REMEMBERED_MAX {
             self.terms.clear();
@@ -128,7 +134,14 @@ impl Index {
         self.progress
             .extend(batch.origins.iter().map(|read| (read.oid, read.seq)));
         self.removed += batch.removed as i64;
-        Ok(Step::Indexed)
+        let is_full = batch.events == BATCH_EVENTS_MAX
+            || batch.changes == BATCH_CHANGES_MAX
+            || batch.removed == BATCH_REMOVED_MAX;
+        Ok(if is_full {
+            Step::Behind
+        } else {
+            Step::Complete
+        })
     }
 
     fn read_batch(&self, log: &Reader) -> Result<Option<IndexBatch>, StoreError> {

@@ -9,7 +9,7 @@
 //! # Reading order
 //!
 //! `words` (how texts are split into words), `query` (what the user typed), `index_file` (the tables),
-//! `indexer` (fills the tables from the log), `find` (runs a search), `leftovers` and `wiping` (remove the
+//! `indexer` (fills the tables from the log), `pacing` (when), `find` (runs a search), `leftovers` and `wiping` (remove the
 //! traces of deleted words).
 
 #[cfg(test)]
@@ -18,6 +18,7 @@ mod find;
 mod index_file;
 mod indexer;
 mod leftovers;
+mod pacing;
 mod query;
 #[cfg(test)]
 mod tests;
@@ -36,6 +37,7 @@ use chat_protocol::server::Message;
 use chat_protocol::{RoomKey, Uid, VersionVector};
 use index_file::IndexError;
 use indexer::{Index, Step};
+use pacing::Backlog;
 pub use query::Query;
 use tokio::sync::{OwnedSemaphorePermit, Semaphore, watch};
 
@@ -286,48 +288,61 @@ impl SearchState {
     fn follow_log(&self) -> Result<(), IndexError> {
         let log = Reader::new(schema::open_reader(&self.log)?);
         let mut index = Index::open(&self.path, &log)?;
-        let mut wipe_from = Instant::now();
+        let (mut wipe_from, mut backlog) = (Instant::now(), Backlog::new(Instant::now()));
+        let (mut step, mut indexed_events) = (Step::Behind, 0);
         loop {
-            let seen = self.shared.events.load(Ordering::Relaxed);
-            let began = Instant::now();
-            lock(&self.signals).removed = false;
-            let step = index.index_next(&log)?;
-            if step == Step::Outdated {
-                tracing::info!("many messages were removed, so the search index is being rebuilt");
-                lock(&self.signals).outdated = true;
-                return Ok(());
+            let (seen, began) = (self.shared.events.load(Ordering::Relaxed), Instant::now());
+            let (is_wanted, may_have_removed) = {
+                let mut told = lock(&self.signals);
+                if told.stop || told.outdated {
+                    return Ok(());
+                }
+                if told.damaged {
+                    return Err(IndexError::Damaged("it cannot be read".to_owned()));
+                }
+                (
+                    std::mem::take(&mut told.wanted),
+                    std::mem::take(&mut told.removed),
+                )
+            };
+            let is_due = is_wanted
+                || step == Step::Behind
+                || backlog.is_due(seen - indexed_events, began)
+                || (may_have_removed && index.has_removed_messages(&log)?);
+            if is_due {
+                step = self.index_next(&mut index, &log)?;
+                (indexed_events, backlog) = (seen, Backlog::new(began));
             }
-            let indexed = index.version_vector(&log)?;
-            self.progress.send_modify(|progress| {
-                progress.open = true;
-                progress.indexed = indexed;
-                progress.error = None;
-            });
-            if lock(&self.signals).damaged {
-                return Err(IndexError::Damaged("it cannot be read".to_owned()));
-            }
-            let needs_wipe = index.file.needs_wipe()?;
-            let is_wipe_due = |from: Instant| needs_wipe && Instant::now() >= from;
-            if is_wipe_due(wipe_from) {
+            let is_wipe_due = began >= wipe_from && index.file.needs_wipe()?;
+            if is_wipe_due {
                 let pause = wipe_index(&mut index)?;
                 wipe_from = Instant::now() + pause;
-                self.throttle(began, seen);
-            } else if step == Step::Indexed {
+            }
+            if is_due || is_wipe_due {
                 self.throttle(began, seen);
             } else {
-                while self.shared.events.load(Ordering::Relaxed) == seen
-                    && !self.wait(POLL_INTERVAL, |told| {
-                        let has_work = told.wanted || told.removed || is_wipe_due(wipe_from);
-                        told.stop || told.damaged || told.outdated || has_work
-                    })
-                {}
-            }
-            let mut told = lock(&self.signals);
-            told.wanted = false;
-            if told.stop || told.outdated {
-                return Ok(());
+                self.wait(POLL_INTERVAL, |told| {
+                    told.stop || told.damaged || told.outdated || told.wanted || told.removed
+                });
             }
         }
+    }
+
+    /// Indexes one batch, and tells the searches.
+    fn index_next(&self, index: &mut Index, log: &Reader) -> Result<Step, IndexError> {
+        let step = index.index_next(log)?;
+        if step == Step::Outdated {
+            tracing::info!("many messages were removed, so the search index is being rebuilt");
+            lock(&self.signals).outdated = true;
+        } else {
+            let indexed = index.version_vector(log)?;
+            self.progress.send_replace(IndexProgress {
+                open: true,
+                indexed,
+                error: None,
+            });
+        }
+        Ok(step)
     }
 
     /// Pauses after some work, to leave the processor and the disk to the rest of the node. If a search begins to wait
