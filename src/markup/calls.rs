@@ -7,7 +7,7 @@ use chat_protocol::names::is_letter;
 use chat_protocol::text::clean;
 
 use super::extract::prose;
-use super::mention_match::{fold_case, is_unspaced, mentions_in};
+use super::mention_match::{fold_case, is_signed_mention_at, is_unspaced, mentions_in};
 
 /// With an `@`, these words call all members of the room.
 const ROOM_WORDS: [&str; 4] = ["room", "channel", "all", "everyone"];
@@ -95,12 +95,7 @@ pub fn signed_mentions(text: &str) -> Vec<Vec<String>> {
     let readings = |(at, _): (usize, &str)| {
         let run = prose[at + 1..].split('@').next().unwrap_or_default();
         let signed = &prose[at..at + 1 + run.len()];
-        let is_mention = |word: &&str| {
-            mentions_in(&prose, word)
-                .iter()
-                .any(|found| found.start == at)
-        };
-        let words = signed_names(signed).filter(is_mention);
+        let words = signed_names(signed).filter(|word| is_signed_mention_at(&prose, at, word));
         Vec::from_iter(words.map(str::to_owned))
     };
     let all = prose.match_indices('@').map(readings);
@@ -169,6 +164,22 @@ mod tests {
             let called =
                 [["nobody", "here"], ["room", "both"]][usize::from(room)][usize::from(here)];
             assert_eq!(called, whom, "{text}");
+        }
+    }
+
+    #[test]
+    fn the_list_of_mentions_agrees_with_the_search_for_one_name() {
+        let Cases { calls, not, .. } = cases();
+        for (name, text) in calls.into_iter().chain(not) {
+            let is_listed = signed_mentions(&text)
+                .concat()
+                .iter()
+                .any(|word| fold_name(word) == fold_name(&name));
+            assert_eq!(
+                is_listed,
+                Calls::of(&text, &[name], &[]).signed_name,
+                "{text}"
+            );
         }
     }
 

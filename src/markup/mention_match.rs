@@ -44,6 +44,12 @@ pub fn mentions_in(text: &str, name: &str) -> Vec<Range<usize>> {
     found
 }
 
+/// Returns whether the name that follows the `@` at this byte is a mention.
+pub(super) fn is_signed_mention_at(text: &str, at: usize, name: &str) -> bool {
+    let begins_word = |first| is_mention_start(text[..at].chars().rev(), true, first);
+    name.chars().next().is_some_and(begins_word) && is_mention_end(text, at + 1 + name.len(), true)
+}
+
 /// If the text begins with `name`, ignoring case, returns the length in bytes of the matching part of the text.
 fn name_end(text: &str, name: &str) -> Option<usize> {
     let mut rest = text.chars();
