@@ -1,5 +1,5 @@
 /** A person's picture, or else a circle with the first letter of their name, in their colour. */
-import { createEffect, createSignal, onCleanup, onMount, Show, type JSX } from "solid-js";
+import { createEffect, Show, type JSX } from "solid-js";
 import { loadPicture, pictureOf } from "../../browser/pictures";
 import { colourClass, initial } from "../../text/colour";
 import { useChat } from "../context";
@@ -25,23 +25,13 @@ export function Avatar(props: {
   );
 }
 
-/** Asks for the picture only when its place is on the screen. */
 function Picture(props: { uid: string; changedAt: number }): JSX.Element {
   const chat = useChat();
-  const [isSeen, setSeen] = createSignal(false);
-  let place!: HTMLSpanElement;
-  onMount(() => {
-    const observer = new IntersectionObserver((entries) =>
-      setSeen(entries.some((entry) => entry.isIntersecting)),
-    );
-    observer.observe(place);
-    onCleanup(() => observer.disconnect());
-  });
   createEffect(() => {
-    if (isSeen() && chat.state.connection.phase === "up") loadPicture(chat.run, props.uid, props.changedAt);
+    if (chat.state.connection.phase === "up") loadPicture(chat.run, props.uid, props.changedAt);
   });
   return (
-    <span ref={place} class="-mt-[1lh] block h-full">
+    <span class="-mt-[1lh] block h-full">
       <Show when={pictureOf(props.uid, props.changedAt)}>
         {(data) => <img class="size-full rounded-full" alt="" src={`data:image/jpeg;base64,${data()}`} />}
       </Show>
