@@ -25,7 +25,7 @@ use fact_repair::{FactPool, FactRepair};
 use tokio::sync::{Notify, watch};
 
 use super::daily_limits;
-use super::facts::{Accounts, Facts, State, plain};
+use super::facts::{Accounts, DecidedHere, Facts, State, plain};
 use crate::store::{Store, StoreError};
 use crate::support::injected_faults::{InjectedFault, is_injected};
 
@@ -183,6 +183,15 @@ impl AccountStore {
     /// Passes the accounts to the callback `look`, and holds their lock until the callback returns.
     pub fn look<T>(&self, look: impl FnOnce(&Accounts) -> T) -> T {
         look(lock(&self.facts).accounts())
+    }
+
+    /// Like [`AccountStore::look`], with the facts too.
+    pub(crate) fn look_at_facts<T>(&self, look: impl FnOnce(&Facts) -> T) -> T {
+        look(&lock(&self.facts))
+    }
+
+    pub(crate) fn decided_here(&self) -> Arc<DecidedHere> {
+        lock(&self.facts).decided_here()
     }
 
     /// Returns the facts that are older than `before`, the newest first.

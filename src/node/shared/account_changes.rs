@@ -99,10 +99,9 @@ impl Shared {
 
     /// Returns which daily limit keeps the user from making these changes, and for how long.
     fn check_daily_limits(&self, uid: &Uid, now: Ts, changes: &[Change]) -> Result<(), Refusal> {
-        let mut all = self.accounts.facts_before(Ts(i64::MAX));
-        all.reverse();
-        self.accounts
-            .look(|accounts| daily_limits::check(&all, accounts, uid, now, changes))
+        self.accounts.look_at_facts(|facts| {
+            daily_limits::check(facts.all(), facts.accounts(), uid, now, changes)
+        })
     }
 
     /// Stores a decision of the node itself, which follows from the accounts at `revision`. Returns false and does nothing

@@ -4,6 +4,8 @@
 //! The name of a conversation follows from its people, and a claim can put another user in a person's place. So a group
 //! message stays in a room of its own, and is shown in the conversation of whoever owns its people now.
 
+pub(super) mod decided_here;
+
 use std::collections::{BTreeMap, BTreeSet, HashMap, HashSet};
 
 use chat_protocol::fact::extensions::{ExtensionChange, UndoneImport};
@@ -28,6 +30,9 @@ struct Imports {
     former_names: HashMap<Uid, Vec<UserName>>,
     /// By their ids.
     rooms: BTreeMap<String, ListedRoom>,
+    /// The ids of the rooms that list each person.
+    rooms_by_person: HashMap<Uid, Vec<String>>,
+    has_guests: bool,
     /// For each room that is shown in a conversation, that conversation.
     shown_in: HashMap<RoomName, RoomName>,
     /// The reverse of `shown_in`.
@@ -57,6 +62,7 @@ impl ImportedPeople {
             imports.apply(decision.change(), &decision.fact.why);
         }
         imports.link_conversations(former);
+        imports.index_people();
         imports
     }
 
@@ -65,6 +71,7 @@ impl ImportedPeople {
         let mut imports = ImportedPeople(self.0.clone());
         changes.iter().for_each(|change| imports.apply(change, ""));
         imports.link_conversations(former);
+        imports.index_people();
         imports
     }
 
@@ -105,6 +112,20 @@ impl ImportedPeople {
 
     pub(crate) fn rooms(&self) -> impl Iterator<Item = &ListedRoom> {
         self.0.rooms.values()
+    }
+
+    /// Returns the rooms that list any of these people.
+    pub(crate) fn rooms_of(&self, people: &[Uid]) -> impl Iterator<Item = &ListedRoom> {
+        let ids = people
+            .iter()
+            .filter_map(|uid| self.0.rooms_by_person.get(uid));
+        BTreeSet::from_iter(ids.flatten())
+            .into_iter()
+            .filter_map(|id| self.room(id))
+    }
+
+    pub(crate) fn has_guests(&self) -> bool {
+        self.0.has_guests
     }
 
     /// Returns the room in which people see the messages of `room`. That is nearly always the same.
@@ -211,6 +232,20 @@ impl ImportedPeople {
         }
         if !self.0.undone.contains(&log) {
             self.0.undone.push(log);
+        }
+    }
+
+    fn index_people(&mut self) {
+        self.0.has_guests = self.0.profiles.values().any(|it| it.guest);
+        self.0.rooms_by_person.clear();
+        for (id, room) in &self.0.rooms {
+            for uid in &room.members {
+                self.0
+                    .rooms_by_person
+                    .entry(uid.clone())
+                    .or_default()
+                    .push(id.clone());
+            }
         }
     }
 

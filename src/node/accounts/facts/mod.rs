@@ -50,6 +50,7 @@ use decide::Judge;
 pub use former_users::FormerUserRecords;
 use history::History;
 pub use imported_people::ImportedPeople;
+pub(crate) use imported_people::decided_here::{DecidedHere, Decider};
 pub(crate) use lapses::SignOnLimit;
 pub use lost_passwords::NotReplaced;
 pub(crate) use personal_settings::PersonalSettings;
@@ -83,6 +84,7 @@ pub struct Facts {
     by_author: HashMap<Uid, Vec<Arc<Fact>>>,
     held: VersionVector,
     state: State,
+    decided_here: Arc<DecidedHere>,
 }
 
 /// Everything that is calculated from the facts.
@@ -137,6 +139,7 @@ impl Facts {
             index: self.index.clone(),
             by_author: self.by_author.clone(),
             state: State::default(),
+            decided_here: Arc::default(),
         }
     }
 
@@ -293,6 +296,9 @@ impl Facts {
     fn insert(&mut self, new: &[IndexedFact]) {
         let Some(first) = new.first() else { return };
         let unsorted = place_of(&self.all, &first.fact);
+        if unsorted < self.decided_here.fact_count {
+            self.decided_here = Arc::default();
+        }
         for new in new {
             self.held.advance(&new.fact.origin, new.fact.seq);
             self.all.push(Arc::clone(&new.fact));

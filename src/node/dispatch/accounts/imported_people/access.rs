@@ -10,8 +10,8 @@ use chat_protocol::register::{Register, Switch};
 use chat_protocol::soft::SoftRow;
 use chat_protocol::{Refusal, RoomKey, RoomName, RoomNameExt, Ts, Uid};
 
-use super::decided_here::{DecidedHere, Decider};
 use crate::accounts::facts::{Accounts, ImportedPeople};
+use crate::accounts::facts::{DecidedHere, Decider};
 use crate::dispatch::team::conversations;
 use crate::online::people::People;
 use crate::shared::Shared;
@@ -22,7 +22,7 @@ const CHANGES_PER_FACT: usize = 400;
 /// The lists by which rooms are given out. In a dry run, they have what the run would store.
 pub(super) struct Lists {
     pub imported: Arc<ImportedPeople>,
-    pub decided: DecidedHere,
+    pub decided: Arc<DecidedHere>,
     pub allows_externals: bool,
     pub dry_run: bool,
     pub now: Ts,
@@ -74,12 +74,11 @@ impl Lists {
     pub(super) async fn read(shared: &Shared) -> Lists {
         let imported = shared.accounts.look(|it| Arc::clone(&it.imported));
         // The check asks the other nodes, so a chat without guests does without it.
-        let is_guest = |uid| imported.profile(uid).is_some_and(|it| it.guest);
-        let has_guests = imported.iter().any(|person| is_guest(&person.uid));
+        let has_guests = imported.has_guests();
         Lists {
             now: shared.now(),
             allows_externals: has_guests && shared.check_external_possible().await.is_ok(),
-            decided: DecidedHere::read(shared),
+            decided: shared.accounts.decided_here(),
             imported,
             dry_run: false,
         }
@@ -90,8 +89,7 @@ impl Lists {
             let holder = |uid| self.imported.holder(uid, accounts.former_users()).clone();
             people.map(holder).collect()
         };
-        let is_in = |members: &BTreeSet<Uid>| holder.people.iter().any(|it| members.contains(it));
-        let listed = self.imported.rooms().filter(|it| is_in(&it.members));
+        let listed = self.imported.rooms_of(&holder.people);
         let listed = listed.map(|it| Place {
             room: self.imported.shown_room(&it.state.room).clone(),
             label: it.state.name.clone(),

@@ -334,12 +334,17 @@ pub(in crate::dispatch::accounts) fn find_imported(
     shared: &Shared,
     wanted: &UserRef,
 ) -> Result<ImportedPerson, Refusal> {
-    let mut found: Vec<ImportedPerson> = shared.accounts.look(|accounts| {
-        let matches = |person: &&ImportedPerson| match wanted {
-            UserRef::Name(name) => person.name.key() == name.key(),
-            UserRef::Uid(uid) => person.uid == *uid,
-        };
-        accounts.imported.iter().filter(matches).cloned().collect()
+    let mut found: Vec<ImportedPerson> = shared.accounts.look(|accounts| match wanted {
+        UserRef::Uid(uid) => Vec::from_iter(accounts.imported.get(uid).cloned()),
+        UserRef::Name(name) => {
+            let key = name.key();
+            accounts
+                .imported
+                .iter()
+                .filter(|it| it.name.key() == key)
+                .cloned()
+                .collect()
+        }
     });
     let message = match found.len() {
         1 => return Ok(found.remove(0)),

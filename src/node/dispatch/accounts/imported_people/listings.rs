@@ -10,7 +10,6 @@ use chat_protocol::limits::CONVERSATION_PEOPLE_MAX;
 use chat_protocol::{FIRST_ROOM, Origin, Refusal, RoomKey, RoomName, Uid};
 
 use super::access::Lists;
-use super::decided_here::DecidedHere;
 use super::overview::people_with_code;
 use super::run::{ImportedLists, has_arrived};
 use crate::dispatch::accounts::{Actor, room_states};
@@ -54,7 +53,7 @@ pub(crate) fn find_rooms(shared: &Shared, channels: &[(String, RoomName)]) -> Ve
 
 /// Returns the changes that bring those of the rooms into use again that only imports have archived.
 pub(crate) fn archived_by_imports(shared: &Shared, rooms: &[RoomName]) -> Vec<Change> {
-    let decided = DecidedHere::read(shared);
+    let decided = shared.accounts.decided_here();
     let rooms = rooms
         .iter()
         .filter(|it| shared.is_archived(it) && !decided.archived.contains(it));

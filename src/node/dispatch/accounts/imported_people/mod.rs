@@ -7,7 +7,7 @@
 //! - [`run`] and [`listings`] record what an export says, and [`split_channels`] unites a channel that is in two rooms.
 //! - [`claims`] hands people over and takes them back, and [`overview`] lists them.
 //! - [`access`] gives a holder the roles that follow, and [`landing`] the rooms in their list.
-//! - [`decided_here`] finds the decisions of people, which all these leave alone.
+//! - `DecidedHere`, in the accounts, finds the decisions of people, which all these leave alone.
 //!
 //! Each run writes its own log, and records the export's members as facts. A claim moves no message, so undoing it
 //! takes one fact: a holder sees the messages through `RoomView` and `stored_rooms`, and edits them in the imported
@@ -17,7 +17,6 @@
 
 mod access;
 mod claims;
-mod decided_here;
 mod landing;
 mod listings;
 mod overview;

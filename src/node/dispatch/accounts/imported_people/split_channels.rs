@@ -9,8 +9,8 @@ use chat_protocol::fact::Change;
 use chat_protocol::fact::extensions::ExtensionChange;
 use chat_protocol::{FIRST_ROOM, OriginExt, Refusal, RoomKey, RoomName, RoomNameExt};
 
-use super::decided_here::DecidedHere;
 use super::listings::Batch;
+use crate::accounts::facts::DecidedHere;
 use crate::dispatch::accounts::room_states;
 use crate::shared::{Shared, own_rooms};
 use crate::store::Writers;
@@ -20,7 +20,7 @@ pub(crate) async fn used_rooms(
     shared: &Shared,
     rooms: Vec<RoomName>,
 ) -> Result<Vec<RoomName>, Refusal> {
-    let (decided, mut used) = (DecidedHere::read(shared), Vec::new());
+    let (decided, mut used) = (shared.accounts.decided_here(), Vec::new());
     for room in rooms {
         if is_used(shared, &decided, &room).await? {
             used.push(room);

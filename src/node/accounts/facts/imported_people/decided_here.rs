@@ -1,19 +1,20 @@
 //! Tells the decisions that people have made in this chat from those that follow from imports.
 
 use std::collections::{HashMap, HashSet};
+use std::sync::Arc;
 
 use chat_protocol::fact::extensions::ExtensionChange;
 use chat_protocol::fact::imports::BY_IMPORT;
 use chat_protocol::fact::{Author, Change, Fact, RoomRole};
-use chat_protocol::{ChangeExt, RoomName, RoomNameExt, Ts, Uid};
+use chat_protocol::{ChangeExt, RoomName, RoomNameExt, Uid};
 
-use crate::shared::Shared;
+use crate::accounts::facts::Facts;
 
 /// Only these kinds of [`ExtensionChange`] are parsed, because the lists of imports are long.
 const KINDS: [&str; 4] = ["external", "external_room", "room_renamed", "room_archived"];
 
-#[derive(Default)]
-pub(super) struct DecidedHere {
+#[derive(Clone, Debug, Default)]
+pub(crate) struct DecidedHere {
     /// For roles in private rooms, and for the open rooms of external members.
     places: HashMap<(RoomName, Uid), Decider>,
     /// The rooms with a role that people have decided.
@@ -22,31 +23,37 @@ pub(super) struct DecidedHere {
     pub status: HashSet<Uid>,
     pub renamed: HashSet<RoomName>,
     pub archived: HashSet<RoomName>,
+    /// It follows from so many of the oldest facts.
+    pub(in crate::accounts::facts) fact_count: usize,
 }
 
-#[derive(Clone, Copy, PartialEq)]
-pub(super) enum Decider {
+#[derive(Clone, Copy, Debug, PartialEq)]
+pub(crate) enum Decider {
     Import,
     /// An import has let the user in, and people have changed the role since.
     Both,
     People,
 }
 
-impl DecidedHere {
-    pub(super) fn read(shared: &Shared) -> DecidedHere {
-        let mut decided = DecidedHere::default();
-        for fact in shared.accounts.facts_before(Ts(i64::MAX)).iter().rev() {
+impl Facts {
+    /// Reads only the facts that are new since the last call.
+    pub(in crate::accounts) fn decided_here(&mut self) -> Arc<DecidedHere> {
+        for fact in &self.all[self.decided_here.fact_count..] {
+            let decided = Arc::make_mut(&mut self.decided_here);
             fact.changes.iter().for_each(|it| decided.add(fact, it));
+            decided.fact_count += 1;
         }
-        decided
+        Arc::clone(&self.decided_here)
     }
+}
 
+impl DecidedHere {
     /// Returns `None` if nobody has decided yet whether the user is in the room.
-    pub(super) fn decider(&self, room: &RoomName, uid: &Uid) -> Option<Decider> {
+    pub(crate) fn decider(&self, room: &RoomName, uid: &Uid) -> Option<Decider> {
         self.places.get(&(room.clone(), uid.clone())).copied()
     }
 
-    pub(super) fn is_open_to_imports(&self, room: &RoomName, uid: &Uid) -> bool {
+    pub(crate) fn is_open_to_imports(&self, room: &RoomName, uid: &Uid) -> bool {
         self.decider(room, uid)
             .is_none_or(|by| by == Decider::Import)
     }
