@@ -10,7 +10,6 @@ use chat_common::spawn::SpawnBoxed;
 use chat_common::starttls::{ClusterKey, KeyCreationError};
 use chat_protocol::Uid;
 use chat_protocol::peer::Incarnation;
-use chat_protocol::presence::UserRecord;
 use chat_protocol::register::Preference;
 use tokio::net::TcpListener;
 use tokio::time::timeout;
@@ -39,7 +38,7 @@ use super::shared::catching_up::content_of;
 use super::shared::{Parts, Shared, Tuning};
 use super::store::damage::WAY_OUT;
 use super::store::provenance::{FolderRecord, Provenance};
-use super::store::{Clock, Commits, SoftRow, Store, StoreError};
+use super::store::{Clock, Commits, Store, StoreError};
 use super::support::critical_task;
 use super::transport::{accept, control_socket};
 use crate::jobs::standing;
@@ -276,7 +275,7 @@ fn open_blocking(
     let mut record = FolderRecord::load(&config.data, joins).map_err(in_folder)?;
     let (mut store, commits) =
         Store::open(&config.data, &config.marks, &config.name, clock).map_err(in_folder)?;
-    let accounts = AccountStore::load(&store).map_err(in_folder)?;
+    let accounts = AccountStore::load_recent(&store, now).map_err(in_folder)?;
     accounts.set_secret(&config.secret);
     // The record comes before the search index, which in a folder without a record means that the log is the node's own.
     let checked = record.check_log(&config.data, content_of(&store, &accounts), joins);

@@ -1,8 +1,9 @@
 //! This node's view of the accounts. It is computed from facts: stored decisions about people, such as a new password
-//! or a removal. This module keeps all facts in memory and on disk. A new fact takes effect only after it is on disk.
+//! or a removal. This module keeps the facts in memory and on disk. A new fact takes effect only after it is on disk.
 
 mod affected_users;
 mod fact_repair;
+mod unloaded_facts;
 
 use std::collections::BTreeSet;
 use std::future::Future;
@@ -23,6 +24,7 @@ use crate::support::version_gate::VersionGate;
 pub(crate) use fact_repair::DAMAGED_FACTS;
 use fact_repair::{FactPool, FactRepair};
 use tokio::sync::{Notify, watch};
+use unloaded_facts::UnloadedFacts;
 
 use super::daily_limits;
 use super::facts::{Accounts, DecidedHere, Facts, State, plain};
@@ -96,6 +98,7 @@ pub struct AccountStore {
     fact_changes: AtomicU64,
     /// Locked under `facts`.
     affected: Mutex<AffectedUsers>,
+    unloaded: Mutex<UnloadedFacts>,
     /// Wakes the tasks that wait for a change of any account.
     changed: Notify,
     /// True once this node has the decisions about people that other nodes made while it was down. Nobody can sign in
@@ -311,14 +314,14 @@ impl AccountStore {
     }
 
     /// Returns up to `limit` facts that another node lacks, in an order in which that node can apply them. `held` is
-    /// that node's version vector.
+    /// that node's version vector. Old facts may have to be read from the disk.
     pub fn missing_from(&self, held: &VersionVector, limit: usize) -> Vec<Arc<Fact>> {
         let intact = self
             .repair
             .borrow()
             .as_ref()
             .map(|repair| repair.for_peer(held, limit));
-        intact.unwrap_or_else(|| lock(&self.facts).for_peer(held, limit))
+        self.reloaded(intact.unwrap_or_else(|| lock(&self.facts).for_peer(held, limit)))
     }
 
     /// Stores a decision about people as a fact. Not cancel-safe: if the caller drops the future early, the fact may be

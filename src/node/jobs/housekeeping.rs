@@ -31,7 +31,7 @@ const TICKS_ROOMS: u64 = 10;
 /// interval is multiplied by the thousands of users online.
 const TICKS_DEVICES: u64 = 240;
 
-/// Ticks between two sweeps that drop long-absent users from memory (1 hour).
+/// Ticks between two sweeps that drop long-absent users and resolved urgent messages from memory (1 hour).
 const TICKS_FORGET: u64 = 7_200;
 
 /// Ticks between two searches for members to remind of their sign-on (1 hour).
@@ -73,7 +73,10 @@ pub async fn run(shared: Arc<Shared>) {
             shared.remind_of_sign_on_limits();
         }
         if tick % TICKS_FORGET == 0 {
-            let now = shared.confirmed_now();
+            let (now, node) = (shared.confirmed_now(), Arc::clone(&shared));
+            shared
+                .tasks
+                .spawn_boxed(async move { node.accounts.unload_resolved(now).await });
             let mut people = shared.people();
             let people = &mut *people;
             // Frees the former names of members once their 90-day reservation has expired.

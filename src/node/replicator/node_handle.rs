@@ -462,6 +462,11 @@ impl NodeHandle {
         self.shared.accounts.facts_revision()
     }
 
+    /// Returns whether [`NodeHandle::facts_missing_from`] has to wait for the disk.
+    pub(crate) fn lacks_unloaded_facts(&self, held: &VersionVector, limit: usize) -> bool {
+        self.shared.accounts.lacks_unloaded(held, limit)
+    }
+
     /// Returns at most `limit` facts for a node that has only the facts in `held`, in the order in which that node can
     /// apply them.
     pub fn facts_missing_from(&self, held: &VersionVector, limit: usize) -> Vec<Arc<Fact>> {

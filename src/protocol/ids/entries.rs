@@ -9,36 +9,43 @@ use serde::{Deserialize, Deserializer, Serialize, Serializer};
 
 use super::{Origin, Seq};
 
-/// [`Entries::share`] leaves this many entries unshared. They fit into one node of the map.
+/// [`Entries::share`] leaves this many entries unshared.
 const OWN_MAX: usize = 10;
 
 #[derive(Clone, Default)]
 pub(super) struct Entries {
-    /// An entry here replaces the shared one of the same origin.
-    own: BTreeMap<Origin, Seq>,
+    /// Sorted by origin. An entry here replaces the shared one of the same origin.
+    own: Vec<(Origin, Seq)>,
     shared: Option<Arc<BTreeMap<Origin, Seq>>>,
 }
 
 impl Entries {
     pub(super) fn get(&self, origin: &Origin) -> Seq {
         let shared = || self.shared.as_ref()?.get(origin);
-        self.own.get(origin).or_else(shared).copied().unwrap_or(0)
+        let own = self.place_of(origin).ok().map(|at| &self.own[at].1);
+        own.or_else(shared).copied().unwrap_or(0)
     }
 
     pub(super) fn advance(&mut self, origin: &Origin, seq: Seq) {
-        if let Some(held) = self.own.get_mut(origin) {
-            *held = (*held).max(seq);
-            return;
+        let shared = || self.shared.as_ref()?.get(origin).copied();
+        match self.place_of(origin) {
+            Ok(at) => self.own[at].1 = self.own[at].1.max(seq),
+            Err(at) if seq > shared().unwrap_or(0) => self.own.insert(at, (origin.clone(), seq)),
+            Err(_) => {}
         }
-        let shared = self.shared.as_ref().and_then(|shared| shared.get(origin));
-        if seq > shared.copied().unwrap_or(0) {
-            self.own.insert(origin.clone(), seq);
-        }
+    }
+
+    fn place_of(&self, origin: &Origin) -> Result<usize, usize> {
+        self.own.binary_search_by(|(other, _)| other.cmp(origin))
     }
 
     /// Returns the entries in the order of their origins.
     pub(super) fn iter(&self) -> impl Iterator<Item = (&Origin, Seq)> {
-        let mut own = self.own.iter().peekable();
+        let mut own = self
+            .own
+            .iter()
+            .map(|(origin, seq)| (origin, seq))
+            .peekable();
         let mut shared = self.shared.as_deref().into_iter().flatten().peekable();
         let entries = std::iter::from_fn(move || {
             let (Some(mine), Some(common)) = (own.peek(), shared.peek()) else {
@@ -70,7 +77,7 @@ impl Entries {
         let Some(shared) = &self.shared else {
             return self.own.len();
         };
-        let added = self.own.keys().filter(|key| !shared.contains_key(*key));
+        let added = self.own.iter().filter(|(key, _)| !shared.contains_key(key));
         shared.len() + added.count()
     }
 
@@ -78,7 +85,7 @@ impl Entries {
         if self.own.len() > OWN_MAX {
             let all = self.iter().map(|(origin, seq)| (origin.clone(), seq));
             self.shared = Some(Arc::new(all.collect()));
-            self.own.clear();
+            self.own = Vec::new();
         }
     }
 }
@@ -99,7 +106,10 @@ impl Serialize for Entries {
 
 impl<'de> Deserialize<'de> for Entries {
     fn deserialize<D: Deserializer<'de>>(deserializer: D) -> Result<Entries, D::Error> {
-        BTreeMap::deserialize(deserializer).map(|own| Entries { own, shared: None })
+        BTreeMap::deserialize(deserializer).map(|own| Entries {
+            own: Vec::from_iter(own),
+            shared: None,
+        })
     }
 }
 

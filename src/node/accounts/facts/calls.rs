@@ -1,9 +1,12 @@
 //! The decisions about whom messages call: the groups with all their earlier members, and the urgent messages.
 
+mod unloading;
+
 use std::collections::BTreeMap;
 use std::ops::Range;
 
 use chat_markup::fold_name;
+use chat_protocol::fact::Change;
 use chat_protocol::fact::extensions::ExtensionChange;
 use chat_protocol::{ChangeExt, MessageId, RoomKey, Ts, Uid};
 
@@ -112,30 +115,45 @@ impl GroupHistory {
     }
 }
 
-impl UrgentMessages {
-    /// If two nodes have made a message urgent, the earlier one counts.
-    pub(super) fn update(&mut self, id: &MessageId, decisions: &Decisions) {
+impl Urgent {
+    /// Takes a message's changes with their times, the oldest first. If two nodes have made it urgent, the earlier one counts.
+    pub(in crate::accounts) fn new<'a>(
+        id: &MessageId,
+        changes: impl Iterator<Item = (Ts, &'a Change)>,
+    ) -> Option<Urgent> {
         let (mut first, mut is_resolved) = (None, false);
-        for decision in &decisions.additions {
-            match decision.change().extension() {
+        for (ts, change) in changes {
+            match change.extension() {
                 Some(ExtensionChange::Urgent {
                     room,
                     people,
                     since,
                     ..
                 }) => {
-                    first = first.or(Some((room, people, since.unwrap_or(decision.fact.ts))));
+                    first = first.or(Some((room, people, since.unwrap_or(ts))));
                 }
                 _ => is_resolved = true,
             }
         }
-        let urgent = first.map(|(room, people, since)| Urgent {
+        first.map(|(room, people, since)| Urgent {
             id: id.clone(),
             room,
             people,
             since,
             is_resolved,
-        });
+        })
+    }
+}
+
+impl UrgentMessages {
+    pub(super) fn update(&mut self, id: &MessageId, decisions: &Decisions) {
+        let urgent = Urgent::new(
+            id,
+            decisions
+                .additions
+                .iter()
+                .map(|it| (it.fact.ts, it.change())),
+        );
         self.0.extend(urgent.map(|urgent| (id.clone(), urgent)));
     }
 

@@ -144,6 +144,10 @@ impl History {
         }
     }
 
+    pub(super) fn remove(&mut self, subject: &Subject) -> Vec<Decision> {
+        self.counted.remove(subject).unwrap_or_default()
+    }
+
     pub(super) fn subjects(&self) -> impl Iterator<Item = &Subject> {
         self.counted.keys()
     }

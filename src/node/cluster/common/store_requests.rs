@@ -13,7 +13,7 @@ use super::fact_sync;
 use super::soft_sync::{SOFT_ROWS_MAX, SoftProgress};
 use crate::replicator::NodeHandle;
 
-/// Answers `SoftAsk` and `StatsAsk`. Takes `Facts`, and returns the request for the next ones. Ignores other frames.
+/// Answers `FactsAsk`, `SoftAsk` and `StatsAsk`. Takes `Facts`, and returns the request for the next ones. Ignores other frames.
 pub async fn answer(node: &NodeHandle, frame: PeerFrame) -> Option<PeerFrame> {
     match frame {
         PeerFrame::Facts { facts, more } => {
@@ -26,6 +26,11 @@ pub async fn answer(node: &NodeHandle, frame: PeerFrame) -> Option<PeerFrame> {
                 tracing::warn!(%error, "cannot store facts of a peer; it is asked again");
             }
             None
+        }
+        PeerFrame::FactsAsk { held } => {
+            let node = node.clone();
+            let read = move || node.facts_missing_from(&held, fact_sync::FACTS_READ);
+            fact_sync::facts_frame(tokio::task::spawn_blocking(read).await.ok()?)
         }
         PeerFrame::SoftAsk { since } => {
             let page = node.soft_since(since, SOFT_ROWS_MAX).await;

@@ -52,12 +52,15 @@ impl Driver {
                 self.handle_held_facts(now, link, &facts);
                 self.handle_beat(now, link, &origin, presence, soft);
             }
-            PeerFrame::FactsAsk { held } => {
+            PeerFrame::FactsAsk { held } if !self.node.lacks_unloaded_facts(&held, FACTS_READ) => {
                 if let Some(frame) = facts_frame(self.node.facts_missing_from(&held, FACTS_READ)) {
                     self.send(link, &frame);
                 }
             }
-            PeerFrame::Facts { .. } | PeerFrame::SoftAsk { .. } | PeerFrame::StatsAsk { .. } => {
+            PeerFrame::Facts { .. }
+            | PeerFrame::FactsAsk { .. }
+            | PeerFrame::SoftAsk { .. }
+            | PeerFrame::StatsAsk { .. } => {
                 let node = self.node.clone();
                 self.spawn_job(link, async move { answer(&node, frame).await });
             }

@@ -58,7 +58,7 @@ pub(in crate::dispatch) async fn change(
         }
     };
     let alone = shared.redeeming.lock().await;
-    let change = match shared.accounts.look(|it| it.urgent.get(&id).cloned()) {
+    let change = match shared.accounts.urgent(&id).await? {
         None if on => {
             let people = people_to_page(context, &room, &message).inspect_err(raise_alarm)?;
             let (id, room) = (id.clone(), room.clone());
@@ -85,7 +85,7 @@ pub(in crate::dispatch) async fn change(
         react(shared, &context.user.uid, &room, &id, URGENT_SIGN, on).await?;
     }
     shared.notifier.rejected_pages.remove(&id);
-    let urgent = shared.accounts.look(|it| it.urgent.get(&id).cloned());
+    let urgent = shared.accounts.urgent(&id).await?;
     answer(context, Vec::from_iter(urgent)).await
 }
 

@@ -91,8 +91,7 @@ impl Reader {
     pub fn facts(&self) -> Result<Vec<Arc<Fact>>, StoreError> {
         let stored = self.stored_facts()?;
         if let Some((origin, seq)) = stored.damaged.first() {
-            let what = format!("decision {seq} of {origin} has changed on the disk");
-            return Err(StoreError::Damaged(what));
+            return Err(changed_on_disk(origin, *seq));
         }
         let mut index = FactIndex::default();
         for fact in index.select_new(stored.intact.iter().cloned()) {
@@ -110,6 +109,42 @@ impl Reader {
     /// # Errors
     /// `Damaged`, if the key of a row has changed, so that writing the fact again would not mend it.
     pub(crate) fn stored_facts(&self) -> Result<StoredFacts, StoreError> {
+        self.stored_facts_with(|_| {})
+    }
+
+    pub(crate) fn fact(&self, origin: &Origin, seq: Seq) -> Result<Fact, StoreError> {
+        let mut select = self
+            .conn()
+            .prepare_cached("SELECT CAST(json AS BLOB) FROM facts WHERE oid = ?1 AND seq = ?2")?;
+        let json: Vec<u8> = select.query_row(
+            (self.interner().oid(self.conn(), origin)?, seq as i64),
+            |row| row.get(0),
+        )?;
+        decode(&json).ok_or_else(|| changed_on_disk(origin, seq))
+    }
+
+    /// Passes the intact facts whose JSON contains this text to `visit`.
+    pub(crate) fn visit_facts_containing(
+        &self,
+        text: &str,
+        mut visit: impl FnMut(Fact),
+    ) -> Result<(), StoreError> {
+        if has_facts(self.conn())? {
+            let mut select = self
+                .conn()
+                .prepare("SELECT CAST(json AS BLOB) FROM facts WHERE instr(json, ?1)")?;
+            for json in select.query_map([text], |row| row.get::<_, Vec<u8>>(0))? {
+                decode(&json?).into_iter().for_each(&mut visit);
+            }
+        }
+        Ok(())
+    }
+
+    /// Like [`Reader::stored_facts`], but lets `shorten` drop parts of each fact before the next one is read.
+    pub(crate) fn stored_facts_with(
+        &self,
+        mut shorten: impl FnMut(&mut Fact),
+    ) -> Result<StoredFacts, StoreError> {
         let mut stored = StoredFacts::default();
         if !has_facts(self.conn())? {
             return Ok(stored);
@@ -124,7 +159,8 @@ impl Reader {
             let has_checksum = json.starts_with(CHECKSUM_START.as_bytes());
             stored.has_old_rows |= !has_checksum;
             match decode(json) {
-                Some(fact) if fact.origin.as_str() == name && fact.seq == seq => {
+                Some(mut fact) if fact.origin.as_str() == name && fact.seq == seq => {
+                    shorten(&mut fact);
                     stored.intact.push(Arc::new(fact));
                 }
                 Some(_) if has_checksum => return Err(damaged_key()),
@@ -161,6 +197,12 @@ fn decode(json: &[u8]) -> Option<Fact> {
 fn checksum_field(fields: &[u8]) -> String {
     let hash = blake3::hash(fields).to_hex();
     format!("{CHECKSUM_START}{}\",", &hash[..CHECKSUM_DIGITS])
+}
+
+fn changed_on_disk(origin: &Origin, seq: Seq) -> StoreError {
+    StoreError::Damaged(format!(
+        "decision {seq} of {origin} has changed on the disk"
+    ))
 }
 
 fn damaged_key() -> StoreError {

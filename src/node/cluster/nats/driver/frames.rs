@@ -99,18 +99,19 @@ impl NatsDriver {
             } => self.intake.pulled(&origin, after, events),
             PeerFrame::Piece(piece) => self.compare_piece(id, piece),
             // A job could be dropped, and the peer needs the facts to decide who may see an event.
-            PeerFrame::FactsAsk { held } => {
+            PeerFrame::FactsAsk { held } if !node.lacks_unloaded_facts(&held, FACTS_READ) => {
                 if let Some(frame) = facts_frame(node.facts_missing_from(&held, FACTS_READ)) {
                     outbox.send(id, &[frame]);
                 }
             }
-            PeerFrame::Facts { .. } | PeerFrame::SoftAsk { .. } | PeerFrame::StatsAsk { .. } => {
-                self.spawn_job(move |parts| async move {
-                    if let Some(frame) = answer(&parts.node, frame).await {
-                        parts.outbox.send(id, &[frame]);
-                    }
-                })
-            }
+            PeerFrame::Facts { .. }
+            | PeerFrame::FactsAsk { .. }
+            | PeerFrame::SoftAsk { .. }
+            | PeerFrame::StatsAsk { .. } => self.spawn_job(move |parts| async move {
+                if let Some(frame) = answer(&parts.node, frame).await {
+                    parts.outbox.send(id, &[frame]);
+                }
+            }),
             PeerFrame::PresenceAsk {} => self.send_presence_snapshot(id),
             PeerFrame::PresenceAll(part) => self.handle_presence_snapshot(id, part),
             PeerFrame::Presence(changes) => self.handle_presence_changes(id, changes),

@@ -1,0 +1,221 @@
+//! Monitoring can raise and resolve thousands of urgent messages a year. Their facts stay on the disk, and the node reads
+//! them again only for a peer that lacks them, or when a sender repeats a request.
+
+use std::collections::{BTreeSet, HashSet};
+use std::fmt;
+use std::hash::{BuildHasher, RandomState};
+use std::sync::Arc;
+use std::sync::atomic::Ordering;
+
+use chat_common::lock::lock;
+use chat_protocol::fact::extensions::ExtensionChange;
+use chat_protocol::fact::{Change, Fact};
+use chat_protocol::{ChangeExt, MessageId, Ts, VersionVector};
+
+use super::AccountStore;
+use crate::accounts::facts::Urgent;
+use crate::store::{Reader, Store, StoreError};
+
+/// A resolved message stays in memory for this many microseconds: two days, of which clients list one.
+const LOADED_US: i64 = 2 * 86_400_000_000;
+
+#[derive(Default)]
+pub(super) struct UnloadedFacts {
+    /// Without a store, all facts stay in memory.
+    store: Option<Store>,
+    /// The hash of the message's id, and the time of each of its facts.
+    times: BTreeSet<(u64, Ts)>,
+    hasher: RandomState,
+}
+
+impl fmt::Debug for UnloadedFacts {
+    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
+        write!(f, "{} unloaded facts", self.times.len())
+    }
+}
+
+impl AccountStore {
+    /// Like [`AccountStore::load`], but leaves the old, resolved urgent messages on the disk.
+    pub(crate) fn load_recent(store: &Store, now: Ts) -> Result<AccountStore, StoreError> {
+        let mut unloaded = UnloadedFacts {
+            store: Some(store.clone()),
+            ..UnloadedFacts::default()
+        };
+        let stored = store.read_blocking(|reader| {
+            let mut resolved = HashSet::new();
+            reader.visit_facts_containing("urgent_resolved", |fact| {
+                if let Some((id, true)) = urgent_change(&fact)
+                    && fact.ts.0 < now.0 - LOADED_US
+                {
+                    resolved.insert(unloaded.hasher.hash_one(id));
+                }
+            })?;
+            reader.stored_facts_with(|fact| {
+                let hash = urgent_change(fact).map(|(id, _)| unloaded.hasher.hash_one(id));
+                if let Some(hash) = hash.filter(|hash| resolved.contains(hash)) {
+                    unloaded.times.insert((hash, fact.ts));
+                    fact.changes = Vec::new();
+                }
+            })
+        })?;
+        let count = stored.intact.len() + stored.damaged.len();
+        let mut accounts = AccountStore::new(stored.intact);
+        // To repair or to upgrade the rows takes whole facts.
+        if stored.has_old_rows || lock(&accounts.facts).all().len() < count {
+            accounts = AccountStore::load(store)?;
+            unloaded.times.clear();
+        }
+        *lock(&accounts.unloaded) = unloaded;
+        Ok(accounts)
+    }
+
+    /// Unloads the messages that have become old while the node was running.
+    pub(crate) async fn unload_resolved(&self, now: Ts) {
+        let _writing = self.writing.lock().await;
+        let mut facts = lock(&self.facts);
+        let unloaded = &mut *lock(&self.unloaded);
+        if unloaded.store.is_some() && !self.has_old_rows.load(Ordering::Relaxed) {
+            for (id, fact) in facts.unload_resolved(Ts(now.0 - LOADED_US)) {
+                unloaded
+                    .times
+                    .insert((unloaded.hasher.hash_one(id), fact.ts));
+            }
+        }
+    }
+
+    /// Returns an urgent message of any age.
+    pub(crate) async fn urgent(&self, id: &MessageId) -> Result<Option<Urgent>, StoreError> {
+        let loaded = self.look(|it| it.urgent.get(id).cloned());
+        let stubs = self.stubs_of(id);
+        let store = lock(&self.unloaded).store.clone();
+        let Some(store) = store.filter(|_| loaded.is_none() && !stubs.is_empty()) else {
+            return Ok(loaded);
+        };
+        let mut facts = store.read(move |reader| reload(reader, stubs)).await?;
+        facts.retain(|fact| urgent_change(fact).is_some_and(|(other, _)| other == *id));
+        Ok(Urgent::new(
+            id,
+            facts.iter().map(|fact| (fact.ts, &fact.changes[0])),
+        ))
+    }
+
+    /// Returns whether [`AccountStore::missing_from`] has to wait for the disk.
+    pub(crate) fn lacks_unloaded(&self, held: &VersionVector, limit: usize) -> bool {
+        lock(&self.facts)
+            .missing_from(held)
+            .take(limit)
+            .any(|fact| is_stub(fact))
+    }
+
+    /// Replaces the stubs by their facts. Returns none after an error, so that the peer asks again, or asks another node.
+    pub(super) fn reloaded(&self, facts: Vec<Arc<Fact>>) -> Vec<Arc<Fact>> {
+        let store = lock(&self.unloaded).store.clone();
+        let Some(store) = store.filter(|_| facts.iter().any(|fact| is_stub(fact))) else {
+            return facts;
+        };
+        let whole = store.read_blocking(|reader| reload(reader, facts));
+        whole
+            .inspect_err(
+                |error| tracing::warn!(%error, "cannot read old urgent messages for a peer"),
+            )
+            .unwrap_or_default()
+    }
+
+    fn stubs_of(&self, id: &MessageId) -> Vec<Arc<Fact>> {
+        let (facts, unloaded) = (lock(&self.facts), lock(&self.unloaded));
+        let (all, hash) = (facts.all(), unloaded.hasher.hash_one(id));
+        let times = unloaded
+            .times
+            .range((hash, Ts(i64::MIN))..=(hash, Ts(i64::MAX)));
+        let of_time = |ts: Ts| {
+            &all[all.partition_point(|it| it.ts < ts)..all.partition_point(|it| it.ts <= ts)]
+        };
+        times.flat_map(|(_, ts)| of_time(*ts)).cloned().collect()
+    }
+}
+
+fn is_stub(fact: &Fact) -> bool {
+    fact.changes.is_empty()
+}
+
+fn reload(reader: &Reader, mut facts: Vec<Arc<Fact>>) -> Result<Vec<Arc<Fact>>, StoreError> {
+    for fact in facts.iter_mut().filter(|fact| is_stub(fact)) {
+        Arc::make_mut(fact).changes = reader.fact(&fact.origin, fact.seq)?.changes;
+    }
+    Ok(facts)
+}
+
+/// For a fact that is only about an urgent message, returns the message, and whether the fact resolves it.
+fn urgent_change(fact: &Fact) -> Option<(MessageId, bool)> {
+    let [change @ Change::Unknown(_)] = &fact.changes[..] else {
+        return None;
+    };
+    match change.extension()? {
+        ExtensionChange::Urgent { id, .. } => Some((id, false)),
+        ExtensionChange::UrgentResolved { id } => Some((id, true)),
+        _ => None,
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use chat_protocol::fact::Author;
+    use chat_protocol::{RoomKey, RoomName};
+
+    use super::*;
+    use crate::store::ManualClock;
+
+    const START: Ts = Ts(1_763_800_000_000_000);
+
+    #[tokio::test]
+    async fn a_resolved_message_leaves_memory_but_peers_and_its_sender_still_get_it() {
+        let folder = tempfile::tempdir().unwrap();
+        let (store, _commits) =
+            Store::open(folder.path(), folder.path(), "n1", ManualClock::at(START)).unwrap();
+        let running = AccountStore::load_recent(&store, START).unwrap();
+        let [open, resolved] = ["uidapp.1", "uidapp.2"].map(|id| MessageId::parse(id).unwrap());
+        let raise = |id: &MessageId| ExtensionChange::Urgent {
+            id: id.clone(),
+            room: RoomKey::Room(RoomName::parse("ops").unwrap()),
+            people: vec![id.uid()],
+            since: None,
+        };
+        for change in [
+            raise(&resolved),
+            raise(&open),
+            ExtensionChange::UrgentResolved {
+                id: resolved.clone(),
+            },
+        ] {
+            running
+                .decide(
+                    &store,
+                    START,
+                    Author::Machine,
+                    "",
+                    vec![change.into_change()],
+                )
+                .await
+                .unwrap();
+        }
+        running.unload_resolved(Ts(START.0 + LOADED_US)).await;
+        let (nothing, later) = (VersionVector::new(), Ts(START.0 + 2 * LOADED_US));
+        let (facts, urgent) = (
+            running.missing_from(&nothing, 9),
+            running
+                .look(|it| it.urgent.get(&resolved).cloned())
+                .unwrap(),
+        );
+
+        running.unload_resolved(later).await;
+        for accounts in [running, AccountStore::load_recent(&store, later).unwrap()] {
+            assert_eq!(
+                accounts.look(|it| [&open, &resolved].map(|id| it.urgent.get(id).is_some())),
+                [true, false]
+            );
+            assert!(accounts.lacks_unloaded(&nothing, 9));
+            assert_eq!(accounts.missing_from(&nothing, 9), facts);
+            assert_eq!(accounts.urgent(&resolved).await.unwrap().unwrap(), urgent);
+        }
+    }
+}
