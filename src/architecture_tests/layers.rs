@@ -48,7 +48,10 @@ const LAYERS: &[(&str, &str)] = &[
         "room_members membership room_states private_rooms unknown_user links list",
     ),
     ("tui::writing", "drafts editor outbox changes sending pins"),
-    ("tui::people", "notify directory members groups team"),
+    (
+        "tui::people",
+        "notify directory members on_demand groups team",
+    ),
     (
         "tui::dialogs",
         "former_user answers key_question factor_prompt password_prompt reaction_picker search switcher message_list thread_list card",

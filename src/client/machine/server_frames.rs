@@ -69,7 +69,7 @@ impl Machine {
         }
         self.note_activity();
         match (self.take_request(frame.re.as_ref()), &frame.body) {
-            (Some(RequestPurpose::Conversations), ExtensionBody::RoomsPage { rooms, next }) => {
+            (Some(RequestPurpose::Conversations), ExtensionBody::RoomsPage { rooms, next, .. }) => {
                 let names = rooms.iter().map(|info| info.room.as_str());
                 self.rooms.add_listed(names, next.is_some());
                 if next.is_some() {
@@ -83,7 +83,15 @@ impl Machine {
     fn request_conversations(&mut self, after: Option<String>) {
         let (purpose, counts) = (RequestPurpose::Conversations, RoomCounts::None);
         match self.has_extensions {
-            true => self.send_request(purpose, request::BrowseRooms { counts, after }),
+            true => self.send_request(
+                purpose,
+                request::BrowseRooms {
+                    counts,
+                    after,
+                    bounded: Some(true),
+                    prefix: None,
+                },
+            ),
             false => self.send_request(purpose, ClientFrame::Rooms),
         }
     }

@@ -224,6 +224,7 @@ impl Core {
         };
         let rule = request.rule();
         session.wants_pongs |= rule.relay == Relay::KeepAlive;
+        session.watches_people |= rule.relay == Relay::WatchPeople;
         session.wants_fitness |= rule.relay == Relay::Fitness;
         let own_answer = match rule.relay {
             Relay::KeepAlive => Some(pong_frame(re, (self.clock)())),

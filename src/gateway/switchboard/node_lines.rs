@@ -292,6 +292,8 @@ impl Core {
             return;
         };
         if let Ok(ServerFrame::Session(told)) = ServerFrame::decode(frame) {
+            // The client watches again if this node can do that too.
+            session.watches_people = false;
             let before = session.user.take();
             let user = BrowserUser {
                 uid: told.uid.clone(),

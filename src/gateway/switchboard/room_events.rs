@@ -2,10 +2,12 @@
 //! its connection wakes once and sends them in one write.
 
 use chat_protocol::bridge::{EventPosition, Handle, SessionId, ToBridge};
+use chat_protocol::requests::on_demand::is_presence_of_crowd;
 use chat_protocol::{RoomNameExt, VersionVector};
 
 use super::core::{BridgeRoom, Core, LinkedRoom};
-use super::outbox::{BrowserOutbox, Frame, RoomEvent};
+use super::outbox::{Frame, RoomEvent};
+use super::session::RelayedSession;
 
 /// Events of one room that follow each other on the link, and that the same sessions must not get.
 pub(super) struct EventRun {
@@ -38,9 +40,10 @@ impl Core {
     pub(super) fn deliver_events(&mut self, run: EventRun) {
         let (mut except, events) = (run.except, run.events);
         let mut dropped = 0;
-        let push = |outbox: &BrowserOutbox, label: &str, held: &VersionVector| {
-            dropped += outbox.push_events(label, held, &events);
-        };
+        let push =
+            |RelayedSession { outbox, .. }: &RelayedSession, label: &str, held: &VersionVector| {
+                dropped += outbox.push_events(label, held, &events);
+            };
         if let Some(room) = self.for_each_recipient(run.handle, &mut except, events.len(), push) {
             for event in &events {
                 room.advance(&event.place, &except);
@@ -57,9 +60,13 @@ impl Core {
         json: &str,
     ) {
         let (frame, is_gap) = (Frame::from(json), json.starts_with(r#"{"type":"gap""#));
-        self.for_each_recipient(handle, &mut except, 1, |outbox, _, _| match is_gap {
-            true => outbox.push_required(frame.clone()),
-            false => outbox.push_droppable(frame.clone()),
+        let is_of_crowd = is_presence_of_crowd(json.as_bytes());
+        self.for_each_recipient(handle, &mut except, 1, |session, _, _| {
+            if is_gap {
+                session.outbox.push_required(frame.clone());
+            } else if !(is_of_crowd && session.watches_people) {
+                session.outbox.push_droppable(frame.clone());
+            }
         });
     }
 
@@ -70,7 +77,7 @@ impl Core {
         handle: Handle,
         except: &mut Vec<SessionId>,
         lines: usize,
-        mut push: impl FnMut(&BrowserOutbox, &str, &VersionVector),
+        mut push: impl FnMut(&RelayedSession, &str, &VersionVector),
     ) -> Option<&mut BridgeRoom> {
         self.counts.room_lines += lines as u64;
         let LinkedRoom { name, entered } = self.handles.get(&handle)?;
@@ -89,7 +96,7 @@ impl Core {
             if let Some(session) = self.sessions.get(id) {
                 self.counts.frames += lines as u64;
                 let held = room.member_held.get(id).unwrap_or(&room.held);
-                push(&session.outbox, label, held);
+                push(session, label, held);
             }
         }
         Some(room)

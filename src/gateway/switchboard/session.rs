@@ -43,6 +43,8 @@ pub struct RelayedSession {
     pub wants_pongs: bool,
     /// Whether the client has asked for `fitness`.
     pub wants_fitness: bool,
+    /// Whether the client has asked `find_users` with `watch`.
+    pub watches_people: bool,
     /// The session's subscription to periodic `stats` answers from the node.
     pub stats: Option<Box<StatsSubscription>>,
 }
@@ -121,6 +123,7 @@ impl RelayedSession {
             away: false,
             wants_pongs: false,
             wants_fitness: false,
+            watches_people: false,
             stats: None,
         }
     }

@@ -36,7 +36,11 @@ impl Translator {
     /// The members of the direct conversation with somebody tell their id.
     fn whois_offline(&mut self, nick: String, room: RoomRef) {
         self.ask_all_pages(
-            request::RoomMembers { room, after: None },
+            request::RoomMembers {
+                room,
+                after: None,
+                bounded: None,
+            },
             |this, members| {
                 let mut members = members.into_iter().flat_map(|all| all.members);
                 match members.find(|member| !this.is_me(&member.uid)) {
@@ -114,10 +118,16 @@ impl Translator {
         let mut before = uid.to_string();
         before.pop();
         let after = Some(before);
-        self.ask(request::Directory { after }, move |this, answer| {
-            let mut people = answer.iter().flat_map(|page| &page.people);
-            then(this, people.find(|it| it.uid == uid));
-        });
+        self.ask(
+            request::Directory {
+                after,
+                ..Default::default()
+            },
+            move |this, answer| {
+                let mut people = answer.iter().flat_map(|page| &page.people);
+                then(this, people.find(|it| it.uid == uid));
+            },
+        );
     }
 
     /// Handles `who` of `*chat`.
@@ -137,7 +147,11 @@ impl Translator {
             room => {
                 let channel = arguments.to_owned();
                 self.ask_all_pages(
-                    request::RoomMembers { room, after: None },
+                    request::RoomMembers {
+                        room,
+                        after: None,
+                        bounded: None,
+                    },
                     move |this, members| {
                         this.service_reply(&match members {
                             Ok(all) => this.members_text(&channel, all.members),
@@ -169,7 +183,7 @@ impl Translator {
 
     /// Lists the people whose name, full name or status has all of the words, which are in lower case.
     fn search_directory(&mut self, words: String) {
-        self.ask_all_pages(request::Directory { after: None }, move |this, answer| {
+        self.ask_all_pages(request::Directory::default(), move |this, answer| {
             let mut people = match answer {
                 Ok(all) => all.people,
                 Err(refusal) => return this.service_reply(&refusal.message),

@@ -156,7 +156,7 @@ impl Translator {
         });
     }
 
-    /// Asks for the list of rooms. An older node counts in all of them.
+    /// Asks for the list of rooms. With counts, the user's own are enough. An older node counts in all of them.
     pub(super) fn ask_rooms(
         &mut self,
         counts: RoomCounts,
@@ -164,7 +164,8 @@ impl Translator {
     ) {
         let request = request::BrowseRooms {
             counts,
-            after: None,
+            bounded: (counts == RoomCounts::Own).then_some(true),
+            ..Default::default()
         };
         self.ask_all_pages(request, |this, answer| match answer {
             Ok(all) => then(this, Ok(&all.rooms)),

@@ -55,12 +55,12 @@ async fn run(
     }
     handlers! {
         match request {
-            ListRooms(it) => room_list::page(context()?, it.after, None).await?,
-            BrowseRooms(it) => room_list::page(context()?, it.after, Some(it.counts)).await?,
+            ListRooms(it) => room_list::list(context()?, it.after).await?,
+            BrowseRooms(it) => room_list::browse(context()?, it).await?,
             ArchivedRooms(it) => room_list::archived(shared, actor.uid(), it.after).await.map_err(Refusal::from)?,
             RenameRoom(it) => room_states::rename(shared, actor, &it.room, &it.name).await?,
             ArchiveRoom(it) => room_states::archive(shared, actor, &it.room, it.on != Some(false), it.confirm == Some(true)).await?,
-            RoomMembers(it) => room_members::page(context()?, &it.room, it.after).await?,
+            RoomMembers(it) => room_members::page(context()?, it).await?,
             AddMember(it) => room_members::add(context()?, &it.room, it.user).await?,
             Conversation(it) => conversations::open(context()?, &it.users).await?,
 
@@ -99,8 +99,8 @@ async fn run(
             UrgentMessages(_) => urgent::list(context()?).await?,
             Acknowledge(it) => urgent::acknowledge(context()?, it.id).await?,
 
-            Directory(it) => directory::page(context()?, it.after).await?,
-            FindUsers(it) => directory::find(context()?, &it.users)?,
+            Directory(it) => directory::page(context()?, it).await?,
+            FindUsers(it) => directory::find(context()?, &it.users, it.watch == Some(true))?,
             Profile(it) => settings::profile(context()?, it.full_name, it.status).await?,
             SetPicture(it) => preferences::set_picture(context()?, it.data).await?,
             Picture(it) => preferences::picture(context()?, &it.user)?,

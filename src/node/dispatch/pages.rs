@@ -1,11 +1,17 @@
 //! Cuts a long list into pages that each fit into a line.
 
+use std::ops::Bound;
+
+use chat_protocol::Uid;
 use chat_protocol::limits::SERVER_LINE_BYTES_MAX;
 use serde::Serialize;
 
 /// Maximum bytes of the items on one page. A bridge's other sessions wait while its link carries the line, so a page
 /// stays well below the limit of a line.
 const PAGE_BYTES_MAX: usize = SERVER_LINE_BYTES_MAX / 4;
+
+/// A list that is kept in order gives a page this many items at most, so that the page costs only its own rows.
+pub(super) const PAGE_ITEMS_MAX: usize = 2_000;
 
 /// One page of a list.
 pub(super) struct Page<T> {
@@ -26,6 +32,24 @@ pub(super) fn page<T: Serialize>(
     let next = (count < items.len()).then(|| key(&items[count - 1]).to_owned());
     items.truncate(count);
     Page { items, next }
+}
+
+impl<T> Page<T> {
+    /// For items that are complete only up to the key `end`, lets the next page begin there.
+    pub(super) fn ending_at(mut self, end: Option<String>, key: impl Fn(&T) -> &str) -> Page<T> {
+        if let Some(end) = end {
+            self.items.retain(|item| key(item) <= end.as_str());
+            self.next = self.next.into_iter().chain([end]).min();
+        }
+        self
+    }
+}
+
+/// Returns where to look for the ids that follow `after`. Clients may send any text, so earlier ids can be there too.
+pub(super) fn start_after(after: Option<&str>) -> Bound<Uid> {
+    after
+        .and_then(|after| Uid::parse(after).ok())
+        .map_or(Bound::Unbounded, Bound::Excluded)
 }
 
 /// Returns how many of the first items fit into a JSON array of `bytes_max` bytes. The first item always counts.

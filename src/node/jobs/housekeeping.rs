@@ -1,11 +1,14 @@
 //! Periodic work: sends presence updates to clients, renames users who have lost a name conflict, updates last-seen
 //! times and statistics, removes unused channels, and adjusts the node's clock to the clocks of other nodes.
 
+use std::collections::HashMap;
 use std::sync::Arc;
 use std::time::{Duration, Instant};
 
 use chat_common::host::clock_id;
 use chat_common::spawn::SpawnBoxed;
+use chat_protocol::RoomName;
+use chat_protocol::requests::on_demand::CROWDED_ABOVE;
 use tokio::time::MissedTickBehavior;
 
 use crate::online::presence::Notice;
@@ -24,9 +27,6 @@ const TICKS_SWEEP: u64 = 20;
 /// Ticks between two updates of the users' last-seen times (5 seconds).
 const TICKS_LAST_SEEN: u64 = 10;
 
-/// Ticks between two counts of the rooms (5 seconds).
-const TICKS_ROOMS: u64 = 10;
-
 /// Ticks between two updates of the devices' last-seen times (2 minutes). Every node stores each update, so the
 /// interval is multiplied by the thousands of users online.
 const TICKS_DEVICES: u64 = 240;
@@ -41,7 +41,7 @@ const TICKS_SIGN_ON: u64 = 7_200;
 pub async fn run(shared: Arc<Shared>) {
     let mut interval = tokio::time::interval(TICK);
     interval.set_missed_tick_behavior(MissedTickBehavior::Delay);
-    let own_clock = clock_id();
+    let (own_clock, mut crowds) = (clock_id(), HashMap::new());
     let mut devices_due = TICKS_DEVICES;
     for tick in 1u64.. {
         tokio::select! {
@@ -58,13 +58,9 @@ pub async fn run(shared: Arc<Shared>) {
         if tick % TICKS_SWEEP == 0 {
             shared.hub.sweep();
             shared.sweep_watchers();
+            tell_sizes_of_crowds(&shared, &mut crowds);
         }
-        if tick % TICKS_ROOMS == 1 {
-            let counting = Arc::clone(&shared);
-            shared
-                .tasks
-                .spawn_boxed(async move { counting.count_open_rooms().await });
-        }
+
         if tick == devices_due {
             devices_due += TICKS_DEVICES * shared.people().presence.thousands_online();
             shared.update_devices_seen();
@@ -88,6 +84,34 @@ pub async fn run(shared: Arc<Shared>) {
     }
 }
 
+/// Clients that watch people get no other notice of a crowded room's presence. `told` has the last numbers.
+fn tell_sizes_of_crowds(shared: &Shared, told: &mut HashMap<RoomName, u32>) {
+    shared.change_people(|people| {
+        let mut notices = Vec::new();
+        told.retain(|room, _| people.presence.total(room) as usize > CROWDED_ABOVE);
+        for (room, total) in people
+            .presence
+            .rooms()
+            .filter(|(_, total)| *total as usize > CROWDED_ABOVE)
+        {
+            // A change of less than one percent is not worth a frame to everybody.
+            if told
+                .get(room)
+                .is_none_or(|last| last.abs_diff(total) >= total / 100)
+            {
+                told.insert(room.clone(), total);
+                notices.push(Notice::Batch {
+                    room: room.clone(),
+                    total,
+                    joined: Vec::new(),
+                    left: Vec::new(),
+                });
+            }
+        }
+        ((), notices)
+    });
+}
+
 fn keep_time(shared: &Shared, own_clock: &str) {
     for (node, clock) in shared
         .health
@@ -106,6 +130,7 @@ fn keep_time(shared: &Shared, own_clock: &str) {
 fn update_people(shared: &Arc<Shared>, seen: bool) {
     let (now, steady) = (shared.now(), shared.steady());
     let channels = if seen { shared.hub.keys() } else { Vec::new() };
+
     let records = shared.change_people(|people| {
         let mut notices: Vec<Notice> = people.presence.tick(steady);
         let mut records = people.names.settle(&people.presence, now);
@@ -125,4 +150,5 @@ fn update_people(shared: &Arc<Shared>, seen: bool) {
         (records, notices)
     });
     shared.remember(records);
+    shared.show_to_watching(&shared.watchers.take_changed());
 }

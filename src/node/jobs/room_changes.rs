@@ -1,9 +1,12 @@
-//! Tells clients when an open room comes or goes.
+//! Tells clients when an open room comes or goes, and counts those rooms.
 //!
 //! So clients need not poll. They wait a random time before they react, because the notice reaches all of them.
 
 use std::sync::Arc;
 use std::time::Duration;
+
+use chat_protocol::RoomName;
+use chat_protocol::requests::on_demand::WHOLE_LIST_MAX;
 
 use crate::shared::Shared;
 use crate::store::Reader;
@@ -12,11 +15,14 @@ use crate::store::Reader;
 /// covers all the ways in which rooms come and go: by requests, from other nodes, by imports and by decisions.
 const COMPARE_EVERY: Duration = Duration::from_secs(2);
 
+/// The pause is that much longer for each so many rooms, so that the job takes the same time in a chat of any size.
+const ROOMS_PER_PAUSE: usize = 2_000;
+
 /// Announces changes until the node stops.
 pub async fn run(shared: Arc<Shared>) {
     let (mut known, mut compared_at) = (None, None);
     loop {
-        let store = &shared.store;
+        let (store, mut pause) = (&shared.store, COMPARE_EVERY);
         let state = (
             *store.soft_rev().borrow(),
             store.held(),
@@ -26,14 +32,21 @@ pub async fn run(shared: Arc<Shared>) {
             match store.read(Reader::room_names).await {
                 Ok(mut rooms) => {
                     rooms.retain(|room| !shared.is_private(room));
-                    if known.is_some_and(|known| known != rooms) {
-                        shared.show_rooms_changed(&shared.watchers.all());
+                    shared.metrics.open_rooms.set(rooms.len() as i64);
+                    pause *= 1 + (rooms.len() / ROOMS_PER_PAUSE) as u32;
+                    if let Some(known) = known.filter(|known| *known != rooms) {
+                        let in_use = |rooms: Vec<RoomName>| {
+                            rooms.iter().filter(|it| !shared.is_archived(it)).count()
+                        };
+                        shared.show_rooms_changed(
+                            &shared.watchers.of_all_rooms(in_use(known) > WHOLE_LIST_MAX),
+                        );
                     }
                     (known, compared_at) = (Some(rooms), Some(state));
                 }
                 Err(error) => tracing::debug!(%error, "cannot look for new rooms"),
             }
         }
-        tokio::time::sleep(COMPARE_EVERY).await;
+        tokio::time::sleep(pause).await;
     }
 }

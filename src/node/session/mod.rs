@@ -114,6 +114,8 @@ pub struct User {
     /// Set while this session runs a request that signs out devices. If the request signs out this device too, the
     /// session stays open until the client has the response.
     is_signing_out: AtomicBool,
+    /// Whether the session has asked `find_users` with `watch`.
+    pub(crate) watches_people: AtomicBool,
     /// This device's entry in the list of the user's devices, as it was when the session opened.
     device: DeviceRecord,
     pub rights: Rights,
@@ -263,6 +265,10 @@ impl NodeSession {
         }
     }
 
+    pub(crate) fn watches_people(&self) -> bool {
+        matches!(&self.state, SessionState::Open { user, .. } if user.watches_people.load(Ordering::Relaxed))
+    }
+
     /// Returns whether the accounts have changed since [`NodeSession::check_accounts`] last checked them. This can be
     /// true even right after that call, because the check is postponed while this session runs a request that signs out
     /// devices.
@@ -374,6 +380,7 @@ impl NodeSession {
             new: false,
             sign_in: Mutex::new(sign_in),
             known_factor: Mutex::new(known_factor),
+            watches_people: AtomicBool::new(false),
             is_signing_out: AtomicBool::new(false),
             device,
             rights,
@@ -395,7 +402,7 @@ impl NodeSession {
     }
 
     /// Returns the session's current or former user.
-    fn uid(&self) -> Option<&Uid> {
+    pub(crate) fn uid(&self) -> Option<&Uid> {
         match &self.state {
             SessionState::Open { user, .. } => Some(&user.uid),
             SessionState::Closed { uid } => uid.as_ref(),

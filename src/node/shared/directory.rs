@@ -1,10 +1,11 @@
 //! Describes people as everybody in the chat may see them, and tells the watchers when that changes.
 
-use std::collections::BTreeSet;
+use std::collections::{BTreeSet, HashMap};
 use std::sync::Arc;
 
 use chat_protocol::fact::extensions::ExtensionChange;
 use chat_protocol::fact::{Change, Fact, Rank};
+use chat_protocol::requests::on_demand::CROWDED_ABOVE;
 use chat_protocol::requests::{ExtensionBody, NamedUser, Person, PersonPresence};
 use chat_protocol::{ChangeExt, RoomKey, RoomName, RoomNameExt, Ts, Uid};
 
@@ -93,9 +94,37 @@ impl Shared {
         if users.is_empty() {
             return;
         }
-        let mut watchers = self.watchers.all();
+        if users.iter().any(|uid| self.is_external(uid)) {
+            return self.announce_persons_to(users, self.watchers.all());
+        }
+        self.show_to_watching(users);
+        self.announce_persons_to(users, self.watchers.of_everybody());
+    }
+
+    /// Every client keeps the external members, also in a large chat, so their changes go to all watchers.
+    pub(super) fn announce_persons_to(&self, users: &BTreeSet<Uid>, mut watchers: Vec<Uid>) {
         watchers.retain(|uid| users.iter().any(|other| self.may_know(uid, other)));
         self.show_persons(users, &watchers);
+    }
+
+    /// Sends each entry to the users whose clients show that person.
+    pub(crate) fn show_to_watching(&self, users: &BTreeSet<Uid>) {
+        let mut notices: HashMap<Uid, Vec<Person>> = HashMap::new();
+        for uid in users {
+            let watching = self.watchers.watching(uid);
+            let entry = self.persons(watching.first().map(|_| uid));
+            for watcher in watching.into_iter().filter(|it| self.may_know(it, uid)) {
+                notices
+                    .entry(watcher)
+                    .or_default()
+                    .extend_from_slice(&entry);
+            }
+        }
+        for (watcher, people) in notices {
+            for people in people.chunks(NOTICE_PEOPLE_MAX) {
+                self.tell_watchers([&watcher], notice(people.to_vec(), Vec::new()));
+            }
+        }
     }
 
     pub(crate) fn show_persons(&self, users: &BTreeSet<Uid>, watchers: &[Uid]) {
@@ -217,7 +246,16 @@ impl Shared {
     /// password, also tells the people who are online in it.
     pub(crate) fn announce_membership(&self, uid: &Uid, room: &RoomName, member: bool) {
         let key = RoomKey::Room(room.clone());
-        let mut users = self.watchers.all();
+        let is_crowded = self.people().presence.total(room) as usize > CROWDED_ABOVE;
+        let mut users = BTreeSet::from_iter(match is_crowded && !self.is_external(uid) {
+            true => [
+                self.watchers.of_everybody(),
+                self.watchers.watching(uid),
+                vec![uid.clone()],
+            ]
+            .concat(),
+            false => self.watchers.all(),
+        });
         if users.is_empty() || !self.may_see(&key, uid) {
             return;
         }
@@ -241,6 +279,7 @@ fn notice(people: Vec<Person>, apps: Vec<Uid>) -> ExtensionBody {
         people,
         apps,
         next: None,
+        partial: None,
     }
 }
 

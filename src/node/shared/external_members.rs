@@ -8,7 +8,7 @@ use chat_common::lock::lock;
 use chat_protocol::fact::extensions::ExtensionChange;
 use chat_protocol::fact::{Change, Fact, RoomRole};
 use chat_protocol::version::FOR_ROOM_ACCESS;
-use chat_protocol::{AccessExt, ChangeExt, ErrorCode, FIRST_ROOM, Refusal, RoomKey, RoomName, Uid};
+use chat_protocol::{AccessExt, ChangeExt, ErrorCode, Refusal, RoomName, Uid};
 
 use super::Shared;
 use crate::accounts::facts::Accounts;
@@ -85,25 +85,6 @@ impl Shared {
         })
     }
 
-    /// Returns the people with a password who have joined an open room. A guest is in a room only while online.
-    pub(crate) async fn open_room_members(&self, room: &RoomName) -> Result<Vec<Uid>, StoreError> {
-        let key = RoomKey::Room(room.clone());
-        let visitors = self.store.read(move |reader| reader.visitors(&key)).await?;
-        Ok(self.accounts.look(|accounts| {
-            let is_member = |uid: &Uid| match visitors.get(uid.as_str()) {
-                // An external member can read the room until somebody takes them out.
-                _ if accounts.is_external(uid) => accounts.may_see(room, uid),
-                Some(own) => !own.is_off_again(),
-                None => room.as_str() == FIRST_ROOM,
-            };
-            accounts
-                .members()
-                .filter(|uid| is_member(uid))
-                .cloned()
-                .collect()
-        }))
-    }
-
     /// Reads the members of the open rooms of one external member again; without `uid`, of all of them.
     pub(crate) async fn read_shared_rooms(&self, uid: Option<&Uid>) -> Result<(), StoreError> {
         let rooms: BTreeSet<RoomName> = self.accounts.look(|accounts| {
@@ -175,6 +156,6 @@ impl Shared {
         for uid in &users {
             self.show_unread_changed(uid, None);
         }
-        self.announce_persons(&users);
+        self.announce_persons_to(&users, self.watchers.all());
     }
 }

@@ -47,6 +47,7 @@ use tokio_util::sync::CancellationToken;
 use tokio_util::task::TaskTracker;
 
 use crate::online::receipts::Receipts;
+use crate::store::RoomIndex;
 
 pub use self::catching_up::SharedCatchUp;
 use self::replicator_trait::{Alone, Replicator, Typist};
@@ -130,6 +131,7 @@ pub struct Shared {
     pub(crate) awaited_messages: Mutex<HashMap<MessageId, Instant>>,
     pub(super) team: team::TeamSetup,
     pub(super) watchers: watchers::Watchers,
+    pub(crate) room_index: RoomIndex,
     shared_rooms: external_members::SharedRooms,
     pub(super) notifier: Notifier,
     pub passwords: Passwords,
@@ -210,6 +212,7 @@ impl Shared {
             receipts: Mutex::default(),
             team: team::TeamSetup::default(),
             watchers: watchers::Watchers::default(),
+            room_index: RoomIndex::default(),
             awaited_messages: Mutex::default(),
             shared_rooms: external_members::SharedRooms::default(),
             notifier: Notifier::default(),
@@ -369,6 +372,7 @@ impl Shared {
     }
 
     fn send_notice(&self, notice: &Notice) {
+        self.watchers.note_presence(notice);
         for room in notice.rooms() {
             for key in self.channel_keys(room) {
                 let except = notice.except().cloned().map(Except::User);

@@ -3,6 +3,7 @@
 use std::collections::BTreeSet;
 
 use chat_markup::{fold_name, group_words, signed_mentions};
+use chat_protocol::requests::on_demand::WHOLE_LIST_MAX;
 use chat_protocol::requests::{Group, UncalledWord};
 use chat_protocol::{RoomKey, Ts, Uid, UserName, answer};
 
@@ -15,6 +16,10 @@ const UNCALLED_MAX: usize = 10;
 /// A name is the likely one from this similarity on, by Jaro and Winkler.
 const SIMILARITY_MIN: f64 = 0.86;
 
+/// In a large chat, the likely name has the same first letters, and is among so many words of names.
+const START_CHARS: usize = 3;
+const COMPARED_MAX: usize = 10 * WHOLE_LIST_MAX;
+
 impl Shared {
     /// Returns the users whom a text of this time names with `@`, themselves or by a group.
     pub(crate) fn people_named_in(&self, text: &str, ts: Ts) -> BTreeSet<Uid> {
@@ -26,7 +31,7 @@ impl Shared {
     }
 
     /// A group wins against somebody who has taken its name, who could otherwise acknowledge its urgent messages.
-    fn people_named(&self, word: &str, ts: Ts) -> Vec<Uid> {
+    pub(crate) fn people_named(&self, word: &str, ts: Ts) -> Vec<Uid> {
         let mut named = self.accounts.look(|it| {
             // A change that a wrong clock has dated in the future has been made already.
             let misdated = it
@@ -137,14 +142,24 @@ impl Shared {
             similarity + f64::from(parts.any(|part| part == word))
         };
         let mut similar: Vec<(f64, String, Option<Uid>)> = self.accounts.look(|accounts| {
-            let members = accounts.users().filter_map(|(uid, account)| {
-                let name = account.name.as_ref()?.as_str();
-                Some((
-                    similarity(name, &accounts.full_name(uid)),
-                    name.to_owned(),
-                    Some(uid.clone()),
-                ))
-            });
+            // A large chat compares only the names that begin alike.
+            let start = match accounts.members().nth(WHOLE_LIST_MAX) {
+                Some(_) => word.chars().take(START_CHARS).collect(),
+                None => String::new(),
+            };
+            let users = accounts
+                .users_with_prefix(&start)
+                .filter(|uid| accounts.is_member(uid));
+            let members = BTreeSet::from_iter(users.take(COMPARED_MAX))
+                .into_iter()
+                .filter_map(|uid| {
+                    let name = accounts.get(uid)?.name.as_ref()?.as_str();
+                    Some((
+                        similarity(name, &accounts.full_name(uid)),
+                        name.to_owned(),
+                        Some(uid.clone()),
+                    ))
+                });
             let groups = accounts
                 .groups
                 .all()

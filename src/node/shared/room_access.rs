@@ -9,6 +9,8 @@
 //! For an external member, only the rooms to which they were added exist, and only the people in those. For an app, only
 //! its own rooms exist.
 
+mod open_members;
+
 use chat_protocol::requests::ExtensionBody;
 use chat_protocol::server::MemberInfo;
 use chat_protocol::{ErrorCode, Refusal, RoomKey, RoomName, RoomNameExt, RoomRef, Uid};

@@ -1,7 +1,7 @@
 //! Sends the notices about unread messages and people that came after version 0.2.0. They go only to *watchers*: users
 //! with a session on this node that has asked `unread`, `directory` or `notify`. So older clients and scripts get none.
 
-use std::collections::{BTreeSet, HashMap, HashSet};
+use std::collections::{BTreeSet, HashMap, HashSet, VecDeque};
 use std::sync::Mutex;
 
 use chat_common::lock::lock;
@@ -11,10 +11,34 @@ use chat_protocol::soft::SoftRow;
 use chat_protocol::{RoomKey, RoomName, Uid};
 
 use super::Shared;
+use crate::online::presence::Notice;
 use crate::rooms::{ChannelKey, RingLine};
 
+/// Maximum people whom one user watches. A client begins anew long before, so this serves several devices.
+const WATCHED_MAX: usize = 1_000;
+
 #[derive(Default)]
-pub(crate) struct Watchers(Mutex<HashMap<Uid, Watcher>>);
+pub(crate) struct Watchers(Mutex<State>);
+
+#[derive(Default)]
+struct State {
+    users: HashMap<Uid, Watcher>,
+    /// The reverse of [`Watcher::watched`].
+    watched_by: HashMap<Uid, HashSet<Uid>>,
+    /// The watched people whose presence may have changed since their watchers were last told.
+    changed: BTreeSet<Uid>,
+}
+
+impl State {
+    fn unwatch(&mut self, uid: &Uid, person: &Uid) {
+        if let Some(watchers) = self.watched_by.get_mut(person)
+            && watchers.remove(uid)
+            && watchers.is_empty()
+        {
+            self.watched_by.remove(person);
+        }
+    }
+}
 
 #[derive(Default)]
 struct Watcher {
@@ -22,25 +46,112 @@ struct Watcher {
     called_from: HashSet<RoomName>,
     /// Whether the user has a list of rooms, and has not yet heard that it is out of date.
     awaits_room_change: bool,
+    has_all_rooms: bool,
+    people: Interest,
+    /// The people whom the user's clients show, the last named one last.
+    watched: VecDeque<Uid>,
+}
+
+/// Whose changes a user's clients need. It only grows while the user has a session.
+#[derive(Clone, Copy, Default, PartialEq, Eq, PartialOrd, Ord)]
+enum Interest {
+    #[default]
+    Unknown,
+    Watched,
+    /// A client has the whole directory.
+    Everybody,
 }
 
 impl Watchers {
     pub fn add(&self, uid: &Uid) {
-        lock(&self.0).entry(uid.clone()).or_default();
+        lock(&self.0).users.entry(uid.clone()).or_default();
+    }
+
+    pub fn add_with_directory(&self, uid: &Uid, is_partial: bool) {
+        let mut state = lock(&self.0);
+        let watcher = state.users.entry(uid.clone()).or_default();
+        watcher.people = watcher.people.max(if is_partial {
+            Interest::Watched
+        } else {
+            Interest::Everybody
+        });
+    }
+
+    /// Makes a watcher hear of these people's changes, in place of those whom it has named longest ago.
+    pub fn watch_people(&self, uid: &Uid, people: &BTreeSet<Uid>) {
+        let mut state = lock(&self.0);
+        let Some(Watcher { watched, .. }) = state.users.get_mut(uid) else {
+            return;
+        };
+        watched.retain(|it| !people.contains(it));
+        watched.extend(people.iter().cloned());
+        for person in Vec::from_iter(watched.drain(..watched.len().saturating_sub(WATCHED_MAX))) {
+            state.unwatch(uid, &person);
+        }
+        for person in people {
+            state
+                .watched_by
+                .entry(person.clone())
+                .or_default()
+                .insert(uid.clone());
+        }
+    }
+
+    pub fn note_presence(&self, notice: &Notice) {
+        let State {
+            watched_by,
+            changed,
+            ..
+        } = &mut *lock(&self.0);
+        let mut note =
+            |uid: &Uid| changed.extend(watched_by.contains_key(uid).then(|| uid.clone()));
+        match notice {
+            Notice::Joined { user, .. } => note(&user.uid),
+            Notice::Left { uid, .. } | Notice::Away { uid, .. } | Notice::Renamed { uid, .. } => {
+                note(uid)
+            }
+            Notice::Batch { joined, left, .. } => {
+                joined.iter().map(|it| &it.uid).chain(left).for_each(note)
+            }
+        }
+    }
+
+    pub fn take_changed(&self) -> BTreeSet<Uid> {
+        std::mem::take(&mut lock(&self.0).changed)
+    }
+
+    pub fn watching(&self, person: &Uid) -> Vec<Uid> {
+        lock(&self.0)
+            .watched_by
+            .get(person)
+            .into_iter()
+            .flatten()
+            .cloned()
+            .collect()
+    }
+
+    /// Returns the watchers who hear of everybody's changes.
+    pub fn of_everybody(&self) -> Vec<Uid> {
+        let state = lock(&self.0);
+        let all = state
+            .users
+            .iter()
+            .filter(|(_, it)| it.people != Interest::Watched);
+        all.map(|(uid, _)| uid.clone()).collect()
     }
 
     pub fn contains(&self, uid: &Uid) -> bool {
-        lock(&self.0).contains_key(uid)
+        lock(&self.0).users.contains_key(uid)
     }
 
     pub fn all(&self) -> Vec<Uid> {
-        lock(&self.0).keys().cloned().collect()
+        lock(&self.0).users.keys().cloned().collect()
     }
 
     /// Records whether a watcher has an unread mention in a room without being in it. Such a user does not see the room's
     /// edits and deletions, which can end the mention.
     pub fn set_called_from(&self, uid: &Uid, room: &RoomName, is_called: bool) {
-        if let Some(watcher) = lock(&self.0).get_mut(uid) {
+        if let Some(watcher) = lock(&self.0).users.get_mut(uid) {
             match is_called {
                 true => watcher.called_from.insert(room.clone()),
                 false => watcher.called_from.remove(room),
@@ -49,21 +160,32 @@ impl Watchers {
     }
 
     /// Makes a watcher hear of the next change in the list of rooms.
-    pub fn await_room_change(&self, uid: &Uid) {
-        if let Some(watcher) = lock(&self.0).get_mut(uid) {
+    pub fn await_room_change(&self, uid: &Uid, is_whole: bool) {
+        if let Some(watcher) = lock(&self.0).users.get_mut(uid) {
             watcher.awaits_room_change = true;
+            watcher.has_all_rooms |= is_whole;
         }
     }
 
+    /// Returns the watchers who hear of every open room that comes or goes. In a large chat, that happens all the time.
+    pub fn of_all_rooms(&self, is_large: bool) -> Vec<Uid> {
+        let state = lock(&self.0);
+        let all = state
+            .users
+            .iter()
+            .filter(|(_, it)| it.has_all_rooms || !is_large);
+        all.map(|(uid, _)| uid.clone()).collect()
+    }
+
     fn take_room_change(&self, uid: &Uid) -> bool {
-        let mut watchers = lock(&self.0);
+        let watchers = &mut lock(&self.0).users;
         watchers
             .get_mut(uid)
             .is_some_and(|watcher| std::mem::take(&mut watcher.awaits_room_change))
     }
 
     pub fn called_from(&self, room: &RoomName) -> Vec<Uid> {
-        let watchers = lock(&self.0);
+        let watchers = &lock(&self.0).users;
         let called = watchers
             .iter()
             .filter(|(_, watcher)| watcher.called_from.contains(room));
@@ -75,7 +197,12 @@ impl Shared {
     /// Forgets the watchers who have no session here any more.
     pub(crate) fn sweep_watchers(&self) {
         let is_connected = |uid: &Uid| self.hub.find(&ChannelKey::Personal(uid.clone())).is_some();
-        lock(&self.watchers.0).retain(|uid, _| is_connected(uid));
+        let mut state = lock(&self.watchers.0);
+        for (uid, gone) in Vec::from_iter(state.users.extract_if(|uid, _| !is_connected(uid))) {
+            gone.watched
+                .iter()
+                .for_each(|person| state.unwatch(&uid, person));
+        }
     }
 
     /// Sends a notice to those of these users who are watchers.

@@ -78,6 +78,7 @@ pub use reading::missed_messages::SincePage;
 pub use reading::pages::Page;
 pub use reading::reader::{Reader, RoomSummary, Topic};
 use reading::reader_pool::ReaderPool;
+pub(crate) use reading::room_index::RoomIndex;
 pub use reading::slow_reader_replay::{Replay, Replayed};
 pub use retirement::Retirement;
 use search::SearchService;

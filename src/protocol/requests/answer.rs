@@ -56,6 +56,9 @@ extension_frames! {
         /// The `after` of the next page; absent on the last page.
         #[serde(skip_serializing_if = "Option::is_none", default)]
         next: Option<String>,
+        /// True if `bounded` or `prefix` has left some out.
+        #[serde(skip_serializing_if = "Option::is_none", default)]
+        partial: Option<bool>,
     },
     /// A room has come or gone since the user last asked `browse_rooms` without counts.
     RoomsChanged {},
@@ -159,6 +162,9 @@ extension_frames! {
         apps: Vec<Uid>,
         #[serde(skip_serializing_if = "Option::is_none", default)]
         next: Option<String>,
+        /// True if `bounded` or `prefix` has left some out.
+        #[serde(skip_serializing_if = "Option::is_none", default)]
+        partial: Option<bool>,
     },
     /// Answers `room_members`, in the order of the ids.
     RoomMembers {
@@ -166,6 +172,9 @@ extension_frames! {
         members: Vec<MemberInfo>,
         #[serde(skip_serializing_if = "Option::is_none", default)]
         next: Option<String>,
+        /// True if `bounded` has left some out.
+        #[serde(skip_serializing_if = "Option::is_none", default)]
+        partial: Option<bool>,
     },
     /// Somebody has become a member of an open room or has left it, or the user has.
     MemberChanged {

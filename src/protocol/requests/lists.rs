@@ -19,11 +19,12 @@ pub fn may_be_cut(rooms: &[RoomInfo]) -> bool {
 }
 
 /// The rooms in which `browse_rooms` counts unread messages.
-#[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize)]
+#[derive(Clone, Copy, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(rename_all = "snake_case")]
 #[cfg_attr(test, derive(ts_rs::TS))]
 pub enum RoomCounts {
     /// The node reads no read marker, so `unread`, `own` and `visited` say nothing.
+    #[default]
     None,
     /// The node counts in conversations, and in rooms that are private, `own`, `joined` or `visited`.
     Own,

@@ -25,6 +25,7 @@ mod entries;
 mod fields;
 mod frames;
 mod lists;
+pub mod on_demand;
 mod personal;
 mod rooms;
 mod second_factor;
@@ -126,6 +127,8 @@ pub enum Relay {
     KeepAlive,
     /// The gateway answers at once, with the fitness of its node.
     Fitness,
+    /// From now on, the gateway keeps the presence of crowded rooms from the session.
+    WatchPeople,
     Quit,
 }
 

@@ -85,8 +85,10 @@ requests! {
     extensions {
         /// Lists the rooms as `rooms` does, but in pages: those whose names follow `after`.
         "list_rooms" ListRooms { after: Option<String> } -> RoomsPage, paged by after => Person, Other, NoRoom, Forward;
-        /// Lists the rooms as `list_rooms` does, but counts unread messages in fewer of them, or in none.
-        "browse_rooms" BrowseRooms { counts: RoomCounts, after: Option<String> }
+        /// Lists the rooms as `list_rooms` does, but counts unread messages in fewer of them, or in none. With `bounded`,
+        /// a large chat lists the user's own rooms and only some others. With `prefix`, it lists the first that begin so.
+        #[derive(Default)]
+        "browse_rooms" BrowseRooms { counts: RoomCounts, after: Option<String>, bounded: Option<bool>, prefix: Option<String> }
             -> RoomsPage, paged by after => Person, Other, NoRoom, Forward;
         /// Lists the people as `people` does, but in pages. With `guests`, lists those that `access` lists.
         "list_people" ListPeople { after: Option<String>, guests: Option<bool> }
@@ -138,13 +140,16 @@ requests! {
         /// Asks for the one invitation for the whole team, after the action if there is one.
         "team_invitation" TeamInvitation { action: Option<InvitationAction> }
             -> TeamInvitation => Person, Other, NoRoom, Forward;
-        /// Lists the people of the chat, online or not.
-        "directory" Directory { after: Option<String> } -> Directory, paged by after => AppReads, Other, NoRoom, Forward;
+        /// Lists the people of the chat, online or not. With `bounded`, a large chat lists only a few. With `prefix`, it
+        /// lists the first people who have a word that begins so in their name or full name.
+        #[derive(Default)]
+        "directory" Directory { after: Option<String>, bounded: Option<bool>, prefix: Option<String> }
+            -> Directory, paged by after => AppReads, Other, NoRoom, Forward;
         /// Sets the user's full name and status text. An empty text removes it.
         "profile" Profile { full_name: Option<String>, status: Option<String> }
             -> Directory => Person, Other, NoRoom, Forward;
-        /// Lists the members of a room, online or not.
-        "room_members" RoomMembers { room: RoomRef, after: Option<String> }
+        /// Lists the members of a room, online or not. With `bounded`, a large open room lists only some.
+        "room_members" RoomMembers { room: RoomRef, after: Option<String>, bounded: Option<bool> }
             -> RoomMembers, paged by after => AppReads, Other, Joined(room), Forward;
         /// Makes somebody a member of the room; without `user`, the user.
         "add_member" AddMember { room: RoomRef, user: Option<UserRef> } -> Done => Person, Other, Joined(room), Forward;
@@ -226,8 +231,10 @@ requests! {
         "locate" Locate { id: MessageId } -> Located => AppReads, Other, NoRoom, Forward;
         /// Finds a message by its time, and answers as `locate` does. An app that only sends finds only its own.
         "message_at" MessageAt { room: RoomRef, ts: Ts } -> Located => AppSends, Other, Joined(room), Forward;
-        /// Describes these people and apps. Leaves out those that do not exist.
-        "find_users" FindUsers { users: Vec<UserRef> } -> Users => AppReads, Other, NoRoom, Forward;
+        /// Describes these people and apps. Leaves out those that do not exist. With `watch`, the user hears of their
+        /// changes, and the session no longer hears who comes and goes in crowded rooms.
+        "find_users" FindUsers { users: Vec<UserRef>, watch: Option<bool> }
+            -> Users => AppReads, Other, NoRoom, if *watch == Some(true) { Relay::WatchPeople } else { Forward };
         /// Lists the rooms of an app.
         "app_rooms" AppRooms {} -> AppRooms => AppSends, Other, NoRoom, Forward;
         /// Reads an app's next events. `after` and `since` are those of the last answer. Events that `done` covers never come again.

@@ -146,7 +146,11 @@ pub(super) fn external(state: &mut State, arguments: &str) -> Outcome {
     let (user, _) = parse_user(state, name)?;
     let person = state.directory.find(name.trim_start_matches('@'));
     let question = match (person.map(|person| person.external), on) {
-        (Some(false), None) => Some("would lose all other rooms, also the lobby"),
+        (is_external @ (Some(false) | None), None)
+            if is_external.is_some() || state.directory.on_demand.lacks_people =>
+        {
+            Some("would lose all other rooms, also the lobby")
+        }
         (Some(true) | None, Some(false)) => Some("could read all open rooms"),
         _ => None,
     };

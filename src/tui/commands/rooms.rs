@@ -138,7 +138,10 @@ pub(super) fn invite(state: &mut State, arguments: &str) -> Outcome {
     let is_room = |word: &str| state.knows_room(word);
     let is_person = |word: &&str| {
         let is_known = |name: UserName| {
-            state.directory.find(word).is_some() || state.user_called(&name).is_some()
+            // In a large chat, only the node knows.
+            state.directory.on_demand.lacks_people
+                || state.directory.find(word).is_some()
+                || state.user_called(&name).is_some()
         };
         word.starts_with('@') || (!is_room(word) && UserName::parse(word).is_ok_and(is_known))
     };

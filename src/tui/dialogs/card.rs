@@ -13,9 +13,29 @@ use crate::model::files::previews::{Graphics, Preview};
 use crate::model::outcome::Outcome;
 use crate::model::panel::{Card, Panel, PanelInput};
 use crate::model::state::State;
+use crate::people::directory;
 use crate::rooms::membership;
 
 pub fn open(state: &mut State, uid: Uid) -> Outcome {
+    if !state.directory.on_demand.lacks_people || state.directory.people.contains_key(&uid) {
+        return show(state, uid);
+    }
+    let users = vec![UserRef::Uid(uid.clone())];
+    state
+        .ask_node(request::FindUsers {
+            users,
+            watch: Some(true),
+        })
+        .then(move |state, found| {
+            let effects = directory::update(state, found.people);
+            if let Err(why) = show(state, uid) {
+                state.show_flash(why);
+            }
+            effects
+        })
+}
+
+fn show(state: &mut State, uid: Uid) -> Outcome {
     let person = state
         .directory
         .people

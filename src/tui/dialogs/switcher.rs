@@ -58,7 +58,10 @@ pub fn find_places(state: &State, wanted: &str, others: &[RoomInfo]) -> Vec<Swit
     all.extend(other_rooms(state, others));
     let mut found = rank_matches(all, &query);
     found.extend(by_full_name(state, wanted, &found));
-    found.extend(unlisted_entry(wanted, &found).filter(|_| !state.is_external()));
+    // In a large chat, a word without a sign may be the name of a person who is not loaded yet.
+    let may_be_person =
+        state.directory.on_demand.lacks_people && !wanted.trim().starts_with(['#', '@', '&']);
+    found.extend(unlisted_entry(wanted, &found).filter(|_| !state.is_external() && !may_be_person));
     found
 }
 

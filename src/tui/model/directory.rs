@@ -9,6 +9,7 @@ use chat_protocol::{Ts, Uid, UserName};
 pub(crate) struct Directory {
     pub people: HashMap<Uid, Person>,
     pub apps: HashSet<Uid>,
+    pub on_demand: OnDemand,
     /// Whether the whole list has just come, and the rest of the client has yet to follow it.
     pub is_new: bool,
     /// The external members who have lost their access. Their messages keep the mark.
@@ -31,7 +32,29 @@ pub(crate) struct Directory {
     pub typed_full_name: Option<(UserName, String)>,
 }
 
+/// In a large chat, the client has only the people and rooms that it has asked for.
+#[derive(Clone, Debug, Default)]
+pub(crate) struct OnDemand {
+    pub lacks_people: bool,
+    pub lacks_rooms: bool,
+    /// The people of whose changes the node tells this session.
+    pub watched: HashSet<Uid>,
+    /// The word for which the client has last asked.
+    pub prefix: String,
+    /// Whether an answer to it has just come, which the switcher has yet to show.
+    pub has_matches: bool,
+    /// When a request has last failed.
+    pub failed_at: Option<Ts>,
+}
+
 impl Directory {
+    /// The node announces each new member to a client with the whole list, so an unknown person is a guest then.
+    pub fn is_guest(&self, uid: &Uid) -> bool {
+        self.people
+            .get(uid)
+            .map_or(!self.on_demand.lacks_people, |person| person.guest)
+    }
+
     /// Finds a person by name. Among guests who have had the same name, one who is online comes first.
     pub fn find(&self, name: &str) -> Option<&Person> {
         let key = UserName::parse(name).ok()?.key();

@@ -10,6 +10,8 @@ pub(crate) struct RoomDetails {
     /// The members of an open room, by name. Those of a private room are in `TuiRoom::members`.
     pub members: Vec<NamedUser>,
     pub has_members: bool,
+    /// Whether the room is so large that the node has listed only some members.
+    pub lacks_members: bool,
     /// The newest pinned messages.
     pub pins: Vec<MessageId>,
     /// The time of the oldest message in `pins`.

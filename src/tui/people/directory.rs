@@ -15,11 +15,32 @@ use crate::model::state::asking::Topic;
 const PRESENCE_LASTS_US: i64 = 60_000_000;
 
 pub fn request(state: &mut State) {
-    let asking = state.ask_node(request::Directory { after: None }).quietly();
+    let asking = state
+        .ask_node(request::Directory {
+            bounded: Some(true),
+            ..Default::default()
+        })
+        .quietly();
     let _ = asking.about(Topic::Directory).then_all_pages(|state, all| {
         state.directory.apps.extend(all.apps);
         state.directory.is_new = true;
-        replace(state, all.people)
+        let on_demand = &mut state.directory.on_demand;
+        on_demand.lacks_people = all.partial == Some(true);
+        (on_demand.watched, on_demand.prefix) = Default::default();
+        // The known people stay until they are fetched again, so that the client notices their new names.
+        let mut people = Vec::new();
+        if on_demand.lacks_people {
+            people.extend(
+                state
+                    .directory
+                    .people
+                    .values()
+                    .filter(|it| !it.external)
+                    .cloned(),
+            );
+        }
+        people.extend(all.people);
+        replace(state, people)
     });
 }
 
@@ -29,7 +50,11 @@ pub fn refresh(state: &mut State) {
         .directory
         .loaded_at
         .is_some_and(|loaded| loaded.is_within(PRESENCE_LASTS_US, state.now));
-    if state.has_current_node() && !is_recent && !state.is_asking(Topic::Directory) {
+    if state.has_current_node()
+        && !state.directory.on_demand.lacks_people
+        && !is_recent
+        && !state.is_asking(Topic::Directory)
+    {
         request(state);
     }
 }
@@ -87,7 +112,9 @@ pub fn update(state: &mut State, people: Vec<Person>) -> Vec<Effect> {
             || person.external
             || known
                 .as_ref()
-                .is_none_or(|known| known.guest != person.guest)
+                .map_or(!state.directory.on_demand.lacks_people, |known| {
+                    known.guest != person.guest
+                })
         {
             state
                 .rooms
@@ -111,6 +138,9 @@ pub fn came_online(state: &mut State, user: &UserInfo) {
     let directory = &mut state.directory;
     if directory.loaded_at.is_none() || directory.apps.contains(&user.uid) {
         return;
+    }
+    if directory.on_demand.lacks_people {
+        return directory.set_presence(&user.uid, presence_of(user.away));
     }
     let person = directory
         .people

@@ -21,10 +21,19 @@ pub struct Listed<'a> {
 
 /// Returns the members of a room and the guests who are in it: first those who are online, then the others by name.
 pub fn listed<'a>(state: &'a State, room: &'a TuiRoom) -> Vec<Listed<'a>> {
+    // A client that watches people does not hear who leaves a crowded room.
+    let directory = &state.directory;
+    let watched = |uid| {
+        directory
+            .people
+            .get(uid)
+            .filter(|_| directory.on_demand.watched.contains(uid))
+            .map(|it| it.presence)
+    };
     let online = room.people.sorted().into_iter().map(|user| Listed {
         uid: &user.uid,
         name: &user.name,
-        presence: presence_of(user.away),
+        presence: watched(&user.uid).unwrap_or(presence_of(user.away)),
     });
     let private = room
         .members
@@ -87,7 +96,7 @@ pub fn request(state: &mut State) {
     if let Some(room) = state
         .rooms
         .get(state.active)
-        .filter(|_| state.is_external())
+        .filter(|_| state.is_external() && !state.directory.on_demand.lacks_people)
     {
         let people = Vec::from_iter(listed(state, room).iter().map(|it| it.uid.clone()));
         super::directory::look_for(state, people);
@@ -129,7 +138,11 @@ fn become_member(state: &mut State, room: RoomRef) {
 
 fn request_members(state: &mut State, room: RoomRef) {
     let name = room.to_string();
-    let asking = state.ask_node(request::RoomMembers { room, after: None });
+    let asking = state.ask_node(request::RoomMembers {
+        room,
+        after: None,
+        bounded: Some(true),
+    });
     let asking = asking.about(Topic::Members).quietly();
     let _ = asking.then_all_pages(move |state, mut all| {
         all.members.sort_by_cached_key(|it| it.name.to_lowercase());
@@ -139,6 +152,7 @@ fn request_members(state: &mut State, room: RoomRef) {
         });
         if let Some(room) = state.find(&name) {
             room.details.members = members.collect();
+            room.details.lacks_members = all.partial == Some(true);
         }
     });
 }
@@ -151,7 +165,7 @@ pub fn changed(state: &mut State, name: &str, user: NamedUser, is_member: bool) 
     if state.is_me(&user.uid) && !is_member {
         return close_left(state, at);
     }
-    let has_account = state.directory.is_member(&user.uid) || state.is_external();
+    let has_account = !state.directory.is_guest(&user.uid) || state.is_external();
     let is_listed = is_member && has_account && !name.starts_with('&');
     let members = &mut state.rooms[at].details.members;
     members.retain(|member| member.uid != user.uid);

@@ -5,4 +5,5 @@ pub(super) mod directory;
 pub(super) mod groups;
 pub(super) mod members;
 pub(super) mod notify;
+pub(super) mod on_demand;
 pub(super) mod team;

@@ -71,12 +71,15 @@ pub(super) fn answer(state: &mut State, pending: Pending, frame: AnyFrame) -> Ve
     if let Some((asked, rooms)) = state.requests.room_list.take() {
         effects.extend(responses::room_list(state, Some(asked), &rooms));
     }
-    if std::mem::take(&mut state.directory.is_new) {
+    let is_new = std::mem::take(&mut state.directory.is_new);
+    if is_new {
         settings::request(state);
-        if let Overlay::Switcher(open) = &state.overlay {
-            let rooms = open.server_rooms.clone();
-            switcher::apply_rooms(state, &rooms);
-        }
+    }
+    if (std::mem::take(&mut state.directory.on_demand.has_matches) || is_new)
+        && let Overlay::Switcher(open) = &state.overlay
+    {
+        let rooms = open.server_rooms.clone();
+        switcher::apply_rooms(state, &rooms);
     }
     effects
 }

@@ -40,7 +40,7 @@ use crate::model::files::FileEvent;
 use crate::model::panel::PanelInput;
 use crate::model::state::{ConnectionState, Destination, Overlay, PendingRequest, State, flash};
 use crate::notifications::seen;
-use crate::people::members;
+use crate::people::{members, on_demand};
 use crate::reading::{attention, first_unread, on_screen, paging, read_marker, reader, refresh};
 use crate::rooms::{links, membership};
 use crate::rows::screen;
@@ -181,6 +181,7 @@ fn follow_up(state: &mut State, is_frequent: bool, effects: &mut Vec<Effect>) {
     effects.extend(read_marker::mark_read(state));
     marks::remember(state);
     members::request(state);
+    on_demand::request(state);
     counts::request(state);
     summaries::request(state);
     pins::request(state);

@@ -22,7 +22,7 @@ use crate::text::sanitize::sanitize_text;
 fn announces_presence(state: &State, uid: &Uid, name: &str) -> bool {
     let directory = &state.directory;
     let is_guest =
-        directory.loaded_at.is_some() && !directory.is_member(uid) && !directory.apps.contains(uid);
+        directory.loaded_at.is_some() && directory.is_guest(uid) && !directory.apps.contains(uid);
     let is_told = is_guest || state.counting.source == CountSource::RoomList;
     is_told && !state.hides_joins && !state.is_me(uid) && !state.ignored.hides(uid, name)
 }

@@ -62,7 +62,7 @@ pub fn count(state: &State, room: &TuiRoom) -> String {
         .iter()
         .filter(|person| person.presence == PersonPresence::Offline);
     match (room.people.total as usize, offline.count()) {
-        (here, 0) => format!("{here} here"),
+        (here, offline) if offline == 0 || room.details.lacks_members => format!("{here} here"),
         (here, offline) => format!("{here} of {} here", here + offline),
     }
 }

@@ -83,7 +83,14 @@ pub(super) async fn open(call: &Call) -> Result<Value, ApiError> {
 pub(super) async fn members(call: &Call) -> Result<Value, ApiError> {
     let (channel, limit) = (readable_channel(call).await?, call.arguments.limit()?);
     let (room, after) = (channel.room, call.arguments.text("cursor"));
-    let page = call.bot.ask(request::RoomMembers { room, after }).await?;
+    let page = call
+        .bot
+        .ask(request::RoomMembers {
+            room,
+            after,
+            bounded: None,
+        })
+        .await?;
     let (mut members, mut next) = (page.members, page.next);
     if members.len() > limit {
         members.truncate(limit);

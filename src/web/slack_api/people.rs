@@ -31,7 +31,8 @@ impl People {
         let mut found = People::default();
         for users in users.chunks(FOUND_USERS_MAX) {
             let users = users.to_vec();
-            let answer::Users { people, apps } = bot.ask(request::FindUsers { users }).await?;
+            let answer::Users { people, apps } =
+                bot.ask(request::FindUsers { users, watch: None }).await?;
             found.people.extend(people);
             found.apps.extend(apps);
         }
@@ -86,7 +87,13 @@ pub(super) async fn info(call: &Call) -> Result<Value, ApiError> {
 pub(super) async fn list(call: &Call) -> Result<Value, ApiError> {
     call.bot.check_reads()?;
     let after = call.arguments.text("cursor");
-    let page = call.bot.ask(request::Directory { after }).await?;
+    let page = call
+        .bot
+        .ask(request::Directory {
+            after,
+            ..Default::default()
+        })
+        .await?;
     let (mut people, apps, mut next) = (page.people, page.apps, page.next);
     // Without a limit, Slack lists all that it can.
     let limit = call

@@ -1,6 +1,9 @@
 //! The accounts: which users have a password, a rank and a reserved name. They are calculated from the facts.
 
+pub(super) mod name_words;
+
 use std::collections::{BTreeMap, BTreeSet, HashMap};
+use std::ops::Bound;
 use std::sync::Arc;
 
 use chat_protocol::AccessExt;
@@ -121,6 +124,7 @@ impl Account {
 #[derive(Debug, Default, PartialEq)]
 pub struct Accounts {
     pub(super) users: BTreeMap<Uid, Account>,
+    pub(super) name_words: name_words::NameWords,
     /// The name that each member and app has chosen, and when.
     pub(super) wanted_names: HashMap<Uid, (Ts, UserName)>,
     /// Whether anybody has another name than the chosen one.
@@ -334,7 +338,17 @@ impl Accounts {
 
     /// Returns the users who have a password and are not removed.
     pub(crate) fn members(&self) -> impl Iterator<Item = &Uid> {
-        let users = self.users.iter();
+        self.members_from(Bound::Unbounded)
+    }
+
+    pub(crate) fn is_member(&self, uid: &Uid) -> bool {
+        self.get(uid)
+            .is_some_and(|it| it.password.is_some() && !it.removed)
+    }
+
+    /// Returns the members in the order of their ids.
+    pub(crate) fn members_from(&self, start: Bound<Uid>) -> impl Iterator<Item = &Uid> {
+        let users = self.users.range((start, Bound::Unbounded));
         let members = users.filter(|(_, account)| account.password.is_some() && !account.removed);
         members.map(|(uid, _)| uid)
     }

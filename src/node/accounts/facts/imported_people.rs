@@ -7,6 +7,7 @@
 pub(super) mod decided_here;
 
 use std::collections::{BTreeMap, BTreeSet, HashMap, HashSet};
+use std::ops::Bound;
 
 use chat_protocol::fact::extensions::{ExtensionChange, UndoneImport};
 use chat_protocol::fact::imports::{ImportedAccess, ImportedProfile, ImportedRoom};
@@ -275,12 +276,21 @@ impl Accounts {
 
     /// Returns the people who were active in the other chat, and whom nobody has claimed yet.
     pub(crate) fn expected_people(&self) -> impl Iterator<Item = &Uid> {
-        self.imported.iter().map(|it| &it.uid).filter(|uid| {
-            self.imported.profile(uid).is_some_and(|it| !it.inactive)
-                && self.is_guest(uid)
-                && !self.is_removed(uid)
-                && self.imported.holder(uid, &self.former_users) == *uid
-        })
+        self.expected_from(Bound::Unbounded)
+    }
+
+    pub(crate) fn expected_from(&self, start: Bound<Uid>) -> impl Iterator<Item = &Uid> {
+        let people = self.imported.0.people.range((start, Bound::Unbounded));
+        people
+            .map(|(uid, _)| uid)
+            .filter(|uid| self.is_expected(uid))
+    }
+
+    pub(crate) fn is_expected(&self, uid: &Uid) -> bool {
+        self.imported.profile(uid).is_some_and(|it| !it.inactive)
+            && self.is_guest(uid)
+            && !self.is_removed(uid)
+            && self.imported.holder(uid, &self.former_users) == uid
     }
 
     /// Returns the full name that the user has chosen, or else the one from the other chat. It may be empty.

@@ -40,6 +40,7 @@ use std::collections::HashMap;
 use std::sync::Arc;
 
 pub(crate) use accounts::AppStop;
+pub(crate) use accounts::name_words::has_prefix;
 pub use accounts::{Account, Accounts};
 pub(crate) use calls::Urgent;
 use chat_protocol::cluster_secret::Secret;

@@ -34,6 +34,7 @@ struct Pending {
 impl Accounts {
     /// Calculates these subjects again, and those that depend on them.
     pub(super) fn update(&mut self, history: &History, subjects: BTreeSet<Subject>) {
+        let (imported, named) = (Arc::clone(&self.imported), users_in(&subjects));
         let mut pending = Pending {
             subjects,
             has_name_conflict: false,
@@ -109,6 +110,10 @@ impl Accounts {
         self.judge_opening(history);
         if pending.has_name_conflict {
             self.assign_all_names();
+        }
+        match pending.has_name_conflict || !Arc::ptr_eq(&imported, &self.imported) {
+            true => self.index_all_names(),
+            false => named.iter().for_each(|uid| self.index_names(uid)),
         }
     }
 
@@ -237,6 +242,15 @@ impl Accounts {
         account.name = Some(name);
         was_free
     }
+}
+
+/// Returns the users whose name or full name these subjects hold.
+fn users_in(subjects: &BTreeSet<Subject>) -> Vec<Uid> {
+    let users = subjects.iter().filter_map(|subject| match subject {
+        Subject::User(uid) | Subject::Settings(uid) => Some(uid.clone()),
+        _ => None,
+    });
+    users.collect()
 }
 
 /// Returns an account with the current values of one user's registers, and the name that the user has chosen, and when.

@@ -17,7 +17,7 @@ use super::{AccountOutcome, Actor, external_members, find_person, find_user, for
 use crate::AccountsExt;
 use crate::accounts::facts::{Accounts, DeviceSignIn, Occasion};
 use crate::dispatch::managers::appoint_in_rooms_of;
-use crate::dispatch::pages::{self, Page};
+use crate::dispatch::pages::{self, PAGE_ITEMS_MAX, Page};
 use crate::shared::Shared;
 
 /// Microseconds for which a guest who has left stays in the list of people.
@@ -46,11 +46,22 @@ pub(in crate::dispatch) fn people_page(
     only_guests: bool,
 ) -> Result<answer::PeoplePage, Refusal> {
     actor.require(Rank::Administrator, "list the people")?;
-    let all = match only_guests {
-        true => guests(shared),
-        false => listed(shared, |_| true),
+    let (all, end) = match only_guests {
+        true => (guests(shared), None),
+        false => {
+            let members = shared.accounts.look(|it| {
+                let later = it
+                    .members_from(pages::start_after(after.as_deref()))
+                    .filter(|uid| Some(uid.as_str()) > after.as_deref());
+                Vec::from_iter(later.take(PAGE_ITEMS_MAX + 1).cloned())
+            });
+            let end =
+                (members.len() > PAGE_ITEMS_MAX).then(|| members[PAGE_ITEMS_MAX - 1].to_string());
+            (listed_with(shared, &members, |_| true), end)
+        }
     };
-    let Page { items, next } = pages::page(all, after, |person| person.uid.as_str());
+    let Page { items, next } =
+        pages::page(all, after, |it| it.uid.as_str()).ending_at(end, |it| it.uid.as_str());
     let access = shared.accounts.look(|accounts| accounts.access());
     Ok(answer::PeoplePage {
         people: items,
@@ -62,12 +73,32 @@ pub(in crate::dispatch) fn people_page(
 /// Returns the matching people, the highest rank first. Within a rank, the people who were online most recently come
 /// first.
 pub(super) fn listed(shared: &Shared, matches: impl Fn(&PersonInfo) -> bool) -> Vec<PersonInfo> {
+    let members = shared
+        .accounts
+        .look(|it| Vec::from_iter(it.members().cloned()));
+    listed_with(shared, &members, matches)
+}
+
+/// Like [`listed`], but of the members it has only these.
+fn listed_with(
+    shared: &Shared,
+    members: &[Uid],
+    matches: impl Fn(&PersonInfo) -> bool,
+) -> Vec<PersonInfo> {
     let now = shared.now();
     let people = shared.people();
     let mut found: Vec<PersonInfo> = shared.accounts.look(|accounts| {
         let known = people.names.records().map(|record| &record.uid);
-        let members = accounts.users().map(|(uid, _)| uid);
-        let mut uids: Vec<&Uid> = known.chain(members).collect();
+        let others = accounts
+            .users()
+            .filter(|(_, it)| it.password.is_none() || it.removed)
+            .map(|(uid, _)| uid);
+        let mut uids = Vec::from_iter(
+            known
+                .filter(|uid| !accounts.is_member(uid))
+                .chain(others)
+                .chain(members),
+        );
         uids.sort_unstable();
         uids.dedup();
         uids.retain(|uid| !people.names.is_only_imported(uid));

@@ -2,19 +2,22 @@
 
 use std::cmp::Reverse;
 use std::collections::BTreeSet;
+use std::sync::atomic::Ordering;
 
 use chat_protocol::accounts::UserRef;
 use chat_protocol::presence::UserRecord;
 use chat_protocol::requests::FOUND_USERS_MAX;
-use chat_protocol::{Refusal, Ts, Uid, answer};
+use chat_protocol::requests::on_demand::{MATCHES_MAX, WHOLE_LIST_MAX};
+use chat_protocol::{Refusal, Ts, Uid, answer, request};
 
 use crate::accounts::ALARMS_APP;
-use crate::accounts::facts::{Accounts, DeviceSignIn};
+use crate::accounts::facts::{Accounts, DeviceSignIn, has_prefix};
 use crate::accounts::tokens::TOKEN_VALID_US;
 use crate::dispatch::RequestContext;
-use crate::dispatch::pages::{self, Page};
+use crate::dispatch::pages::{self, PAGE_ITEMS_MAX, Page};
 use crate::online::people::People;
 use crate::session::Rights;
+use crate::shared::Shared;
 use crate::store::StoreError;
 
 /// Maximum guests who are listed while they are offline. An open chat can have had a great many.
@@ -22,46 +25,148 @@ const OFFLINE_GUESTS_MAX: usize = 500;
 
 pub(in crate::dispatch) async fn page(
     context: &RequestContext,
-    after: Option<String>,
+    asked: request::Directory,
 ) -> Result<answer::Directory, StoreError> {
-    let (shared, now) = (&context.shared, context.shared.now());
+    let (shared, uid, after) = (&context.shared, &context.user.uid, asked.after);
+    shared.read_shared_rooms(Some(uid)).await?;
+    if let Some(prefix) = &asked.prefix {
+        return Ok(matches(shared, uid, prefix));
+    }
+    let is_partial = asked.bounded == Some(true) && knows_many(shared, uid);
     // Notices would tell an app of messages in other rooms.
     if context.user.rights == Rights::Everything {
-        shared.watchers.add(&context.user.uid);
+        shared.watchers.add_with_directory(uid, is_partial);
     }
-    shared.read_shared_rooms(Some(&context.user.uid)).await?;
-    let (mut users, apps) = {
-        let people = shared.people();
-        shared.accounts.look(|accounts| {
-            let mut users = Vec::from_iter(accounts.members().cloned());
-            users.extend(guests(&people, accounts, now));
-            users.extend(expected(&people, accounts));
-            // Clients need the external members without access too, to keep marking their messages.
-            let externals = accounts.externals().map(|(uid, _)| uid);
-            users.extend(
-                externals
-                    .filter(|uid| accounts.is_removed(uid) && !accounts.erased.contains(uid))
-                    .cloned(),
-            );
-            let apps = after
-                .is_none()
-                .then(|| accounts.apps_seen_by(&context.user.uid));
-            (users, apps.unwrap_or_default())
-        })
+    let mut users = match is_partial {
+        true => first_of_many(shared, uid),
+        false => known_users(shared, uid, after.as_deref(), PAGE_ITEMS_MAX + 1),
     };
-    users.retain(|uid| shared.may_know(&context.user.uid, uid));
-    let Page { items, next } =
-        pages::page(shared.persons(&users), after, |person| person.uid.as_str());
+    users.retain(|it| Some(it.as_str()) > after.as_deref());
+    let apps = after
+        .is_none()
+        .then(|| shared.accounts.look(|it| it.apps_seen_by(uid)));
+    let end = (users.len() > PAGE_ITEMS_MAX).then(|| users[PAGE_ITEMS_MAX - 1].to_string());
+    let Page { items, next } = pages::page(shared.persons(&users), after, |it| it.uid.as_str())
+        .ending_at(end, |it| it.uid.as_str());
     Ok(answer::Directory {
         people: items,
-        apps,
+        apps: apps.unwrap_or_default(),
         next,
+        partial: is_partial.then_some(true),
+    })
+}
+
+fn knows_many(shared: &Shared, uid: &Uid) -> bool {
+    // The members alone usually tell, without a look at everybody who is online.
+    shared.accounts.look(|it| {
+        !it.is_external(it.maker_or_self(uid)) && it.members().nth(WHOLE_LIST_MAX).is_some()
+    }) || known_users(shared, uid, None, WHOLE_LIST_MAX + 1).len() > WHOLE_LIST_MAX
+}
+
+/// Returns the user and the external members, whom clients mark wherever they name them.
+fn first_of_many(shared: &Shared, uid: &Uid) -> Vec<Uid> {
+    let mut users = shared
+        .accounts
+        .look(|it| Vec::from_iter(externals(it).cloned()));
+    users.retain(|other| other != uid && shared.may_know(uid, other));
+    users.push(uid.clone());
+    users.sort_unstable();
+    users
+}
+
+/// Returns the first `limit` people after this id whom the user may know, in the order of their ids.
+fn known_users(shared: &Shared, uid: &Uid, after: Option<&str>, limit: usize) -> Vec<Uid> {
+    let is_restricted = shared
+        .accounts
+        .look(|it| it.is_external(it.maker_or_self(uid)));
+    let (now, needed) = (shared.now(), if is_restricted { usize::MAX } else { limit });
+    let (start, follows) = (pages::start_after(after), |it: &&Uid| {
+        Some(it.as_str()) > after
+    });
+    let people = shared.people();
+    let mut users = shared.accounts.look(|accounts| {
+        let mut users = Vec::from_iter(
+            accounts
+                .members_from(start.clone())
+                .filter(follows)
+                .take(needed)
+                .cloned(),
+        );
+        let expected = accounts
+            .expected_from(start)
+            .filter(follows)
+            .filter(|it| has_own_name(&people, it));
+        users.extend(expected.take(needed).cloned());
+        users.extend(
+            guests(&people, accounts, now)
+                .iter()
+                .chain(externals(accounts))
+                .filter(follows)
+                .cloned(),
+        );
+        users
+    });
+    drop(people);
+    users.sort();
+    users.dedup();
+    let known = users
+        .into_iter()
+        .filter(|other| !is_restricted || shared.may_know(uid, other));
+    known.take(limit).collect()
+}
+
+fn matches(shared: &Shared, uid: &Uid, prefix: &str) -> answer::Directory {
+    let is_restricted = shared
+        .accounts
+        .look(|it| it.is_external(it.maker_or_self(uid)));
+    let (now, people) = (shared.now(), shared.people());
+    let mut users = shared.accounts.look(|accounts| {
+        let is_listed = |it: &&Uid| {
+            accounts.is_member(it) || (accounts.is_expected(it) && has_own_name(&people, it))
+        };
+        let guests = guests(&people, accounts, now);
+        let guests = guests.iter().filter(|it| {
+            people
+                .name(it)
+                .is_some_and(|name| has_prefix(name.as_str(), prefix))
+        });
+        let mut seen = BTreeSet::new();
+        let all = accounts
+            .users_with_prefix(prefix)
+            .filter(is_listed)
+            .chain(guests)
+            .filter(|it| seen.insert(*it));
+        Vec::from_iter(
+            all.take(if is_restricted {
+                usize::MAX
+            } else {
+                MATCHES_MAX + 1
+            })
+            .cloned(),
+        )
+    });
+    drop(people);
+    users.retain(|other| shared.may_know(uid, other));
+    answer::Directory {
+        people: shared.persons(users.iter().take(MATCHES_MAX)),
+        apps: Vec::new(),
+        next: None,
+        partial: (users.len() > MATCHES_MAX).then_some(true),
+    }
+}
+
+/// Clients need the external members without access too, to keep marking their messages.
+fn externals(accounts: &Accounts) -> impl Iterator<Item = &Uid> {
+    let all = accounts.externals().map(|(uid, _)| uid);
+    all.filter(|uid| {
+        (accounts.is_member(uid) || accounts.is_removed(uid)) && !accounts.erased.contains(uid)
     })
 }
 
 pub(in crate::dispatch) fn find(
     context: &RequestContext,
     users: &[UserRef],
+    watches: bool,
 ) -> Result<answer::Users, Refusal> {
     if users.len() > FOUND_USERS_MAX {
         return Err(Refusal::field(
@@ -79,6 +184,10 @@ pub(in crate::dispatch) fn find(
         .look(|it| it.apps_seen_by(&context.user.uid));
     apps.push(ALARMS_APP.clone());
     apps.retain(|app| known.remove(app));
+    if watches {
+        context.user.watches_people.store(true, Ordering::Relaxed);
+        shared.watchers.watch_people(&context.user.uid, &known);
+    }
     Ok(answer::Users {
         people: shared.persons(&known),
         apps: apps.iter().map(|app| shared.named_user(app)).collect(),
@@ -94,7 +203,7 @@ fn guests(people: &People, accounts: &Accounts, now: Ts) -> Vec<Uid> {
             && !presence.is_here(&record.uid)
             && !names.is_script(&record.uid)
     };
-    let mut offline: Vec<&UserRecord> = names.records().filter(is_offline_guest).collect();
+    let mut offline: Vec<&UserRecord> = names.guest_records().filter(is_offline_guest).collect();
     offline.sort_unstable_by_key(|record| Reverse(record.last_seen));
     let is_reachable = |record: &&UserRecord| {
         accounts
@@ -115,11 +224,8 @@ fn guests(people: &People, accounts: &Accounts, now: Ts) -> Vec<Uid> {
         .collect()
 }
 
-/// Returns the imported people who are still to come, and read their messages then. Clients get their full names this way.
-fn expected(people: &People, accounts: &Accounts) -> Vec<Uid> {
-    let has_name = |uid: &&Uid| {
-        let name = people.name(uid);
-        name.is_some_and(|name| people.names.resolve(name, &people.presence).as_ref() == Some(uid))
-    };
-    Vec::from_iter(accounts.expected_people().filter(has_name).cloned())
+/// An imported person who is still to come is listed if their name leads to them. Clients get their full names this way.
+fn has_own_name(people: &People, uid: &Uid) -> bool {
+    let name = people.name(uid);
+    name.is_some_and(|name| people.names.resolve(name, &people.presence).as_ref() == Some(uid))
 }

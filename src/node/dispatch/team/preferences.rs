@@ -94,6 +94,7 @@ pub(in crate::dispatch) async fn set_picture(
         people: shared.persons([uid]),
         apps: Vec::new(),
         next: None,
+        partial: None,
     })
 }
 

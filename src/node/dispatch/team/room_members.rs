@@ -2,20 +2,25 @@
 
 use chat_protocol::accounts::UserRef;
 use chat_protocol::limits::SESSION_ROOMS_MAX;
+use chat_protocol::requests::on_demand::{PARTIAL_LIST_MAX, WHOLE_LIST_MAX};
 use chat_protocol::server::MemberInfo;
-use chat_protocol::{ErrorCode, Refusal, RoomKey, RoomName, RoomRef, Uid, answer};
+use chat_protocol::{ErrorCode, Refusal, RoomKey, RoomName, RoomRef, Uid, answer, request};
 
 use super::{check_may_add, find_recipient};
 use crate::dispatch::accounts::{check_internal, set_member};
-use crate::dispatch::pages::{self, Page};
+use crate::dispatch::pages::{self, PAGE_ITEMS_MAX, Page};
 use crate::dispatch::{RequestContext, RequestError, own_rooms};
 
 pub(in crate::dispatch) async fn page(
     context: &RequestContext,
-    room: &RoomRef,
-    after: Option<String>,
+    request::RoomMembers {
+        room,
+        after,
+        bounded,
+    }: request::RoomMembers,
 ) -> Result<answer::RoomMembers, RequestError> {
-    let (shared, key) = (&context.shared, context.authorize_room(room)?);
+    let (shared, key) = (&context.shared, context.authorize_room(&room)?);
+    let (mut end, mut partial) = (None, None);
     let as_member = |uid: &Uid| {
         let user = shared.named_user(uid);
         MemberInfo {
@@ -26,21 +31,36 @@ pub(in crate::dispatch) async fn page(
     };
     let members = match (shared.readers_of(&key), &key) {
         (Some(members), _) => members,
-        (None, RoomKey::Room(name)) => shared
-            .open_room_members(name)
-            .await?
-            .iter()
-            .map(as_member)
-            .collect(),
+        (None, RoomKey::Room(name)) => {
+            let is_bounded = bounded == Some(true) && after.is_none();
+            let limit = if is_bounded {
+                WHOLE_LIST_MAX
+            } else {
+                PAGE_ITEMS_MAX
+            };
+            let mut members = shared
+                .full_members_of(name, after.clone().unwrap_or_default(), limit + 1)
+                .await?;
+            if members.len() > limit && is_bounded {
+                members.truncate(PARTIAL_LIST_MAX);
+                partial = Some(true);
+            } else if members.len() > limit {
+                end = Some(members[limit - 1].to_string());
+            }
+            members.extend(shared.external_members_of(name));
+            members.iter().map(as_member).collect()
+        }
         (None, RoomKey::Direct(one, other)) if one == other => vec![as_member(one)],
         (None, RoomKey::Direct(one, other)) => vec![as_member(one), as_member(other)],
     };
     context.check_still_visible(&key)?;
-    let Page { items, next } = pages::page(members, after, |member| member.uid.as_str());
+    let Page { items, next } =
+        pages::page(members, after, |it| it.uid.as_str()).ending_at(end, |it| it.uid.as_str());
     Ok(answer::RoomMembers {
         room: context.room_label(&key),
         members: items,
         next,
+        partial,
     })
 }
 

@@ -46,6 +46,7 @@ pub(in crate::dispatch) async fn profile(
         people: shared.persons([uid]),
         apps: Vec::new(),
         next: None,
+        partial: None,
     })
 }
 

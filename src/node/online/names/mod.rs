@@ -14,6 +14,7 @@
 
 mod conflicts;
 mod former_users;
+mod guests;
 mod long_brief_sessions;
 mod owners;
 mod reserved_names;
@@ -21,7 +22,7 @@ mod reserved_names;
 mod tests;
 mod text_mode_guests;
 
-use std::collections::HashMap;
+use std::collections::{BTreeSet, HashMap};
 use std::net::IpAddr;
 use std::sync::Arc;
 
@@ -63,6 +64,8 @@ pub struct Names {
     /// The reserved names and the members who have them. A member's former name is also reserved, for 90 days.
     reserved: HashMap<NameKey, Uid>,
     members: HashMap<Uid, UserName>,
+    /// The users who are neither members nor scripts, and some who have become members since.
+    guests: BTreeSet<Uid>,
     /// Guests who now use another account. The names of these guests are reserved for 90 days.
     former_users: Arc<FormerUserRecords>,
     imported: Arc<ImportedPeople>,
@@ -338,7 +341,8 @@ impl Names {
         let known = self.users.get_mut(uid)?;
         known.record.last_seen = known.record.last_seen.max(now);
         known.last_seen_stored = known.record.last_seen;
-        Some(known.record.clone())
+        self.note_guest(uid);
+        self.record(uid).cloned()
     }
 
     /// Updates the last-seen time of all online users. Call it every few seconds. Returns the records that the caller
@@ -515,10 +519,12 @@ impl Names {
             record,
         };
         self.by_key.entry(key).or_default().push(uid.clone());
-        self.users.insert(uid, known);
+        self.users.insert(uid.clone(), known);
+        self.note_guest(&uid);
     }
 
     pub(crate) fn remove(&mut self, uid: &Uid) {
+        self.guests.remove(uid);
         let Some(known) = self.users.remove(uid) else {
             return;
         };

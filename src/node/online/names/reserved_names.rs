@@ -34,6 +34,7 @@ impl Names {
         let new = reserved.iter().filter(is_new).map(|(key, _)| key.clone());
         self.newly_reserved.extend(new);
         self.reserved = reserved;
+        self.find_guests();
         self.find_owners();
     }
 

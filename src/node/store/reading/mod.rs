@@ -11,5 +11,6 @@ pub(super) mod pages;
 mod pins;
 pub(super) mod reader;
 pub(super) mod reader_pool;
+pub(super) mod room_index;
 mod room_logs;
 pub(super) mod slow_reader_replay;

@@ -175,6 +175,22 @@ impl Reader {
         Ok(found)
     }
 
+    /// Returns the room as [`Reader::rooms_and`] lists it, if it does.
+    pub(crate) fn room_summary(
+        &self,
+        room: &RoomKey,
+        is_used: impl FnOnce() -> bool,
+    ) -> Result<Option<RoomSummary>, StoreError> {
+        let Some(summary) = self.rid(room)?.map(|rid| self.summary(rid)).transpose()? else {
+            return Ok(None);
+        };
+        let is_removed = self.room_removed(room)?.is_on();
+        let exists = (!is_removed && summary.last > Ts(0))
+            || self.room_exists(room)?
+            || (is_removed && is_used());
+        Ok(exists.then_some(summary))
+    }
+
     /// Returns the user's direct conversations that have messages.
     pub fn directs(&self, uid: &Uid) -> Result<Vec<RoomSummary>, StoreError> {
         let mut select = self

@@ -6,8 +6,6 @@
 //! request. A store that was restored from a backup reuses some revision numbers, but it also gets a new origin. A peer
 //! that sees the new origin requests all rows of that store again, from `rev` 0.
 
-use std::collections::HashMap;
-
 use chat_protocol::presence::UserRecord;
 use chat_protocol::register::{self, Preference, Register, Switch, Value};
 use chat_protocol::retired::{RETIRED, RetiredEntry};
@@ -162,7 +160,11 @@ impl Reader {
         let more = found.len() > limit;
         found.truncate(limit);
         Ok(SoftPage {
-            rev: found.last().map_or(rev, |(rev, _)| *rev),
+            // The row with the newest revision may have been deleted.
+            rev: match found.last() {
+                Some((last, _)) => *last,
+                None => rev.max(meta_number(self.conn(), REV_FLOOR_KEY)? as u64),
+            },
             rows: found.into_iter().map(|(_, row)| row).collect(),
             more,
         })
@@ -240,9 +242,14 @@ impl Reader {
         Ok((marker, own))
     }
 
-    /// Returns each user who has been in the room, with [`Register::own_room`]. If that was never on, the user has a read
-    /// marker. The dummy users of registers are among them.
-    pub(crate) fn visitors(&self, room: &RoomKey) -> Result<HashMap<String, Switch>, StoreError> {
+    /// Passes each user after this id who has been in the room to `visit`, while it returns true, with
+    /// [`Register::own_room`]. If that was never on, the user has a read marker. Some dummy users of registers are among them.
+    pub(crate) fn visit_visitors(
+        &self,
+        room: &RoomKey,
+        after: &str,
+        mut visit: impl FnMut(&str, Switch) -> bool,
+    ) -> Result<(), StoreError> {
         let own = self.interner().oid(self.conn(), &register::OWN_ROOMS)?;
         // Each step skips the other rows of a marker.
         let mut select = self.conn().prepare_cached(
@@ -250,17 +257,17 @@ impl Reader {
              FROM soft_reads r INDEXED BY readers WHERE rid = ?1 AND uid > ?2 AND length(uid) < 26 ORDER BY uid LIMIT 1",
         )?;
         // The dummy users of marks begin with a zero, and no user does.
-        let (rid, mut visitors, mut after) = (self.rid(room)?, HashMap::new(), "1".to_owned());
+        let (rid, mut after) = (self.rid(room)?, after.max("1").to_owned());
         while let Some((uid, count)) = select
             .query_row((rid, &after, own), |row| {
                 <(String, Option<i64>)>::try_from(row)
             })
             .optional()?
+            && visit(&uid, Switch::from_count(count.unwrap_or(0) as Seq))
         {
-            visitors.insert(uid.clone(), Switch::from_count(count.unwrap_or(0) as Seq));
             after = uid;
         }
-        Ok(visitors)
+        Ok(())
     }
 
     /// Returns the rooms in which the user has a read marker, or has ever had [`Register::own_room`] on.

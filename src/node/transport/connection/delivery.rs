@@ -1,5 +1,6 @@
 //! Delivers responses and the rooms' frames to the client.
 
+use chat_protocol::requests::on_demand::is_presence_of_crowd;
 use futures_util::FutureExt;
 use tokio::time::Instant;
 
@@ -30,6 +31,10 @@ impl Connection {
         let drained = self.subscriptions.drain(budget, |_, line| {
             let except = line.except.as_ref();
             if except.is_some_and(|except| session.is_except(except)) {
+                return;
+            }
+            if line.place.is_none() && is_presence_of_crowd(&line.bytes) && session.watches_people()
+            {
                 return;
             }
             lines += 1;

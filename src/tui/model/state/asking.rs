@@ -36,6 +36,7 @@ pub(crate) enum Topic {
     Unread,
     UnreadThreads,
     Directory,
+    OnDemand,
     Members,
     Membership,
     Threads,

@@ -121,7 +121,15 @@ impl State {
             };
             let mut groups = self.calls.groups.iter();
             let mut people = self.directory.people.values();
+            let may_be_member = || {
+                room.with.is_none()
+                    && room
+                        .members
+                        .as_ref()
+                        .is_none_or(|all| all.iter().any(|it| is_it(&it.name)))
+            };
             group_words().any(is_it)
+                || (self.directory.on_demand.lacks_people && may_be_member())
                 || groups.any(|group| {
                     is_it(&group.name) && group.members.iter().any(|member| may_read(&member.uid))
                 })

@@ -152,7 +152,10 @@ impl State {
         let (after, counts, is_shown) = (None, RoomCounts::None, asked.room().is_some());
         let (old, same) = (ErrorCode::UnknownType, asked.clone());
         let whole = |state: &mut State| state.request(same, ClientFrame::Rooms);
-        let keep = |state: &mut State, all: answer::RoomsPage| {
+        let keep = move |state: &mut State, all: answer::RoomsPage| {
+            if !is_shown {
+                state.directory.on_demand.lacks_rooms = all.partial == Some(true);
+            }
             state.requests.room_list = Some((asked, all.rooms))
         };
         let sent = match is_shown {
@@ -161,7 +164,12 @@ impl State {
                 .or_at(old, whole)
                 .then_all_pages(keep),
             false => self
-                .ask_node(request::BrowseRooms { counts, after })
+                .ask_node(request::BrowseRooms {
+                    counts,
+                    after,
+                    bounded: Some(true),
+                    prefix: None,
+                })
                 .quietly()
                 .or_at(old, whole)
                 .then_all_pages(keep),

@@ -87,6 +87,14 @@ impl RoomNames {
         self.rooms.get(name).or_else(former)
     }
 
+    pub(crate) fn renamed(&self) -> impl Iterator<Item = &RoomName> {
+        self.names.keys()
+    }
+
+    pub(crate) fn archived(&self) -> impl Iterator<Item = &RoomName> {
+        self.archived.iter()
+    }
+
     pub(crate) fn is_archived(&self, room: &RoomName) -> bool {
         self.archived.contains(room)
     }

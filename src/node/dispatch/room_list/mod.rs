@@ -1,18 +1,21 @@
 //! The requests `rooms`, `list_rooms`, `browse_rooms` and `archived_rooms`.
 
+mod selection;
+
 use std::cmp::Reverse;
 
 use chat_protocol::limits::{SERVER_LINE_BYTES_MAX, UNREAD_MAX};
 use chat_protocol::requests::RoomCounts;
 use chat_protocol::server::{RoomInfo, RoomList};
-use chat_protocol::{FIRST_ROOM, RoomKey, RoomName, ServerFrame, Ts, Uid, answer};
+use chat_protocol::{FIRST_ROOM, RoomKey, RoomName, ServerFrame, Ts, Uid, answer, request};
 
+use self::selection::{Selection, Wanted};
 use super::pages::{self, Page};
 use super::unread::{Counter, MessageFilter, with_counter};
 use super::{RequestContext, RequestError};
 use crate::session::Answer;
 use crate::shared::Shared;
-use crate::store::{RoomSummary, StoreError};
+use crate::store::{Reader, RoomSummary, StoreError};
 
 /// The list of rooms counts the unread messages of this many rooms, those with the newest messages. Beyond them, it counts
 /// only in the rooms that concern the user, because older clients ask for the list again and again.
@@ -31,24 +34,59 @@ struct ListedRoom {
 
 /// Answers `rooms`, with as many rooms as fit into one line.
 pub(super) async fn rooms(context: RequestContext) -> Result<Answer, RequestError> {
-    let rooms = truncate_to_line(all_rooms(&context, None).await?);
+    let rooms = truncate_to_line(describe(&context, Wanted::All, None).await?.0);
     let re = context.re;
     Ok(Answer::frame(ServerFrame::Rooms(RoomList { re, rooms })))
 }
 
-/// Answers `list_rooms`, or with `counts` `browse_rooms`.
-pub(super) async fn page(
+/// Answers `list_rooms`.
+pub(super) async fn list(
     context: &RequestContext,
     after: Option<String>,
-    counts: Option<RoomCounts>,
 ) -> Result<answer::RoomsPage, RequestError> {
-    if counts == Some(RoomCounts::None) {
-        // This comes before the read, so that no change falls between the two.
-        context.shared.watchers.await_room_change(&context.user.uid);
+    let (rooms, end) = describe(context, Wanted::After(after.clone()), None).await?;
+    Ok(page(rooms, after, end))
+}
+
+/// Answers `browse_rooms`.
+pub(super) async fn browse(
+    context: &RequestContext,
+    asked: request::BrowseRooms,
+) -> Result<answer::RoomsPage, RequestError> {
+    let (watchers, uid) = (&context.shared.watchers, &context.user.uid);
+    let prefix = asked.prefix.map(|prefix| prefix.to_lowercase());
+    let wanted = match &prefix {
+        Some(prefix) => Wanted::Prefix(prefix.clone()),
+        None if asked.bounded == Some(true) => Wanted::Bounded,
+        None => Wanted::After(asked.after.clone()),
+    };
+    let is_whole = matches!(wanted, Wanted::After(_));
+    // This comes before the read, so that no change falls between the two.
+    if asked.counts == RoomCounts::None && prefix.is_none() {
+        watchers.await_room_change(uid, is_whole);
     }
-    let rooms = all_rooms(context, counts).await?;
-    let Page { items, next } = pages::page(rooms, after, |info| &info.room);
-    Ok(answer::RoomsPage { rooms: items, next })
+    let (mut rooms, end) = describe(context, wanted, Some(asked.counts)).await?;
+    if is_whole {
+        return Ok(page(rooms, asked.after, end));
+    }
+
+    if let Some(prefix) = &prefix {
+        rooms.retain(|it| it.room.trim_start_matches('&').starts_with(prefix));
+    }
+    Ok(answer::RoomsPage {
+        partial: end.map(|_| true),
+        ..page(rooms, asked.after, None)
+    })
+}
+
+fn page(rooms: Vec<RoomInfo>, after: Option<String>, end: Option<String>) -> answer::RoomsPage {
+    let Page { items, next } =
+        pages::page(rooms, after, |it| &it.room).ending_at(end, |it| &it.room);
+    answer::RoomsPage {
+        rooms: items,
+        next,
+        partial: None,
+    }
 }
 
 /// Answers `archived_rooms`. Without a user, lists the open ones.
@@ -57,10 +95,16 @@ pub(super) async fn archived(
     uid: Option<&Uid>,
     after: Option<String>,
 ) -> Result<answer::RoomsPage, StoreError> {
-    let all = shared
-        .store
-        .read(|reader| reader.rooms_and(|_| true))
-        .await?;
+    let names = shared
+        .accounts
+        .look(|it| Vec::from_iter(it.room_names.archived().cloned()));
+    let read = move |reader: &Reader| {
+        let all = names
+            .into_iter()
+            .map(|name| reader.room_summary(&RoomKey::Room(name), || true));
+        all.filter_map(Result::transpose).collect()
+    };
+    let all: Vec<RoomSummary> = shared.store.read(read).await?;
     let info = |summary: RoomSummary| {
         let name = room_name(&summary.room).filter(|it| shared.is_archived(it))?;
         let room = match uid {
@@ -81,23 +125,24 @@ pub(super) async fn archived(
         })
     };
     let rooms = all.into_iter().filter_map(info).collect();
-    let Page { items, next } = pages::page(rooms, after, |info: &RoomInfo| &info.room);
-    Ok(answer::RoomsPage { rooms: items, next })
+    Ok(page(rooms, after, None))
 }
 
-/// Returns all rooms and the user's direct conversations.
-async fn all_rooms(
+/// Returns the [selected](Selection) rooms and the user's direct conversations, and where the selection ends.
+async fn describe(
     context: &RequestContext,
+    wanted: Wanted,
     counts: Option<RoomCounts>,
-) -> Result<Vec<RoomInfo>, RequestError> {
+) -> Result<(Vec<RoomInfo>, Option<String>), RequestError> {
     let list = move |counter: &Counter<'_>| {
-        let mut rooms = listed_rooms(counter, counts)?;
+        let Selection { rooms, end } = selection::select(counter, &wanted)?;
+        let mut rooms = listed_rooms(counter, rooms, counts)?;
         for room in counter.direct_conversations()? {
             rooms.push(listed_conversation(counter, room, counts)?);
         }
-        Ok(rooms)
+        Ok((rooms, end))
     };
-    let (mut found, _) = with_counter(context, MessageFilter::of(context), list).await?;
+    let ((mut found, end), _) = with_counter(context, MessageFilter::of(context), list).await?;
     // Somebody may have taken the user out of a private room while the store read the list.
     let user = &context.user;
     found.retain(|listed| context.shared.may_see(&listed.room.room, &user.uid));
@@ -123,21 +168,16 @@ async fn all_rooms(
         own: is_own,
         user: people.former_name(&room.room, &user.uid),
     };
-    Ok(found.into_iter().map(info).collect())
+    Ok((found.into_iter().map(info).collect(), end))
 }
 
-/// Returns the rooms that the user may see, each with its number of unread messages.
+/// Gives each room its number of unread messages.
 fn listed_rooms(
     counter: &Counter<'_>,
+    mut rooms: Vec<RoomSummary>,
     counts: Option<RoomCounts>,
 ) -> Result<Vec<ListedRoom>, StoreError> {
     let (reader, shared, uid) = (counter.reader, counter.shared, counter.uid);
-    let mut rooms = reader.rooms_and(|room| online_count(&shared.people(), room) > 0)?;
-    rooms.retain(|room| {
-        shared.may_see(&room.room, uid)
-            && !room_name(&room.room).is_some_and(|it| shared.is_shown_elsewhere(it))
-            && !room_name(&room.room).is_some_and(|it| shared.is_archived(it))
-    });
     rooms.sort_by_key(|room| Reverse(room.last));
     let listed = rooms.into_iter().enumerate().map(|(rank, room)| {
         if counts == Some(RoomCounts::None) {

@@ -1,0 +1,124 @@
+//! Chooses the rooms of one answer, without a look at all others.
+
+use std::collections::BTreeSet;
+use std::ops::Bound;
+
+use chat_protocol::requests::on_demand::{MATCHES_MAX, PARTIAL_LIST_MAX, WHOLE_LIST_MAX};
+use chat_protocol::{FIRST_ROOM, RoomKey, RoomName};
+
+use super::{online_count, room_name};
+use crate::dispatch::pages::PAGE_ITEMS_MAX;
+use crate::dispatch::unread::Counter;
+use crate::store::{RoomSummary, StoreError};
+
+pub(super) enum Wanted {
+    All,
+    After(Option<String>),
+    Bounded,
+    Prefix(String),
+}
+
+pub(super) struct Selection {
+    /// It may have more rooms than were wanted.
+    pub rooms: Vec<RoomSummary>,
+    /// Some rooms after this name are missing.
+    pub end: Option<String>,
+}
+
+pub(super) fn select(counter: &Counter<'_>, wanted: &Wanted) -> Result<Selection, StoreError> {
+    let (start, prefix, mut limit) = match wanted {
+        Wanted::All => (Bound::Unbounded, "", usize::MAX - 1),
+        Wanted::After(after) => (
+            after.clone().map_or(Bound::Unbounded, Bound::Excluded),
+            "",
+            PAGE_ITEMS_MAX,
+        ),
+        Wanted::Bounded => (Bound::Unbounded, "", WHOLE_LIST_MAX),
+        Wanted::Prefix(prefix) => (
+            Bound::Included(prefix.clone()),
+            prefix.as_str(),
+            MATCHES_MAX,
+        ),
+    };
+    let (mut rooms, mut others, mut end) = (
+        in_order(counter, start, prefix, limit + 1)?,
+        out_of_order(counter),
+        None,
+    );
+    if rooms.len() > limit {
+        if matches!(wanted, Wanted::Bounded) {
+            limit = PARTIAL_LIST_MAX;
+            let own = counter
+                .joined
+                .iter()
+                .cloned()
+                .chain(RoomName::parse(FIRST_ROOM));
+            others.extend(
+                own.map(RoomKey::Room)
+                    .chain(counter.reader.visited_rooms(counter.uid)?),
+            );
+        }
+        rooms.truncate(limit);
+        end = rooms.last().map(|it| it.room.to_string());
+    }
+    for listed in &rooms {
+        others.remove(&listed.room);
+    }
+    for room in &others {
+        rooms.extend(summary(counter, room)?);
+    }
+    Ok(Selection { rooms, end })
+}
+
+/// Returns the first `limit` open rooms that the user sees under their name in the log.
+fn in_order(
+    counter: &Counter<'_>,
+    mut start: Bound<String>,
+    prefix: &str,
+    limit: usize,
+) -> Result<Vec<RoomSummary>, StoreError> {
+    let (shared, mut rooms) = (counter.shared, Vec::new());
+    while rooms.len() < limit && !shared.is_external(counter.uid) {
+        let mut names = shared.room_index.names(
+            counter.reader,
+            start.as_ref().map(String::as_str),
+            limit - rooms.len(),
+        )?;
+        names.retain(|name| name.as_str().starts_with(prefix));
+        let Some(last) = names.last() else { break };
+        start = Bound::Excluded(last.to_string());
+        shared.accounts.look(|it| {
+            names.retain(|name| !it.rooms.is_private(name) && it.room_names.name_of(name) == name)
+        });
+        for name in names {
+            rooms.extend(summary(counter, &RoomKey::Room(name))?);
+        }
+    }
+    Ok(rooms)
+}
+
+/// Returns the user's private rooms, the renamed rooms, and all rooms of an external member.
+fn out_of_order(counter: &Counter<'_>) -> BTreeSet<RoomKey> {
+    counter.shared.accounts.look(|it| {
+        let own = it
+            .rooms
+            .rooms_of(counter.uid)
+            .chain(it.rooms_of_external(counter.uid));
+        own.chain(it.room_names.renamed())
+            .cloned()
+            .map(RoomKey::Room)
+            .collect()
+    })
+}
+
+fn summary(counter: &Counter<'_>, room: &RoomKey) -> Result<Option<RoomSummary>, StoreError> {
+    let shared = counter.shared;
+    let is_listed =
+        room_name(room).is_some_and(|it| !shared.is_shown_elsewhere(it) && !shared.is_archived(it));
+    match is_listed && shared.may_see(room, counter.uid) {
+        true => counter
+            .reader
+            .room_summary(room, || online_count(&shared.people(), room) > 0),
+        false => Ok(None),
+    }
+}

@@ -1,0 +1,105 @@
+//! The members of an open room: the people with a password who have joined it. A guest is in a room only while online.
+
+use std::ops::Bound;
+
+use chat_protocol::register::Register;
+use chat_protocol::{FIRST_ROOM, RoomKey, RoomName, Uid};
+
+use crate::shared::Shared;
+use crate::store::{Reader, StoreError};
+
+impl Shared {
+    pub(crate) async fn open_room_members(&self, room: &RoomName) -> Result<Vec<Uid>, StoreError> {
+        let mut members = self
+            .full_members_of(room, String::new(), usize::MAX)
+            .await?;
+        members.extend(self.external_members_of(room));
+        members.sort();
+        Ok(members)
+    }
+
+    /// An external member can read the room until somebody takes them out.
+    pub(crate) fn external_members_of(&self, room: &RoomName) -> Vec<Uid> {
+        self.accounts.look(|accounts| {
+            let all = accounts.externals().map(|(uid, _)| uid);
+            all.filter(|uid| accounts.is_member(uid) && accounts.may_see(room, uid))
+                .cloned()
+                .collect()
+        })
+    }
+
+    /// Returns the first `limit` members after this id who are not external, in the order of their ids.
+    pub(crate) async fn full_members_of(
+        &self,
+        room: &RoomName,
+        after: String,
+        limit: usize,
+    ) -> Result<Vec<Uid>, StoreError> {
+        let (node, key) = (
+            self.to_arc().ok_or(StoreError::Closed)?,
+            RoomKey::Room(room.clone()),
+        );
+        let is_everybodys = room.as_str() == FIRST_ROOM;
+        let read = move |reader: &Reader| match is_everybodys {
+            true => node.all_who_stay(reader, &key, &after, limit),
+            false => node.all_who_joined(reader, &key, &after, limit),
+        };
+        self.store.read(read).await
+    }
+
+    fn all_who_joined(
+        &self,
+        reader: &Reader,
+        room: &RoomKey,
+        after: &str,
+        limit: usize,
+    ) -> Result<Vec<Uid>, StoreError> {
+        let is_full_member = |uid: &Uid| {
+            self.accounts
+                .look(|it| it.is_member(uid) && !it.is_external(uid))
+        };
+        let mut members = Vec::new();
+        reader.visit_visitors(room, after, |uid, own| {
+            members.extend(
+                Uid::parse(uid)
+                    .ok()
+                    .filter(|uid| !own.is_off_again() && is_full_member(uid)),
+            );
+            members.len() < limit
+        })?;
+        Ok(members)
+    }
+
+    fn all_who_stay(
+        &self,
+        reader: &Reader,
+        room: &RoomKey,
+        after: &str,
+        limit: usize,
+    ) -> Result<Vec<Uid>, StoreError> {
+        let (mut start, mut members) = (
+            Uid::parse(after).map_or(Bound::Unbounded, Bound::Excluded),
+            Vec::new(),
+        );
+        loop {
+            let next = self.accounts.look(|it| {
+                let full = it
+                    .members_from(start)
+                    .filter(|uid| uid.as_str() > after && !it.is_external(uid));
+                Vec::from_iter(full.take(limit - members.len()).cloned())
+            });
+            let Some(last) = next.last() else {
+                return Ok(members);
+            };
+            start = Bound::Excluded(last.clone());
+            for uid in next {
+                if !reader
+                    .register(&Register::own_room(uid.clone(), room.clone()))?
+                    .is_off_again()
+                {
+                    members.push(uid);
+                }
+            }
+        }
+    }
+}
