@@ -36,6 +36,7 @@ import { sendDueChange } from "./attention/preferences";
 import { saveHeldRoom } from "./attention/reading";
 import { requestStaleThreads } from "./threads/following";
 import { closeArchivedRooms } from "./rooms/roomStates";
+import { tickOnDemand } from "./session/onDemand";
 
 export function update(state: State, action: Action, moment: Moment): Effect[] {
   const context = new UpdateContext(state, moment);
@@ -113,5 +114,6 @@ function tick(context: UpdateContext): void {
   tickReadMarkers(context);
   tickSeen(context);
   tickRooms(context);
+  tickOnDemand(context);
   tickRefresh(context);
 }

@@ -9,13 +9,14 @@ import { warningNote } from "./commandParts";
 import { COMMANDS, UNLISTED_COMMANDS } from "./commandTable";
 import { takeReusedNameWarning } from "./reusedNames";
 import { findMessage } from "../model/mergeMessages";
+import { loadNamed } from "../session/onDemand";
 
 /** Submits what the user has typed in the composer of the room or the thread: an edit, a slash command or a message. */
 export function submitComposer(context: UpdateContext, nonce: string, inThread = false): void {
   const room = composerRoom(context.state, inThread);
   if (!room || !context.state.me) return;
   if (room.draft.editing !== null) return submitEdit(context, room, nonce);
-  if (messageTextOf(room.draft.text) === null) return runDraftCommand(context, room, nonce);
+  if (messageTextOf(room.draft.text) === null) return runWithPeople(context, room, nonce);
   const warning = takeReusedNameWarning(context.state, room.name);
   if (warning) room.note = warning;
   else submitDraft(context, nonce, inThread);
@@ -30,6 +31,21 @@ function submitEdit(context: UpdateContext, room: Room, nonce: string): void {
       `Not saved: /${name} is a command, and you are editing a message. Cancel the edit to run a command.`,
     );
   else submitDraft(context, nonce, room.threadId !== null);
+}
+
+/** In a large chat, first loads the people whom the command looks up in the directory. */
+function runWithPeople(context: UpdateContext, room: Room, nonce: string): void {
+  const { onDemand, directory, connection } = context.state;
+  const { text } = room.draft;
+  const [, list = ""] = /^\s*\/(?:whois|ignore|external|msg)\s+((?:[^\s,]*,\s*)*\S*)/i.exec(text) ?? [];
+  const unknown = list.split(/[\s,@]+/).filter((name) => name !== "" && !directory.byName(name));
+  if (!onDemand.lacksPeople || unknown.length === 0 || connection.phase !== "up")
+    return runDraftCommand(context, room, nonce);
+  const inThread = room.threadId !== null;
+  loadNamed(context, unknown, (context) => {
+    const shown = composerRoom(context.state, inThread);
+    if (shown?.draft.text === text) runDraftCommand(context, shown, nonce);
+  });
 }
 
 function runDraftCommand(context: UpdateContext, room: Room, nonce: string): void {

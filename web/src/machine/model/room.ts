@@ -149,6 +149,8 @@ export interface Room {
   members: MemberInfo[];
   /** The members of an open room, online or not. Null until the page has shown the room, and at older nodes. */
   openMembers: Roster | null;
+  /** Whether the room is so large that `openMembers` has only some. */
+  lacksMembers: boolean;
 
   timeline: Timeline;
   hasOlder: boolean;
@@ -282,6 +284,7 @@ export function newRoom(name: string, draft = ""): Room {
     users: Roster.of(),
     members: [],
     openMembers: null,
+    lacksMembers: false,
     timeline: Timeline.of(),
     hasOlder: false,
     hasNewer: false,

@@ -14,6 +14,7 @@ import { Directory } from "./directory";
 import type { OutboxEntry, UnreplicatedMessage } from "./outboxEntry";
 import { isGroup, mentionCount, newRoom, signedName, titleOf, type Room } from "./room";
 import { initialRoomStates, type RoomStates } from "./roomStates";
+import { noneOnDemand, type OnDemand } from "./onDemand";
 
 export type { NotifySetting } from "./alertState";
 export type * from "./connection";
@@ -305,6 +306,7 @@ export interface State {
   directory: Directory;
   /** When the page last asked for the directory, in milliseconds. */
   directoryRequestedAt: number;
+  onDemand: OnDemand;
   /** The number of `session` frames so far. After each, the views load again what they have asked the node. */
   sessionCount: number;
   /** The number of mentions that the user saw arrive. They change no count, but the list of mentions. */
@@ -430,6 +432,7 @@ export function initialState(): State {
     },
     directory: Directory.empty(),
     directoryRequestedAt: 0,
+    onDemand: noneOnDemand(),
     sessionCount: 0,
     callCount: 0,
     lossCount: 0,

@@ -13,6 +13,8 @@ export function callsSomebody(state: State, room: Room, signed: string): boolean
     isAscii ? hasName(named, signed) : findMentions(signed, named.name).some(({ from }) => from === 0);
   const called =
     state.calls.groups.find(isMeant)?.members ?? [...state.directory, ...room.users].filter(isMeant);
+  if (called.length === 0 && state.onDemand.lacksPeople)
+    return canRead(room, room.members.find(isMeant) ?? { name: signed.slice(1), uid: "" });
   return called.some((person) => canRead(room, person));
 }
 

@@ -13,7 +13,9 @@ import { isInRoom } from "./roomMembers";
  * list has arrived.
  */
 export function mentionedNonMembers(state: State, room: Room, text: string): KnownPerson[] {
-  const hasList = isPrivate(room.name) ? room.members.length > 0 : room.openMembers !== null;
+  const hasList = isPrivate(room.name)
+    ? room.members.length > 0
+    : room.openMembers !== null && !room.lacksMembers;
   if (!hasList || !text.includes("@")) return [];
   // The list of an open room has no guests who are offline, so the page cannot tell whether they are in it.
   const isMember = ({ name, uid }: KnownPerson) =>

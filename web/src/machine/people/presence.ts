@@ -46,6 +46,13 @@ function setPresence(state: State, uids: string[], presence: PersonPresence): vo
   if (changed.length > 0) state.directory = state.directory.updated(changed);
 }
 
+/** With more people online, a room is crowded, and the page lists only the first of them. */
+const CROWDED_ABOVE = 500;
+
+export function needsOnlinePeople({ total, users }: Room): boolean {
+  return total > users.length && total <= CROWDED_ABOVE;
+}
+
 /** Requests all people in a room. For a private room, the answer also lists the members who are offline. */
 export function requestPeople(context: UpdateContext, room: Room): void {
   context.request({ type: "who", room: room.name }, { kind: "other" });
@@ -95,7 +102,9 @@ export function onAway(context: UpdateContext, frame: Frame<"away">): void {
 function addPresenceNotice(context: UpdateContext, room: Room, change: PresenceChange): void {
   const { user } = change;
   if (room.phase !== "open" || room.hasNewer || user.uid === context.state.me?.uid) return;
-  if (!isMembership(change) && context.state.directory.isMember(user.uid)) return;
+  const { directory, onDemand } = context.state;
+  const isMember = directory.byUid(user.uid) ? directory.isMember(user.uid) : onDemand.lacksPeople;
+  if (!isMembership(change) && isMember) return;
   // Removing a member from a private room also makes them leave it. The page shows only "removed", not "left" too.
   if (!isMembership(change) && room.members.length > 0 && !hasUser(room.members, user)) return;
   const last = room.timeline.findLast((item): item is TimelineItem => !isUnsent(item));

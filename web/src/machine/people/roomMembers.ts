@@ -23,10 +23,11 @@ export function requestMembers(
   after?: string,
 ): void {
   context.ask(
-    { type: "room_members", room: name, ...(after === undefined ? {} : { after }) },
+    { type: "room_members", room: name, bounded: true, ...(after === undefined ? {} : { after }) },
     (page, context) => {
       const room = findRoom(context.state, name);
       if (!room || page?.type !== "room_members") return;
+      room.lacksMembers = page.partial === true;
       const members = [...soFar, ...page.members];
       if (page.next === undefined) room.openMembers = Roster.of(members);
       else requestMembers(context, name, members, page.next);
@@ -35,15 +36,21 @@ export function requestMembers(
 }
 
 /** Returns the room's members and the guests who are online in it: first who is online, then by name. */
-export function roomPeople({ directory }: State, room: Room): RoomPerson[] {
+export function roomPeople({ directory, onDemand }: State, room: Room): RoomPerson[] {
   const people = new Map<string, RoomPerson>();
   for (const { name, uid } of room.members) people.set(uid, { name, uid, presence: "offline" });
-  for (const { uid } of room.openMembers ?? []) {
+  for (const { name, uid } of room.openMembers ?? []) {
     const person = directory.byUid(uid);
-    if (person && !person.guest) people.set(uid, { name: person.name, uid, presence: "offline" });
+    if (person ? !person.guest : onDemand.lacksPeople)
+      people.set(uid, { name: person?.name ?? name, uid, presence: "offline" });
   }
   for (const { name, uid, away } of room.users)
     people.set(uid, { name, uid, presence: away ? "away" : "online" });
+  // A page that watches people does not hear who comes and goes in a crowded room.
+  for (const uid of onDemand.shown) {
+    const person = people.get(uid);
+    if (person) person.presence = directory.byUid(uid)?.presence ?? person.presence;
+  }
   const rank = ({ presence }: RoomPerson) => PRESENCE_ORDER.indexOf(presence);
   return [...people.values()].sort(
     (a, b) => rank(a) - rank(b) || (a.name.toLowerCase() < b.name.toLowerCase() ? -1 : 1),

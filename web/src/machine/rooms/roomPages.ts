@@ -25,7 +25,11 @@ export function requestDueRooms(context: UpdateContext): void {
   state.roomsDueAt = null;
   state.roomsRequestedAt = now;
   if (source === "list" || state.isListPolled) askOlderNode(context);
-  else context.request({ type: "browse_rooms", counts: "none" }, { kind: "rooms", pages: { soFar: [] } });
+  else
+    context.request(
+      { type: "browse_rooms", counts: "none", bounded: true },
+      { kind: "rooms", pages: { soFar: [] } },
+    );
 }
 
 function askOlderNode(context: UpdateContext): void {
@@ -57,11 +61,13 @@ export function onRoomsPage(
     if (!context.state.hasRoomList) context.showToast("The list of rooms may be incomplete.", "warn");
     return onRooms(context, cut);
   }
+  // The new list lacks the rooms that were found by a typed name.
+  Object.assign(context.state.onDemand, { lacksRooms: frame.partial === true, askedFor: "" });
   const pages = { ...request.pages, soFar: [...soFar, ...frame.rooms] };
   if (frame.next === undefined) return onRooms(context, pages.soFar);
   const next =
     cut === undefined
-      ? ({ type: "browse_rooms", counts: "none" } as const)
+      ? ({ type: "browse_rooms", counts: "none", bounded: true } as const)
       : ({ type: "list_rooms" } as const);
   context.request({ ...next, after: frame.next }, { kind: "rooms", pages });
 }

@@ -11,7 +11,7 @@ import { requestMissed, requestNewest, applyDeferred, fillRoom, applyMissed } fr
 import { showUnreadOrRead } from "../messages/jumpInRoom";
 import { isIgnored } from "../attention/ignoring";
 import { isMention } from "../attention/mentions";
-import { requestPeople } from "../people/presence";
+import { needsOnlinePeople, requestPeople } from "../people/presence";
 import { Roster } from "../model/roster";
 import { canBeUnread, sendReadMarker } from "../attention/unread";
 import {
@@ -122,7 +122,7 @@ export function onRoom(context: UpdateContext, frame: Frame<"room">, resumed: bo
   room.total = frame.total;
   room.users = Roster.of(frame.users);
   room.readMarker = frame.read;
-  if (isPrivate(room.name) || (room.name === context.state.current && frame.total > frame.users.length))
+  if (isPrivate(room.name) || (room.name === context.state.current && needsOnlinePeople(room)))
     requestPeople(context, room);
   if (room.asksMembership) requestMembership(context, room.name);
   if (resumed) applyMissed(context, room, frame, frame.since);
@@ -223,7 +223,7 @@ export function enterRoom(context: UpdateContext, room: Room): void {
   state.drawer = "none";
   if (state.connection.phase === "up") {
     if (needsJoin) joinRoom(context, room);
-    else if (isPrivate(room.name) || room.total > room.users.length) requestPeople(context, room);
+    else if (isPrivate(room.name) || needsOnlinePeople(room)) requestPeople(context, room);
     // The list of rooms shows whether the name has passed to another person.
     if (isDirect(room.name)) refreshRooms(context);
     if (isDirect(room.name) && room.people.length === 0) recount(state, room.name);

@@ -6,16 +6,32 @@ import { Directory } from "../model/directory";
 import type { UpdateContext } from "../model/updateContext";
 import { followRename } from "../rooms/renames";
 import { requestAnswer } from "../people/accountRequests";
+import type { State } from "../model/state";
 
 export function requestDirectory(context: UpdateContext, soFar = Directory.empty(), after?: string): void {
   context.state.directoryRequestedAt = context.now;
-  context.ask({ type: "directory", ...(after === undefined ? {} : { after }) }, (page, context) => {
-    if (page?.type !== "directory") return;
-    const directory = soFar.updated(page.people, page.apps);
-    if (page.next !== undefined) return requestDirectory(context, directory, page.next);
-    followRenames(context, directory);
-    context.state.directory = directory;
-  });
+  context.ask(
+    { type: "directory", bounded: true, ...(after === undefined ? {} : { after }) },
+    (page, context) => {
+      if (page?.type !== "directory") return;
+      // In a large chat, the known people stay until they are fetched again, so that the page notices their new names.
+      const kept =
+        page.partial && after === undefined
+          ? [...context.state.directory].filter(({ external }) => !external)
+          : [];
+      const directory = soFar.updated(kept).updated(page.people, page.apps);
+      if (page.next !== undefined) return requestDirectory(context, directory, page.next);
+      followRenames(context, directory);
+      context.state.directory = directory;
+      context.state.onDemand.lacksPeople = page.partial === true;
+      watchAnew(context.state);
+    },
+  );
+}
+
+/** In a large chat, makes the page ask again for the people whom it needs. */
+export function watchAnew({ onDemand }: State): void {
+  Object.assign(onDemand, { round: onDemand.round + 1, shown: [], watchedCount: 0, askedFor: "" });
 }
 
 /** Asks again who is online, unless the last answer is recent. */
@@ -24,12 +40,16 @@ export function refreshDirectory(context: UpdateContext): void {
   if (
     connection.phase === "up" &&
     counts.source === "node" &&
+    !context.state.onDemand.lacksPeople &&
     context.now - directoryRequestedAt > DIRECTORY_FRESH_MS
   )
     requestDirectory(context);
 }
 
-export function onDirectoryChanged(context: UpdateContext, { people, apps }: Frame<"directory">): void {
+export function onDirectoryChanged(
+  context: UpdateContext,
+  { people, apps }: Pick<Frame<"directory">, "people" | "apps">,
+): void {
   followRenames(context, people);
   context.state.directory = context.state.directory.updated(people, apps);
 }

@@ -20,6 +20,7 @@ import {
   useRequests,
 } from "../parts/accountParts";
 import { PersonLine } from "../people/PersonLine";
+import { useMatches } from "../parts/useOnDemand";
 
 /** With more rooms than this, the list gets a filter. */
 const UNFILTERED_MAX = 8;
@@ -36,6 +37,7 @@ function createTerms(rooms: string[], day: string) {
 function TermsFields(props: { terms: ReturnType<typeof createTerms>; also?: string[] }): JSX.Element {
   const { state } = useChat();
   const [filter, setFilter] = createSignal("");
+  useMatches(() => `#${filter()}`);
   const rooms = createMemo(() => {
     const own = state.rooms.filter(
       (room) => !isConversation(room) && (!isPrivate(room.name) || isManager(state, room)),

@@ -14,6 +14,7 @@ import {
 import { insertCompletion } from "./insertText";
 import { useChat } from "../context";
 import { RoomSign } from "../parts/icons";
+import { useMatches } from "../parts/useOnDemand";
 
 interface CompletionProps {
   room: Room;
@@ -55,6 +56,13 @@ export function Completion(props: CompletionProps): JSX.Element {
       () => undefined,
     );
   });
+  useMatches(() =>
+    props.trigger.kind === "mention"
+      ? `@${props.trigger.query}`
+      : props.trigger.kind === "room"
+        ? `#${props.trigger.query}`
+        : "",
+  );
   const found = createMemo(() => findCompletions(state, props.room, props.trigger, emoji(), help()));
   /** The index of the option that Enter inserts, or -1 if Enter sends the message. */
   const picked = () => chosen() ?? (isCompletedByEnter(props.trigger, found()) ? 0 : -1);

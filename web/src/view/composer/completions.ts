@@ -110,11 +110,13 @@ function completePeople(state: State, room: Room, query: string): CompletionOpti
   const here = new Set<string>();
   for (const user of room.users) here.add(user.uid);
   const absence = (uid: string) =>
-    isInRoom(room, uid)
-      ? "offline"
-      : room.openMembers && state.directory.isMember(uid)
-        ? "not in this room"
-        : "not here now";
+    room.lacksMembers
+      ? ""
+      : isInRoom(room, uid)
+        ? "offline"
+        : room.openMembers && state.directory.isMember(uid)
+          ? "not in this room"
+          : "not here now";
   for (let at = room.timeline.length - 1; at >= 0; at--) {
     const item = room.timeline.at(at);
     if (item?.kind === "message")
@@ -129,9 +131,14 @@ function completePeople(state: State, room: Room, query: string): CompletionOpti
   for (const user of [...room.users].sort((a, b) => (a.name < b.name ? -1 : 1)))
     add(user.name, user.uid, user.away ? "away" : "");
   for (const { name, uid } of absent) add(name, uid ?? "", absence(uid ?? ""));
-  for (const { name, uid } of roomPeople(state, room)) add(name, uid, "offline");
+  for (const { name, uid, presence } of roomPeople(state, room))
+    add(name, uid, presence === "online" ? "" : presence);
   for (const { name, uid, presence } of state.directory)
-    add(name, uid, isDirect(room.name) ? (presence === "online" ? "" : presence) : "not in this room");
+    add(
+      name,
+      uid,
+      isDirect(room.name) || room.lacksMembers ? (presence === "online" ? "" : presence) : "not in this room",
+    );
   for (const other of state.rooms) {
     if (other !== room && !isDirect(other.name))
       for (const user of other.users) add(user.name, user.uid, `in ${signedName(other.name)}`);

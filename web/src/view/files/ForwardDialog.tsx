@@ -11,6 +11,7 @@ import { bestMatches } from "../../text/fuzzy";
 import { sanitizeLine } from "../../text/sanitize";
 import { useChat } from "../context";
 import { AccountDialog, useClose } from "../parts/accountParts";
+import { useMatches } from "../parts/useOnDemand";
 
 const SHOWN_MAX = 50;
 
@@ -20,6 +21,7 @@ export function ForwardDialog(props: { id: string; to: string }): JSX.Element {
   const close = useClose();
   const [typed, setTyped] = createSignal(untrack(() => props.to));
   const name = () => typed().trim().replace(/^#/, "").toLowerCase();
+  useMatches(typed);
   const places = () => {
     const rooms = [...sortedRooms(state), ...state.otherRooms].map((room) => room.name);
     const all = [...new Set([...rooms, ...knownPeople(state).map((person) => `@${person.name}`)])];

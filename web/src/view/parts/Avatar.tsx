@@ -3,6 +3,7 @@ import { createEffect, Show, type JSX } from "solid-js";
 import { loadPicture, pictureOf } from "../../browser/pictures";
 import { colourClass, initial } from "../../text/colour";
 import { useChat } from "../context";
+import { usePerson } from "./useOnDemand";
 
 /** `class` sets the size and an equal line height. The avatar is grey if the person's `uid` is unknown. */
 export function Avatar(props: {
@@ -12,6 +13,7 @@ export function Avatar(props: {
   onClick?: () => void;
 }): JSX.Element {
   const { state } = useChat();
+  usePerson(() => props.uid);
   const changedAt = () => state.directory.byUid(props.uid ?? "")?.picture;
   return (
     <span

@@ -1,5 +1,5 @@
 /** An input for selecting several people. The user types a few letters of each name, and picks from a list. */
-import { createMemo, createSignal, For, Show, type JSX } from "solid-js";
+import { createMemo, createSignal, For, on, Show, type JSX } from "solid-js";
 import { findPeople, hasName, knownPeople, type KnownPerson } from "../../machine/people/knownPeople";
 import type { State } from "../../machine/model/state";
 import { sanitizeLine } from "../../text/sanitize";
@@ -7,6 +7,7 @@ import { Avatar } from "../parts/Avatar";
 import { Close } from "../parts/icons";
 import { useChat } from "../context";
 import { ExternalMark } from "./ExternalMark";
+import { useMatches } from "../parts/useOnDemand";
 
 const SHOWN_MAX = 5;
 
@@ -33,14 +34,16 @@ export function createPeopleChoice(
   listsAll = false,
   withUser = false,
 ): PeopleChoice {
-  const people = knownPeople(state);
-  if (withUser && state.me) people.push({ name: state.me.name, uid: state.me.uid, isHere: true });
-  const byName = (name: string) => findPeople(people, name).find((person) => hasName(person, name));
+  const own = withUser && state.me ? [{ name: state.me.name, uid: state.me.uid, isHere: true }] : [];
+  // The suggestions keep their order while people come and go, but a large chat adds those who are found.
+  const found = createMemo(() => state.onDemand.lacksPeople && state.directory.size);
+  const people = createMemo(on(found, () => [...knownPeople(state), ...own]));
+  const byName = (name: string) => findPeople(people(), name).find((person) => hasName(person, name));
   const [chosen, setChosen] = createSignal(names.flatMap((name) => byName(name) ?? []));
   const [typed, setTyped] = createSignal("");
   const isChosen = (person: KnownPerson) => chosen().some((other) => other.name === person.name);
   const matches = createMemo(() =>
-    (listsAll && typed().trim() === "" ? people : findPeople(people, typed()))
+    (listsAll && typed().trim() === "" ? people() : findPeople(people(), typed()))
       .filter((person) => !isChosen(person) && !isExcluded(person))
       .slice(0, SHOWN_MAX),
   );
@@ -64,6 +67,7 @@ export function PeopleField(props: PeopleFieldProps): JSX.Element {
   const { state } = useChat();
   const { choice } = props;
   const [picked, setPicked] = createSignal(0);
+  useMatches(() => choice.typed().replace(/^@?/, "@"));
   let input!: HTMLInputElement;
   const add = (person: KnownPerson | undefined) => {
     if (!person) return;

@@ -61,7 +61,10 @@ export function PeoplePanel(props: { room: Room }): JSX.Element {
       >
         <div class="flex h-14 flex-none items-center pr-2 pl-4">
           <h2 class="flex-1 font-semibold">
-            People <span class="font-normal text-muted">{total()}</span>
+            People{" "}
+            <span class="font-normal text-muted">
+              {props.room.lacksMembers ? `${props.room.total} online` : total()}
+            </span>
           </h2>
           <button
             class="icon-button"
@@ -94,8 +97,10 @@ export function PeoplePanel(props: { room: Room }): JSX.Element {
           }}
         >
           <For each={uids()}>{(uid) => <Person person={people().get(uid)} uid={uid} />}</For>
-          <Show when={more() > 0}>
-            <li class="px-2 py-1.5 text-sm text-muted">and {more()} more</li>
+          <Show when={more() > 0 || props.room.lacksMembers}>
+            <li class="px-2 py-1.5 text-sm text-muted">
+              and {props.room.lacksMembers ? "many" : more()} more
+            </li>
           </Show>
         </ul>
       </aside>

@@ -4,6 +4,7 @@ import { isDirect, isExternal, isPrivate, type Room } from "../../machine/model/
 import { requestMembers } from "../../machine/people/roomMembers";
 import { useChat } from "../context";
 import { requestDirectory } from "../../machine/session/directory";
+import { forgetManyShown } from "../../machine/session/onDemand";
 
 export function useMembers(room: () => Room): void {
   const { state, run } = useChat();
@@ -12,9 +13,12 @@ export function useMembers(room: () => Room): void {
     if (isDirect(name) || isPrivate(name) || phase !== "open" || catchUpPages !== null) return null;
     if (state.connection.phase !== "up" || state.directory.size === 0) return null;
     // No notice of the room tells of a new member of the lobby, or of a guest who has set a password.
-    const members = [...state.directory].filter(({ guest }) => !guest).length;
+    const members = state.onDemand.lacksPeople
+      ? 0
+      : [...state.directory].filter(({ guest }) => !guest).length;
     return `${state.sessionCount} ${members}`;
   });
+  createEffect(() => state.onDemand.lacksPeople && room().name !== "" && run(forgetManyShown));
   // The node sends an external member's entry again when their rooms change.
   const externals = createMemo(() => [...state.directory].filter(({ external }) => external), [], {
     equals: (before, now) => before.length === now.length && before.every((one, at) => one === now[at]),
@@ -22,7 +26,10 @@ export function useMembers(room: () => Room): void {
   createEffect(() => version() !== null && externals() && run(requestMembers, room().name));
   // An external member's directory has only the people of their rooms, so it lacks a newcomer.
   const strangers = createMemo(() => {
-    const people = isExternal(state) ? [...room().members, ...(room().openMembers ?? [])] : [];
+    const people =
+      isExternal(state) && !state.onDemand.lacksPeople
+        ? [...room().members, ...(room().openMembers ?? [])]
+        : [];
     return people.flatMap(({ uid }) => (state.directory.byUid(uid) ? [] : uid)).join();
   });
   createEffect(() => strangers() !== "" && run(requestDirectory));

@@ -9,6 +9,7 @@ import { useChat } from "../context";
 import { AccountDialog, MAIN_BUTTON, QUIET_BUTTON, useClose } from "../parts/accountParts";
 import { RoomSign } from "../parts/icons";
 import { NameProposal } from "../account/NameProposal";
+import { useMatches } from "../parts/useOnDemand";
 
 const SHOWN_MAX = 50;
 
@@ -17,6 +18,7 @@ export function JoinRoomDialog(): JSX.Element {
   const close = useClose();
   const [typed, setTyped] = createSignal("");
   const name = () => typed().trim().replace(/^#/, "").toLowerCase();
+  useMatches(() => `#${name()}`);
   const isNew = () =>
     name() !== "" && !findRoom(state, name()) && !state.otherRooms.some((room) => room.name === name());
   const open = (room: string) => {

@@ -118,6 +118,14 @@ export function RoomList(): JSX.Element {
               {(name) => <OtherRoomLink name={name} total={totals().get(name) ?? 0} />}
             </For>
           </ul>
+          <Show when={state.onDemand.lacksRooms && !has("others")}>
+            <button
+              class="text-button mt-1 ml-1 text-sm text-muted"
+              onClick={() => run(setOverlay, { kind: "join_room" })}
+            >
+              Find more rooms
+            </button>
+          </Show>
         </Show>
         <Show when={has("unread")}>
           <button

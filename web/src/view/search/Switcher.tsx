@@ -11,6 +11,7 @@ import { findSwitcherItems, type SwitcherItem } from "./switcherItems";
 import { RoomName } from "../rooms/RoomTitle";
 import { countText } from "../rooms/UnreadBadge";
 import { takeTypedAhead } from "../shortcuts";
+import { useMatches } from "../parts/useOnDemand";
 
 const SHOWN_MAX = 50;
 
@@ -19,6 +20,7 @@ export function Switcher(): JSX.Element {
   const [query, setQuery] = createSignal(takeTypedAhead());
   const [picked, setPicked] = createSignal(0);
   const found = createMemo(() => findSwitcherItems(state, query()).slice(0, SHOWN_MAX));
+  useMatches(query);
   let list!: HTMLUListElement;
   createEffect(on(query, () => setPicked(0), { defer: true }));
   createEffect(() => {

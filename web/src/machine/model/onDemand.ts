@@ -1,0 +1,28 @@
+/** In a large chat, the page has only the people and rooms that it has asked for. */
+export interface OnDemand {
+  lacksPeople: boolean;
+  lacksRooms: boolean;
+  /** When this grows, the views name the people whom they show again. */
+  round: number;
+  /** The people whom the views have named in this round. */
+  shown: string[];
+  /** The page has asked for so many of them. */
+  watchedCount: number;
+  /** The beginning of a name that the user types, with its sign if it has one. */
+  typed: string;
+  askedFor: string;
+  isAsking: boolean;
+}
+
+export function noneOnDemand(): OnDemand {
+  return {
+    lacksPeople: false,
+    lacksRooms: false,
+    round: 0,
+    shown: [],
+    watchedCount: 0,
+    typed: "",
+    askedFor: "",
+    isAsking: false,
+  };
+}

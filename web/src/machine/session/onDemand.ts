@@ -1,0 +1,94 @@
+/** In a large chat, asks for the people whom the page shows, and for the people and rooms whose names the user types. */
+import type { RoomInfo, ServerFrame } from "../../protocol/frames";
+import { findRoom, type State } from "../model/state";
+import type { UpdateContext } from "../model/updateContext";
+import { onDirectoryChanged, watchAnew } from "./directory";
+import { TRANSIENT_ERRORS } from "../messages/outbox";
+
+/** A node describes so many people at a time. */
+const FOUND_USERS_MAX = 200;
+
+/** Beyond this many people, the page names those on the screen again, because the node forgets the oldest. */
+const WATCHED_MAX = 2 * FOUND_USERS_MAX;
+
+const UID = /^[a-z0-9]{12}$/;
+
+/** The next tick asks for the person, together with the others on the screen. */
+export function showPerson({ state: { onDemand } }: UpdateContext, uid: string): void {
+  // Some avatars take their colour from a name instead of an id.
+  if (UID.test(uid) && !onDemand.shown.includes(uid)) onDemand.shown.push(uid);
+}
+
+/** Called when another room is shown. */
+export function forgetManyShown({ state }: UpdateContext): void {
+  if (state.onDemand.shown.length > WATCHED_MAX) watchAnew(state);
+}
+
+/** With `@`, finds only people, and with `#` only rooms. */
+export function findTyped(context: UpdateContext, typed: string): void {
+  context.state.onDemand.typed = typed.trim();
+  askForTyped(context);
+}
+
+export function tickOnDemand(context: UpdateContext): void {
+  const { onDemand, me, rooms, lists } = context.state;
+  askForTyped(context);
+  if (!onDemand.lacksPeople) return;
+  for (const { uid } of [...(me ? [me] : []), ...rooms.flatMap(({ people }) => people)])
+    showPerson(context, uid);
+  for (const entry of lists.ignored) showPerson(context, /^=(\w+)/.exec(entry)?.[1] ?? "");
+  const users = onDemand.shown.slice(onDemand.watchedCount, onDemand.watchedCount + FOUND_USERS_MAX);
+  if (users.length === 0) return;
+  onDemand.watchedCount += users.length;
+  context.ask(
+    { type: "find_users", users: users.map((uid) => `=${uid}`), watch: true },
+    (answer, context) => {
+      if (answer?.type === "users") onDirectoryChanged(context, { people: answer.people, apps: [] });
+      else if (isPassing(answer)) context.state.onDemand.watchedCount = 0;
+    },
+  );
+}
+
+/** Adds the people with these names to the directory, as far as they exist, and then calls `then`. */
+export function loadNamed(
+  context: UpdateContext,
+  names: string[],
+  then: (context: UpdateContext) => void,
+): void {
+  context.ask({ type: "find_users", users: names.slice(0, FOUND_USERS_MAX) }, (answer, context) => {
+    if (answer?.type === "users") onDirectoryChanged(context, { people: answer.people, apps: [] });
+    then(context);
+  });
+}
+
+function isPassing(answer: ServerFrame | null): boolean {
+  return answer?.type !== "error" || TRANSIENT_ERRORS.has(answer.code);
+}
+
+function askForTyped(context: UpdateContext): void {
+  const { onDemand, connection } = context.state;
+  const { typed, lacksPeople, lacksRooms } = onDemand;
+  if (typed === onDemand.askedFor || onDemand.isAsking || connection.phase !== "up") return;
+  onDemand.askedFor = typed;
+  const prefix = typed.replace(/^[@#&]/, "");
+  if (prefix === "") return;
+  const ask = (request: Parameters<UpdateContext["ask"]>[0]) => {
+    onDemand.isAsking = true;
+    context.ask(request, (answer, context) => {
+      context.state.onDemand.isAsking = false;
+      if (answer?.type === "directory") onDirectoryChanged(context, answer);
+      else if (answer?.type === "rooms_page") addRooms(context.state, answer.rooms);
+      // The next tick tries again.
+      else if (isPassing(answer)) return void (context.state.onDemand.askedFor = "");
+      askForTyped(context);
+    });
+  };
+  if (lacksPeople && !/^[#&]/.test(typed)) ask({ type: "directory", prefix });
+  if (lacksRooms && !/^[@&]/.test(typed)) ask({ type: "browse_rooms", counts: "none", prefix });
+}
+
+function addRooms(state: State, found: RoomInfo[]): void {
+  for (const { room: name, topic, total, private: isPrivate } of found)
+    if (!isPrivate && !findRoom(state, name) && !state.otherRooms.some((other) => other.name === name))
+      state.otherRooms.push({ name, topic, total });
+}
