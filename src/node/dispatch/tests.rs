@@ -1,5 +1,8 @@
 //! Tests that a user gets no data of a room if somebody takes the user out of it before the node has sent the answer.
 
+mod grown_chat;
+mod request_work;
+
 use std::net::{IpAddr, Ipv4Addr, SocketAddr};
 use std::time::Duration;
 

@@ -52,6 +52,8 @@ mod soft;
 mod stats;
 mod tables;
 mod threads;
+#[cfg(test)]
+pub(crate) mod work_meter;
 mod writing;
 
 use std::path::Path;

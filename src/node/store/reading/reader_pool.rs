@@ -39,6 +39,8 @@ impl ReaderPool {
     ) -> Result<T, StoreError> {
         let permit = self.permits.clone().acquire_owned().await;
         let permit = permit.map_err(|_| StoreError::Closed)?;
+        #[cfg(test)]
+        let work = crate::store::work_meter::measured(&self.path, work);
         let pool = self.clone();
         let (answer, answered) = oneshot::channel();
         // With the closure's type hidden, the compiler makes one copy of tokio's task for all kinds of reads.

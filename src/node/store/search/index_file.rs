@@ -194,6 +194,8 @@ pub(super) fn open_reader(path: &Path) -> Result<Connection, IndexError> {
 fn open(path: &Path, cache_kib: i64) -> Result<Connection, IndexError> {
     let flags = OpenFlags::SQLITE_OPEN_READ_WRITE | OpenFlags::SQLITE_OPEN_NO_MUTEX;
     let conn = Connection::open_with_flags(path, flags)?;
+    #[cfg(test)]
+    let conn = crate::store::work_meter::count_steps(conn, path);
     conn.busy_timeout(BUSY_TIMEOUT)?;
     // On macOS, a plain `fsync` leaves the data in the drive's cache.
     conn.pragma_update(None, "fullfsync", true)?;

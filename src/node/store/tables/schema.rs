@@ -182,6 +182,8 @@ pub(crate) fn open_checkpointer(path: &Path) -> Result<Connection, StoreError> {
 fn open(path: &Path) -> Result<Connection, StoreError> {
     let flags = OpenFlags::SQLITE_OPEN_READ_WRITE | OpenFlags::SQLITE_OPEN_NO_MUTEX;
     let conn = Connection::open_with_flags(path, flags)?;
+    #[cfg(test)]
+    let conn = crate::store::work_meter::count_steps(conn, path);
     conn.busy_timeout(BUSY_TIMEOUT)?;
     // On macOS, a plain `fsync` leaves the data in the drive's cache.
     conn.pragma_update(None, "fullfsync", true)?;
