@@ -1,8 +1,10 @@
 // @ts-check
 // What people do in a working day. A new feature joins the day with a row here, and a method of the clients.
 
-import { ALERT_ROOM, GROUP } from "./team.mjs";
-import { alert_text, message_text, word } from "./texts.mjs";
+import { setTimeout as sleep } from "node:timers/promises";
+
+import { ALERT_ROOM, GROUP, INCIDENT, INCIDENT_ROOM, STATUS } from "./team.mjs";
+import { alert_text, message_text, streamed_texts, word } from "./texts.mjs";
 
 /**
  * @typedef {object} Scene
@@ -16,7 +18,7 @@ import { alert_text, message_text, word } from "./texts.mjs";
 const text = ({ client, team, random }) => message_text(random, team.members_of(client.shown.name));
 
 /**
- * How often a person does each thing in a day. The messages add up to a day of the history.
+ * How often a person does each thing in a day.
  *
  * @type {{ times: number, act: (scene: Scene) => unknown }[]}
  */
@@ -37,6 +39,40 @@ export const ACTIVITIES = [
   { times: 1, act: ({ client }) => client.restart() },
   { times: 1, act: raise_and_resolve_alert },
 ];
+
+/** @type {typeof ACTIVITIES} These need a history with all features. */
+export const INCIDENT_AND_BOTS = [
+  { times: 3, act: reply_to_incident },
+  { times: 1.6, act: update_status },
+  { times: 0.01, act: (scene) => stream_answer(scene, 0) },
+];
+
+/** @param {Scene} scene Only the people of its room do. */
+async function reply_to_incident(scene) {
+  if (!scene.client.rooms.has(INCIDENT_ROOM)) return;
+  scene.client.open_room(INCIDENT_ROOM);
+  await scene.client.write(text(scene), { reply_to: `${scene.monitor.session.uid}.${INCIDENT}` });
+}
+
+/** @param {Pick<Scene, "monitor" | "random">} scene */
+export function update_status({ monitor, random }) {
+  return monitor.ask({
+    type: "edit",
+    room: ALERT_ROOM,
+    id: `${monitor.session.uid}.${STATUS}`,
+    text: `${random.rank(1e9)} jobs wait`,
+  });
+}
+
+/**
+ * @param {Pick<Scene, "monitor" | "random">} scene
+ * @param {number} pause_ms
+ */
+export async function stream_answer({ monitor, random }, pause_ms) {
+  const { id } = await monitor.ask({ type: "send", room: ALERT_ROOM, text: "thinking" });
+  for (const so_far of streamed_texts(random, 200))
+    await Promise.all([monitor.ask({ type: "edit", room: ALERT_ROOM, id, text: so_far }), sleep(pause_ms)]);
+}
 
 /** @param {Scene} scene People prefer rooms with news, and never read the alerts. */
 function read_another_room({ client, random }) {

@@ -2,7 +2,6 @@
 // The simulated clients of a whole team.
 
 import { Page } from "./clients/page.mjs";
-import { ReleasedPage, ReleasedTerminal } from "./clients/released.mjs";
 import { Tally } from "./clients/session.mjs";
 import { Terminal } from "./clients/terminal.mjs";
 import { range } from "./team.mjs";
@@ -14,11 +13,9 @@ import { now_s } from "./usage.mjs";
 
 /** So few clients start at a time that no version is overloaded. */
 const STARTING_AT_ONCE = 4;
-const ARRIVAL_MAX_S = 240;
+const ARRIVAL_MAX_S = 900;
 
-/** @param {import("./history.mjs").Version} version */
-export const client_classes = ({ is_released }) =>
-  is_released ? { page: ReleasedPage, terminal: ReleasedTerminal } : { page: Page, terminal: Terminal };
+export const CLIENT_CLASSES = { page: Page, terminal: Terminal };
 
 export class Crowd {
   tally = new Tally();
@@ -26,18 +23,12 @@ export class Crowd {
   /**
    * Gives the people their clients in turn, and spreads those over the machines.
    *
-   * @param {import("./history.mjs").Version} version
    * @param {import("./history.mjs").History} history
    * @param {Machine[]} machines
    * @param {{ count?: number, terminal_share?: number }} [options]
    */
-  constructor(
-    version,
-    { team, accounts },
-    machines,
-    { count = team.people.length, terminal_share = 0 } = {},
-  ) {
-    const { page, terminal } = client_classes(version);
+  constructor({ team, accounts }, machines, { count = team.people.length, terminal_share = 0 } = {}) {
+    const { page, terminal } = CLIENT_CLASSES;
     /** @type {Client[]} */
     this.clients = range(count).map((at) => {
       const [{ name, rooms }, { node, bridge }] = [

@@ -1,8 +1,7 @@
 // @ts-check
 // Builds the data folder of a team with a history, and keeps it for a day.
 //
-// A node makes the accounts. The messages and read markers go straight into the tables of its log, because no request
-// can write into the past.
+// The rows go straight into the tables of a node's log, because no request can write into the past.
 
 import { spawn } from "node:child_process";
 import { once } from "node:events";
@@ -12,25 +11,21 @@ import { Readable } from "node:stream";
 
 import { until } from "../../tests/e2e/support/programs.mjs";
 import { open_script } from "./clients/script.mjs";
+import { GAP_DAYS, HistoryRows, PASSWORD } from "./history/rows.mjs";
+import { inserts } from "./history/sql.mjs";
 import { copy_data, with_servers } from "./servers.mjs";
-import { ALERT_ROOM, HISTORY_DAYS, MONITOR, range, Team } from "./team.mjs";
-import { alert_text, message_text, nonce, Random } from "./texts.mjs";
+import { ALERT_ROOM, HISTORY_DAYS, MONITOR, Team } from "./team.mjs";
 import { calm, now_s } from "./usage.mjs";
 
 /** @typedef {import("./team.mjs").Size} Size */
 /** @typedef {import("./team.mjs").Account} Account */
 /** @typedef {{ name: string, programs: string, is_released: boolean }} Version */
-/** @typedef {{ team: Team, accounts: Record<string, Account>, data: string }} History */
+/** @typedef {{ team: Team, size: Size, accounts: Record<string, Account>, data: string }} History */
 
 const DAY_MS = 86_400_000;
-const ALERT_SHARE = 0.1;
-const REPLY_SHARE = 0.15;
-const ROWS_AT_ONCE = 500;
 const INDEXING_MAX_S = 600;
 
-/** The history's oldest day lies so many days before the others. So one limit expires just that day while the copy lasts. */
-const GAP_DAYS = 2;
-export const RETENTION_DAYS = { keeping_all: 365, expiring_a_day: HISTORY_DAYS + GAP_DAYS - 1 };
+export const RETENTION_DAYS = { keeping_all: HISTORY_DAYS + 30, expiring_a_day: HISTORY_DAYS + GAP_DAYS - 1 };
 
 /**
  * Returns the history of a size for each version, with that version's own indexes. The first version builds the log, so
@@ -42,13 +37,12 @@ export const RETENTION_DAYS = { keeping_all: 365, expiring_a_day: HISTORY_DAYS +
  * @returns {Promise<History[]>}
  */
 export async function histories(size, versions, cache) {
-  const folder = join(cache, `${size.people}-people-${size.messages}-messages`);
+  const folder = join(cache, `${size.people}-people-${size.absent ?? 0}-absent-${size.messages}-messages`);
   const [team, record_file] = [new Team(size.people), join(folder, "record.json")];
   let record = existsSync(record_file) ? JSON.parse(readFileSync(record_file, "utf8")) : null;
   if (!record || Date.now() - record.built > DAY_MS || (versions[0].is_released && !record.is_released)) {
     rmSync(folder, { recursive: true, force: true });
-    const accounts = await make_accounts(team, versions[0].programs, join(folder, "log"));
-    await write_log(team, accounts, size, join(folder, "log/log.sqlite3"));
+    const accounts = await make_log(team, size, versions[0].programs, join(folder, "log"));
     record = { built: Date.now(), is_released: versions[0].is_released, accounts };
     writeFileSync(record_file, JSON.stringify(record));
   }
@@ -58,11 +52,10 @@ export async function histories(size, versions, cache) {
     if (!existsSync(data)) copy_data(join(folder, "log"), data);
     await with_servers(programs, async (servers) => {
       const node = await servers.start_node("n1", { data });
-      const is_done = await has_indexed(node, record.accounts[MONITOR], now_s() + INDEXING_MAX_S);
-      if (!is_done) throw new Error(`${programs} has not indexed ${data} within ${INDEXING_MAX_S} s`);
+      await wait_until_indexed(node, record.accounts);
       await node.stop();
     });
-    all.push({ team, accounts: record.accounts, data });
+    all.push({ team, size, accounts: record.accounts, data });
   }
   return all;
 }
@@ -89,107 +82,70 @@ export async function has_indexed(node, { token }, deadline_s) {
   }
 }
 
-/** @param {Team} team */
-function make_accounts(team, programs, data) {
+/**
+ * Lets a node create its tables, fills them, and signs everybody in. Returns the accounts.
+ *
+ * @param {Team} team
+ * @param {Size} size
+ */
+function make_log(team, size, programs, data) {
   return with_servers(programs, async (servers) => {
+    await (await servers.start_node("n1", { data })).stop();
+    const sqlite = spawn("sqlite3", ["-bail", join(data, "log.sqlite3")], {
+      stdio: ["pipe", "ignore", "inherit"],
+    });
+    Readable.from(statements(new HistoryRows(team, size).all())).pipe(sqlite.stdin);
+    const [code] = await once(sqlite, "exit");
+    if (code !== 0) throw new Error(`sqlite3 cannot write into ${data}`);
     const node = await servers.start_node("n1", { data });
     const [names, accounts] = [[MONITOR, ...team.people.map(({ name }) => name)], {}];
-    const register = async () => {
-      for (let name; (name = names.shift());) {
-        const script = await open_script(node.address, { name });
-        const { uid, token } = await script.ask({ type: "password", new: "rye bread and radishes" });
-        await script.ask({ type: "profile", full_name: `Full Name of ${name}` });
-        if (name === MONITOR) await script.ask({ type: "join", room: "lobby" });
-        accounts[name] = { name, uid, token };
-        script.close();
+    const sign_in = async () => {
+      for (let name; (name = names.pop());) {
+        const { session, close } = await open_script(node.address, { name, password: PASSWORD });
+        accounts[name] = { name, uid: session.uid, token: session.token };
+        close();
       }
     };
-    await Promise.all([register(), register()]);
+    await Promise.all([sign_in(), sign_in()]);
     node.shell("retention", String(RETENTION_DAYS.keeping_all), "--now");
+    await wait_until_indexed(node, accounts);
     await node.stop();
     return accounts;
   });
 }
 
-/**
- * @param {Team} team
- * @param {Record<string, Account>} accounts
- */
-async function write_log(team, accounts, size, file) {
-  const sqlite = spawn("sqlite3", ["-bail", file], { stdio: ["pipe", "ignore", "inherit"] });
-  Readable.from(statements(team, accounts, size.boots, messages(team, accounts, size))).pipe(sqlite.stdin);
-  const [code] = await once(sqlite, "exit");
-  if (code !== 0) throw new Error(`sqlite3 cannot write ${file}`);
-}
-
-/** The numbers of the history's origins and rooms begin here, behind those that the node has given. */
-const FIRST_ID = 100;
-
-const row = (...values) =>
-  `(${values.map((value) => (typeof value === "string" ? `'${value}'` : `${value}`))})`;
-
-/**
- * Yields the rows of the table `events`, oldest first. Each boot begins an origin.
- *
- * @param {Team} team
- * @param {Record<string, Account>} accounts
- * @param {Size} size
- */
-function* messages(team, accounts, { messages: count, boots }) {
-  const [random, end_ms, last_id] = [new Random(1), Date.now() - 60_000, new Map()];
-  const [talk_rooms, of_a_boot] = [team.rooms.slice(1), Math.ceil(count / boots)];
-  const room_ids = new Map(team.rooms.map((room, at) => [room, FIRST_ID + at]));
-  for (let at = 0; at < count; at++) {
-    const days = (1 - at / count) * HISTORY_DAYS;
-    const ms = end_ms - (days > HISTORY_DAYS - 1 ? days + GAP_DAYS : days) * DAY_MS;
-    const is_alert = random.next() < ALERT_SHARE;
-    const room = is_alert ? ALERT_ROOM : random.pick(talk_rooms);
-    const members = team.members_of(room);
-    const { uid, name } = accounts[is_alert ? MONITOR : random.pick(members)];
-    const text = is_alert ? alert_text(random) : message_text(random, members);
-    const reply_to = (!is_alert && random.next() < REPLY_SHARE && last_id.get(room)) || null;
-    const own_nonce = nonce(random, ms);
-    last_id.set(room, `${uid}.${own_nonce}`);
-    const place = [FIRST_ID + Math.floor(at / of_a_boot), (at % of_a_boot) + 1, Math.round(ms * 1000)];
-    yield row(...place, room_ids.get(room), uid, name, own_nonce, 0, reply_to, text, null);
-  }
+async function wait_until_indexed(node, accounts) {
+  if (!(await has_indexed(node, accounts[MONITOR], now_s() + INDEXING_MAX_S)))
+    throw new Error(`the node has not indexed ${node.data} within ${INDEXING_MAX_S} s`);
 }
 
 /**
  * Yields the SQL that fills a log. Everybody has read everything but the alerts.
  *
- * @param {Team} team
- * @param {Record<string, Account>} accounts
- * @param {number} boots
- * @param {Iterable<string>} events
+ * @param {Iterable<import("./history/sql.mjs").Row>} rows
  */
-function* statements(team, accounts, boots, events) {
-  const random = new Random(2);
-  const origin = (boot) =>
-    row(FIRST_ID + boot, `n1-${random.characters("abcdefghijklmnopqrstuvwxyz234567", 8)}`);
-  const memberships = team.people.flatMap(({ name, rooms }) =>
-    rooms.map((room) => row(accounts[name].uid, room)),
-  );
+function* statements(rows) {
   yield `PRAGMA journal_mode = OFF; PRAGMA cache_size = -500000; BEGIN;
-    INSERT INTO origins (oid, name) VALUES ${range(boots).map(origin)};
-    INSERT OR IGNORE INTO origins (name) VALUES ('own-rooms');
-    INSERT INTO rooms VALUES ${team.rooms.map((room, at) => row(FIRST_ID + at, room))};
-    CREATE TEMP TABLE memberships (uid, key); INSERT INTO memberships VALUES ${memberships};\n`;
-  const batch = [];
-  for (const event of events)
-    if (batch.push(event) === ROWS_AT_ONCE) yield `INSERT INTO events VALUES ${batch.splice(0)};\n`;
-  if (batch.length > 0) yield `INSERT INTO events VALUES ${batch};\n`;
+    DELETE FROM rooms; DELETE FROM soft_rooms;
+    CREATE TABLE IF NOT EXISTS facts (
+      oid INTEGER NOT NULL, seq INTEGER NOT NULL, json TEXT NOT NULL, PRIMARY KEY (oid, seq)) WITHOUT ROWID;
+    CREATE TEMP TABLE memberships (uid, key); CREATE TEMP TABLE registers (uid, rid, name, seq);\n`;
+  yield* inserts(rows);
   // The rows enter in the order of time, so that the tables' pages are as full as a node leaves them. Each kind of soft
   // row takes its revisions from a range of its own.
   yield `
-    INSERT INTO timeline SELECT rid, ts, oid, seq, 0 FROM events ORDER BY oid, seq;
-    INSERT INTO identity SELECT uid, nonce, rid, ts, oid, seq FROM events ORDER BY oid, seq;
+    INSERT OR IGNORE INTO origins (name) SELECT name FROM registers UNION SELECT 'own-rooms';
+    INSERT INTO timeline SELECT rid, ts, oid, seq, 0 FROM events WHERE kind = 0 ORDER BY oid, seq;
+    INSERT INTO identity SELECT uid, nonce, rid, ts, oid, seq FROM events WHERE kind = 0 ORDER BY oid, seq;
+    INSERT INTO updates SELECT uid, nonce, ts, oid, seq, target FROM events WHERE kind = 1 ORDER BY oid, seq;
     UPDATE origins SET identified = coalesce((SELECT max(seq) FROM events WHERE oid = origins.oid), 0);
-    INSERT INTO soft_rooms SELECT rid, 1000000 + rid FROM rooms WHERE rid >= ${FIRST_ID};
+    INSERT INTO soft_rooms SELECT rid, 1000000 + rid FROM rooms;
     INSERT INTO soft_reads SELECT uid, rid, oid, 1, 2000000 + row_number() OVER ()
       FROM memberships JOIN rooms USING (key) JOIN origins ON name = 'own-rooms';
     INSERT INTO soft_reads SELECT uid, rid, oid, identified, 3000000 + row_number() OVER (ORDER BY oid)
       FROM memberships JOIN rooms USING (key) JOIN (SELECT DISTINCT rid, oid FROM events) USING (rid) JOIN origins USING (oid)
       WHERE key != '${ALERT_ROOM}';
+    INSERT OR REPLACE INTO soft_reads SELECT uid, rid, oid, seq, 10000000 + registers.rowid
+      FROM registers CROSS JOIN origins USING (name);
     COMMIT; PRAGMA journal_mode = WAL;\n`;
 }

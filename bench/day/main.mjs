@@ -7,22 +7,25 @@ import { parseArgs } from "node:util";
 import { target } from "../../tests/e2e/support/programs.mjs";
 import { histories } from "./history.mjs";
 import { arrivals } from "./parts/arrivals.mjs";
+import { bots } from "./parts/bots.mjs";
 import { day } from "./parts/day.mjs";
 import { erasing } from "./parts/erasing.mjs";
 import { idle } from "./parts/idle.mjs";
 import { counts } from "./parts/requests.mjs";
 import { restart } from "./parts/restart.mjs";
+import { starting } from "./parts/starting.mjs";
 import { disk, joining } from "./parts/storage.mjs";
+import { threads } from "./parts/threads.mjs";
 import { format, ratio, table } from "./table.mjs";
-import { aged, young } from "./team.mjs";
+import { aged, mostly_absent, young } from "./team.mjs";
 
 /** @typedef {import("./table.mjs").Figures} Figures */
 
 /** @type {Record<string, (subject: import("./stage.mjs").Subject) => Promise<Figures>>} */
-const PARTS = { day, erasing, idle, restart, counts, disk, joining, arrivals };
+const PARTS = { day, threads, bots, starting, erasing, idle, restart, counts, disk, joining, arrivals };
 
-/** Arrivals cost by the number of people, so their teams are ten times as large, and have little history. */
-const size_for = (part, people) => (part === "arrivals" ? young(10 * people) : aged(people));
+/** Arrivals cost by the number of people, so their teams are large, and have little history. */
+const ARRIVING = [young(300), mostly_absent(10_000)];
 
 const { values: options, positionals } = parseArgs({
   allowPositionals: true,
@@ -47,7 +50,7 @@ const prepared = new Map();
 for (const part of parts) {
   /** @type {Figures[][]} By version, and then by size. */
   const results = versions.map(() => []);
-  const sizes = teams.map((people) => size_for(part, people));
+  const sizes = part === "arrivals" ? ARRIVING : teams.map(aged);
   for (const size of sizes) {
     const key = JSON.stringify(size);
     if (!prepared.has(key)) prepared.set(key, await histories(size, versions, join(target, "day")));

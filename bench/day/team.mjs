@@ -1,18 +1,29 @@
 // @ts-check
 // The shape of a team: its people, its rooms, and who is in which. A room has as many people in a team of any size.
 
-/** @typedef {{ people: number, messages: number, boots: number }} Size */
+/**
+ * @typedef {object} Size
+ * @property {number} people
+ * @property {number} messages
+ * @property {number} boots
+ * @property {number} [absent] Further members, who never connect. They have rooms too, which are empty.
+ * @property {boolean} [is_plain] Whether the history has only messages and read markers.
+ */
 /** @typedef {{ name: string, uid: string, token: string }} Account */
 
-export const HISTORY_DAYS = 320;
+export const HISTORY_DAYS = 3 * 365;
 export const ALERT_ROOM = "alerts";
 /** The first three people are in this group. */
 export const GROUP = "oncall";
 /** The account that writes the alerts. */
 export const MONITOR = "monitor";
+/** The nonces of two of its messages. It has edited the status often, and the incident has a long thread. */
+export const [STATUS, INCIDENT] = ["status", "incident"];
+export const INCIDENT_ROOM = "room1";
+export const INCIDENT_PEOPLE = 20;
 
 const ROOMS_OF_A_PERSON = 15;
-const ROOMS_FOR_EACH_PERSON = 2 / 3;
+export const ROOMS_FOR_EACH_PERSON = 2 / 3;
 const MESSAGES_FOR_EACH_PERSON = 100_000 / 30;
 
 /** @param {number} count */
@@ -26,7 +37,15 @@ export const aged = (people) => ({
 });
 
 /** @returns {Size} A team with a hundredth of that history, for sizes whose whole history takes too long to build. */
-export const young = (people) => ({ people, messages: Math.round(aged(people).messages / 100), boots: 3 });
+export const young = (people) => ({
+  people,
+  messages: Math.round(aged(people).messages / 100),
+  boots: 3,
+  is_plain: true,
+});
+
+/** @returns {Size} A young team in which only one of ten members connects. */
+export const mostly_absent = (people) => ({ ...young(people), absent: 9 * people });
 
 export class Team {
   /** @param {number} people */

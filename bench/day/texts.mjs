@@ -79,3 +79,16 @@ export function nonce(random, ms) {
     time = ULID_DIGITS[rest % 32] + time;
   return time + random.characters(ULID_DIGITS, 16);
 }
+
+/**
+ * Returns the growing texts by which a bot streams an answer of about 3.7 kB.
+ *
+ * @param {Random} random
+ * @param {number} edits
+ */
+export function streamed_texts(random, edits) {
+  let whole = word(random);
+  while (whole.length < 3700) whole += ` ${word(random)}`;
+  const words = whole.split(" ");
+  return range(edits).map((at) => words.slice(0, Math.ceil(((at + 1) / edits) * words.length)).join(" "));
+}

@@ -42,6 +42,9 @@ export const written_bytes = ({ pid }) => field(pid, "io", "wchar");
 /** @param {Process} process */
 export const peak_memory_bytes = ({ pid }) => field(pid, "status", "VmHWM") * 1024;
 
+/** @param {Process} process Leaves out the pages of files. */
+export const own_memory_bytes = ({ pid }) => field(pid, "status", "RssAnon") * 1024;
+
 /** Measures what a process uses from now on. */
 export class Meter {
   /** @param {Process} process */

@@ -1,12 +1,13 @@
 // @ts-check
-// Measures a team on a cluster with NATS: first idle, and then for an hour of its working day.
+// Measures a team on a cluster with NATS: first idle, and then for some minutes of its working day, at their true speed.
 
 import { setTimeout as sleep } from "node:timers/promises";
 
+import { open_script } from "../day/clients/script.mjs";
 import { Crowd } from "../day/crowd.mjs";
 import { has_indexed } from "../day/history.mjs";
 import { with_servers } from "../day/servers.mjs";
-import { MONITOR, range } from "../day/team.mjs";
+import { ALERT_ROOM, MONITOR, range } from "../day/team.mjs";
 import { calm, cpu_s, now_s, peak_memory_bytes, sum, written_bytes } from "../day/usage.mjs";
 import { play, TERMINAL_SHARE } from "../day/working-day.mjs";
 import { start_nats } from "./nats.mjs";
@@ -24,10 +25,10 @@ import { start_nats } from "./nats.mjs";
 
 export const SERVING_NODES = 4;
 export const HOUR_S = 3600;
-export const PLAYED_S = 60;
+export const PLAYED_S = 120;
 const HOURS_OF_A_DAY = 8;
 const IDLE_S = 10;
-const SETTLING_MAX_S = 120;
+const SETTLING_MAX_S = 300;
 
 /** @type {(value_of: (key: keyof Usage) => number) => Usage} */
 export const usage_by = (value_of) => ({
@@ -55,7 +56,13 @@ export function measure_cluster({ version, history }) {
     const machines = [];
     for (const node of nodes.slice(0, SERVING_NODES))
       machines.push({ node, bridge: await servers.start_bridge(node) });
+    // The first deletion after a start makes each node read its files once.
+    const monitor = await open_script(spare.address, { token: history.accounts[MONITOR].token });
+    await monitor.ask({ type: "join", room: ALERT_ROOM, limit: 0 });
+    const { id } = await monitor.ask({ type: "send", room: ALERT_ROOM, text: "a test" });
     await has_indexed(spare, history.accounts[MONITOR], now_s() + SETTLING_MAX_S);
+    await monitor.ask({ type: "delete", room: ALERT_ROOM, id });
+    monitor.close();
     if (!(await calm(nodes, now_s() + SETTLING_MAX_S)))
       throw new Error("the nodes are still busy with their start");
 
@@ -70,33 +77,29 @@ export function measure_cluster({ version, history }) {
     });
     /** Returns the usage in each second of the work, and the number of seconds. */
     const rate_during = async (work) => {
-      const [before, began_s] = [await totals(), now_s()];
+      const [began_s, before] = [now_s(), await totals()];
       await work();
-      const [after, seconds] = [await totals(), now_s() - began_s];
+      const [seconds, after] = [now_s() - began_s, await totals()];
       return { rate: usage_by((key) => (after[key] - before[key]) / seconds), seconds };
     };
 
     const empty = (await rate_during(() => sleep(IDLE_S * 1000))).rate;
-    const crowd = new Crowd(version, history, machines, { terminal_share: TERMINAL_SHARE });
+    const crowd = new Crowd(history, machines, { terminal_share: TERMINAL_SHARE });
     servers.endings.push(() => crowd.close());
-    await crowd.arrive();
-    crowd.show();
+    const arrival = await rate_during(() => crowd.arrive({ is_visible: true }));
     await sleep(5000);
     const idle = (await rate_during(() => sleep(IDLE_S * 1000))).rate;
     const tally = crowd.count_from_now();
     let done = 0;
-    const length = { share: 1 / HOURS_OF_A_DAY, seconds: PLAYED_S };
+    const length = { share: PLAYED_S / HOUR_S / HOURS_OF_A_DAY, seconds: PLAYED_S };
     const played = await rate_during(async () => (done = await play(crowd, history, nodes[0], length)));
     return {
       people: history.team.people.length,
+      arrival_s: arrival.seconds,
       done,
       tally,
       empty,
-      played: played.rate,
-      /** In each second of an hour at its true speed. */
-      working: usage_by(
-        (key) => idle[key] + ((played.rate[key] - idle[key]) * played.seconds) / done / HOUR_S,
-      ),
+      working: played.rate,
       idle,
       spare_memory: peak_memory_bytes(spare),
       serving_memory: sum(serving.map(peak_memory_bytes)),

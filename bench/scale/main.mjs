@@ -7,23 +7,24 @@ import { parseArgs } from "node:util";
 import { target } from "../../tests/e2e/support/programs.mjs";
 import { histories } from "../day/history.mjs";
 import { format, MB, MIB, table } from "../day/table.mjs";
-import { young } from "../day/team.mjs";
+import { mostly_absent } from "../day/team.mjs";
 import { quantile, sum } from "../day/usage.mjs";
 import { HOUR_S, measure_cluster, SERVING_NODES } from "./cluster.mjs";
 import { predict } from "./model.mjs";
 
 /** @type {Record<string, (result: import("./cluster.mjs").Result) => number>} */
 const MEASURED = {
+  "everybody has connected after, s": ({ arrival_s }) => arrival_s,
   "activities that were done in time, %": ({ done }) => 100 * done,
   messages: ({ tally }) => tally.acknowledgement_ms.length,
   requests: ({ tally }) => sum([...tally.requests.values()]),
   "a delivery, p50, ms": ({ tally }) => quantile(tally.delivery_ms, 0.5),
   "a delivery, p99, ms": ({ tally }) => quantile(tally.delivery_ms, 0.99),
   "connections that clients drop": ({ tally }) => tally.dropped,
-  "cores of the nodes with clients and their bridges": ({ played }) => played.serving_cpu,
-  "cores of the node without clients": ({ played }) => played.spare_cpu,
-  "cores of NATS": ({ played }) => played.nats_cpu,
-  "cores of the simulated clients": ({ played }) => played.clients_cpu,
+  "cores of the nodes with clients and their bridges": ({ working }) => working.serving_cpu,
+  "cores of the node without clients": ({ working }) => working.spare_cpu,
+  "cores of NATS": ({ working }) => working.nats_cpu,
+  "cores of the simulated clients": ({ working }) => working.clients_cpu,
   "idle: cores of all nodes, bridges and NATS": ({ idle }) =>
     idle.serving_cpu + idle.spare_cpu + idle.nats_cpu,
   "written by the node without clients in the hour, MB": ({ working }) =>
@@ -42,15 +43,12 @@ const MODELLED = {
   "through NATS, MB/s": ({ nats_traffic }) => nats_traffic / MB,
 };
 
-const MODELLED_CHATS = [
-  { people: 10_000, nodes: 4 },
-  { people: 100_000, nodes: 32 },
-];
+const MODELLED_CHATS = [{ people: 100_000, nodes: 32 }];
 
 const { values: options } = parseArgs({
   options: {
     programs: { type: "string", default: join(target, "release") },
-    people: { type: "string", default: "3000" },
+    people: { type: "string", default: "10000" },
   },
 });
 const people = Number(options.people);
@@ -59,7 +57,7 @@ if (!Number.isInteger(people / 10) || people < 60)
 
 const version = { name: "current", programs: resolve(String(options.programs)), is_released: false };
 const results = [];
-for (const size of [young(people / 10), young(people)]) {
+for (const size of [mostly_absent(people / 10), mostly_absent(people)]) {
   console.error(`${size.people} people`);
   const [history] = await histories(size, [version], join(target, "day"));
   results.push(await measure_cluster({ version, history }));

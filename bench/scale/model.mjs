@@ -1,8 +1,8 @@
 // @ts-check
 // Extends the costs of two measured teams to a larger one.
 //
-// The cost for each person is a straight line over the number of people, because each client loads lists of the whole
-// team. It never falls. Every node pays what the node without clients pays, and the nodes share the rest.
+// The cost for each person is a straight line over the number of people, and never falls. Every
+// node pays what the node without clients pays, and the nodes share the rest.
 
 import { SERVING_NODES } from "./cluster.mjs";
 

@@ -10,20 +10,18 @@ import { setTimeout as sleep } from "node:timers/promises";
 
 import { open_script } from "../../bench/day/clients/script.mjs";
 import { Tally } from "../../bench/day/clients/session.mjs";
-import { client_classes } from "../../bench/day/crowd.mjs";
+import { CLIENT_CLASSES } from "../../bench/day/crowd.mjs";
 import { histories, RETENTION_DAYS } from "../../bench/day/history.mjs";
 import { Servers } from "../../bench/day/servers.mjs";
 import { Random } from "../../bench/day/texts.mjs";
 import { program, until, workspace } from "./support/programs.mjs";
 import { real_page, real_terminal } from "./support/recorded-clients.mjs";
 
-/** `CHAT_E2E_RELEASED` names a folder with the programs of version 0.3.0, to compare the clients of that version. */
-const released = process.env.CHAT_E2E_RELEASED;
-const version = { name: "tested", programs: released ?? dirname(program("chat")), is_released: Boolean(released) };
+const version = { name: "tested", programs: dirname(program("chat")), is_released: false };
 
 const cache = workspace();
 after(cache.close);
-const [history] = await histories({ people: 6, messages: 2000, boots: 60 }, [version], cache.folder);
+const [history] = await histories({ people: 6, messages: 2000, boots: 60, is_plain: true }, [version], cache.folder);
 
 /** A step lasts this long at least, because a client sends a read marker once a second at most. */
 const STEP_MS = 1600;
@@ -79,7 +77,7 @@ describe("the benchmark's clients", { concurrency: true }, () => {
 async function compare(t, kind, open_real) {
   const open_simulated = ({ node, bridge, ...options }) => {
     const { address } = kind === "page" ? bridge : node;
-    return new (client_classes(version)[kind])({ ...options, address, random: new Random(1), tally: new Tally() });
+    return new CLIENT_CLASSES[kind]({ ...options, address, random: new Random(1), tally: new Tally() });
   };
   const [real, simulated] = [await stage(t, open_real), await stage(t, open_simulated)];
   for (const [step, act] of Object.entries(STORY)) {
@@ -116,7 +114,7 @@ async function stage(t, open_client) {
 function shapes(requests, step) {
   // A timer can fire in any step, so the requests of timers count only in the idle one.
   const is_idle = step === "nothing happens";
-  const by_timer = released ? ["ping", "stats", "rooms"] : ["ping"];
+  const by_timer = ["ping"];
   const all = requests
     .filter(({ type }) => is_idle || !by_timer.includes(type))
     .map(({ type, room = "", counts = "", limit, ...fields }) => {

@@ -20,6 +20,7 @@ import { Session } from "./session.mjs";
  */
 
 const PAGE_MAX = 200;
+const MEMBERS_SHOWN = 60;
 const READ_EVERY_MS = 1000;
 const RECOUNT_RETRY_MS = 1000;
 const READY_CHECK_MS = 10;
@@ -37,8 +38,8 @@ export class Client extends Session {
   has_directory = false;
   /** The message that `edit` and `delete` change. */
   last_sent_id = "";
-  /** Whether the node of this version has followed threads, groups, saved messages and `find`. */
-  is_recent = true;
+  /** @type {Set<string> | null} In a large chat, the people of whose changes the node tells the client. */
+  watched = null;
   /** @type {{ room: string, id: string }[]} The followed threads with unread replies. */
   unread_threads = [];
   are_threads_due = false;
@@ -121,7 +122,7 @@ export class Client extends Session {
 
   /** @param {string} query */
   search(query) {
-    return this.request({ type: this.is_recent ? "find" : "search", query, limit: this.limits.results });
+    return this.request({ type: "find", query, limit: this.limits.results });
   }
 
   show_mentions() {
@@ -130,7 +131,7 @@ export class Client extends Session {
 
   /** Looks at the list of followed threads, and reads the first one. */
   async read_thread() {
-    const thread = this.is_recent && (await this.request({ type: "followed_threads" }))?.threads?.[0];
+    const thread = (await this.request({ type: "followed_threads" }))?.threads?.[0];
     if (!thread) return;
     this.ask({ type: "thread_state", id: thread.id });
     const id = (await this.request({ type: "thread", room: thread.room, id: thread.id }))?.messages?.at(
@@ -141,13 +142,13 @@ export class Client extends Session {
 
   follow_thread() {
     const id = this.shown.messages.at(-1)?.id;
-    return this.is_recent && id && this.request({ type: "follow_thread", id, on: true });
+    return id && this.request({ type: "follow_thread", id, on: true });
   }
 
   /** Saves the newest message, and looks at the list. */
   async save() {
     const id = this.shown.messages.at(-1)?.id;
-    if (!this.is_recent || !id) return;
+    if (!id) return;
     await this.request({ type: "save", id });
     await this.request({ type: "saved" });
   }
@@ -199,16 +200,15 @@ export class Client extends Session {
   }
 
   /** Asks for all pages of a list. */
-  ask_pages(frame, on_end = () => {}) {
+  ask_pages(frame, on_end = (_last) => {}) {
     this.ask(frame, (page) => {
       if (page?.next !== undefined) this.ask_pages({ ...frame, after: page.next }, on_end);
-      else if (this.phase === "up") on_end();
+      else if (this.phase === "up") on_end(page);
     });
   }
 
   /** Asks how the user is called, at the start of a session. */
   ask_calls() {
-    if (!this.is_recent) return;
     this.ask({ type: "preferences" });
     this.ask({ type: "groups" });
     this.ask_unread_threads();
@@ -229,7 +229,8 @@ export class Client extends Session {
   }
 
   list_rooms() {
-    if (!this.is_asking("browse_rooms")) this.ask_pages({ type: "browse_rooms", counts: "none" });
+    if (!this.is_asking("browse_rooms"))
+      this.ask_pages({ type: "browse_rooms", counts: "none", bounded: true });
   }
 
   /** @param {string} [name] Without it, the node counts in all rooms. */
@@ -318,7 +319,26 @@ export class Client extends Session {
   /** @param {Room} room */
   ask_details(room) {
     room.has_members = true;
-    this.ask_pages({ type: "room_members", room: room.name });
+    this.ask_pages({ type: "room_members", room: room.name, bounded: true }, (page) =>
+      this.watch([
+        ...room.messages.slice(-this.limits.screenful),
+        ...(page?.members ?? []).slice(0, MEMBERS_SHOWN),
+      ]),
+    );
+  }
+
+  /** @param {{ uid: string }[]} shown */
+  watch(shown) {
+    const users = shown.filter(({ uid }) => this.watched?.has(uid) === false && this.watched.add(uid));
+    if (users.length > 0)
+      this.ask({ type: "find_users", users: users.map(({ uid }) => `=${uid}`), watch: true });
+  }
+
+  ask_directory(then = () => {}) {
+    this.ask_pages({ type: "directory", bounded: true }, (page) => {
+      [this.has_directory, this.watched] = [true, page?.partial ? new Set() : null];
+      then();
+    });
   }
 
   // What the server says.

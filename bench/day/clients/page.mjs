@@ -13,6 +13,7 @@ const LIMITS = {
   results: 20,
 };
 const FIRST_MESSAGES = 20;
+const CROWDED_ABOVE = 500;
 
 const REFRESH_WITHIN_MS = 2000;
 const LIST_WITHIN_MS = 10_000;
@@ -41,7 +42,7 @@ export class Page extends Client {
     const refresh_at = now + this.random.next() * REFRESH_WITHIN_MS;
     if (is_resumed) for (const room of this.rooms.values()) room.refresh_at = refresh_at;
     this.open_rooms();
-    this.ask_pages({ type: "directory" }, () => (this.has_directory = true));
+    this.ask_directory();
     this.ask({ type: "notify" });
     this.ask({ type: "team" });
     this.ask_calls();
@@ -59,7 +60,8 @@ export class Page extends Client {
   }
 
   on_joined(room, answer) {
-    if (room === this.shown && answer.total > answer.users.length) this.ask({ type: "who", room: room.name });
+    if (room === this.shown && answer.total > answer.users.length && answer.total <= CROWDED_ABOVE)
+      this.ask({ type: "who", room: room.name });
   }
 
   open_room(name) {

@@ -14,8 +14,9 @@ import { tcp } from "./transports.mjs";
  */
 export async function open_script(address, claim) {
   const waiting = new Map();
-  let [re, is_closed] = [0, false];
+  let [re, is_closed, received] = [0, false, 0];
   const connection = tcp(address, {
+    bytes: (count) => (received += count),
     frame(frame) {
       waiting.get(frame.re)?.(frame);
       waiting.delete(frame.re);
@@ -32,6 +33,6 @@ export async function open_script(address, claim) {
     if (answer && answer.type !== "error") return answer;
     throw new Error(`${frame.type}: ${answer?.message ?? "the node has closed the connection"}`);
   };
-  await ask({ type: "user_join", ...claim });
-  return { ask, close: connection.close };
+  const session = await ask({ type: "user_join", ...claim });
+  return { ask, session, received_bytes: () => received, close: connection.close };
 }

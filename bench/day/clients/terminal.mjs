@@ -51,10 +51,7 @@ export class Terminal extends Client {
   }
 
   on_first_counts() {
-    this.ask_pages({ type: "directory" }, () => {
-      this.has_directory = true;
-      this.ask({ type: "notify" });
-    });
+    this.ask_directory(() => this.ask({ type: "notify" }));
     this.ask({ type: "team" });
     this.list_rooms();
     this.ask_calls();

@@ -1,44 +1,81 @@
 // @ts-check
-// Everybody opens the page. The directory, the list of rooms and the lobby's notices grow with the team.
+// What one more person costs in a team of any size: their first screen, and what the others hear of their arrival.
+
+import { setTimeout as sleep } from "node:timers/promises";
 
 import { open_script } from "../clients/script.mjs";
 import { on_stage } from "../stage.mjs";
-import { MB, MIB } from "../table.mjs";
-import { MONITOR } from "../team.mjs";
+import { MIB } from "../table.mjs";
 import { calm, Meter, now_s, peak_memory_bytes } from "../usage.mjs";
-import { cpu_ms } from "./requests.mjs";
 
-const AFTERMATH_MAX_S = 10;
+const SETTLING_MAX_S = 20;
+
+/** So many people arrive in each measurement, one after the other, unless that takes longer than the time. */
+const MEASURED = { people: 30, max_s: 30 };
+
+/** Nodes announce the arrivals in a large room once a second. */
+const ANNOUNCED_WITHIN_MS = 1600;
 
 /** @param {import("../stage.mjs").Subject} subject */
 export function arrivals(subject) {
-  const rooms = subject.version.is_released ? { type: "rooms" } : { type: "browse_rooms", counts: "none" };
-  return on_stage(subject, async ({ node, bridge, crowd }) => {
-    const script = await open_script(node.address, { token: subject.history.accounts[MONITOR].token });
-    const lists = {
-      ...(await list_cost(node, script, "the directory", { type: "directory" })),
-      ...(await list_cost(node, script, "the list of rooms", rooms)),
+  const { team, accounts } = subject.history;
+  return on_stage(subject, async ({ servers, node, bridge, crowd }) => {
+    const others = [];
+    const cost = async (label) => {
+      const pages = crowd({ count: Math.min(MEASURED.people, team.people.length) });
+      await calm([node, bridge], now_s() + SETTLING_MAX_S);
+      const heard = () => others.reduce((bytes, other) => bytes + other.received_bytes(), 0);
+      const [meters, end_s, heard_before] = [
+        [new Meter(node), new Meter(bridge)],
+        now_s() + MEASURED.max_s,
+        heard(),
+      ];
+      let count = 0;
+      for (const page of /** @type {import("../clients/page.mjs").Page[]} */ (pages.clients)) {
+        if (now_s() > end_s) break;
+        // A node of version 0.4.0 may need longer for the lists of a large team than a real page waits.
+        page.deadline_of = () => Infinity;
+        page.start();
+        await page.ready();
+        while (page.list_at < Infinity || page.is_asking("browse_rooms")) await sleep(10);
+        count++;
+      }
+      await sleep(ANNOUNCED_WITHIN_MS);
+      pages.close();
+      return {
+        [`${label}: processor time of node and bridge, ms`]:
+          (1000 * (meters[0].cpu_s() + meters[1].cpu_s())) / count,
+        [`${label}: sent, kB`]: (pages.tally.received_bytes + heard() - heard_before) / count / 1000,
+      };
     };
-    const [pages, of_node, of_bridge] = [crowd(), new Meter(node), new Meter(bridge)];
-    await pages.arrive({ is_visible: true });
-    await calm([node, bridge], now_s() + AFTERMATH_MAX_S);
+    const alone = await cost("a first screen");
+    const waiting = team.people.slice(MEASURED.people);
+    const admit = async () => {
+      for (let person; (person = waiting.pop());) {
+        const other = await open_script(node.address, { token: accounts[person.name].token });
+        servers.endings.push(other.close);
+        others.push(other);
+        await sit_in_lobby(other, person, subject);
+      }
+    };
+    await Promise.all([admit(), admit(), admit(), admit()]);
     return {
-      ...lists,
-      "everybody arrives: processor time of node and bridge, s": of_node.cpu_s() + of_bridge.cpu_s(),
-      "sent to the pages, MB": pages.tally.received_bytes / MB,
-      "memory of node and bridge, MiB": (peak_memory_bytes(node) + peak_memory_bytes(bridge)) / MIB,
+      ...alone,
+      ...(await cost("an arrival while all others are online")),
+      "memory of the node, MiB": peak_memory_bytes(node) / MIB,
     };
   });
 }
 
-/** Adds up all pages of a list. */
-async function list_cost(node, script, label, frame) {
-  let [bytes, ms, after] = [0, 0, undefined];
-  do {
-    const page = await script.ask({ ...frame, after });
-    bytes += Buffer.byteLength(JSON.stringify(page));
-    ms += await cpu_ms(node, script, { ...frame, after });
-    after = page.next;
-  } while (after !== undefined);
-  return { [`${label}, kB`]: bytes / 1000, [`${label}: the node's processor time, ms`]: ms };
+/**
+ * Asks for just enough to get the notices that a client gets. To load all lists for everybody would take version 0.4.0 days.
+ *
+ * @param {import("../clients/script.mjs").Script} script
+ * @param {{ rooms: string[] }} person
+ * @param {import("../stage.mjs").Subject} subject
+ */
+async function sit_in_lobby(script, { rooms: [room] }, { version, history }) {
+  const is_large = !version.is_released && (await script.ask({ type: "directory", bounded: true })).partial;
+  if (is_large) await script.ask({ type: "find_users", users: history.team.members_of(room), watch: true });
+  for (const name of ["lobby", room]) await script.ask({ type: "join", room: name, limit: 0 });
 }

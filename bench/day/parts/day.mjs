@@ -6,7 +6,7 @@ import { at_least_unless, format, MB, MIB } from "../table.mjs";
 import { calm, Meter, now_s, peak_memory_bytes, quantile } from "../usage.mjs";
 import { play, TERMINAL_SHARE } from "../working-day.mjs";
 
-const DAY_S = 120;
+const DAY_S = 240;
 const AFTERMATH_MAX_S = 45;
 
 /** @param {import("../stage.mjs").Subject} subject */

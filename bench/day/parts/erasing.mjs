@@ -35,19 +35,13 @@ const STEPS = [
   wait_for_search,
 ];
 
-/**
- * Version 0.3.0 pauses for minutes after it has erased, so each of its steps gets a new node.
- *
- * @param {import("../stage.mjs").Subject} subject
- */
-export async function erasing(subject) {
-  const figures = {};
-  for (const steps of subject.version.is_released ? STEPS.slice(1).map((step) => [step]) : [STEPS])
-    await on_stage(subject, async ({ node }) => {
-      const author = await open_author(node, subject.history);
-      for (const step of steps) Object.assign(figures, await step(author));
-    });
-  return figures;
+/** @param {import("../stage.mjs").Subject} subject */
+export function erasing(subject) {
+  return on_stage(subject, async ({ node }) => {
+    const [author, figures] = [await open_author(node, subject.history), {}];
+    for (const step of STEPS) Object.assign(figures, await step(author));
+    return figures;
+  });
 }
 
 /**
