@@ -2,7 +2,7 @@
 // their rooms, and replaces a subscription that the browser has lost. It stores no messages.
 
 /** The build replaces this line: see `listFilesInWorker` in vite.config.ts. */
-const BUILD = {"hash":"01a1deb3153bf064","script":"assets/index-C05k6ULz.js","assets":["assets/ClosedLinks-DiC3jRh7.js","assets/CodeForm-D3sC5QSn.js","assets/Dialogs-CUU5snLN.js","assets/EmojiPicker-NGL0KLq_.js","assets/ListPanels-fLLKzA_j.js","assets/NewPersonForm-RPpTBrOz.js","assets/SearchPanel-CC_T1TMc.js","assets/SetupSteps-D9--5zK2.js","assets/ShortcutsHelp-DeoyLP0H.js","assets/Switcher-BqmR4rkO.js","assets/codeHighlight-DIQW8qjk.js","assets/commandHelp-BItpZCJD.js","assets/emoji-cDS0SJyg.js","assets/index-C05k6ULz.js","assets/index-CjA_za4x.css","assets/qrCode-uTFMRd6U.js","assets/rolldown-runtime-XKyaHtl9.js"]};
+const BUILD = {"hash":"b526cd4b392500f6","script":"assets/index-BMDDyRPt.js","assets":["assets/ClosedLinks-JkAq0dzo.js","assets/CodeForm-CCMnGJx-.js","assets/Dialogs-wh0qyigZ.js","assets/EmojiPicker-DuEfvM2r.js","assets/ListPanels-SdRRU-KJ.js","assets/NewPersonForm-CbZMpjV9.js","assets/SearchPanel-39bGCfii.js","assets/SetupSteps-NRQ_hIb0.js","assets/ShortcutsHelp-jlg0mRpM.js","assets/Switcher-DZwSvvaX.js","assets/codeHighlight-DIQW8qjk.js","assets/commandHelp-BItpZCJD.js","assets/emoji-6HdbjwWd.js","assets/index-BMDDyRPt.js","assets/index-CjA_za4x.css","assets/qrCode-uTFMRd6U.js","assets/rolldown-runtime-XKyaHtl9.js"]};
 
 /** The page's address. A proxy may serve the chat below a path, beside other chats that share the browser's caches. */
 const PAGE = new URL("./", location.href);

@@ -35,17 +35,29 @@ function submitEdit(context: UpdateContext, room: Room, nonce: string): void {
 
 /** In a large chat, first loads the people whom the command looks up in the directory. */
 function runWithPeople(context: UpdateContext, room: Room, nonce: string): void {
-  const { onDemand, directory, connection } = context.state;
+  const { onDemand, connection } = context.state;
   const { text } = room.draft;
-  const [, list = ""] = /^\s*\/(?:whois|ignore|external|msg)\s+((?:[^\s,]*,\s*)*\S*)/i.exec(text) ?? [];
-  const unknown = list.split(/[\s,@]+/).filter((name) => name !== "" && !directory.byName(name));
-  if (!onDemand.lacksPeople || unknown.length === 0 || connection.phase !== "up")
+  const names = namesToLookUp(text);
+  if (!onDemand.lacksPeople || names.length === 0 || connection.phase !== "up")
     return runDraftCommand(context, room, nonce);
   const inThread = room.threadId !== null;
-  loadNamed(context, unknown, (context) => {
+  loadNamed(context, names, (context, error) => {
     const shown = composerRoom(context.state, inThread);
-    if (shown?.draft.text === text) runDraftCommand(context, shown, nonce);
+    // After a second Enter, the command has run already.
+    if (shown?.name === room.name && shown.draft.text === "") return;
+    if (shown?.draft.text !== text)
+      context.showToast(`Not run, because the text or the room has changed: ${text}`, "warn");
+    else if (error === undefined) runDraftCommand(context, shown, nonce);
+    else shown.note = warningNote(`Not run: ${error}`);
   });
+}
+
+function namesToLookUp(line: string): string[] {
+  const { command, argument } = parseCommand(line);
+  const [name = ""] = command?.names ?? [];
+  const [list = ""] = /^(?:[^\s,]*,\s*)*\S*/.exec(argument) ?? [];
+  const looksUp = name === "msg" ? /,\s/.test(list) : ["whois", "ignore", "external"].includes(name);
+  return looksUp ? list.split(/[\s,@]+/).filter((word) => word !== "") : [];
 }
 
 function runDraftCommand(context: UpdateContext, room: Room, nonce: string): void {

@@ -21,10 +21,12 @@ export class Directory implements Iterable<Person> {
     return this.people.get(uid);
   }
 
+  /** Of several with this name, returns the one added last: the others are guests who have left. */
   byName(name: string): Person | undefined {
     const wanted = name.toLowerCase();
-    for (const person of this) if (person.name.toLowerCase() === wanted) return person;
-    return undefined;
+    let found;
+    for (const person of this) if (person.name.toLowerCase() === wanted) found = person;
+    return found;
   }
 
   /** Returns whether the person has an account, as opposed to being a guest. */

@@ -11,7 +11,7 @@ export interface OnDemand {
   /** The beginning of a name that the user types, with its sign if it has one. */
   typed: string;
   askedFor: string;
-  isAsking: boolean;
+  openRequests: number;
 }
 
 export function noneOnDemand(): OnDemand {
@@ -23,6 +23,6 @@ export function noneOnDemand(): OnDemand {
     watchedCount: 0,
     typed: "",
     askedFor: "",
-    isAsking: false,
+    openRequests: 0,
   };
 }

@@ -11,7 +11,8 @@ const FOUND_USERS_MAX = 200;
 /** Beyond this many people, the page names those on the screen again, because the node forgets the oldest. */
 const WATCHED_MAX = 2 * FOUND_USERS_MAX;
 
-const UID = /^[a-z0-9]{12}$/;
+/** Guests who use telnet have the longer form. */
+const UID = /^[a-z0-9]{12}([0-9a-f]{6})?$/;
 
 /** The next tick asks for the person, together with the others on the screen. */
 export function showPerson({ state: { onDemand } }: UpdateContext, uid: string): void {
@@ -53,10 +54,12 @@ export function tickOnDemand(context: UpdateContext): void {
 export function loadNamed(
   context: UpdateContext,
   names: string[],
-  then: (context: UpdateContext) => void,
+  then: (context: UpdateContext, error?: string) => void,
 ): void {
   context.ask({ type: "find_users", users: names.slice(0, FOUND_USERS_MAX) }, (answer, context) => {
-    if (answer?.type === "users") onDirectoryChanged(context, { people: answer.people, apps: [] });
+    if (answer?.type !== "users")
+      return then(context, answer?.type === "error" ? answer.message : "the connection was lost");
+    onDirectoryChanged(context, { people: answer.people, apps: [] });
     then(context);
   });
 }
@@ -68,14 +71,14 @@ function isPassing(answer: ServerFrame | null): boolean {
 function askForTyped(context: UpdateContext): void {
   const { onDemand, connection } = context.state;
   const { typed, lacksPeople, lacksRooms } = onDemand;
-  if (typed === onDemand.askedFor || onDemand.isAsking || connection.phase !== "up") return;
+  if (typed === onDemand.askedFor || onDemand.openRequests > 0 || connection.phase !== "up") return;
   onDemand.askedFor = typed;
   const prefix = typed.replace(/^[@#&]/, "");
   if (prefix === "") return;
   const ask = (request: Parameters<UpdateContext["ask"]>[0]) => {
-    onDemand.isAsking = true;
+    onDemand.openRequests++;
     context.ask(request, (answer, context) => {
-      context.state.onDemand.isAsking = false;
+      context.state.onDemand.openRequests--;
       if (answer?.type === "directory") onDirectoryChanged(context, answer);
       else if (answer?.type === "rooms_page") addRooms(context.state, answer.rooms);
       // The next tick tries again.

@@ -53,8 +53,8 @@ export function findSwitcherItems(state: State, query: string): SwitcherItem[] {
   const addNew = (room: string, description: string) =>
     found.push({ kind: "room", room, name: room, description, unread: 0, uid: null });
   // What is meant for a person must not be one key away from a public room of their name.
-  const { lacksPeople, isAsking, askedFor } = state.onDemand;
-  const isUnsure = lacksPeople && (isAsking || askedFor !== query.trim());
+  const { lacksPeople, openRequests, askedFor } = state.onDemand;
+  const isUnsure = lacksPeople && (openRequests > 0 || askedFor !== query.trim());
   const isPerson = sign !== "#" && (isUnsure || state.directory.byName(name) !== undefined);
   const isFree = sign !== "&" && !isPerson && isNew(name);
   if (isFree) addNew(name, "a new room");
