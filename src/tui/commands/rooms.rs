@@ -136,10 +136,12 @@ pub(super) fn invite(state: &mut State, arguments: &str) -> Outcome {
         return outcome;
     }
     let is_room = |word: &str| state.knows_room(word);
+    // In a large chat, only the node knows whether a name is a person's.
+    let assumes_people =
+        state.directory.on_demand.lacks_people && !words.iter().copied().any(is_room);
     let is_person = |word: &&str| {
         let is_known = |name: UserName| {
-            // In a large chat, only the node knows.
-            state.directory.on_demand.lacks_people
+            assumes_people
                 || state.directory.find(word).is_some()
                 || state.user_called(&name).is_some()
         };
