@@ -50,13 +50,14 @@ impl Reader {
         rooms: &[RoomKey],
         id: &MessageId,
     ) -> Result<Option<Thread>, StoreError> {
-        Ok(self
-            .threads(rooms, std::slice::from_ref(id))?
-            .pop()
-            .map(|(_, thread)| thread))
+        match self.threads(rooms, std::slice::from_ref(id))?.pop() {
+            Some((_, thread)) => Ok(Some(thread)),
+            None => self.without_replies(rooms, id),
+        }
     }
 
-    /// Returns each message with its thread. Leaves out messages that are in none of the rooms.
+    /// Returns each message with its thread. Leaves out messages that are in none of the rooms, and may leave out those
+    /// without replies.
     pub(crate) fn threads(
         &self,
         rooms: &[RoomKey],
@@ -64,7 +65,11 @@ impl Reader {
     ) -> Result<Vec<(MessageId, Thread)>, StoreError> {
         let (continuations, mut found) = (self.continuations(rooms)?, Vec::new());
         for id in ids {
-            let Some(mut thread) = self.first_part(rooms, id)? else {
+            let first = match rooms {
+                [_] => self.indexed_part(rooms, id)?,
+                _ => self.first_part(rooms, id)?,
+            };
+            let Some(mut thread) = first else {
                 continue;
             };
             for (_, part) in continuations.iter().filter(|(root, _)| *root == thread.id) {
@@ -187,26 +192,43 @@ impl Reader {
 
     /// Returns the message's thread within its own room.
     fn part_of(&self, rooms: &[RoomKey], id: &MessageId) -> Result<Option<Thread>, StoreError> {
+        match self.indexed_part(rooms, id)? {
+            None => self.without_replies(rooms, id),
+            part => Ok(part),
+        }
+    }
+
+    fn indexed_part(
+        &self,
+        rooms: &[RoomKey],
+        id: &MessageId,
+    ) -> Result<Option<Thread>, StoreError> {
         let select = format!(
             "SELECT {THREAD_COLUMNS} FROM thread_messages m CROSS JOIN threads t USING (tid) WHERE m.id = ?1"
         );
-        let mut part = self.threads_from(&select, [id.as_str()])?.pop();
-        if part.is_none()
-            && let Some(place) = self.message_position(id)?
-        {
-            let (room, first) = (self.room(place.rid)?, Ts(place.position.ts));
-            part = Some(Thread {
-                room,
-                id: id.clone(),
-                first,
-                last: first,
-                replies: 0,
-                is_native: false,
-                is_first_shown: true,
-                parts: Vec::new(),
-            });
-        }
+        let part = self.threads_from(&select, [id.as_str()])?.pop();
         Ok(part.filter(|part| rooms.contains(&part.room)))
+    }
+
+    fn without_replies(
+        &self,
+        rooms: &[RoomKey],
+        id: &MessageId,
+    ) -> Result<Option<Thread>, StoreError> {
+        let Some(place) = self.message_position(id)? else {
+            return Ok(None);
+        };
+        let (room, first) = (self.room(place.rid)?, Ts(place.position.ts));
+        Ok(rooms.contains(&room).then(|| Thread {
+            room,
+            id: id.clone(),
+            first,
+            last: first,
+            replies: 0,
+            is_native: false,
+            is_first_shown: true,
+            parts: Vec::new(),
+        }))
     }
 
     pub(super) fn threads_from(
