@@ -36,7 +36,10 @@ pub async fn run(shared: Arc<Shared>) {
                     pause *= 1 + (rooms.len() / ROOMS_PER_PAUSE) as u32;
                     if let Some(known) = known.filter(|known| *known != rooms) {
                         let in_use = |rooms: Vec<RoomName>| {
-                            rooms.iter().filter(|it| !shared.is_archived(it)).count()
+                            let is_listed = |it: &&RoomName| {
+                                !shared.is_archived(it) && shared.open_name(it) == **it
+                            };
+                            rooms.iter().filter(is_listed).count()
                         };
                         shared.show_rooms_changed(
                             &shared.watchers.of_all_rooms(in_use(known) > WHOLE_LIST_MAX),

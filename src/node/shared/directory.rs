@@ -112,7 +112,8 @@ impl Shared {
         let mut notices: HashMap<Uid, Vec<Person>> = HashMap::new();
         for uid in users {
             let watching = self.watchers.watching(uid);
-            let entry = self.persons(watching.first().map(|_| uid));
+            let mut entry = self.persons(watching.first().map(|_| uid));
+            entry.retain(|person| self.watchers.is_news(person));
             for watcher in watching.into_iter().filter(|it| self.may_know(it, uid)) {
                 notices
                     .entry(watcher)

@@ -6,7 +6,7 @@ use std::sync::Mutex;
 
 use chat_common::lock::lock;
 use chat_protocol::register::Register;
-use chat_protocol::requests::{ExtensionBody, ExtensionFrame};
+use chat_protocol::requests::{ExtensionBody, ExtensionFrame, Person};
 use chat_protocol::soft::SoftRow;
 use chat_protocol::{RoomKey, RoomName, Uid};
 
@@ -27,6 +27,8 @@ struct State {
     watched_by: HashMap<Uid, HashSet<Uid>>,
     /// The watched people whose presence may have changed since their watchers were last told.
     changed: BTreeSet<Uid>,
+    /// The entry of each watched person as the watchers have it; `None` if they have different ones.
+    described: HashMap<Uid, Option<Person>>,
 }
 
 impl State {
@@ -36,6 +38,7 @@ impl State {
             && watchers.is_empty()
         {
             self.watched_by.remove(person);
+            self.described.remove(person);
         }
     }
 }
@@ -95,6 +98,34 @@ impl Watchers {
                 .or_default()
                 .insert(uid.clone());
         }
+    }
+
+    /// Records the entries that one watcher gets in an answer.
+    pub fn note_answered(&self, people: &[Person]) {
+        let State {
+            watched_by,
+            described,
+            ..
+        } = &mut *lock(&self.0);
+        for person in people.iter().filter(|it| watched_by.contains_key(&it.uid)) {
+            let entry = described
+                .entry(person.uid.clone())
+                .or_insert_with(|| Some(person.clone()));
+            entry.take_if(|it| it != person);
+        }
+    }
+
+    /// Records the entry that all watchers get, and returns whether it is new to one of them. An unchanged entry would reveal
+    /// that the person has entered or left some room.
+    pub fn is_news(&self, person: &Person) -> bool {
+        let mut state = lock(&self.0);
+        state.watched_by.contains_key(&person.uid)
+            && state
+                .described
+                .insert(person.uid.clone(), Some(person.clone()))
+                .flatten()
+                .as_ref()
+                != Some(person)
     }
 
     pub fn note_presence(&self, notice: &Notice) {
@@ -254,5 +285,34 @@ impl Shared {
             let room = room.map(|room| self.room_label(room, uid));
             self.tell_watchers([uid], ExtensionBody::UnreadChanged { room });
         }
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use serde_json::json;
+
+    use super::*;
+
+    #[test]
+    fn an_entry_is_sent_only_if_some_watcher_has_another_one() {
+        let [online, away]: [Person; 2] = ["online", "away"].map(|presence| {
+            serde_json::from_value(
+                json!({"name": "ann", "uid": "aaaaaaaaaaaa", "presence": presence}),
+            )
+            .unwrap()
+        });
+        let (watchers, watcher) = (Watchers::default(), Uid::parse("bbbbbbbbbbbb").unwrap());
+        watchers.add(&watcher);
+        watchers.watch_people(&watcher, &BTreeSet::from([online.uid.clone()]));
+        watchers.note_answered(std::slice::from_ref(&online));
+        assert_eq!(
+            [&online, &away, &away].map(|it| watchers.is_news(it)),
+            [false, true, false]
+        );
+
+        // A second device asks during a short return.
+        watchers.note_answered(&[online]);
+        assert!(watchers.is_news(&away));
     }
 }

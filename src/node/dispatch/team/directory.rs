@@ -188,8 +188,10 @@ pub(in crate::dispatch) fn find(
         context.user.watches_people.store(true, Ordering::Relaxed);
         shared.watchers.watch_people(&context.user.uid, &known);
     }
+    let people = shared.persons(&known);
+    shared.watchers.note_answered(&people);
     Ok(answer::Users {
-        people: shared.persons(&known),
+        people,
         apps: apps.iter().map(|app| shared.named_user(app)).collect(),
     })
 }
