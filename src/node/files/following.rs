@@ -12,6 +12,7 @@ use tokio::time::sleep;
 use super::Files;
 use super::tidying::{SweepRules, WithoutMessage};
 use crate::store::Reader;
+use crate::support::ticks;
 
 /// Time between two looks for new events.
 const FOLLOW_INTERVAL: Duration = Duration::from_millis(500);
@@ -72,7 +73,7 @@ impl Files {
                 let _ = saved.await;
                 unsaved = 0;
             }
-            sleep(pause).await;
+            ticks::pause(pause).await;
         }
     }
 

@@ -9,11 +9,11 @@ use chat_common::host::clock_id;
 use chat_common::spawn::SpawnBoxed;
 use chat_protocol::RoomName;
 use chat_protocol::requests::on_demand::CROWDED_ABOVE;
-use tokio::time::MissedTickBehavior;
 
 use crate::online::presence::Notice;
 use crate::rooms::ChannelKey;
 use crate::shared::Shared;
+use crate::support::ticks;
 
 /// The interval of the periodic work. Large rooms get a presence update at every second tick.
 const TICK: Duration = Duration::from_millis(500);
@@ -39,8 +39,7 @@ const TICKS_SIGN_ON: u64 = 7_200;
 
 /// Does the periodic work until the node stops.
 pub async fn run(shared: Arc<Shared>) {
-    let mut interval = tokio::time::interval(TICK);
-    interval.set_missed_tick_behavior(MissedTickBehavior::Delay);
+    let mut interval = ticks::every(TICK);
     let (own_clock, mut crowds) = (clock_id(), HashMap::new());
     let mut devices_due = TICKS_DEVICES;
     for tick in 1u64.. {

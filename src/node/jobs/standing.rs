@@ -3,9 +3,8 @@
 use std::sync::Arc;
 use std::time::Duration;
 
-use tokio::time::sleep;
-
 use crate::shared::Shared;
+use crate::support::ticks;
 
 /// An end date takes effect at most this late.
 const CLOCK_INTERVAL: Duration = Duration::from_millis(250);
@@ -23,14 +22,14 @@ pub async fn run(shared: Arc<Shared>) {
 async fn follow_clock(shared: &Shared) {
     loop {
         shared.apply_end_dates();
-        sleep(CLOCK_INTERVAL).await;
+        ticks::pause(CLOCK_INTERVAL).await;
     }
 }
 
 async fn store_outcomes(shared: &Shared) {
     let (mut settled_revision, mut due_since) = (None, None);
     loop {
-        sleep(STORE_INTERVAL).await;
+        ticks::pause(STORE_INTERVAL).await;
         let (revision, now) = (Some(shared.accounts.facts_revision()), shared.now());
         if settled_revision == revision {
             continue;

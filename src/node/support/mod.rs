@@ -4,5 +4,6 @@ pub(super) mod critical_task;
 pub(super) mod injected_faults;
 pub(super) mod latencies;
 pub(super) mod peer_channel;
+pub(super) mod ticks;
 pub(super) mod version_gate;
 pub(super) mod warning_limiter;

@@ -10,7 +10,7 @@ use std::time::Duration;
 use chat_common::dial;
 use chat_common::spawn::SpawnBoxed;
 use chat_protocol::Origin;
-use tokio::time::{Instant, sleep, timeout};
+use tokio::time::{Instant, timeout};
 use tracing::Instrument;
 
 pub(super) use self::host_names::look_up_regularly;
@@ -18,6 +18,7 @@ use super::LinksState;
 use super::handshake::{self, LinkDirection, LinkError};
 use super::link;
 use crate::replicator::PeerSearch;
+use crate::support::ticks;
 
 /// Pause after a successful attempt, before this node may dial the same address again. Each failure in a row doubles
 /// the pause, so the first failure causes a pause of 200 ms.
@@ -254,7 +255,7 @@ pub(super) async fn dial_all(shared: Arc<LinksState>) {
         }
         tokio::select! {
             () = shared.stop.cancelled() => {}
-            () = sleep(DIAL_INTERVAL) => {}
+            () = ticks::pause(DIAL_INTERVAL) => {}
         }
     }
 }

@@ -14,7 +14,6 @@ use chat_protocol::peer::{Hello, PeerFrame};
 use chat_protocol::stats::NodeFigures;
 use chat_protocol::{Event, Origin};
 use tokio::sync::mpsc;
-use tokio::time::{MissedTickBehavior, interval};
 use tokio_util::sync::CancellationToken;
 use tokio_util::task::TaskTracker;
 
@@ -32,6 +31,7 @@ use crate::cluster::replication::limits::COPIES_WAIT;
 use crate::cluster::replication::{Effect, LinkId, Moment, Replication};
 use crate::replicator::NodeHandle;
 use crate::replicator::direct_frames::DirectLink;
+use crate::support::ticks;
 
 mod fact_frames;
 mod log_reads;
@@ -141,8 +141,7 @@ impl Driver {
         stop: CancellationToken,
         stop_links: CancellationToken,
     ) {
-        let mut ticks = interval(TICK_INTERVAL);
-        ticks.set_missed_tick_behavior(MissedTickBehavior::Delay);
+        let mut ticks = ticks::every(TICK_INTERVAL);
         let mut leaves_by = None;
         loop {
             tokio::select! {

@@ -6,10 +6,11 @@ use std::time::{Duration, Instant};
 
 use chat_common::lock::lock;
 use chat_protocol::health::{Fitness, NodeFrame, Presence};
-use tokio::time::{sleep, timeout};
+use tokio::time::timeout;
 
 use crate::shared::Shared;
 use crate::store::DiskState;
+use crate::support::ticks;
 
 const JUDGE_EVERY: Duration = Duration::from_millis(250);
 
@@ -44,7 +45,7 @@ pub(super) async fn judge(shared: Arc<Shared>) {
             shared.hub.wake_all();
             tracing::info!(?fitness, "the node's fitness has changed");
         }
-        sleep(JUDGE_EVERY).await;
+        ticks::pause(JUDGE_EVERY).await;
     }
 }
 
@@ -76,7 +77,7 @@ pub(super) async fn probe_disk(shared: Arc<Shared>) {
 
 pub(super) async fn measure_disk(shared: Arc<Shared>) {
     loop {
-        sleep(super::TICK).await;
+        ticks::pause(super::TICK).await;
         shared.measure_disk().await;
     }
 }

@@ -20,6 +20,7 @@ use crate::health::{AlarmRoom, Notice};
 use crate::notify::{Content, Excerpt};
 use crate::rota::Order;
 use crate::shared::Shared;
+use crate::support::ticks;
 
 /// A message explains this many alarms, and lists this many ends. Both fit into its 4,000 characters.
 const EXPLAINED_MAX: usize = 3;
@@ -40,7 +41,7 @@ pub(super) async fn tell(shared: Arc<Shared>) {
     let (mut backoff, mut retry_at) = (Backoff::new(super::TICK), Instant::now());
     let mut fitness = shared.health.fitness();
     loop {
-        sleep(super::TICK).await;
+        ticks::pause(super::TICK).await;
         if std::mem::replace(&mut fitness, shared.health.fitness()) != fitness {
             retry_at = Instant::now();
         }

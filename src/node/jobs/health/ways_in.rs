@@ -11,6 +11,7 @@ use chat_protocol::health::{Alarm, AlarmKind};
 use crate::accounts::facts::{Accounts, AppStop, Ticket, is_same_issuer};
 use crate::dispatch::short_id;
 use crate::shared::Shared;
+use crate::support::ticks;
 
 /// Maximum alarms of each kind, because a member may have made many apps.
 const ALARMS_MAX: usize = 10;
@@ -39,7 +40,7 @@ pub(super) async fn watch(shared: Arc<Shared>) {
             });
             shared.health.set_alarms("accounts", alarms);
         }
-        tokio::time::sleep(super::TICK).await;
+        ticks::pause(super::TICK).await;
     }
 }
 

@@ -13,7 +13,6 @@ use chat_common::spawn::SpawnBoxed;
 use chat_protocol::health::{NodeFrame, PagingNews};
 use chat_protocol::requests::{ExtensionBody, Urgency};
 use chat_protocol::{MessageId, Ts};
-use tokio::time::sleep;
 
 use crate::accounts::facts::Urgent;
 use crate::notify::end_of_rounds;
@@ -21,6 +20,7 @@ use crate::rota::Rota;
 use crate::shared::Shared;
 use crate::shared::urgent::{DAY_US, UrgentState};
 use crate::store::StoreError;
+use crate::support::ticks;
 
 const LOOK_INTERVAL: Duration = Duration::from_millis(500);
 
@@ -61,7 +61,7 @@ pub(super) async fn run(shared: Arc<Shared>) {
         if let Err(error) = paging.look().await {
             tracing::debug!(%error, "cannot look at the urgent messages yet");
         }
-        sleep(LOOK_INTERVAL.min(waits.urgent / 4)).await;
+        ticks::pause(LOOK_INTERVAL.min(waits.urgent / 4)).await;
         if began.elapsed() > FROZEN.max(waits.settle) {
             paging.rota.wake_up(paging.shared.now());
         }
