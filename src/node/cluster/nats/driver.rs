@@ -22,7 +22,6 @@ use chat_protocol::{Origin, Ts, VersionVector};
 use futures_util::StreamExt;
 use presence::PeerPresence;
 use tokio::sync::{Semaphore, mpsc};
-use tokio::time::{MissedTickBehavior, interval};
 use tokio_util::sync::CancellationToken;
 
 use super::intake::Intake;
@@ -38,6 +37,7 @@ use crate::cluster::replication::{LinkId, Moment};
 use crate::replicator::Typist;
 use crate::replicator::direct_frames::DirectLink;
 use crate::store::Clock;
+use crate::support::ticks;
 
 mod direct;
 mod frames;
@@ -127,6 +127,8 @@ pub struct NatsDriver {
     soft_progress: Arc<Mutex<SoftProgress>>,
     /// Until then, the next node in the ring may only stand in for the usual one.
     ring_settles_at: Moment,
+    /// The name of the usual one, if it has left.
+    awaited_neighbour: Option<String>,
     scrub: Scrub,
     figure_requests: FigureRequests,
     store_jobs: Arc<Semaphore>,
@@ -152,6 +154,7 @@ impl NatsDriver {
             soft_rows: Vec::new(),
             soft_rows_due: Moment::ZERO,
             ring_settles_at: ring::SETTLES_AFTER_START,
+            awaited_neighbour: None,
             soft_progress: Arc::new(Mutex::new(SoftProgress::new(node.peer_revisions()))),
             scrub: Scrub::new(node.tuning().compare_every.unwrap_or(PIECE_EVERY)),
             figure_requests: FigureRequests::default(),
@@ -170,8 +173,7 @@ impl NatsDriver {
         mut broadcasts: Subscriber,
         stop: CancellationToken,
     ) {
-        let mut ticks = interval(TICK_INTERVAL);
-        ticks.set_missed_tick_behavior(MissedTickBehavior::Delay);
+        let mut ticks = ticks::every(TICK_INTERVAL);
         let (mut leaves_by, broker) = (None, self.parts.broker.clone());
         while leaves_by.is_none_or(|by| self.now() < by && !self.has_handed_over()) {
             // Direct packets come first, so that a greeting is read before the broadcasts that follow it.

@@ -28,9 +28,15 @@ const MANY_ROWS: u64 = 5_000;
 
 impl NatsDriver {
     pub(super) fn await_neighbour(&mut self, lost: LinkId) {
-        if self.ring().first() == Some(&lost) {
+        if self.ring().first() == Some(&lost) && !self.may_stand_in(lost) {
+            self.awaited_neighbour = Some(self.peers[&lost].name.clone());
             self.ring_settles_at = self.now() + SETTLES_AFTER_LOSS;
         }
+    }
+
+    fn may_stand_in(&self, id: LinkId) -> bool {
+        self.now() < self.ring_settles_at
+            && self.awaited_neighbour.as_ref() != Some(&self.peers[&id].name)
     }
 
     /// Returns the linked nodes in the order of the ring, beginning after this one.
@@ -92,7 +98,7 @@ impl NatsDriver {
         let is_far =
             || rev > lock(&self.soft_progress).stored_rev(&self.peers[&id].origin) + MANY_ROWS;
         if self.ring().first() == Some(&id)
-            && (self.now() >= self.ring_settles_at || !is_far())
+            && !(self.may_stand_in(id) && is_far())
             && let Some(since) =
                 lock(&self.soft_progress).next_request(self.now(), &self.peers[&id].origin, rev)
         {
