@@ -58,6 +58,16 @@ test("the page loads the people whom it shows, and finds the others and their ro
   await page.getByRole("button", { name: "Find more rooms" }).click();
   await page.getByRole("dialog").getByRole("textbox").fill("spare58");
   await page.getByRole("dialog").getByText("spare587").waitFor();
+  await page.keyboard.press("Escape");
+
+  // Enter comes before the node's answer, while the page knows only absent701 and others with longer names.
+  await page.keyboard.press("Control+k");
+  await page.getByRole("combobox", { name: "Room or person" }).evaluate((input) => {
+    input.value = "absent70";
+    input.dispatchEvent(new Event("input", { bubbles: true }));
+    input.dispatchEvent(new KeyboardEvent("keydown", { key: "Enter", bubbles: true }));
+  });
+  await page.waitForURL(/absent70$/);
   assert.deepEqual(errors, []);
 });
 
@@ -66,11 +76,19 @@ test("the terminal's switcher finds people and rooms that the client has not loa
   const tmux = terminals(servers.space);
   t.after(() => tmux.close());
   const window = tmux.open([program("chat-tui"), "--node", node.address, "--name", "gil"]);
-  await window.shows(" more");
+  await window.shows("many more");
   window.press("C-k");
   window.type("yabl");
   await window.shows("Tamara Yablonsky");
   window.press("C-u");
   window.type("#spare58");
   await window.shows("#spare587");
+
+  process.kill(node.pid, "SIGSTOP");
+  window.press("C-u");
+  window.type("absent70");
+  await window.shows("absent704");
+  window.press("Enter");
+  process.kill(node.pid, "SIGCONT");
+  await window.shows("@absent70 is offline");
 });

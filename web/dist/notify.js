@@ -2,7 +2,7 @@
 // their rooms, and replaces a subscription that the browser has lost. It stores no messages.
 
 /** The build replaces this line: see `listFilesInWorker` in vite.config.ts. */
-const BUILD = {"hash":"b526cd4b392500f6","script":"assets/index-BMDDyRPt.js","assets":["assets/ClosedLinks-JkAq0dzo.js","assets/CodeForm-CCMnGJx-.js","assets/Dialogs-wh0qyigZ.js","assets/EmojiPicker-DuEfvM2r.js","assets/ListPanels-SdRRU-KJ.js","assets/NewPersonForm-CbZMpjV9.js","assets/SearchPanel-39bGCfii.js","assets/SetupSteps-NRQ_hIb0.js","assets/ShortcutsHelp-jlg0mRpM.js","assets/Switcher-DZwSvvaX.js","assets/codeHighlight-DIQW8qjk.js","assets/commandHelp-BItpZCJD.js","assets/emoji-6HdbjwWd.js","assets/index-BMDDyRPt.js","assets/index-CjA_za4x.css","assets/qrCode-uTFMRd6U.js","assets/rolldown-runtime-XKyaHtl9.js"]};
+const BUILD = {"hash":"6134706026375ce9","script":"assets/index-BQi9OC10.js","assets":["assets/ClosedLinks-vguRZx_6.js","assets/CodeForm-5DOeArEr.js","assets/Dialogs-YeBVoyp0.js","assets/EmojiPicker-CuneLNXR.js","assets/ListPanels-B07xJhjV.js","assets/NewPersonForm-tJ_uzD2s.js","assets/SearchPanel-BLQp8FCq.js","assets/SetupSteps-XH19vwvG.js","assets/ShortcutsHelp-CJL_Bn_V.js","assets/Switcher-B8dRlWvf.js","assets/codeHighlight-DIQW8qjk.js","assets/commandHelp-BItpZCJD.js","assets/emoji-DhopHJU3.js","assets/index-BQi9OC10.js","assets/index-CjA_za4x.css","assets/qrCode-uTFMRd6U.js","assets/rolldown-runtime-XKyaHtl9.js"]};
 
 /** The page's address. A proxy may serve the chat below a path, beside other chats that share the browser's caches. */
 const PAGE = new URL("./", location.href);

@@ -181,7 +181,10 @@ pub(super) fn invite(state: &mut State, arguments: &str) -> Outcome {
 }
 
 pub(super) fn rooms(state: &mut State, _: &str) -> Outcome {
-    let Some(room) = state.room() else {
+    let Some(room) = state
+        .room()
+        .filter(|_| !state.directory.on_demand.lacks_rooms)
+    else {
         return Ok(switcher::open_at_rooms(state));
     };
     let purpose = RoomRequest::Rooms.in_room(&room.name);

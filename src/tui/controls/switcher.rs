@@ -21,7 +21,7 @@ use crate::model::outcome::Outcome;
 use crate::model::picker::PickerAction;
 use crate::model::state::{Overlay, State};
 pub use crate::model::switcher::{EntryTarget, Switcher, SwitcherEntry};
-use crate::people::groups;
+use crate::people::{groups, on_demand};
 use crate::reading::navigation;
 use crate::rooms::membership;
 use crate::{commands, conversation, layout};
@@ -56,6 +56,14 @@ pub fn click(state: &mut State, at: Position) -> Vec<Effect> {
 }
 
 fn handle_pressed(state: &mut State, pressed: PickerAction) -> Vec<Effect> {
+    let is_searching = on_demand::is_searching(state);
+    if let Overlay::Switcher(switcher) = &mut state.overlay {
+        switcher.is_accepted =
+            is_searching && switcher.list.at == 0 && matches!(pressed, PickerAction::Accept);
+        if switcher.is_accepted {
+            return Vec::new();
+        }
+    }
     match pressed {
         PickerAction::Accept => return accept(state),
         PickerAction::Close => state.overlay = Overlay::None,
@@ -67,6 +75,16 @@ fn handle_pressed(state: &mut State, pressed: PickerAction) -> Vec<Effect> {
         PickerAction::Nothing => {}
     }
     Vec::new()
+}
+
+/// Takes the best match once the node has answered. Until then, it may be somebody with a similar name.
+pub(crate) fn accept_waiting(state: &mut State) -> Vec<Effect> {
+    match &state.overlay {
+        Overlay::Switcher(switcher) if switcher.is_accepted && state.is_online() => {
+            handle_pressed(state, PickerAction::Accept)
+        }
+        _ => Vec::new(),
+    }
 }
 
 fn accept(state: &mut State) -> Vec<Effect> {

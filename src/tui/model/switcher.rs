@@ -11,6 +11,8 @@ pub struct Switcher {
     pub list: Picker<SwitcherEntry>,
     /// The rooms that the node has listed.
     pub(crate) server_rooms: Vec<RoomInfo>,
+    /// The user has pressed Enter before the node has found the typed name.
+    pub(crate) is_accepted: bool,
 }
 
 #[derive(Clone, Debug, PartialEq, Eq)]

@@ -40,6 +40,15 @@ pub fn request(state: &mut State) {
     }
 }
 
+/// Returns whether the node may still find more for the typed name.
+pub fn is_searching(state: &State) -> bool {
+    let (on_demand, word) = (&state.directory.on_demand, typed_name(state));
+    (on_demand.lacks_people || on_demand.lacks_rooms)
+        && state.is_online()
+        && !word.is_empty()
+        && (on_demand.prefix != word || state.is_asking(Topic::OnDemand))
+}
+
 fn watch_shown(state: &mut State) {
     let shown = shown_people(state);
     let watched = &mut state.directory.on_demand.watched;
@@ -125,18 +134,15 @@ fn find_typed(state: &mut State) {
     }
 }
 
-/// Returns the switcher's input, or the word before the cursor if it has a sign or follows a command.
+/// Returns the switcher's input unless it is a command, or the word before the cursor if it has a sign or follows a command.
 fn typed_name(state: &State) -> String {
     if let Overlay::Switcher(switcher) = &state.overlay {
-        return switcher
-            .list
-            .input
-            .text()
+        let line = switcher.list.input.text();
+        let name = line
             .rsplit(',')
             .next()
-            .unwrap_or_default()
-            .trim()
-            .to_owned();
+            .filter(|_| !line.trim_start().starts_with(['/', '>']));
+        return name.unwrap_or_default().trim().to_owned();
     }
     let text = state
         .room()

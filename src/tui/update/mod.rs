@@ -167,6 +167,7 @@ pub(crate) fn update_with_file_event(state: &mut State, event: FileEvent) -> Vec
 
 /// Does what any event can make due.
 fn follow_up(state: &mut State, is_frequent: bool, effects: &mut Vec<Effect>) {
+    effects.extend(switcher::accept_waiting(state));
     effects.extend(membership::join_due(state));
     effects.extend(crate::rooms::room_states::close_archived(state));
     effects.extend(links::follow_waiting(state));

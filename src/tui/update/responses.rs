@@ -227,7 +227,10 @@ pub fn people_list(
     );
     let offline = names(true);
     if members.is_none() && !offline.is_empty() {
-        text = format!("{text}\n{} offline: {}", offline.len(), offline.join(", "));
+        text = match state.rooms[at].details.lacks_members {
+            true => format!("{text}\nmany more members are offline"),
+            false => format!("{text}\n{} offline: {}", offline.len(), offline.join(", ")),
+        };
     }
     if let Some(members) = members {
         let named = members.iter().map(|member| {

@@ -47,8 +47,11 @@ pub fn draw(state: &State, area: Rect, buffer: &mut Buffer) {
         .take(in_sight)
         .map(|user| row(state, user, cells));
     let more = total.max(people.len()).saturating_sub(in_sight);
-    let rest = (more > 0).then(|| {
-        let text = truncate(&format!(" +{more} more"), cells);
+    let rest = (more > 0 || room.details.lacks_members).then(|| {
+        let text = match room.details.lacks_members {
+            true => truncate(" many more", cells),
+            false => truncate(&format!(" +{more} more"), cells),
+        };
         Line::from(Span::styled(text, state.theme.quiet()))
     });
     let all = std::iter::once(heading).chain(rows).chain(rest);

@@ -68,7 +68,8 @@ export function listPeople(context: UpdateContext, room: Room): ComposerNote | n
   const unlisted = room.total - names.length;
   if (unlisted > 0) names.push(`${unlisted} more`);
   const absent = people.slice(online.length).map(({ name }) => name);
-  const others = absent.length > 0 ? `. Offline: ${absent.join(", ")}` : "";
+  const others =
+    absent.length > 0 ? `. Offline: ${room.lacksMembers ? "many more members" : absent.join(", ")}` : "";
   return infoNote(`In ${titleOf(room)}: ${names.join(", ")}${others}`);
 }
 

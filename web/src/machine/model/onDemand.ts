@@ -26,3 +26,11 @@ export function noneOnDemand(): OnDemand {
     openRequests: 0,
   };
 }
+
+/** Returns whether the node may still find more for this text. */
+export function isSearching(
+  { lacksPeople, lacksRooms, openRequests, askedFor }: OnDemand,
+  typed: string,
+): boolean {
+  return (lacksPeople || lacksRooms) && (openRequests > 0 || askedFor !== typed.trim());
+}

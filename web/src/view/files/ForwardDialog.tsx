@@ -11,7 +11,7 @@ import { bestMatches } from "../../text/fuzzy";
 import { sanitizeLine } from "../../text/sanitize";
 import { useChat } from "../context";
 import { AccountDialog, useClose } from "../parts/accountParts";
-import { useMatches } from "../parts/useOnDemand";
+import { useSettledMatches } from "../parts/useOnDemand";
 
 const SHOWN_MAX = 50;
 
@@ -21,7 +21,7 @@ export function ForwardDialog(props: { id: string; to: string }): JSX.Element {
   const close = useClose();
   const [typed, setTyped] = createSignal(untrack(() => props.to));
   const name = () => typed().trim().replace(/^#/, "").toLowerCase();
-  useMatches(typed);
+  const whenSettled = useSettledMatches(typed);
   const places = () => {
     const rooms = [...sortedRooms(state), ...state.otherRooms].map((room) => room.name);
     const all = [...new Set([...rooms, ...knownPeople(state).map((person) => `@${person.name}`)])];
@@ -41,6 +41,7 @@ export function ForwardDialog(props: { id: string; to: string }): JSX.Element {
     if (isPlaced && room && files.length > 0) uploadsOf(chat).add(room, files);
   };
   const exact = () => places().find((place) => place.toLowerCase() === name());
+  const forwardToBest = () => forward(exact() ?? places()[0]);
   // `/forward ROOM` has named the place already.
   onMount(() => queueMicrotask(() => untrack(() => forward(exact()))));
   return (
@@ -48,7 +49,7 @@ export function ForwardDialog(props: { id: string; to: string }): JSX.Element {
       <form
         onSubmit={(event) => {
           event.preventDefault();
-          forward(exact() ?? places()[0]);
+          whenSettled(forwardToBest);
         }}
       >
         <label for="forward-to" class="mb-1.5 block text-sm font-medium">

@@ -1,5 +1,6 @@
 /** In a large chat, views say which people and rooms they need. */
 import { createEffect, onCleanup } from "solid-js";
+import { isSearching } from "../../machine/model/onDemand";
 import { findTyped, showPerson } from "../../machine/session/onDemand";
 import { useChat } from "../context";
 
@@ -12,10 +13,32 @@ export function usePerson(uid: () => string | null): void {
   });
 }
 
-/** Adds the people and rooms that begin with the typed text to those that the page knows. */
-export function useMatches(typed: () => string): void {
+/**
+ * Adds the people and rooms that begin with the typed text to those that the page knows. Returns whether that is under
+ * way: until then, the best match may be somebody with a similar name.
+ */
+export function useMatches(typed: () => string): () => boolean {
   const { state, run } = useChat();
   const isLarge = () => state.onDemand.lacksPeople || state.onDemand.lacksRooms;
   createEffect(() => isLarge() && run(findTyped, typed()));
   onCleanup(() => isLarge() && run(findTyped, ""));
+  return () => state.connection.phase === "up" && isSearching(state.onDemand, typed());
+}
+
+/** Like `useMatches`. The returned function runs an action once the matches are there, unless the user types on. */
+export function useSettledMatches(typed: () => string): (action: () => void) => void {
+  const { state } = useChat();
+  const isSearching = useMatches(typed);
+  let waiting: { text: string; action: () => void } | null = null;
+  createEffect(() => {
+    const [searches, text] = [isSearching(), typed()];
+    if (waiting?.text !== text || state.connection.phase !== "up") waiting = null;
+    if (searches || !waiting) return;
+    queueMicrotask(waiting.action);
+    waiting = null;
+  });
+  return (action) => {
+    if (isSearching()) waiting = { text: typed(), action };
+    else action();
+  };
 }

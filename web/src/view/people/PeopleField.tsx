@@ -18,6 +18,7 @@ export interface PeopleChoice {
   setTyped: (text: string) => void;
   /** The people who match what the user has typed. */
   matches: () => KnownPerson[];
+  exactMatch: () => KnownPerson | undefined;
   /** Returns the chosen people, plus the person whose name is typed in the input but not yet picked from the list. */
   all: () => KnownPerson[];
 }
@@ -47,11 +48,12 @@ export function createPeopleChoice(
       .filter((person) => !isChosen(person) && !isExcluded(person))
       .slice(0, SHOWN_MAX),
   );
-  const all = () => {
-    const rest = typed().trim() === "" ? undefined : byName(typed());
-    return rest && !isChosen(rest) ? [...chosen(), rest] : chosen();
+  const exactMatch = () => {
+    const person = byName(typed());
+    return person && !isChosen(person) ? person : undefined;
   };
-  return { chosen, setChosen, typed, setTyped, matches, all };
+  const all = () => chosen().concat(exactMatch() ?? []);
+  return { chosen, setChosen, typed, setTyped, matches, exactMatch, all };
 }
 
 interface PeopleFieldProps {
@@ -67,7 +69,7 @@ export function PeopleField(props: PeopleFieldProps): JSX.Element {
   const { state } = useChat();
   const { choice } = props;
   const [picked, setPicked] = createSignal(0);
-  useMatches(() => choice.typed().replace(/^@?/, "@"));
+  const isSearching = useMatches(() => choice.typed().replace(/^@?/, "@"));
   let input!: HTMLInputElement;
   const add = (person: KnownPerson | undefined) => {
     if (!person) return;
@@ -90,7 +92,7 @@ export function PeopleField(props: PeopleFieldProps): JSX.Element {
     // With nothing typed, Enter submits the form once somebody is chosen.
     else if (event.key === "Enter" && input.value === "" && last && picked() === 0) return;
     else if (["Enter", ",", " "].includes(event.key) && (input.value !== "" || event.key === "Enter"))
-      add(found[picked()]);
+      add(picked() === 0 && input.value !== "" && isSearching() ? choice.exactMatch() : found[picked()]);
     else return;
     event.preventDefault();
   };

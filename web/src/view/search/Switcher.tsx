@@ -11,7 +11,7 @@ import { findSwitcherItems, type SwitcherItem } from "./switcherItems";
 import { RoomName } from "../rooms/RoomTitle";
 import { countText } from "../rooms/UnreadBadge";
 import { takeTypedAhead } from "../shortcuts";
-import { useMatches } from "../parts/useOnDemand";
+import { useSettledMatches } from "../parts/useOnDemand";
 
 const SHOWN_MAX = 50;
 
@@ -20,7 +20,7 @@ export function Switcher(): JSX.Element {
   const [query, setQuery] = createSignal(takeTypedAhead());
   const [picked, setPicked] = createSignal(0);
   const found = createMemo(() => findSwitcherItems(state, query()).slice(0, SHOWN_MAX));
-  useMatches(query);
+  const whenSettled = useSettledMatches(query);
   let list!: HTMLUListElement;
   createEffect(on(query, () => setPicked(0), { defer: true }));
   createEffect(() => {
@@ -33,12 +33,14 @@ export function Switcher(): JSX.Element {
     run(setOverlay, { kind: "none" });
     run(openRoom, item.room);
   };
+  const goToBest = () => go(found()[0]);
   const step = (by: number) => {
     const count = found().length;
     if (count > 0) setPicked((at) => (at + by + count) % count);
   };
   const onKeyDown = (event: KeyboardEvent) => {
-    if (event.key === "Enter") go(found()[picked()]);
+    if (event.key === "Enter" && picked() === 0) whenSettled(goToBest);
+    else if (event.key === "Enter") go(found()[picked()]);
     else if (event.key === "ArrowDown") step(1);
     else if (event.key === "ArrowUp") step(-1);
     else return;

@@ -11,6 +11,7 @@ import {
   unreadCount,
   type State,
 } from "../../machine/model/state";
+import { isSearching } from "../../machine/model/onDemand";
 import { foldText, fuzzyScore } from "../../text/fuzzy";
 import { externalLabel } from "../../machine/people/knownPeople";
 
@@ -53,8 +54,7 @@ export function findSwitcherItems(state: State, query: string): SwitcherItem[] {
   const addNew = (room: string, description: string) =>
     found.push({ kind: "room", room, name: room, description, unread: 0, uid: null });
   // What is meant for a person must not be one key away from a public room of their name.
-  const { lacksPeople, openRequests, askedFor } = state.onDemand;
-  const isUnsure = lacksPeople && (openRequests > 0 || askedFor !== query.trim());
+  const isUnsure = isSearching(state.onDemand, query);
   const isPerson = sign !== "#" && (isUnsure || state.directory.byName(name) !== undefined);
   const isFree = sign !== "&" && !isPerson && isNew(name);
   if (isFree) addNew(name, "a new room");
