@@ -35,18 +35,18 @@ use std::fmt::Debug;
 use std::sync::Arc;
 use std::time::Duration;
 
-use chat_protocol::Refusal;
 use chat_protocol::bridge::asks::AddressProof;
 use chat_protocol::bridge::asks::ErasedUsers;
 use chat_protocol::bridge::asks::{Ask, SSH_KEY, SignOn, SignOnAnswer, SshKey, SshKeyAnswer};
 use chat_protocol::bridge::ssh_session::KeyFingerprint;
 use chat_protocol::public_url::PublicUrl;
+use chat_protocol::{ErrorCode, Refusal};
 use tokio::sync::watch;
 use tokio::time::timeout;
 
 use self::entrance::OpenPorts;
 use self::nodes::Nodes;
-use self::switchboard::Switchboard;
+use self::switchboard::{LinkState, Switchboard};
 
 /// How long a node may take to look an SSH key up. An SSH client offers several keys, and waits meanwhile.
 const SSH_KEY_TIMEOUT: Duration = Duration::from_secs(3);
@@ -122,15 +122,24 @@ impl Gateway {
         serde_json::from_str(&answer.ok()?).ok()
     }
 
-    /// Has the node sign a client's challenge. Only nodes know the previous secret. Returns `None` if no linked node can.
-    pub async fn prove_address(&self, challenge: String) -> Option<String> {
+    /// Has the node sign a client's challenge. Only nodes know the previous secret. Returns `None` if the node is too old
+    /// for that.
+    ///
+    /// # Errors
+    /// `unavailable`, while no node answers.
+    pub async fn prove_address(&self, challenge: String) -> Result<Option<String>, Refusal> {
+        let unavailable = || Refusal::new(ErrorCode::Unavailable, "no node answers");
+        if !matches!(self.switchboard.wait_for_link().await, LinkState::Up { .. }) {
+            return Err(unavailable());
+        }
         let answer = timeout(
             PROOF_TIMEOUT,
             self.switchboard.ask_node(Ask::Proof { challenge }),
         )
         .await;
-        let AddressProof { proof } = serde_json::from_str(&answer.ok()?.ok()?).ok()?;
-        Some(proof)
+        let answer = answer.map_err(|_| unavailable())?.ok();
+        let answer: Option<AddressProof> = answer.and_then(|json| serde_json::from_str(&json).ok());
+        Ok(answer.map(|it| it.proof))
     }
 
     async fn ask_about_key(

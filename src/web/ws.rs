@@ -13,7 +13,7 @@ use axum::response::IntoResponse;
 use chat_common::spawn::SpawnBoxed;
 use chat_common::starttls::address_proof::PROOF_HEADER;
 use chat_gateway::switchboard::outbox::{BrowserOutbox, Frame, encode_frame};
-use chat_gateway::switchboard::{BrowserSession, RequestError};
+use chat_gateway::switchboard::{BrowserSession, LinkState, RequestError};
 use chat_protocol::limits::LINE_BYTES_MAX;
 use chat_protocol::server::{CloseReason, ErrorFrame};
 use chat_protocol::{ErrorCode, Refusal, ServerFrame};
@@ -62,7 +62,9 @@ pub async fn upgrade(
 ) -> Result<Response<Body>, HttpError> {
     let (upgraded, mut response) = accept(&app, &caller, &mut request)?;
     let headers = request.headers();
-    if let Some(proof) = challenge::answer(&app, &caller, headers).await {
+    let proof = challenge::answer(&app, &caller, headers).await;
+    let lacked_node = proof.is_err();
+    if let Ok(Some(proof)) = proof {
         response.headers_mut().insert(PROOF_HEADER, proof);
     }
     let secure = caller.is_secure(app.tls.is_some());
@@ -78,7 +80,17 @@ pub async fn upgrade(
     let span = tracing::debug_span!(parent: None, "websocket", address = %caller.address, session = session.id());
     let serving = async move {
         match upgraded.await {
-            Ok(upgraded) => serve(&app, TokioIo::new(upgraded), &session, secure, framing).await,
+            Ok(upgraded) => {
+                // With a node but no proof, the client would take this for another chat, and sign in as a new guest.
+                let greeting = match lacked_node {
+                    true => app
+                        .gateway
+                        .switchboard
+                        .greeting_with(LinkState::Down, secure),
+                    false => app.gateway.switchboard.greeting(secure).await,
+                };
+                serve(&app, TokioIo::new(upgraded), &session, greeting, framing).await
+            }
             Err(error) => tracing::debug!(%error, "a connection ended before it was a WebSocket"),
         }
     };
@@ -155,7 +167,7 @@ async fn serve(
     app: &App,
     stream: TokioIo<Upgraded>,
     session: &BrowserSession,
-    secure: bool,
+    greeting: Frame,
     framing: Framing,
 ) {
     let _open = app.counts.websocket();
@@ -165,7 +177,6 @@ async fn serve(
         .max_message_size(Some(MESSAGE_BYTES_MAX));
     let mut socket = WebSocket::from_raw_socket(stream, Role::Server, Some(config)).await;
     let carrying = async {
-        let greeting = app.gateway.switchboard.greeting(secure).await;
         session.outbox.push_required(greeting);
         if let Some(code) = exchange_frames(app, &mut socket, session, framing).await {
             let reason = "".into();

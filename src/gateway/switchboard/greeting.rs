@@ -17,7 +17,11 @@ const LINK_TIMEOUT: Duration = Duration::from_secs(1);
 impl Switchboard {
     /// Returns `connect` for a client whose own connection is `secure` or not. It names no node if none is up.
     pub async fn greeting(&self, secure: bool) -> Frame {
-        let (node, is_link_secure) = match self.wait_for_link().await {
+        self.greeting_with(self.wait_for_link().await, secure)
+    }
+
+    pub fn greeting_with(&self, link: LinkState, secure: bool) -> Frame {
+        let (node, is_link_secure) = match link {
             LinkState::Up { node, secure, .. } => (node, secure),
             LinkState::Down | LinkState::Refused => (String::new(), false),
         };

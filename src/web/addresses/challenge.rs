@@ -4,6 +4,7 @@ use std::net::{Ipv4Addr, SocketAddr};
 
 use axum::http::{HeaderMap, HeaderValue};
 use chat_common::starttls::address_proof::CHALLENGE_HEADER;
+use chat_protocol::Refusal;
 use chat_protocol::public_url::PublicUrlExt;
 
 use super::{NONCE_BYTES_MAX, is_own_name_checked};
@@ -12,20 +13,25 @@ use crate::trusted_proxies::{AddressSource, Caller};
 
 /// Returns the proof, if the request has a challenge for one of this bridge's own addresses. A stranger who passes a
 /// client's challenge on gets none, because it names the stranger's address.
-pub async fn answer(app: &App, caller: &Caller, headers: &HeaderMap) -> Option<HeaderValue> {
+pub async fn answer(
+    app: &App,
+    caller: &Caller,
+    headers: &HeaderMap,
+) -> Result<Option<HeaderValue>, Refusal> {
+    let Some(challenge) = own_challenge(app, caller, headers) else {
+        return Ok(None);
+    };
+    let proof = app.gateway.prove_address(challenge).await?;
+    Ok(proof.and_then(|proof| proof.try_into().ok()))
+}
+
+fn own_challenge(app: &App, caller: &Caller, headers: &HeaderMap) -> Option<String> {
     let challenge = headers.get(CHALLENGE_HEADER)?.to_str().ok()?;
     let (address, nonce) = challenge.split_once(' ')?;
     let is_own = configured(app, caller)
         .iter()
         .any(|own| own.trim_end_matches('/') == address);
-    if !is_own || nonce.len() > NONCE_BYTES_MAX {
-        return None;
-    }
-    app.gateway
-        .prove_address(challenge.to_owned())
-        .await?
-        .try_into()
-        .ok()
+    (is_own && nonce.len() <= NONCE_BYTES_MAX).then(|| challenge.to_owned())
 }
 
 fn configured(app: &App, caller: &Caller) -> Vec<String> {

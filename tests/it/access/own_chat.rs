@@ -3,6 +3,8 @@
 use std::io::{BufRead, BufReader, Write};
 use std::net::{TcpListener, TcpStream};
 
+use chat_common::starttls::address_proof::CHALLENGE_HEADER;
+
 use super::*;
 use crate::programs::{RunningProgram, path_str};
 use crate::tui_support::{HomeDir, Terminal};
@@ -82,6 +84,33 @@ fn a_node_and_two_bridges_share_one_sign_in_which_survives_a_rotation() {
         user
     );
     assert_eq!(std::fs::read_dir(home.path(TOKENS)).unwrap().count(), 1);
+}
+
+#[test]
+fn a_bridge_whose_node_comes_too_late_for_the_proof_names_no_node() {
+    let space = Workspace::new();
+    let mut own = node(&space, "n1", b'a', &[]);
+    own.signal("-STOP");
+    let (_bridge, url) = bridge(&space, &own, b'a', &[]);
+    let address = url.trim_start_matches("http://");
+    let mut socket = TcpStream::connect(address).unwrap();
+    write!(socket, "GET /ws HTTP/1.1\r\nHost: {address}\r\nUpgrade: websocket\r\nConnection: Upgrade\r\nSec-WebSocket-Version: 13\r\n\
+         Sec-WebSocket-Key: AAAAAAAAAAAAAAAAAAAAAA==\r\n{CHALLENGE_HEADER}: {url} nonce\r\n\r\n").unwrap();
+    let mut reader = BufReader::new(socket);
+    let head = Vec::from_iter(
+        (&mut reader)
+            .lines()
+            .map(Result::unwrap)
+            .take_while(|line| !line.is_empty()),
+    );
+    assert!(head[0].contains("101"), "{head:?}");
+    own.signal("-CONT");
+    let mut greeting = Vec::new();
+    while !greeting.ends_with(b"\"limits\":") {
+        assert!(reader.read_until(b':', &mut greeting).unwrap() > 0);
+    }
+    let greeting = String::from_utf8_lossy(&greeting);
+    assert!(greeting.contains(r#""node":"""#), "{greeting}");
 }
 
 #[test]
