@@ -2,13 +2,15 @@
 //! the past, so that the tests can simulate the passing of time.
 
 use std::path::Path;
+use std::time::Duration;
 
 use chat::node::Tuning;
 use serde_json::{Value, json};
+use tokio::time::{Instant, sleep};
 
-use crate::cluster::{ClusterNode, wait_linked, wait_until};
+use crate::cluster::{ClusterNode, wait_linked};
 use crate::moderation::promote;
-use crate::support::{Client, TestNode};
+use crate::support::{Client, DEADLINE, TestNode};
 
 pub const PASSWORD: &str = "tea at four";
 pub const MINUTE_US: i64 = 60 * 1_000_000;
@@ -67,10 +69,15 @@ pub async fn mend(one: &ClusterNode, two: &ClusterNode) {
 
 /// Waits until all nodes have stored the same decisions about users, such as ranks and removals.
 pub async fn wait_agreed(nodes: &[&ClusterNode]) {
-    wait_until("the nodes have the same decisions", async || {
-        let mut held = nodes.iter().map(|node| node.node.shared().accounts.held());
-        let first = held.next();
-        held.all(|held| Some(held) == first)
-    })
-    .await;
+    let held = |node: &ClusterNode| node.node.shared().accounts.held();
+    let began = Instant::now();
+    while nodes.iter().any(|node| held(node) != held(nodes[0])) {
+        let state = |node: &&ClusterNode| (held(node), node.linked_nodes(), node.node.metrics());
+        assert!(
+            began.elapsed() < DEADLINE,
+            "the nodes never have the same decisions: {:?}",
+            Vec::from_iter(nodes.iter().map(state))
+        );
+        sleep(Duration::from_millis(10)).await;
+    }
 }
