@@ -4,7 +4,7 @@
 #   buildah build --tag chat --file Containerfile target/package
 #   podman run --detach --name chat --volume chat:/data --publish 443:8080 \
 #     --env CHAT_TEAM=Acme --env CHAT_HTTPS=chat.example.org chat
-#   podman exec chat chat owner      # the owner's link; `podman logs chat` has one too
+#   podman exec chat chat invitation create --owner      # the owner's link; `podman logs chat` has one too
 #
 # Without the variables, and with --publish 8080:8080, it is an open trial over http.
 # Terminals use the page's address: chat-tui https://chat.example.org

@@ -39,11 +39,7 @@ const EXEMPT = {
     "../tests/e2e/navigation.test.mjs",
     "../tests/e2e/tabs.test.mjs",
   ],
-  "solid/components-return-once": [
-    "src/view/admin/PeopleDialog.tsx",
-    "src/view/admin/PersonActionDialog.tsx",
-    "src/view/messages/Markdown.tsx",
-  ],
+  "solid/components-return-once": ["src/view/messages/Markdown.tsx"],
   "solid/no-destructure": ["src/view/messages/Markdown.tsx"],
   "solid/prefer-for": ["src/view/messages/CodeBlock.tsx", "src/view/messages/Markdown.tsx"],
   "solid/reactivity": [
@@ -51,10 +47,6 @@ const EXEMPT = {
     "src/view/account/CodeForm.tsx",
     "src/view/account/NameDialog.tsx",
     "src/view/account/codeDialogs.tsx",
-    "src/view/admin/AppDialog.tsx",
-    "src/view/admin/ChatAccessDialog.tsx",
-    "src/view/admin/PeopleDialog.tsx",
-    "src/view/admin/PersonActionDialog.tsx",
     "src/view/composer/Completion.tsx",
     "src/view/messages/CodeBlock.tsx",
     "src/view/messages/FirstUnreadButton.tsx",

@@ -25,7 +25,7 @@ const LAYERS: &[(&str, &str)] = &[
     ),
     (
         "tui",
-        "text layout input model tty rows conversation reading rooms threads writing files people notifications unread urgent personal dialogs commands view monitor controls update runtime",
+        "text layout input model tty rows conversation reading rooms threads writing files people notifications unread urgent personal dialogs admin commands view monitor controls update runtime",
     ),
     (
         "tui::input",

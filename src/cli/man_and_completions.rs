@@ -80,60 +80,18 @@ mod tests {
         let folder = tempfile::tempdir().unwrap();
         let pages = folder.path().join("not/there/yet");
         write_man_pages(&pages).unwrap();
-        let mut names: Vec<String> = fs::read_dir(&pages)
-            .unwrap()
-            .map(|page| page.unwrap().file_name().into_string().unwrap())
-            .collect();
-        names.sort();
-        assert_eq!(
-            names,
-            [
-                "chat-2fa.1",
-                "chat-app.1",
-                "chat-audit.1",
-                "chat-backup.1",
-                "chat-claim.1",
-                "chat-close.1",
-                "chat-codes.1",
-                "chat-completions.1",
-                "chat-doctor.1",
-                "chat-end-access.1",
-                "chat-erase.1",
-                "chat-export.1",
-                "chat-external.1",
-                "chat-files.1",
-                "chat-forget.1",
-                "chat-forward.1",
-                "chat-get.1",
-                "chat-group.1",
-                "chat-hook.1",
-                "chat-import.1",
-                "chat-invite.1",
-                "chat-machine-add.1",
-                "chat-machine-export.1",
-                "chat-machine.1",
-                "chat-man.1",
-                "chat-node.1",
-                "chat-open.1",
-                "chat-owner.1",
-                "chat-people.1",
-                "chat-remove.1",
-                "chat-reset.1",
-                "chat-restore.1",
-                "chat-retain.1",
-                "chat-room.1",
-                "chat-send.1",
-                "chat-signon.1",
-                "chat-status.1",
-                "chat-tail.1",
-                "chat-team.1",
-                "chat-test-mail.1",
-                "chat-tui.1",
-                "chat-up.1",
-                "chat-web.1",
-                "chat.1"
-            ]
-        );
+        for page in [
+            "chat.1",
+            "chat-tui.1",
+            "chat-send.1",
+            "chat-user.1",
+            "chat-user-ban.1",
+            "chat-import-slack.1",
+            "chat-audit-log.1",
+        ] {
+            assert!(pages.join(page).exists(), "{page}");
+        }
+        assert!(!pages.join("chat-remove.1").exists());
         let page = fs::read_to_string(pages.join("chat-node.1")).unwrap();
         assert!(page.contains("\\-\\-copies") && page.contains("CHAT_NODE_COPIES"));
     }

@@ -4,6 +4,7 @@
 
 pub(crate) mod admin;
 pub mod args;
+mod commands;
 pub(crate) mod discovery;
 mod doctor;
 mod man_and_completions;
@@ -26,6 +27,7 @@ use self::admin::{backup, files, import, machine, manage_people, operator, team}
 use self::args::{
     AnyChat, AnyChatCommand, AnyImport, AnyOwner, ChatCommand, Common, FileOptions, Passed,
 };
+use self::commands::routing::{self, Route};
 pub use self::process::exit_error;
 use self::process::exit_error::{ExitError, failure};
 use self::process::{logging, open_files};
@@ -33,7 +35,7 @@ use self::programs::{node, tui, up, web};
 use self::scripts::files::get;
 use self::scripts::{export, send, status, tail};
 use self::settings::bundle::SettingsSource;
-use self::settings::config_layers::{self, ConfigLayers};
+use self::settings::config_layers::ConfigLayers;
 pub use crate::deprecated_aliases::cli::*;
 
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
@@ -75,7 +77,10 @@ impl Program {
     }
 
     fn layers(self) -> ConfigLayers {
-        ConfigLayers { program: self }
+        ConfigLayers {
+            program: self,
+            only_connection: false,
+        }
     }
 
     /// Returns the program's clap definition, without the names of the options' environment variables.
@@ -91,16 +96,10 @@ impl Program {
 
 /// Returns a program's clap definition, in which each option names its environment variable.
 fn clap_definition(program: Program) -> clap::Command {
-    let mut command = program.layers().with_variables(program.options());
-    if program == Program::Chat {
-        for other in [Program::Tui, Program::Node, Program::Web] {
-            command = command.mut_subcommand(other.table(), |part| {
-                let about = part.get_about().cloned().unwrap_or_default();
-                clap_definition(other).name(other.table()).about(about)
-            });
-        }
+    match program {
+        Program::Chat => commands::help::definition(),
+        _ => program.layers().with_variables(program.options()),
     }
-    command
 }
 
 /// Runs a program with the arguments of this process, and returns its exit code.
@@ -118,13 +117,10 @@ pub fn run(program: Program) -> ExitCode {
 fn run_program(program: Program, arguments: Vec<OsString>) -> Result<(), ExitError> {
     let layers = program.layers();
     match program {
-        Program::Chat => {
-            let arguments = config_layers::with_default_command(arguments);
-            let mut source = SettingsSource::default();
-            let mut chat: AnyChat = layers.read_noting(&arguments, &mut source)?;
-            chat.files.source = source;
-            run_any_command(chat)
-        }
+        Program::Chat => match routing::route(arguments)? {
+            Route::Tree(noun, options) => commands::run(*noun, options),
+            Route::Released(chat) => run_any_command(*chat),
+        },
         Program::Node => {
             let mut source = SettingsSource::default();
             let node: args::AnyNodeArgs = layers.read_noting(&arguments, &mut source)?;
@@ -178,6 +174,14 @@ fn run_any_command(chat: AnyChat) -> Result<(), ExitError> {
             run_async(&args.common, "warn", import::undo(&args))
         }
         AnyChatCommand::Released(command) => run_command(*command, &chat.files),
+        AnyChatCommand::Doctor(args::DoctorArgs {
+            mail: Some(to),
+            shell,
+            ..
+        }) => {
+            let args = args::TestMailArgs { to, shell };
+            run_async(&args.shell.common, "warn", operator::test_mail(&args))
+        }
         AnyChatCommand::Doctor(args) => {
             trust_authority(&args.ca);
             run_async(&args.shell.common, "warn", doctor::run(&args))

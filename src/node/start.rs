@@ -142,7 +142,7 @@ pub(super) async fn start(
         }
         Err(error) => {
             let folder = shared.config.data.display();
-            tracing::warn!(%folder, %error, "chat people and its siblings cannot reach this node");
+            tracing::warn!(%folder, %error, "chat user list and its siblings cannot reach this node");
         }
     }
     // A node whose peers answer promptly serves when it is reported as started, even if it loses them a moment later.

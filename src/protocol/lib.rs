@@ -2,6 +2,7 @@
 //! file. `docs/PROTOCOL.md` describes the protocol. Tests parse all of its examples, and compare the code with the
 //! recorded lines in `tests/golden/`.
 
+pub mod admin;
 pub mod bridge;
 mod cluster;
 mod deprecated_aliases;

@@ -23,6 +23,7 @@
 //! [`keys`]), and all slash commands in a table ([`commands`]). The help and the [`switcher`], a search for rooms,
 //! people and commands, are built from these two.
 
+mod admin;
 pub mod commands;
 pub(crate) mod controls;
 mod conversation;

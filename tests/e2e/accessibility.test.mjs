@@ -5,6 +5,7 @@ import { execFileSync } from "node:child_process";
 import { createRequire } from "node:module";
 import { after, before, test } from "node:test";
 
+import { press } from "./support/administration.mjs";
 import { FULL_CHROMIUM, join_as, launch, say, say_and_wait } from "./support/browser.mjs";
 import { account, in_settings, new_private_room, type_room } from "./support/page-checks.mjs";
 import { program, root, start, until, workspace } from "./support/programs.mjs";
@@ -204,42 +205,33 @@ test("the dialogs of owners meet the accessibility rules", { timeout: 180_000 },
   execFileSync(program("chat"), ["owner", "olga", "--data", `${space.folder}/n1`], { env: space.env() });
   await owner.reload();
 
-  await open("Change your name");
+  await open("Settings");
+  await press(owner, "Account");
+  await assert_accessible(owner, "the account");
+  await press(owner, "Change your name");
   await assert_accessible(owner, "another name");
   await owner.keyboard.press("Escape");
-  await open("Devices");
+  await press(owner, "Devices");
   await dialog.getByText("this device").waitFor();
   await assert_accessible(owner, "the list of devices");
-  await owner.keyboard.press("Escape");
-  await open("Apps and webhooks");
-  await assert_accessible(owner, "a token for a script");
-  await owner.keyboard.press("Escape");
-  await open("Invite somebody");
-  await dialog.getByRole("button", { name: "Codes and invitations that are still valid" }).click();
-  await dialog.getByRole("listitem").first().waitFor();
-  await assert_accessible(owner, "the list of codes");
-  await owner.keyboard.press("Escape");
-  await owner.keyboard.press("Escape");
-  await open("People");
-  const row = dialog.getByRole("listitem").filter({ hasText: "gus" });
-  await row.waitFor();
-  await assert_accessible(owner, "the list of everybody");
-  await row.getByRole("button", { name: /^More for / }).click();
-  await assert_accessible(owner, "the menu on a person");
-  await owner.getByRole("menuitem", { name: "Remove from this chat" }).click();
-  await assert_accessible(owner, "removing somebody");
-  await dialog.getByRole("button", { name: "Remove" }).click();
-  await dialog.getByText("gus is removed.").waitFor();
-  await assert_accessible(owner, "a removed person");
-  await dialog.getByRole("button", { name: "Access" }).click();
-  await dialog.getByRole("button", { name: "Make it invite-only" }).waitFor();
-  await assert_accessible(owner, "closing the chat");
-  await owner.keyboard.press("Escape");
-  await open("Audit log");
-  await dialog.getByText("olga removed gus").waitFor();
-  await assert_accessible(owner, "the decisions");
-  await owner.keyboard.press("Escape");
-  await open("Status of the chat");
+  await press(owner, "Your apps", "Create webhook");
+  await assert_accessible(owner, "a form");
+  await press(owner, "Close");
+  await open("Administration");
+  const steps = [
+    [[], "in total", "the list of people"],
+    [["gus"], "Back to the list", "a person"],
+    [["Ban (deactivate)", "Continue"], "will be signed out", "a question"],
+    [["Ban gus", "Done", "Invite a member", "Continue", "Create invitation"], "Copy it now", "a new link"],
+    [["Team settings"], "Retention of all messages", "the team's settings"],
+    [["Audit log"], "olga banned gus", "the audit log"],
+  ];
+  for (const [buttons, text, what] of steps) {
+    await press(owner, ...buttons);
+    await dialog.getByText(text).waitFor();
+    await assert_accessible(owner, what);
+  }
+  await press(owner, "Status");
   await dialog.getByRole("list", { name: "Nodes" }).waitFor();
   await assert_accessible(owner, "the status");
   await guest.context().close();

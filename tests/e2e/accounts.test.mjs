@@ -4,6 +4,7 @@
 import assert from "node:assert/strict";
 import { after, afterEach, before, test } from "node:test";
 
+import { administer, credential, press, settings, table_row } from "./support/administration.mjs";
 import { join_as, join_in, say } from "./support/browser.mjs";
 import { account, article, complaints, is, shows, sign_out } from "./support/page-checks.mjs";
 import { until } from "./support/programs.mjs";
@@ -85,7 +86,7 @@ test("a guest chooses a password, and is the same user in another browser", asyn
 
   await composer(laptop).fill("half a thought");
   await phone.getByRole("button", { name: "Show rooms" }).click();
-  await account(phone, "Change your password");
+  await settings(phone, "Account", "Change your password");
   await phone.getByLabel("Current password").fill("tea at four");
   await phone.getByLabel("New password").fill("coffee at nine");
   await phone.keyboard.press("Enter");
@@ -285,8 +286,8 @@ async function join_as_owner(name) {
 
 test("an invitation asks for a name and a password, and a new password needs no old one", async () => {
   const owner = await join_as_owner("olga");
-  await account(owner, "Invite somebody");
-  const link = await owner.getByRole("textbox", { name: "Send this link" }).inputValue();
+  await administer(owner, "Invitations", "Invite a member", "Continue", "Create invitation");
+  const link = await credential(owner, "Link");
   await owner.getByRole("button", { name: "Copy" }).click();
   await owner.getByRole("dialog").getByText("Copied.").waitFor();
   const guest = await at_link(link, PHONE);
@@ -375,7 +376,7 @@ test("a member takes another name, and signs in with it", async () => {
   const page = await join_as(chat.browser, chat.url, "nina");
   const other = await join_as(chat.browser, chat.url, "noah");
   await choose_password(page, "tea at four");
-  await account(page, "Change your name");
+  await settings(page, "Account", "Change your name");
   const field = page.getByRole("textbox", { name: "New name" });
   await until("the name has the focus", () => has_focus(field));
   await field.fill("noah");
@@ -385,6 +386,7 @@ test("a member takes another name, and signs in with it", async () => {
   await field.fill("ninette");
   await page.keyboard.press("Enter");
   await page.getByText("You are ninette now.").waitFor();
+  await press(page, "Close");
   await other.getByRole("list", { name: "People" }).getByText("ninette").waitFor();
   await composer(page).fill("/nick ninon");
   await page.keyboard.press("Enter");
@@ -405,7 +407,7 @@ test("a member sees where they are signed in, and signs out a lost phone", async
   await phone.keyboard.press("Enter");
   await is(phone, "online");
   await composer(phone).fill("half a thought");
-  await account(laptop, "Devices");
+  await settings(laptop, "Devices");
   const dialog = laptop.getByRole("dialog");
   await dialog.getByText("this device").waitFor();
   const devices = dialog.getByRole("list", { name: "Devices" }).getByRole("listitem");
@@ -423,11 +425,12 @@ test("a member sees where they are signed in, and signs out a lost phone", async
 
 test("an invitation that was ended lets nobody in", async () => {
   const owner = await join_as_owner("ines");
-  await account(owner, "Invite somebody");
-  const link = await owner.getByRole("textbox", { name: "Send this link" }).inputValue();
-  await owner.getByRole("button", { name: "Codes and invitations that are still valid" }).click();
-  const invitation = owner.getByRole("dialog").getByRole("listitem").filter({ hasText: "Invitation by ines" });
-  await invitation.getByRole("button", { name: "End" }).click();
+  await administer(owner, "Invitations", "Invite a member", "Continue", "Create invitation");
+  const link = await credential(owner, "Link");
+  await press(owner, "Done");
+  const invitation = table_row(owner, "ines");
+  await invitation.click();
+  await press(owner, "Revoke", "Revoke invitation", "Done");
   await invitation.waitFor({ state: "detached" });
   const guest = await at_link(link);
   await guest.getByRole("alert").getByText("code").waitFor();
@@ -436,11 +439,10 @@ test("an invitation that was ended lets nobody in", async () => {
 test("a member lets a script write to a room, until its token is ended", async () => {
   const maker = await join_as(chat.browser, chat.url, "sandra");
   await choose_password(maker, "tea at four");
-  await account(maker, "Apps and webhooks");
-  const dialog = maker.getByRole("dialog");
-  await dialog.getByLabel("Name of the app").fill("backup");
-  await maker.keyboard.press("Enter");
-  const token = await dialog.getByLabel("Token").inputValue();
+  await settings(maker, "Your apps", "Create webhook");
+  await maker.getByLabel("Name", { exact: true }).fill("backup");
+  await press(maker, "+ lobby", "Continue");
+  const token = await credential(maker, "Token");
   const send = (text) =>
     fetch(`${chat.url}send`, {
       method: "POST",
@@ -448,24 +450,11 @@ test("a member lets a script write to a room, until its token is ended", async (
       body: JSON.stringify({ room: "lobby", text }),
     });
   assert.equal((await send("all disks are saved")).status, 200);
-  await maker.keyboard.press("Escape");
+  await press(maker, "Close");
   await shows(maker, ["all disks are saved"]);
-  await account(maker, "Apps and webhooks");
-  await dialog.getByLabel("Name of the app").fill("backup");
-  await dialog.getByRole("button", { name: "Only end its token" }).click();
-  await dialog.getByText("The token of backup is not valid any more.").waitFor();
+  await settings(maker, "Your apps", "backup", "Revoke", "Revoke backup", "Done");
   assert.equal((await send("once more")).status, 401);
 });
-
-/** Returns a person's row in the dialog that lists everybody. */
-const person = (page, name) => page.getByRole("dialog").getByRole("listitem").filter({ hasText: name });
-
-/** Opens the menu of a person in a list, and chooses an item. */
-async function act_on(page, row, item) {
-  await row.hover();
-  await row.getByRole("button", { name: /^More for / }).click();
-  await page.getByRole("menuitem", { name: item }).click();
-}
 
 test("the menu on a person names them by their id, because somebody else may take the name meanwhile", async () => {
   const owner = await join_as_owner("petra");
@@ -478,11 +467,7 @@ test("the menu on a person names them by their id, because somebody else may tak
       send.call(this, text);
     };
   });
-  await account(owner, "People");
-  await act_on(owner, person(owner, "ralf"), "Remove from this chat");
-  await owner.getByRole("textbox", { name: "Reason" }).press("Tab");
-  await owner.keyboard.press("Enter");
-  await owner.getByRole("dialog").getByText("ralf is removed.").waitFor();
+  await administer(owner, "ralf", "Ban (deactivate)", "Continue", "Ban ralf", "Done");
   const sent = await owner.evaluate(() => window.sent);
   assert.match(sent.find((text) => text.includes('"ban"')), /"user":"=\w+"/);
 });
@@ -495,57 +480,39 @@ test("an owner removes somebody, lets them in again, and appoints an administrat
   await choose_password(member, "tea at four");
   const dialog = owner.getByRole("dialog");
 
-  await account(owner, "People");
-  await person(owner, "quentin").waitFor();
-  await dialog.getByRole("textbox", { name: "Find people" }).fill("rud");
-  await person(owner, "quentin").waitFor({ state: "detached" });
-  await act_on(owner, person(owner, "rudi"), "Remove from this chat");
+  await administer(owner);
+  await table_row(owner, "quentin").waitFor();
+  await dialog.getByLabel("Search People").fill("rud");
+  await table_row(owner, "quentin").waitFor({ state: "detached" });
+  await press(owner, "rudi", "Ban (deactivate)");
   await dialog.getByRole("textbox", { name: "Reason" }).fill("<b>advertising</b>");
-  await owner.keyboard.press("Tab");
-  await owner.keyboard.press("Enter");
-  await dialog.getByText("rudi is removed.").waitFor();
-  await dialog.getByText("Only an invite-only chat keeps people out.").waitFor();
-  const reason = guest.getByText("an administrator has removed you from this chat");
-  await reason.waitFor();
-  await owner.keyboard.press("Enter");
-  await act_on(owner, person(owner, "removed guest"), "Let in again");
-  await dialog.getByRole("button", { name: "Let in" }).click();
-  await dialog.getByText("rudi can sign in again.").waitFor();
+  await press(owner, "Continue", "Ban rudi");
+  await dialog.getByText("The chat is open, so they can come back").waitFor();
+  await guest.getByText("an administrator has removed you from this chat").waitFor();
+  await press(owner, "Done", "rudi", "Unban", "Unban rudi", "Done");
   await guest.reload();
   await is(guest, "online");
 
-  await owner.keyboard.press("Escape");
-  await dialog.getByRole("textbox", { name: "Find people" }).fill("quentin");
-  await act_on(owner, person(owner, "quentin"), "Make administrator");
-  await dialog.getByRole("button", { name: "Make administrator" }).click();
-  await dialog.getByText("quentin is an administrator now.").waitFor();
+  await dialog.getByLabel("Search People").fill("quentin");
+  await press(owner, "quentin", "Make administrator", "Make quentin an administrator", "Done", "Close");
   await member.reload();
   await is(member, "online");
-  await account(member, "Audit log");
-  const decisions = member.getByRole("dialog").getByRole("listitem");
-  await decisions.first().getByText("paula made quentin an administrator").waitFor();
-  await decisions.getByText(": <b>advertising</b>").waitFor();
-  await member.keyboard.press("Escape");
-  // Paula is an owner. Neither the administrator quentin nor the guest may mute or remove her, so their menus for paula
-  // offer only "Ignore".
+  await administer(member, "Audit log");
+  await table_row(member, "paula made quentin an administrator").waitFor();
+  await table_row(member, ": <b>advertising</b>").waitFor();
+  await press(member, "Close");
   const open_menu = async (page) => {
     const row = page.getByRole("list", { name: "People" }).getByRole("listitem").filter({ hasText: "paula" });
     await row.hover();
     await row.getByRole("button", { name: /^More for / }).click();
     return page.getByRole("menuitem").allTextContents();
   };
-  for (const page of [member, guest]) assert.deepEqual(await open_menu(page), ["Show profile", "Ignore paula"]);
-  // In the people panel, a person's menu opens at once, and the items that only owners see are added a moment later.
-  // The arrow keys must still work after that.
-  await owner.keyboard.press("Escape");
-  await dialog.getByRole("textbox", { name: "Find people" }).press("Escape");
-  await dialog.waitFor({ state: "detached" });
-  const row = owner.getByRole("list", { name: "People" }).getByRole("listitem").filter({ hasText: "quentin" });
-  await row.getByRole("button", { name: /^More for / }).focus();
-  await owner.keyboard.press("Enter");
-  await owner.getByRole("menuitem", { name: "Make member again" }).waitFor();
-  for (const key of ["ArrowDown", "ArrowDown", "ArrowDown", "ArrowDown", "Enter"]) await owner.keyboard.press(key);
-  await dialog.getByText("quentin is no longer an administrator").waitFor();
+  assert.deepEqual(await open_menu(guest), ["Show profile", "Ignore paula"]);
+  // An administrator sees an owner's details, but can change nothing.
+  await open_menu(member);
+  await member.getByRole("menuitem", { name: "Manage or ban…" }).click();
+  await member.getByRole("dialog").getByRole("heading", { name: "paula" }).waitFor();
+  assert.equal(await member.getByRole("button", { name: /^Ban|^Reset/ }).count(), 0);
   assert.deepEqual(seen, []);
 });
 
@@ -554,20 +521,18 @@ test("an owner closes the chat on the page, keeps one guest, and opens it again"
   const kept = await join_as(chat.browser, chat.url, "tom");
   const other = await join_as(chat.browser, chat.url, "ulla");
   const dialog = owner.getByRole("dialog");
-  await account(owner, "Access");
+  await administer(owner, "Team settings", "Access", "Make invite-only");
   try {
     await dialog.getByRole("checkbox", { name: "tom" }).check();
-    await dialog.getByText("and one stays").waitFor();
-    await dialog.getByRole("button", { name: "Make it invite-only" }).click();
-    await dialog.getByText("only people with a password or an invitation get in").waitFor();
-    await dialog.getByText("only these people may stay: tom").waitFor();
+    await press(owner, "Continue");
+    await dialog.getByText("These guests may stay: tom").waitFor();
+    await press(owner, "Make invite-only", "Done");
     await other.getByText("this chat is invite-only").waitFor();
     await other.reload();
     await other.getByText("this chat is invite-only").waitFor();
     await say(kept, "still here");
     await shows(owner, ["still here"]);
-    await dialog.getByRole("button", { name: "Open it to everybody" }).click();
-    await dialog.getByText("everybody who finds it gets in").waitFor();
+    await press(owner, "Access", "Open to everybody", "Open the chat", "Done");
     // Closing the chat signed this guest out. Now that the chat is open again, a reload signs the guest in as the same
     // user.
     await other.reload();

@@ -3,8 +3,9 @@
 import assert from "node:assert/strict";
 import { test } from "node:test";
 
+import { administer, press, table_row } from "./support/administration.mjs";
 import { say } from "./support/browser.mjs";
-import { account, in_settings } from "./support/page-checks.mjs";
+import { in_settings } from "./support/page-checks.mjs";
 import { until } from "./support/programs.mjs";
 import { article, composer } from "./support/stack.mjs";
 import { empty_team, room_link } from "./support/team.mjs";
@@ -49,13 +50,11 @@ test("a mention of nobody is not marked, and a group from the dialog calls its p
   await message.locator(".bg-accent-soft").waitFor();
   assert.equal(await message.getByRole("alert").count(), 0);
 
-  await account(page, "Groups");
-  await page.getByRole("button", { name: "New group" }).click();
+  await administer(page, "Groups", "Create group");
   await page.getByLabel("Name", { exact: true }).fill("oncall");
-  await page.getByRole("option", { name: "noor.haddad" }).click();
-  await page.getByRole("button", { name: "Save", exact: true }).click();
-  await page.getByRole("button", { name: "Change @oncall" }).waitFor();
-  await page.keyboard.press("Escape");
+  await press(page, "+ noor.haddad", "Continue", "Done");
+  await table_row(page, "oncall").getByText("noor.haddad").waitFor();
+  await press(page, "Close");
   await composer(page).pressSequentially("@onc");
   await page.getByRole("option", { name: "oncall noor.haddad" }).click();
   await page.keyboard.type("the shop is slow\n");

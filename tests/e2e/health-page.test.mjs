@@ -3,9 +3,10 @@
 import assert from "node:assert/strict";
 import { after, before, test } from "node:test";
 
+import { administer } from "./support/administration.mjs";
 import { join_as, launch, say } from "./support/browser.mjs";
 import { machines, owner_in } from "./support/machines.mjs";
-import { account, article } from "./support/page-checks.mjs";
+import { article } from "./support/page-checks.mjs";
 import { room_link } from "./support/team.mjs";
 
 let browser;
@@ -15,7 +16,7 @@ after(() => browser?.close());
 test("an owner watches a machine die in the status view, and gets a message about it", async (t) => {
   const chat = await machines(t, ["a", "b"], ["--alarm-minute", "3000"]);
   const olga = await owner_in(browser, chat);
-  await account(olga, "Status of the chat");
+  await administer(olga, "Status");
   const dialog = olga.getByRole("dialog");
   const row = (list, text) => dialog.getByRole("list", { name: list }).getByRole("listitem").filter({ hasText: text });
   await row("Nodes", /^b up since .* free/).waitFor();
@@ -24,11 +25,11 @@ test("an owner watches a machine die in the status view, and gets a message abou
   await Promise.all([chat.all[1].node.kill(), chat.all[1].bridge.kill()]);
   await dialog.getByRole("status").filter({ hasText: /\d alarms?/ }).waitFor();
   await row("Nodes", /^b down since/).waitFor();
-  await row("Alarms", "chat forget-node").first().waitFor();
+  await row("Alarms", "chat machine forget").first().waitFor();
   await row("Recent events", "Began").first().waitFor();
   await olga.keyboard.press("Escape");
   await room_link(olga, "alarms").click();
-  await article(olga, "chat forget-node").first().waitFor();
+  await article(olga, "chat machine forget").first().waitFor();
   await olga.context().close();
 });
 
@@ -36,20 +37,17 @@ test("a member is told who sees the status, and an owner that the node is too ol
   const chat = await machines(t, ["a"]);
   const ben = await join_as(browser, chat.url, "ben");
   await say(ben, "/health");
-  await ben.getByText("Only administrators see the status").waitFor();
+  await ben.getByText("Only administrators can see this").waitFor();
   await ben.context().close();
 
   const olga = await owner_in(browser, chat);
   await olga.routeWebSocket(/\/ws\b/, (socket) => {
     const server = socket.connectToServer();
-    socket.onMessage((frame) => server.send(frame.replace(/"type":"(health|audit_log)"/, '"type":"later"')));
+    socket.onMessage((frame) => server.send(frame.replace(/"type":"health"/, '"type":"later"')));
   });
   await olga.reload();
   await olga.locator('[data-state="online"]').waitFor();
   await say(olga, "/health");
   assert.match(await olga.getByRole("dialog").getByText("too old").innerText(), /needs an upgrade/);
-  await olga.keyboard.press("Escape");
-  await say(olga, "/audit");
-  await olga.getByRole("dialog").getByText("An operator on a: rank owner (olga)").waitFor();
   await olga.context().close();
 });

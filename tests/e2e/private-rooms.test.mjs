@@ -4,6 +4,7 @@
 import assert from "node:assert/strict";
 import { after, afterEach, before, test } from "node:test";
 
+import { press } from "./support/administration.mjs";
 import { join_as, say } from "./support/browser.mjs";
 import { account, article, complaints, enter, is, new_private_room, room_menu, shows } from "./support/page-checks.mjs";
 import { until } from "./support/programs.mjs";
@@ -197,13 +198,10 @@ test("an administrator deletes a message and mutes its author, who is told until
   const row = owner.getByRole("list", { name: "People" }).getByRole("listitem").filter({ hasText: "jan" });
   await row.hover();
   await row.getByRole("button", { name: /^More for / }).click();
-  await owner.getByRole("menuitem", { name: "Mute for an hour" }).click();
-  const dialog = owner.getByRole("dialog");
-  await dialog.getByRole("textbox", { name: "Reason" }).fill("advertising");
-  await owner.keyboard.press("Tab");
-  await owner.keyboard.press("Enter");
-  await dialog.getByText("jan is muted for an hour.").waitFor();
-  await owner.keyboard.press("Enter");
+  await owner.getByRole("menuitem", { name: "Manage or ban…" }).click();
+  await press(owner, "Silence");
+  await owner.getByRole("textbox", { name: "Reason" }).fill("advertising");
+  await press(owner, "Continue", "Done", "Close");
   await say(jan, "even more watches");
   await jan.getByTestId("note").getByText(/^You are muted until .*\d:\d\d/).waitFor();
 

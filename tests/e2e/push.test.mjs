@@ -5,6 +5,7 @@ import { createRequire } from "node:module";
 import { text } from "node:stream/consumers";
 import { test } from "node:test";
 
+import { press, settings } from "./support/administration.mjs";
 import { FULL_CHROMIUM, HEADLESS_SHELL, room_is_open, say } from "./support/browser.mjs";
 import { account, in_settings } from "./support/page-checks.mjs";
 import { root, until } from "./support/programs.mjs";
@@ -133,12 +134,13 @@ test("a test shows the service's answer; after 410 the next start subscribes aga
   });
 
   // A new password ends all targets.
-  await account(page, "Change your password");
+  await settings(page, "Account", "Change your password");
   await page.getByLabel("Current password").fill("tea at four");
   await page.getByLabel("New password").fill("coffee at nine");
   await page.keyboard.press("Enter");
   await until("the browser has subscribed again", () => ended().length === 4);
   await page.getByRole("dialog").getByRole("button", { name: "Close" }).first().click();
+  await press(page, "General", "Close");
   await in_settings(page, is_pushing);
   await account(page, "Sign out");
   await until("the browser has unsubscribed", () => ended()[3]);

@@ -4,8 +4,9 @@
 import assert from "node:assert/strict";
 import { after, afterEach, before, test } from "node:test";
 
+import { administer, credential, press } from "./support/administration.mjs";
 import { join_as, say } from "./support/browser.mjs";
-import { account, complaints, enter } from "./support/page-checks.mjs";
+import { complaints, enter } from "./support/page-checks.mjs";
 import { article, stage } from "./support/stack.mjs";
 
 const PHONE = { viewport: { width: 375, height: 667 }, hasTouch: true, isMobile: true };
@@ -72,7 +73,7 @@ test("everybody in a room sees its limit, which an operator sets and an owner ch
   await say(olga, "/retain 90 everywhere");
   await note(olga, "Messages in this chat are kept for 90 days.").waitFor();
   await limit(phone, "kept for 90 days").waitFor();
-  await account(olga, "Audit log");
+  await administer(olga, "Audit log");
   await olga.getByRole("dialog").getByText(`olga set messages in ${room} to be kept for 7 days`).waitFor();
   assert.deepEqual(seen, []);
 });
@@ -87,7 +88,7 @@ test("/hook shows an address that posts to the open room", async () => {
 
   await choose_password(page);
   await say(page, "/hook grafana");
-  const address = await dialog.getByLabel("Address").inputValue();
+  const address = await credential(page, "Webhook URL");
   assert.ok(address.startsWith(`${chat.url}hook/`), address);
   const body = JSON.stringify({ text: "the disk is full" });
   const response = await fetch(address, { method: "POST", headers: { "Content-Type": "application/json" }, body });
@@ -108,11 +109,9 @@ test("/erase first says what would go, and then takes the person's messages off 
   await article(owner, "cheaper watches").waitFor();
 
   await say(owner, "/erase spammer");
-  const dry_run = note(owner, "This would remove spammer and erase 2 messages");
-  const [command] = (await dry_run.innerText()).match(/\/erase =\w+ confirm/);
+  await owner.getByRole("dialog").getByText("spammer will be banned, and their 2 messages").waitFor();
   assert.equal(await article(owner, "watches").count(), 2);
-  await say(owner, command);
-  await note(owner, "spammer is removed. Erased: 2 messages").waitFor();
+  await press(owner, "Erase spammer", "Done");
   await article(owner, "watches").first().waitFor({ state: "detached" });
   await article(owner, "please stop").waitFor();
   spammer.close();

@@ -3,8 +3,9 @@
 import assert from "node:assert/strict";
 import { test } from "node:test";
 
+import { administer, credential, press } from "./support/administration.mjs";
 import { say, say_and_wait } from "./support/browser.mjs";
-import { account, room_menu } from "./support/page-checks.mjs";
+import { room_menu } from "./support/page-checks.mjs";
 import { until } from "./support/programs.mjs";
 import { article, composer } from "./support/stack.mjs";
 import { empty_team, PASSWORD, room_link, TOUCH_PHONE } from "./support/team.mjs";
@@ -27,12 +28,9 @@ test("a room is renamed, shared with an external member, and archived", { timeou
   await article(olga, "by the former name").waitFor();
   assert.equal(await composer(olga).inputValue(), "half a thought");
 
-  await account(olga, "Invite somebody");
-  await olga.getByRole("radio", { name: "An external member" }).check();
-  await olga.getByRole("checkbox", { name: "#design" }).check();
-  await olga.getByRole("button", { name: "Create the link" }).click();
-  const link = await olga.getByLabel("They see only #design").inputValue();
-  await olga.keyboard.press("Escape");
+  await administer(olga, "Invite an external member", "+ design", "Continue", "Create invitation");
+  const link = await credential(olga, "Link");
+  await press(olga, "Close");
   const cleo = await (await team.browser.newContext(TOUCH_PHONE)).newPage();
   let sent = "";
   cleo.on("websocket", (socket) => socket.on("framesent", ({ payload }) => (sent += payload)));

@@ -6,6 +6,7 @@ import assert from "node:assert/strict";
 import { join } from "node:path";
 import { after, before, test } from "node:test";
 
+import { administer, settings } from "./support/administration.mjs";
 import { join_as, say } from "./support/browser.mjs";
 import { machines, owner_in } from "./support/machines.mjs";
 import { target } from "./support/programs.mjs";
@@ -167,7 +168,7 @@ test("signing in and out and choosing a password fit every screen size", async (
   await ina.getByRole("dialog").getByText("is yours").waitFor();
   await check_fit(ina, "new-password-accepted", ["wide", "small"]);
   await ina.keyboard.press("Escape");
-  await account(ina, "Change your password");
+  await settings(ina, "Account", "Change your password");
   await ina.getByLabel("Current password").waitFor();
   await check_fit(ina, "change-password", ["wide", "phone", "small"]);
   const other = await (await chat.browser.newContext()).newPage();
@@ -231,7 +232,7 @@ test("the views that protect an account fit a desktop and a phone", { timeout: 2
 test("the status of a chat that has lost a machine fits every screen size, and so do its alarms", async (t) => {
   const cluster = await machines(t, ["a", "b", "c"], ["--alarm-minute", "3000"]);
   const olga = await owner_in(chat.browser, cluster);
-  await account(olga, "Status of the chat");
+  await administer(olga, "Status");
   await olga.getByRole("list", { name: "Nodes" }).waitFor();
   await check_fit(olga, "status", ["wide"]);
   await Promise.all([cluster.all[2].node.kill(), cluster.all[2].bridge.kill()]);
@@ -239,7 +240,7 @@ test("the status of a chat that has lost a machine fits every screen size, and s
   await check_fit(olga, "status-with-alarms", ["wide", "phone", "small"]);
   await olga.keyboard.press("Escape");
   await room_link(olga, "alarms").click();
-  await article(olga, "chat forget-node").first().waitFor();
+  await article(olga, "chat machine forget").first().waitFor();
   await check_fit(olga, "alarms", ["wide", "phone"]);
   await olga.context().close();
 });

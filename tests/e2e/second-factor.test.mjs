@@ -4,8 +4,8 @@ import assert from "node:assert/strict";
 import { readFileSync } from "node:fs";
 import { test } from "node:test";
 
+import { settings } from "./support/administration.mjs";
 import { room_is_open, say } from "./support/browser.mjs";
-import { account } from "./support/page-checks.mjs";
 import { button, code_field, code_of, give_password, read_setup, type_code } from "./support/second-factor.mjs";
 import { DESKTOP, empty_team, PASSWORD } from "./support/team.mjs";
 
@@ -25,7 +25,7 @@ test("a member sets it up, signs in with a code by WebSocket and by polling, and
   const team = await empty_team(t);
   await team.member("maya");
   const page = await team.sign_in("maya");
-  await account(page, "Two-factor authentication");
+  await settings(page, "Two-factor authentication");
   await button(page, "Set it up").click();
   const { key, recovery } = await read_setup(page);
   const link = await page.getByRole("link", { name: "Open in an app" }).getAttribute("href");

@@ -3,8 +3,9 @@
 import assert from "node:assert/strict";
 import { test } from "node:test";
 
+import { settings } from "./support/administration.mjs";
 import { join_as, launch, say } from "./support/browser.mjs";
-import { account, article } from "./support/page-checks.mjs";
+import { article } from "./support/page-checks.mjs";
 import { workspace } from "./support/programs.mjs";
 import { ssh_chat } from "./support/ssh.mjs";
 import { terminals } from "./support/tmux.mjs";
@@ -46,7 +47,7 @@ test("a member's key signs in over SSH until the page signs that device out", as
   await second.shows("● alice");
   await say(page, "from the page");
   await second.shows("from the page");
-  await account(page, "Devices");
+  await settings(page, "Devices");
   await dialog.getByRole("button", { name: `Sign out SSH ${fingerprint.slice(0, 20)}` }).click();
   await second.shows("signed out");
   await tmux.open(command).shows(PROMPT);

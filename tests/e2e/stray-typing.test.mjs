@@ -76,6 +76,7 @@ test("typing outside the composer", { timeout: 120_000 }, async (t) => {
     await page.getByRole("dialog").waitFor();
     await write("a space cancels", " ");
     assert.equal(sent_of("send", "archive_room", "ban", "app").length, 1);
+    assert.ok(sent_of("admin_change").every(({ confirm }) => !confirm));
   });
 
   await t.test("stays in a thread", async () => {

@@ -3,6 +3,7 @@
 import assert from "node:assert/strict";
 import { test } from "node:test";
 
+import { credential } from "./support/administration.mjs";
 import { say } from "./support/browser.mjs";
 import { complaints, in_settings, room_menu } from "./support/page-checks.mjs";
 import { until } from "./support/programs.mjs";
@@ -165,7 +166,7 @@ test("the settings follow the and an app's messages are marked", async (t) => {
   await room_link(other, "dev @1").waitFor();
 
   await say(laptop, "/hook alerts");
-  const address = await laptop.getByRole("dialog").getByRole("textbox").inputValue();
+  const address = await credential(laptop, "Webhook URL");
   await fetch(new URL(new URL(address).pathname, team.url), { method: "POST", body: JSON.stringify({ text: "Disk is full" }) });
   await in_room(other, "Disk is full").getByText("app", { exact: true }).waitFor();
 });

@@ -3,6 +3,7 @@
 import assert from "node:assert/strict";
 import { test } from "node:test";
 
+import { administer, credential, press, settings, table_row } from "./support/administration.mjs";
 import { join_as, launch, room_is_open, say, say_and_wait } from "./support/browser.mjs";
 import { account, article, complaints } from "./support/page-checks.mjs";
 import { until } from "./support/programs.mjs";
@@ -67,7 +68,7 @@ test("the printed link makes the owner, whose one link lands people in her rooms
   await say_and_wait(noor, "hello, all");
   await article(olga, "hello, all").getByText("Noor Haddad").waitFor();
   await say(noor, "/team");
-  await noor.getByText("Only administrators set up the team.").waitFor();
+  await noor.getByText("Only administrators can see this.").waitFor();
 
   const ivo = await team.open(link, TOUCH_PHONE);
   await accept(ivo, "ivo");
@@ -126,26 +127,24 @@ test("the welcome returns until it is done, and the owner changes name, rooms an
   for (const wrong of ["", "a%0Ab", "a".repeat(61)])
     assert.equal((await (await fetch(`${team.url}manifest.webmanifest?name=${wrong}`)).json()).name, "chat");
 
-  await account(olga, "Set up your team");
-  await button(olga, "Remove general from the list").click();
-  await button(olga, "Add general").waitFor();
-  assert.equal(await olga.getByText("You own").count(), 0);
+  await administer(olga, "Team settings", "Rooms for new members", "Change rooms");
+  await olga.getByRole("textbox", { name: "Rooms", exact: true }).fill("release-planning, ops");
+  await press(olga, "Continue", "Done", "Invitations");
   assert.match(team.command("team"), /in release-planning, ops$/m);
-  await button(olga, "Replace the link").click();
-  await button(olga, "Replace it").click();
-  await button(olga, "Replace the link").waitFor();
-  const second = await olga.getByRole("textbox", { name: "Invitation link" }).inputValue();
+  await table_row(olga, "team link").click();
+  await press(olga, "Replace link", "Replace team link");
+  const second = await credential(olga, "Link");
   await (await team.open(first)).getByRole("alert").getByText(/code/).waitFor();
   const ivo = await team.open(second);
   await accept(ivo, "ivo");
   await is_in(ivo, "release-planning");
 
+  await press(olga, "Team settings", "Team name", "Rename");
   await olga.getByLabel("Team name").fill("Initech");
-  await button(olga, "Save").click();
+  await press(olga, "Continue", "Done", "Invitations");
   await has_title(ivo, "release-planning · Initech");
-  await button(olga, "End the link").click();
-  await button(olga, "End it").click();
-  await button(olga, "Create the link").waitFor();
+  await table_row(olga, "team link").click();
+  await press(olga, "Revoke", "Revoke invitation", "Done");
   await (await team.open(second)).getByRole("alert").getByText(/code/).waitFor();
 });
 
@@ -163,12 +162,13 @@ test("an open chat warns its owner but no guest, who lands in the team's rooms w
   await gus.getByLabel("Your name").fill("Gus O'Neill");
   await button(gus, "Use gus.oneill").click();
   await is_in(gus, "lobby");
-  await account(gus, "Change your name");
+  await settings(gus, "Account", "Change your name");
   await gus.getByLabel("New name").fill("gus!");
   await gus.getByText("Names can't have “!”.").waitFor();
   await button(gus, "Use gus").click();
   await gus.keyboard.press("Enter");
-  await button(gus, "gus: your account").waitFor();
+  await gus.getByText("You are gus.").waitFor();
+  await press(gus, "Close");
   await account(gus, "Set a password");
   await gus.getByLabel("New password").fill(PASSWORD);
   await gus.keyboard.press("Enter");
@@ -179,15 +179,13 @@ test("an open chat warns its owner but no guest, who lands in the team's rooms w
   assert.equal(await bar(gus).count(), 0);
 
   await button(olga, "Make it invite-only…").click();
-  await button(olga, "Make it invite-only").click();
-  await button(olga, "Open it to everybody").waitFor();
-  await olga.keyboard.press("Escape");
+  await press(olga, "Make invite-only", "Make invite-only", "Done", "Close");
   await bar(olga).waitFor({ state: "detached" });
   team.command("open");
   await button(olga, "Hide").click();
   await olga.reload();
-  await account(olga, "Set up your team");
-  await welcome(olga).getByText("This chat is open").waitFor();
+  await administer(olga, "Team settings");
+  await table_row(olga, "Access").getByText("open").waitFor();
   assert.equal(await olga.locator('[aria-label="Open chat"]').count(), 0);
 });
 
@@ -199,14 +197,14 @@ test("without a public address, the welcome says that its link works only on thi
 
 test("at a node that knows no team, the page goes on without one", async (t) => {
   const too_old = { type: "error", code: "unknown_type", message: "unknown type" };
-  const server = await scripted({ respond: ({ type }) => (type.includes("team") ? too_old : undefined) });
+  const server = await scripted({ respond: ({ type }) => (/team|admin/.test(type) ? too_old : undefined) });
   const browser = await launch();
   t.after(() => browser.close().then(server.close));
   const page = await join_as(browser, server.url, "mia");
   await has_title(page, "lobby · chat");
   server.say({ type: "rank", rank: "owner" });
-  await account(page, "Set up your team");
-  await welcome(page).getByText("The server is too old for this").waitFor();
-  await button(page, "Done").click();
+  await administer(page, "Team settings");
+  await page.getByText("The server is too old for this").waitFor();
+  await press(page, "Close");
   await say_and_wait(page, "it still works");
 });

@@ -138,7 +138,7 @@ fn wrong_arguments_cause_exit_code_2_and_an_error_naming_the_option() {
     space
         .run("chat-node", &["9001", "9001"])
         .assert_error(2, &["n1", "once"]);
-    assert_eq!(space.run("chat", &["send", "x"]).code, Some(2));
+    assert_eq!(space.run("chat", &["send"]).code, Some(2));
 }
 
 #[test]

@@ -99,7 +99,7 @@ fn a_node_that_has_stopped_is_named() {
     n1.kill();
     let said = finding(&space, &[], "problem", "ports");
     assert!(
-        said.contains("n1 (") && said.contains("forget-node"),
+        said.contains("n1 (") && said.contains("machine forget"),
         "{said}"
     );
 }
@@ -160,7 +160,7 @@ fn a_secret_that_others_can_read_gets_its_chmod() {
 fn a_disk_that_takes_no_files_is_a_problem() {
     let space = Workspace::new();
     let _node = space.node("n1", &["--keep-free", "9000TiB"]);
-    assert!(finding(&space, &[], "problem", "disk").contains("chat files"));
+    assert!(finding(&space, &[], "problem", "disk").contains("chat machine files"));
 }
 
 #[test]

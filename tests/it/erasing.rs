@@ -156,7 +156,7 @@ async fn chat_erase_counts_first_and_then_removes_what_a_person_has_left() {
         .assert_error(1, &["was erased"]);
     chat(data(&node), &["erase", "olga"])
         .await
-        .assert_error(1, &["chat owner olga --off"]);
+        .assert_error(1, &["chat user role olga member"]);
     chat(data(&node), &["erase", "nobody"])
         .await
         .assert_error(1, &["no user nobody"]);

@@ -10,6 +10,7 @@ mod support;
 
 mod access;
 mod accounts;
+mod administration;
 mod alertmanager;
 mod apps_of_people;
 mod backup;

@@ -116,7 +116,7 @@ async fn a_restored_node_that_finds_nobody_serves_with_an_alarm_until_the_operat
         wait_until("it serves", async || state(node).await["serves"] == true).await;
         let note = state(node).await["note"].to_string();
         assert!(
-            note.contains("n1") && note.contains("chat forget-node all"),
+            note.contains("n1") && note.contains("chat machine forget all"),
             "{note}"
         );
     }

@@ -144,8 +144,7 @@ fn errors_about_mistyped_commands_suggest_the_correct_command() {
             &["send", "--channel", "ops", "done"],
             "here it is --room",
         ),
-        ("chat", &["tail", "ops"], "write --room ops"),
-        ("chat", &["tail"], "chat tail --room ops"),
+        ("chat", &["tail"], "chat tail ops"),
         ("chat-node", &["--port", "9001"], "here it is --listen"),
         (
             "chat-tui",

@@ -292,9 +292,7 @@ fn without_a_terminal_the_client_ends_with_an_error_instead_of_asking() {
 
 #[test]
 fn the_help_of_the_client_fits_on_one_screen() {
-    let help = Workspace::new()
-        .run("chat-tui", &["--help"])
-        .assert_success();
+    let help = Workspace::new().run("chat-tui", &["-h"]).assert_success();
     let lines: Vec<&str> = help.lines().collect();
     assert!(lines.len() <= 23, "{help}");
     for line in lines {

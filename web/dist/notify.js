@@ -2,7 +2,7 @@
 // their rooms, and replaces a subscription that the browser has lost. It stores no messages.
 
 /** The build replaces this line: see `listFilesInWorker` in vite.config.ts. */
-const BUILD = {"hash":"6134706026375ce9","script":"assets/index-BQi9OC10.js","assets":["assets/ClosedLinks-vguRZx_6.js","assets/CodeForm-5DOeArEr.js","assets/Dialogs-YeBVoyp0.js","assets/EmojiPicker-CuneLNXR.js","assets/ListPanels-B07xJhjV.js","assets/NewPersonForm-tJ_uzD2s.js","assets/SearchPanel-BLQp8FCq.js","assets/SetupSteps-XH19vwvG.js","assets/ShortcutsHelp-CJL_Bn_V.js","assets/Switcher-B8dRlWvf.js","assets/codeHighlight-DIQW8qjk.js","assets/commandHelp-BItpZCJD.js","assets/emoji-DhopHJU3.js","assets/index-BQi9OC10.js","assets/index-CjA_za4x.css","assets/qrCode-uTFMRd6U.js","assets/rolldown-runtime-XKyaHtl9.js"]};
+const BUILD = {"hash":"5c4b0267bfb9575f","script":"assets/index-B8FALtDz.js","assets":["assets/ClosedLinks-BRSbEaGK.js","assets/CodeForm-DH0CyHuR.js","assets/Dialogs-qDdZLB_O.js","assets/EmojiPicker-B1Q5RGBP.js","assets/ListPanels-CyG7kogE.js","assets/NewPersonForm-DjFc-vRQ.js","assets/SearchPanel-Bt20kbq6.js","assets/SetupSteps-BA904Cid.js","assets/ShortcutsHelp-DlZuFj-o.js","assets/Switcher-BADNotnf.js","assets/codeHighlight-DIQW8qjk.js","assets/commandHelp-CVf5hn9R.js","assets/emoji-BjNx9wnd.js","assets/index-B8FALtDz.js","assets/index-CRWLYJP9.css","assets/qrCode-uTFMRd6U.js","assets/rolldown-runtime-XKyaHtl9.js"]};
 
 /** The page's address. A proxy may serve the chat below a path, beside other chats that share the browser's caches. */
 const PAGE = new URL("./", location.href);

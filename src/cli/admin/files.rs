@@ -11,29 +11,48 @@ use crate::cli::discovery::local_nodes;
 use crate::cli::process::exit_error::{ExitError, failure, print_output};
 
 /// So many files of each list are shown without `--all`.
-const LISTED_MAX: usize = 10;
+pub(crate) const LISTED_MAX: usize = 10;
 
-pub(crate) fn run(args: &FilesArgs) -> Result<(), ExitError> {
-    let data = local_nodes::node_data(args.data.as_ref())?;
+/// Returns the stored and the missing files, the largest first, and the free space.
+pub(crate) fn read(
+    data: Option<&std::path::PathBuf>,
+) -> Result<(Vec<FileKey>, Vec<FileKey>, ByteSize), ExitError> {
+    let data = local_nodes::node_data(data)?;
     if !data.join(LOG_FILE).exists() {
         return Err(failure(BackupError::NoNode(data)));
     }
     let folder = FileFolder::in_data(&data);
     let unreadable = |error| failure(format!("{}: {error}", folder.root().display()));
-    let (stored, wanted) = folder.list_all().map_err(unreadable)?;
+    let (mut stored, mut wanted) = folder.list_all().map_err(unreadable)?;
     let free = ByteSize(folder.free_bytes().map_err(unreadable)?);
+    for files in [&mut stored, &mut wanted] {
+        files.sort_by_key(|key| Reverse(key.file.size));
+    }
+    Ok((stored, wanted, free))
+}
+
+pub(crate) fn total(files: &[FileKey]) -> String {
+    count(
+        files.len(),
+        files
+            .iter()
+            .map(|key| key.file.size)
+            .fold(0, u64::saturating_add),
+    )
+}
+
+pub(crate) fn run(args: &FilesArgs) -> Result<(), ExitError> {
+    let (stored, wanted, free) = read(args.data.as_ref())?;
     let limit = if args.all { usize::MAX } else { LISTED_MAX };
-    let (stored, wanted) = (list("stored", stored, limit), list("wanted", wanted, limit));
+    let (stored, wanted) = (
+        list("stored", &stored, limit),
+        list("wanted", &wanted, limit),
+    );
     print_output(&format!("{stored}{wanted}free on the disk: {free}\n")).map(drop)
 }
 
-fn list(title: &str, mut files: Vec<FileKey>, limit: usize) -> String {
-    files.sort_by_key(|key| Reverse(key.file.size));
-    let sizes = files.iter().map(|key| key.file.size);
-    let mut text = format!(
-        "{title}: {}\n",
-        count(files.len(), sizes.fold(0, u64::saturating_add))
-    );
+fn list(title: &str, files: &[FileKey], limit: usize) -> String {
+    let mut text = format!("{title}: {}\n", total(files));
     for key in files.iter().take(limit) {
         text += &format!("{:>12}  {key}\n", ByteSize(key.file.size));
     }

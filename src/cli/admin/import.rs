@@ -64,7 +64,7 @@ impl Node for ControlClient {
     }
 }
 
-fn exit_error(error: ImportError) -> ExitError {
+pub(crate) fn exit_error(error: ImportError) -> ExitError {
     match error {
         ImportError::Wrong(why) => ExitError::Wrong(why),
         ImportError::Failed(why) => ExitError::Failed(why),

@@ -8,7 +8,7 @@ use chat_protocol::accounts::{Access, AccountAnswer, AccountRequest, NewTicket};
 use chat_protocol::fact::Rank;
 use chat_protocol::requests::ExtensionBody;
 use chat_protocol::text::clean;
-use chat_protocol::{ServerFrame, Ts, TsExt, Uid, account_text, answer, request};
+use chat_protocol::{RoomRef, ServerFrame, Ts, TsExt, Uid, account_text, answer, request};
 use jiff::tz::TimeZone;
 
 use super::control_client::ControlClient;
@@ -20,7 +20,7 @@ use crate::cli::scripts::message_format::frame_line;
 const HOOK_NEEDS_HTTPS: &str = "the address is a secret, so other machines can use it only by https; on the machine of a \
      bridge, http://127.0.0.1:PORT works too";
 
-const NOBODY_GETS_IN: &str = "nobody can get in yet: `chat owner` prints a link whose \
+const NOBODY_GETS_IN: &str = "nobody can get in yet: `chat invitation create --owner` prints a link whose \
      first user becomes the owner";
 
 /// The most entries of the audit log that a node sends at once.
@@ -29,6 +29,7 @@ const AUDIT_PAGE: usize = 200;
 pub(crate) async fn run(command: &PeopleCommand) -> Result<(), ExitError> {
     let shell = command.shell();
     let mut node = ControlClient::connect(shell.data.as_ref()).await?;
+    reject_guessed_verbs(&mut node, command).await?;
     if let PeopleCommand::Audit { lines, .. } = command
         && !shell.json
         && let Some(log) = audit_sentences(&mut node, *lines).await?
@@ -58,10 +59,10 @@ pub(crate) async fn run(command: &PeopleCommand) -> Result<(), ExitError> {
             name, token, url, ..
         }) if matches!(command, PeopleCommand::Hook { .. }) && !shell.json => {
             for line in hook_advice(name, url.is_some()) {
-                print_notice("chat hook", &line);
+                print_notice("chat webhook", &line);
             }
             if !url.as_ref().is_some_and(|url| url.starts_with("https:")) {
-                print_notice("chat hook", HOOK_NEEDS_HTTPS);
+                print_notice("chat webhook", HOOK_NEEDS_HTTPS);
             }
             // Standard output has only the webhook's URL, so that a script can use it.
             account_text::hook_address(token, url.as_deref()) + "\n"
@@ -107,6 +108,32 @@ pub(crate) async fn run(command: &PeopleCommand) -> Result<(), ExitError> {
     }
 }
 
+/// `chat invite revoke ID` must not create an invitation to the rooms `revoke` and `ID`.
+async fn reject_guessed_verbs(
+    node: &mut ControlClient,
+    command: &PeopleCommand,
+) -> Result<(), ExitError> {
+    let PeopleCommand::Invite { rooms, .. } = command else {
+        return Ok(());
+    };
+    for verb in rooms
+        .iter()
+        .filter(|it| ["list", "revoke", "help"].contains(&it.as_str()))
+    {
+        let lookup = request::Retention {
+            room: Some(RoomRef::Room(verb.clone())),
+            days: None,
+            now: false,
+        };
+        if node.ask(lookup).await?.is_err() {
+            return Err(ExitError::Wrong(format!(
+                "there is no room {verb}, so no invitation was created. Did you mean `chat invitation {verb}`?"
+            )));
+        }
+    }
+    Ok(())
+}
+
 /// Returns the request that bans as this one does, and whose answer says more.
 fn as_ban(request: AccountRequest) -> Option<request::Ban> {
     let AccountRequest::Remove {
@@ -139,8 +166,8 @@ async fn warn_if_no_owner_is_left(node: &mut ControlClient) {
     {
         let name = &owner.name;
         let warning = format!(
-            "the chat has no owner now, so nobody gets its alarms. Appoint one with `chat owner NAME`, \
-             or run `chat ban {name} --undo`"
+            "the chat has no owner now, so nobody gets its alarms. Appoint one with `chat user role NAME owner`, \
+             or run `chat user unban {name}`"
         );
         print_notice("chat", &warning);
     }
@@ -157,7 +184,7 @@ fn hook_advice(name: &str, has_url: bool) -> Vec<String> {
             "Alertmanager, Grafana, GitHub and Slack-compatible tools can post to this address as {name}"
         ),
         "try it: curl ADDRESS -d '{\"text\":\"hello\"}'".to_owned(),
-        format!("it is shown only now; `chat app {name} --revoke` ends it"),
+        format!("it is shown only now; `chat app revoke {name}` ends it"),
     ];
     if !has_url {
         lines.push("replace ADDRESS-OF-THE-PAGE by the chat's address in the browser".to_owned());
@@ -274,6 +301,6 @@ pub(super) fn print_lines(lines: &[String]) -> Result<(), ExitError> {
 }
 
 /// Formats a time in this machine's time zone.
-pub(super) fn local_time(ts: Ts) -> String {
+pub(crate) fn local_time(ts: Ts) -> String {
     ts.format(&TimeZone::system(), "%Y-%m-%d %H:%M")
 }

@@ -85,7 +85,15 @@ pub(crate) async fn group(args: &GroupArgs) -> Result<(), ExitError> {
 pub(crate) async fn end_access(args: &EndAccessArgs) -> Result<(), ExitError> {
     let request = ControlRequest::EndAccess { dry_run: !args.yes };
     run_with(&args.shell, &request, |answer| match answer {
-        ControlAnswer::AccessEnded(ended) => ended_access_lines(&ended, args.yes),
+        ControlAnswer::AccessEnded(ended) => ended_access_lines(
+            &ended,
+            if args.yes {
+                "ended:"
+            } else {
+                "with --yes, this ends:"
+            },
+            "chat team invite",
+        ),
         other => lines(other),
     })
     .await
@@ -126,21 +134,22 @@ async fn run_extension(
     show(shell, ask(shell, request).await?, "")
 }
 
-fn ended_access_lines(ended: &EndedAccess, is_done: bool) -> Vec<String> {
+pub(crate) fn ended_access_lines(
+    ended: &EndedAccess,
+    head: &str,
+    link_command: &str,
+) -> Vec<String> {
     let list = |names: &[chat_protocol::UserName]| {
         Vec::from_iter(names.iter().map(|it| it.as_str())).join(", ")
     };
-    let head = match is_done {
-        true => "ended:",
-        false => "with --yes, this ends:",
-    };
+
     let mut lines = vec![
         head.to_owned(),
         format!(
             "- the devices, SSH keys and notification targets of all {} members, who sign in again",
             ended.members
         ),
-        "- all invitations and codes; `chat team invite` makes a new link for the team".to_owned(),
+        format!("- all invitations and codes; `{link_command}` makes a new link for the team"),
     ];
     if ended.second_factors > 0 {
         let count = ended.second_factors;

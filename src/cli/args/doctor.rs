@@ -19,6 +19,9 @@ pub(crate) struct DoctorArgs {
     /// Trust this certificate authority for https, not the system's
     #[arg(long, value_name = "FILE")]
     pub ca: Option<PathBuf>,
+    /// Only send a test e-mail to this address, and show the mail server's answer
+    #[arg(long, value_name = "ADDRESS")]
+    pub mail: Option<String>,
     #[command(flatten)]
     pub shell: Shell,
 }

@@ -16,7 +16,7 @@ use crate::cli::settings::bundle::SettingsSource;
 pub(crate) struct GetArgs {
     #[command(flatten)]
     pub person: Person,
-    /// Read as the app whose token is in this file (see `chat app --read`)
+    /// Read as the app whose token is in this file (see `chat app create --read`)
     #[arg(long, value_name = "FILE", conflicts_with = "name")]
     pub token_file: Option<PathBuf>,
     /// The link, as it stands in the message

@@ -15,7 +15,7 @@ use crate::cli::settings::value_parsers::room_name;
 /// Bring in the history of Slack, Mattermost, IRC, or `chat export`
 ///
 /// Run it on the machine of a running node, first with --dry-run. Nobody is notified, and a second run brings only what has
-/// changed. Afterwards, `chat claim --links` hands the imported people to their owners.
+/// changed. Afterwards, `chat import claim --links` hands the imported people to their owners.
 #[derive(Debug, Args)]
 pub struct Import {
     /// Where the files come from

@@ -19,7 +19,7 @@ pub enum PeopleCommand {
     },
     /// Make somebody an owner, who can appoint administrators and make the chat invite-only
     Owner {
-        /// The person's name in the chat, as `chat people` lists it; they must have signed in once
+        /// The person's name in the chat, as `chat user list` lists it; they must have signed in once
         #[arg(value_parser = user)]
         name: UserRef,
         /// Make the owner a member again
@@ -31,7 +31,7 @@ pub enum PeopleCommand {
     /// Ban a person: sign them out on all devices, and keep them out of the chat
     #[command(visible_alias = "ban")]
     Remove {
-        /// The person's name in the chat, as `chat people` lists it
+        /// The person's name in the chat, as `chat user list` lists it
         #[arg(value_parser = user)]
         name: UserRef,
         /// The reason, for the audit log
@@ -83,7 +83,7 @@ pub enum PeopleCommand {
     /// Make a code with which a person sets a new password
     #[command(visible_alias = "reset-password")]
     Reset {
-        /// The person's name in the chat, as `chat people` lists it
+        /// The person's name in the chat, as `chat user list` lists it
         #[arg(value_parser = user)]
         name: UserRef,
         #[command(flatten)]

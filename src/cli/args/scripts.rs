@@ -45,7 +45,7 @@ pub struct Send {
 pub struct Tail {
     #[command(flatten)]
     pub person: Person,
-    /// Read as the app whose token is in this file (see `chat app --read`)
+    /// Read as the app whose token is in this file (see `chat app create --read`)
     #[arg(long, value_name = "FILE", conflicts_with = "name")]
     pub token_file: Option<PathBuf>,
     /// The room; `@name` for the conversation with a person

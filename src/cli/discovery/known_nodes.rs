@@ -190,7 +190,7 @@ pub(crate) fn save_nodes(nodes: &[String]) {
 
 /// Saves `node` and its cluster as the default for programs that are started without an address. `cluster` is the
 /// fingerprint of the cluster's secret, if known.
-pub(super) fn save_default(node: &str, cluster: Option<&str>) {
+pub(crate) fn save_default(node: &str, cluster: Option<&str>) {
     update_file(|known| known.set_default(node, cluster));
 }
 

@@ -100,7 +100,7 @@ fn access(checkup: &Checkup, url: Option<&PublicUrl>) -> Finding {
         Finding::ok(Topic::Access, "invite-only")
     } else if checkup.is_exposed || url.is_some_and(|url| !url.is_local()) {
         let text = "the chat is open: everybody who can reach it can read and write";
-        Finding::warning(Topic::Access, text, "chat invite-only")
+        Finding::warning(Topic::Access, text, "chat team set --access invite-only")
     } else {
         Finding::ok(
             Topic::Access,

@@ -54,7 +54,7 @@ pub(super) async fn check(checkup: &Checkup) -> Vec<Finding> {
             finding.text += &clean(&format!("; {}", alarm.text), false);
             *fix += &clean(
                 &format!(
-                    "\nchat forget-node {}     # if it is gone for good",
+                    "\nchat machine forget {}     # if it is gone for good",
                     alarm.subject
                 ),
                 true,
@@ -76,7 +76,7 @@ pub(super) async fn check(checkup: &Checkup) -> Vec<Finding> {
                     node.name
                 );
                 let fix = format!(
-                    "chat forget-node {}     # if it is gone for good",
+                    "chat machine forget {}     # if it is gone for good",
                     node.name
                 );
                 Finding::warning(Topic::Ports, text, fix)

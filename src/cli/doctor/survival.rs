@@ -38,7 +38,7 @@ fn owners(delivery: &AlarmDelivery) -> Finding {
     };
     let each = Vec::from_iter(delivery.owners.iter().map(describe)).join("; ");
     let (reason, fix) = if delivery.owners.is_empty() {
-        ("the chat has no owner", "chat owner")
+        ("the chat has no owner", "chat invitation create --owner")
     } else if delivery.is_alarm_room_off {
         return Finding::ok(
             Topic::Owners,

@@ -31,7 +31,7 @@ pub(super) fn is_public(listen: SocketAddr, page: Option<&PublicUrl>) -> bool {
 pub(super) fn open_warning() -> String {
     let chat = chat_command();
     format!(
-        "{OPEN_WARNING}\n`{chat} invite-only` ends that, and `{chat} owner` prints a link for its first owner."
+        "{OPEN_WARNING}\n`{chat} team set --access invite-only` ends that, and `{chat} invitation create --owner` prints a link for its first owner."
     )
 }
 
@@ -51,15 +51,15 @@ pub(super) async fn of_team(node: &Shared, wanted: &str, page: Option<&PublicUrl
     let team = clean(name.as_deref().unwrap_or("This chat"), false);
     let mut text = match is_open {
         true => format!(
-            "{team} was in use before, so --team leaves it open; `{chat} invite-only` changes that.\n"
+            "{team} was in use before, so --team leaves it open; `{chat} team set --access invite-only` changes that.\n"
         ),
         false if kept > 0 && !has_owner => format!(
-            "{team} is invite-only. People who were here before and may stay: {kept}; `{chat} people` lists them.\n"
+            "{team} is invite-only. People who were here before and may stay: {kept}; `{chat} user list` lists them.\n"
         ),
         false => format!("{team} is invite-only.\n"),
     };
     if name.as_deref() != Some(wanted) {
-        text += &format!("--team does not rename a team; `{chat} team name NAME` does.\n");
+        text += &format!("--team does not rename a team; `{chat} team set --name NAME` does.\n");
     }
     if has_owner {
         return text;
@@ -73,7 +73,7 @@ pub(super) async fn of_team(node: &Shared, wanted: &str, page: Option<&PublicUrl
             text + "\n" + &owner_link_text(&ticket, name.as_deref())
         }
         Err(refusal) => format!(
-            "{text}There is no link for the owner: {}. `{chat} owner` tries again.\n",
+            "{text}There is no link for the owner: {}. `{chat} invitation create --owner` tries again.\n",
             refusal.message
         ),
     }

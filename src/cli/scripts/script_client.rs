@@ -33,6 +33,7 @@ use crate::cli::process::stop_signal;
 /// How long to wait for the list of rooms, in which the client looks for a room with a similar name.
 const LIST_TIMEOUT: Duration = Duration::from_secs(2);
 
+const NOT_SIGNED_IN: &str = "you are not signed in to this chat: run `chat login URL`";
 const UNKNOWN_SSH_KEY: &str =
     "your SSH key is not signed in here: run ssh HOST once, without a command, and sign in";
 
@@ -51,6 +52,8 @@ pub(crate) enum SignIn {
     UnseenAdmin,
     /// Like `Brief`, but only as the user of an SSH key's token, and never as a new guest.
     SshKey,
+    /// Like `Brief`, but only with the saved sign-in of a member.
+    Member,
 }
 
 impl SignIn {
@@ -71,7 +74,7 @@ pub(crate) struct ScriptClient {
     unreachable: Vec<(String, String)>,
     /// The address to which the client is connecting.
     pub(super) current_address: String,
-    identity: SavedIdentity,
+    pub identity: SavedIdentity,
     program: &'static str,
     /// The latest session, with the address of its server.
     session: Option<(String, Session)>,
@@ -103,10 +106,15 @@ impl ScriptClient {
                 &search.cluster_nodes(),
             ),
         };
+        if sign_in == SignIn::Member && identity.token.is_none() {
+            return Err(failure(NOT_SIGNED_IN));
+        }
         search.identity = Some(identity.clone());
         let admin = match sign_in {
             SignIn::Admin | SignIn::UnseenAdmin => local_nodes::admin_tokens(),
-            SignIn::Brief | SignIn::Exact | SignIn::App(_) | SignIn::SshKey => BTreeMap::new(),
+            SignIn::Brief | SignIn::Exact | SignIn::App(_) | SignIn::SshKey | SignIn::Member => {
+                BTreeMap::new()
+            }
         };
         search.admin = !admin.is_empty();
         let options = Options {
@@ -189,7 +197,7 @@ impl ScriptClient {
     }
 
     /// Waits until the client has signed in. Returns the server's address and the session.
-    pub(super) async fn session(&mut self) -> Result<(String, Session), ExitError> {
+    pub(crate) async fn session(&mut self) -> Result<(String, Session), ExitError> {
         loop {
             if let Some(session) = &self.session {
                 return Ok(session.clone());
@@ -242,6 +250,9 @@ impl ScriptClient {
                 self.current_address.clone_from(node);
                 self.fitness = Fitness::Fit;
             }
+            _ if self.sign_in == SignIn::Member && is_without_account(event) => {
+                return Err(failure(NOT_SIGNED_IN));
+            }
             ClientEvent::Online { session, address } => {
                 self.session = Some((address.clone(), (**session).clone()));
                 if self.sign_in == SignIn::Exact
@@ -271,8 +282,8 @@ impl ScriptClient {
             ClientEvent::NameRefused { error, .. } if error.code == ErrorCode::BadPassword => {
                 self.explain_withheld_token();
                 return Err(failure(format!(
-                    "{}; give the --name of somebody who has signed in here with chat-tui. chat send and chat tail also \
-                     take a token: chat app NAME --room ROOM makes one for --token-file",
+                    "{}; run `chat login URL`, or give the --name of somebody who has signed in here with chat-tui. chat send and chat tail also \
+                     take a token: chat app create NAME --room ROOM makes one for --token-file",
                     error.message
                 )));
             }
@@ -465,18 +476,28 @@ pub(super) fn is_answer(re: Option<&Re>, asked: Option<i64>) -> bool {
     matches!((re, asked), (Some(Re::Number(number)), Some(asked)) if *number == asked)
 }
 
+/// A banned person gets the node's own reason instead.
+fn is_without_account(event: &ClientEvent) -> bool {
+    match event {
+        ClientEvent::Online { session, .. } => session.guest,
+        ClientEvent::NameRefused { error, .. } => error.code != ErrorCode::Forbidden,
+        _ => false,
+    }
+}
+
 /// Reads an app's token from the file given with `--token-file`.
 fn read_app_token(file: &Path) -> Result<String, ExitError> {
     let place = format!("--token-file {}", file.display());
     let text = std::fs::read_to_string(file)
         .map_err(|error| usage_error(format!("{place}: cannot be read: {error}")))?;
-    let token = text.trim();
+    // A webhook's URL ends with its token.
+    let token = text.trim().rsplit("/hook/").next().unwrap_or_default();
     if token.starts_with(APP_TOKEN_PREFIX) {
         return Ok(token.to_owned());
     }
     Err(usage_error(format!(
         "{place}: the file holds no token of an app, which begins with {APP_TOKEN_PREFIX}; \
-         chat app NAME --room ROOM makes one"
+         chat app create NAME --room ROOM makes one"
     )))
 }
 

@@ -156,7 +156,7 @@ fn what_is_missing(stats: &Stats, health: Option<Health>, recent: &EventCounts) 
     if let Some(node) = stats.nodes.iter().find(|node| !node.up) {
         return Some(clean(
             &format!(
-                "{0} is down; if it is gone for good: chat forget-node {0}",
+                "{0} is down; if it is gone for good: chat machine forget {0}",
                 node.name
             ),
             false,

@@ -19,16 +19,16 @@ use clap::{Arg, ArgMatches, Command, Parser};
 
 use super::address::QUOTES;
 use super::bundle::{Override, SettingsSource};
-use super::command_groups::with_grouped_commands;
 use super::option_groups::with_grouped_options;
 use super::option_values::escape_invisible;
 use super::secret::SECRET_VARIABLE;
 use super::usage_hints::CommandLine;
 use super::{config_file, dirs, option_values};
 use crate::cli::Program;
+use crate::cli::commands::help::with_current_names;
 use crate::cli::process::exit_error::{ExitError, print_notice, usage_error};
 
-/// Options of the terminal client that people rarely change: `--help` omits them, the man page has them.
+/// Options of the terminal client that people rarely change: `-h` omits them, and `--help` has them.
 const HIDDEN_IN_HELP: [&str; 6] = ["images", "keys", "plain", "no_joins", "chats", "save_as"];
 
 /// Options that count only on the command line. A script that has its own `$CHAT_FILE` must not upload that file.
@@ -47,10 +47,14 @@ pub(super) const ONLY_TYPED: [&str; 12] = [
     "practice",
 ];
 
+const CONNECTION_OPTIONS: [&str; 6] = ["node", "ca", "name", "token_file", "config", "log"];
+
 /// The sources of the settings of one program.
 #[derive(Clone, Copy, Debug)]
 pub(crate) struct ConfigLayers {
     pub program: Program,
+    /// Whether variables and the file set only the options of [`CONNECTION_OPTIONS`].
+    pub only_connection: bool,
 }
 
 /// The source of a value. Each source overrides the sources below it in this list.
@@ -277,7 +281,10 @@ impl ConfigLayers {
                             && are_exclusive(command, other.arg, new.arg)
                             && !are_two_certificates(other, &new))
                 });
-            if !is_beaten && !is_overridden_by_secret(&new) {
+            let is_wanted = !self.only_connection
+                || new.layer == Layer::Option
+                || CONNECTION_OPTIONS.contains(&new.arg.get_id().as_str());
+            if is_wanted && !is_beaten && !is_overridden_by_secret(&new) {
                 new.values = self.normalized(&new)?;
                 given.push(new);
             }
@@ -381,15 +388,14 @@ impl ConfigLayers {
             };
             let command = map_args(command, &shortened);
             let grouped = |part| with_grouped_options(part, self.program.table());
-            return with_grouped_commands(command.mut_subcommands(grouped));
+            return with_current_names(command).mut_subcommands(grouped);
         }
         if self.program != Program::Tui {
             return with_grouped_options(command, self.program.table());
         }
         let command = command.mut_args(|arg| {
             let is_setting = HIDDEN_IN_HELP.contains(&arg.get_id().as_str());
-            let hidden = is_setting || arg.is_hide_set();
-            arg.hide_env(true).hide(hidden)
+            arg.hide_env(true).hide_short_help(is_setting)
         });
         let command = command.mut_arg("config", |arg| {
             arg.help("Settings [default: ~/.config/chat/config.toml]")
@@ -434,7 +440,7 @@ impl LayerValue<'_> {
 }
 
 /// Returns clap's error with a hint. Control characters in the typed text are escaped for the terminal.
-fn explain_clap_error(typed: CommandLine<'_>, mut error: clap::Error) -> ExitError {
+pub(crate) fn explain_clap_error(typed: CommandLine<'_>, mut error: clap::Error) -> ExitError {
     typed.add_hint(&mut error);
     let typed = [
         ContextKind::InvalidArg,

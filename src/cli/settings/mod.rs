@@ -2,7 +2,6 @@
 
 pub(super) mod address;
 pub(crate) mod bundle;
-mod command_groups;
 pub(super) mod config_file;
 pub(super) mod config_layers;
 pub(super) mod dirs;

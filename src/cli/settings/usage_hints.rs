@@ -3,10 +3,12 @@
 use std::ffi::OsString;
 
 use chat_common::nearest_word::nearest;
+use clap::Subcommand;
 use clap::error::{ContextKind, ContextValue, ErrorKind};
 
 use super::config_layers::subcommands;
 use crate::cli::Program;
+use crate::cli::commands::{Noun, help};
 
 /// Option names that users may know from other software, each with the equivalent option of this project.
 const OPTION_SYNONYMS: &[(&[&str], &str)] = &[
@@ -33,7 +35,7 @@ const OPTION_SYNONYMS: &[(&[&str], &str)] = &[
 
 /// A command line that could not be parsed.
 #[derive(Clone, Copy, Debug)]
-pub(super) struct CommandLine<'a> {
+pub(crate) struct CommandLine<'a> {
     pub program: Program,
     /// The subcommand of `chat`.
     pub subcommand: Option<&'a str>,
@@ -49,7 +51,18 @@ impl CommandLine<'_> {
             _ => String::new(),
         };
         let arg = said(ContextKind::InvalidArg);
+        let word = |at: usize| {
+            self.arguments
+                .get(at)
+                .filter(|_| self.program == Program::Chat)
+                .and_then(|it| it.to_str())
+                .unwrap_or_default()
+        };
         let tip = match error.kind() {
+            _ if let Some(advice) = help::advice_for(word(1), word(2)).filter(|_| error.use_stderr()) => Some(format!("use: {advice}")),
+            // clap's own suggestions fit the verbs and options of a noun.
+            _ if self.subcommand.is_none() && Noun::has_subcommand(word(1)) => None,
+            ErrorKind::UnknownArgument if arg == "--chat" && self.program == Program::Chat => Some("this command works only on a node's own machine".to_owned()),
             ErrorKind::InvalidSubcommand => {
                 if error.get(ContextKind::SuggestedSubcommand).is_some() {
                     return;
@@ -58,9 +71,9 @@ impl CommandLine<'_> {
             }
             ErrorKind::UnknownArgument if arg.starts_with('-') => self.suggest_option(&arg),
             ErrorKind::UnknownArgument => self.unexpected_word(&arg),
-            ErrorKind::MissingRequiredArgument if arg.contains("--room") => {
+            ErrorKind::MissingRequiredArgument if arg.contains("--room") && word(1) != "app" => {
                 let command = self.subcommand.unwrap_or("send");
-                Some(format!("name the room: chat {command} --room ops"))
+                Some(format!("name the room: chat {command} ops"))
             }
             ErrorKind::InvalidValue if arg.starts_with("--room") => {
                 Some("a shell takes # for a comment: write the room without it, --room ops".to_owned())
@@ -102,7 +115,7 @@ impl CommandLine<'_> {
                     ),
                 )
             }
-            (Program::Chat, Some("tail")) => Some(format!("write --room {word}")),
+
             (Program::Chat, Some("status")) => Some(format!("write --node {word}")),
             (Program::Chat, Some("up")) => Some(format!("write --ports {word}")),
             (Program::Web, _) => Some(format!(
@@ -162,7 +175,7 @@ fn suggest_command(word: &str) -> String {
     } else if word.contains([':', '.']) {
         format!("`chat tui {word}` talks to that node")
     } else {
-        "`chat` alone starts everything, `chat tui` opens it, `chat send --room ROOM TEXT` sends a message"
+        "`chat` alone starts everything, `chat tui` opens it, `chat send ROOM TEXT` sends a message"
             .to_owned()
     }
 }

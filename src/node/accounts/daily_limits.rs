@@ -135,7 +135,14 @@ fn limit_of(changes: &[Change]) -> Option<Limit> {
         [others @ .., last] if names_secret(last) => others,
         all => all,
     };
+    let adds_app_room = |it: &Change| {
+        matches!(
+            it.extension(),
+            Some(ExtensionChange::AppRoom { on: true, .. })
+        )
+    };
     match changes {
+        _ if changes.iter().any(adds_app_room) => Some(Limit::Decisions),
         _ if changes.iter().any(is_unlimited) => None,
         _ if changes.iter().any(is_password_change) => Some(Limit::PasswordChanges),
         [Change::MessageDeleted { .. }] => Some(Limit::Deletions),
@@ -162,6 +169,7 @@ fn is_unlimited(change: &Change) -> bool {
                 mails_code: false,
                 ..
             } | ExtensionChange::SignOnUnlinked { .. }
+                | ExtensionChange::AppRoom { on: false, .. }
         )
     );
     ends_target_or_link

@@ -34,7 +34,8 @@ const EVENT_ID_CHARS: usize = 20;
 
 pub(super) async fn rooms(context: &RequestContext) -> Result<answer::AppRooms, RequestError> {
     let (shared, uid) = (&context.shared, &context.user.uid);
-    let Rights::App { rooms, read } = context.user.rights.clone() else {
+    let Rights::App { rooms, read } = shared.accounts.look(|it| super::login::rights_of(it, uid))
+    else {
         return Err(no_app().into());
     };
     let with_topics = shared.store.read(move |reader| {
@@ -156,6 +157,7 @@ impl EventPage {
             }
             let may_see = || self.shared.may_see(&event.room, &self.app);
             if *visible.entry(&event.room).or_insert_with(may_see)
+                && !self.is_before_joining(event)
                 && let Some(id) = message_of(event)
             {
                 let Some(message) = reader.message(&id)? else {
@@ -174,6 +176,16 @@ impl EventPage {
         }
         self.more = bytes > PAGE_BYTES_MAX || (more && held_up.is_empty());
         Ok(())
+    }
+
+    fn is_before_joining(&self, event: &Event) -> bool {
+        let RoomKey::Room(room) = &event.room else {
+            return false;
+        };
+        self.shared.accounts.look(|it| {
+            it.app_account(&self.app)
+                .is_some_and(|app| app.got_room_after(room, event.ts))
+        })
     }
 
     fn waits_for(&self, message: MessageId) -> bool {

@@ -3,10 +3,12 @@
 use std::net::IpAddr;
 use std::sync::Arc;
 
+use chat_protocol::admin::ClientZone;
 use chat_protocol::requests::{ExtensionBody, ExtensionFrame, ExtensionRequest, TypedRequest};
 use chat_protocol::text::parse_reason;
 use chat_protocol::{ErrorCode, Re, Refusal, UserName, answer, request};
 
+use super::accounts::admin::Admin;
 use super::accounts::{audit, external_members, room_states, second_factor, team, ways_in};
 use super::calls::{groups, uncalled, urgent};
 use super::team::{
@@ -50,6 +52,13 @@ async fn run(
 ) -> Result<ExtensionBody, RequestError> {
     let context = || session.map(|it| it.0).ok_or_else(needs_session);
     let filter = |words, ignore| MessageFilter::of(context()?).with(words, ignore);
+    let admin = |zone: &Option<ClientZone>| Admin {
+        shared,
+        actor,
+        session: context().ok(),
+        is_secure,
+        zone: zone.clone().unwrap_or_default().resolve(),
+    };
     if carries_secret(&request) && !is_secure {
         return Err(accounts::not_secure().into());
     }
@@ -124,9 +133,13 @@ async fn run(
                 answer::Done {}
             },
             AuditLog(it) => {
-                let (entries, more) = audit::page(shared, actor, it.before, it.limit.map(|n| n as usize), it.room.as_ref())?;
+                let (entries, more) = audit::page(shared, actor, it.before, it.limit.map(|n| n as usize), it.room.as_ref(), |_| true)?;
                 answer::AuditLog { entries, more }
             },
+
+            AdminList(it) => admin(&it.zone).list(it).await?,
+            AdminItem(it) => admin(&it.zone).item(it.list, &it.id).await?,
+            AdminChange(it) => admin(&it.zone).change(it).await?,
 
             AppRooms(_) => bots::rooms(context()?).await?,
             AppEvents(it) => bots::events(context()?, it.after, it.since.unwrap_or_default(), it.done).await?,

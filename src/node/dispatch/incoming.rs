@@ -16,7 +16,7 @@ use chat_protocol::{
 use super::extensions;
 use super::node_status::stats;
 use crate::session::{
-    Answer, Handling, Kind, NodeSession, PendingReply, Reply, StatsEvery, Verdict,
+    Answer, Handling, Kind, NodeSession, PendingReply, Reply, Rights, StatsEvery, Verdict,
 };
 
 /// Parses one line and handles the request in it.
@@ -194,7 +194,15 @@ fn check_rights(session: &NodeSession, rule: &Rule<'_>) -> Result<(), Refusal> {
         Ok(RoomKey::Room(name)) => Some(name),
         Ok(RoomKey::Direct(..)) | Err(_) => None,
     };
-    user.rights.check_rule(rule, find)
+    match &user.rights {
+        // An app's rooms can change while its session is open.
+        Rights::App { .. } => session
+            .shared()
+            .accounts
+            .look(|it| super::login::rights_of(it, &user.uid))
+            .check_rule(rule, find),
+        rights => rights.check_rule(rule, find),
+    }
 }
 
 fn refuse_within_limits(session: &mut NodeSession, re: Option<Re>, refusal: Refusal) -> Handling {

@@ -382,7 +382,7 @@ fn identify_app(session: &NodeSession, identity: Identity) -> Result<Identity, R
     }))
 }
 
-fn rights_of(accounts: &Accounts, uid: &Uid) -> Rights {
+pub(super) fn rights_of(accounts: &Accounts, uid: &Uid) -> Rights {
     match accounts.get(uid).and_then(|account| account.app.as_ref()) {
         Some(app) => Rights::App {
             rooms: app.rooms.clone(),

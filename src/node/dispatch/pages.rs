@@ -8,7 +8,7 @@ use serde::Serialize;
 
 /// Maximum bytes of the items on one page. A bridge's other sessions wait while its link carries the line, so a page
 /// stays well below the limit of a line.
-const PAGE_BYTES_MAX: usize = SERVER_LINE_BYTES_MAX / 4;
+pub(super) const PAGE_BYTES_MAX: usize = SERVER_LINE_BYTES_MAX / 4;
 
 /// A list that is kept in order gives a page this many items at most, so that the page costs only its own rows.
 pub(super) const PAGE_ITEMS_MAX: usize = 2_000;

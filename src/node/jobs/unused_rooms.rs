@@ -55,9 +55,11 @@ pub async fn run(shared: Arc<Shared>) {
         let of_team = shared.landing_rooms();
         empty.retain(|room| !of_team.contains(room) && !shared.is_archived(room));
         let now = shared.now();
-        shared
-            .accounts
-            .look(|it| empty.retain(|room| !it.is_shared_with_externals(room, now)));
+        shared.accounts.look(|it| {
+            empty.retain(|room| {
+                !it.is_shared_with_externals(room, now) && !it.team.created_rooms.contains(room)
+            })
+        });
         for room in unused.update(empty, kept, Instant::now()) {
             remove_room(&shared, room).await;
         }

@@ -89,7 +89,7 @@ fn check_app(
         // the request's handler can return the more specific error.
         (None, RoomRef::Room(name)) if is_named(name) => Ok(()),
         _ => Err(forbidden(format!(
-            "this app may not send to {room}; make it again for that room"
+            "this app may not send to {room}; its creator can add the room with `chat app rooms`"
         ))),
     }
 }

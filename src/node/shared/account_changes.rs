@@ -216,6 +216,9 @@ impl Shared {
                 Change::App {
                     rooms, read: true, ..
                 } => rooms.clone(),
+                _ if let Some(ExtensionChange::AppRoom { room, .. }) = change.extension() => {
+                    vec![room]
+                }
                 // If the removed person managed a room, another member may become its manager.
                 Change::Removed { uid, .. } => accounts.rooms.rooms_of(uid).cloned().collect(),
                 _ => Vec::new(),

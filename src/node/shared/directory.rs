@@ -162,7 +162,9 @@ impl Shared {
                     self.show_unread_changed(&owner, None);
                     changed.insert(owner);
                 }
-                (Change::App { .. }, _) => may_see_new_apps.extend(&watchers),
+                (Change::App { .. }, _) | (_, Some(ExtensionChange::AppRoom { .. })) => {
+                    may_see_new_apps.extend(&watchers)
+                }
                 (Change::RoomRole { uid, room, .. }, _) if !room.is_of_conversation() => {
                     may_see_new_apps.insert(uid);
                 }
@@ -208,16 +210,20 @@ impl Shared {
                 _ => {}
             }
         }
-        let is_in_group = |it: &Accounts| {
-            it.groups
-                .all()
-                .any(|(_, members)| members.iter().any(|uid| changed.contains(uid)))
-        };
-        if has_other_groups || (!changed.is_empty() && self.accounts.look(is_in_group)) {
+        if has_other_groups || self.is_any_in_a_group(&changed) {
             self.tell_watchers(&watchers, self.groups().into());
         }
         self.announce_persons(&changed);
         self.announce_apps(may_see_new_apps);
+    }
+
+    fn is_any_in_a_group(&self, people: &BTreeSet<Uid>) -> bool {
+        let has_one = |it: &Accounts| {
+            it.groups
+                .all()
+                .any(|(_, members)| members.iter().any(|uid| people.contains(uid)))
+        };
+        !people.is_empty() && self.accounts.look(has_one)
     }
 
     /// Makes clients ask for their conversations again after a claim, by which one may get another name.

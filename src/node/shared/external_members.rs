@@ -44,7 +44,7 @@ impl Shared {
     pub(crate) async fn check_external_possible(&self) -> Result<(), Refusal> {
         if self.accounts.look(Accounts::access).is_open() {
             let message = "external members need an invite-only chat, because anybody can read an open one: \
-                           chat invite-only";
+                           chat team set --access invite-only";
             return Err(Refusal::new(ErrorCode::Forbidden, message));
         }
         self.check_versions(FOR_ROOM_ACCESS, "an external member")

@@ -232,13 +232,13 @@ impl Readiness {
             Reason::Fetching => "it is fetching the other nodes' decisions. If that does not end, see whether one of them reports damage".to_owned(),
             Reason::Silent(places) => format!(
                 "it waits for the other nodes' decisions, and has a connection but no answer at {}. \
-                 If no node will answer there, type `chat forget-node all` on this node's machine; \
+                 If no node will answer there, type `chat machine forget all` on this node's machine; \
                  removals that only they know then do not count",
                 places.join(", ")
             ),
             Reason::Unreached(places) => format!(
                 "it needs the other nodes' decisions, and cannot reach {}. \
-                 To begin a chat alone, type `chat forget-node all` on its machine, or start it with an empty data folder and without --join or --nats",
+                 To begin a chat alone, type `chat machine forget all` on its machine, or start it with an empty data folder and without --join or --nats",
                 or_the_others(places)
             ),
         };
@@ -261,7 +261,7 @@ impl Readiness {
 pub(crate) fn unconfirmed_alarm(absent: &[String]) -> Alarm {
     let text = format!(
         "{RESTORED} and has not heard from {}: it serves what the backup knew, so people who were removed since can sign \
-         in, and it deletes no expired messages. If the other nodes are gone for good, type `chat forget-node all` on its machine",
+         in, and it deletes no expired messages. If the other nodes are gone for good, type `chat machine forget all` on its machine",
         or_the_others(absent)
     );
     Alarm::new(AlarmKind::ServesBackup, text)

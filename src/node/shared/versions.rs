@@ -79,7 +79,7 @@ fn describe(member: Member) -> String {
     match member.absence {
         None => format!("the {role} {name} ({version})"),
         Some(_) => format!(
-            "the {role} {name} (down, last seen with {version}; if it is gone: chat forget-node {name})"
+            "the {role} {name} (down, last seen with {version}; if it is gone: chat machine forget {name})"
         ),
     }
 }

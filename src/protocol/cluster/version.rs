@@ -19,6 +19,12 @@ pub const FOR_SECOND_FACTOR: Requirement = Requirement {
 /// Older nodes would take a new name for a new room, write to an archived one, and show an external member everything.
 pub const FOR_ROOM_ACCESS: Requirement = FOR_SECOND_FACTOR;
 
+/// Older nodes would let an app go on in a room from which it was removed.
+pub const FOR_APP_ROOMS: Requirement = Requirement {
+    version: Version(0, 5, 0),
+    format: 7,
+};
+
 /// Servers answer the request `fitness` from this version on.
 pub const WITH_FITNESS: Version = Version(0, 5, 0);
 
@@ -26,7 +32,7 @@ pub const WITH_FITNESS: Version = Version(0, 5, 0);
 pub const WITH_THREAD_INDEX: Version = Version(0, 5, 0);
 
 /// The newest data format that this version reads.
-pub const NEWEST_FORMAT: u8 = FOR_SECOND_FACTOR.format;
+pub const NEWEST_FORMAT: u8 = FOR_APP_ROOMS.format;
 
 /// The default is older than all others, and stands for a program that does not say its version.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq, PartialOrd, Ord, Serialize, Deserialize)]

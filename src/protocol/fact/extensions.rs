@@ -215,6 +215,21 @@ pub enum ExtensionChange {
     },
     /// The invitation of the same fact makes external members.
     ExternalInvitation(ExternalTerms),
+    /// An administrator has created this open room, so it stays even if nobody uses it.
+    RoomCreated {
+        room: RoomName,
+    },
+    /// The app has this room, or no longer, for as long as it has this token.
+    AppRoom {
+        uid: Uid,
+        token: super::TokenId,
+        room: RoomName,
+        on: bool,
+    },
+    /// Records for the audit log that the sign-out in the same fact is not the user's own.
+    SignedOutByAdministrator {
+        uid: Uid,
+    },
 }
 
 /// The rooms and the end date of the people who use an invitation for external members.

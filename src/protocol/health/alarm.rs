@@ -263,15 +263,15 @@ impl AlarmKind {
         use AlarmKind as K;
         match self {
             K::CannotStore | K::DiskLow => {
-                "chat files     # on that machine, shows what takes the space\n\
-                 enlarge the disk, or delete old messages: see chat retention --help"
+                "chat machine files     # on that machine, shows what takes the space\n\
+                 enlarge the disk, or delete old messages: see chat room retention --help"
             }
             K::LogDamaged | K::DecisionDamaged | K::LogsDiffer => {
-                "follow \"Repair a damaged node\" in OPERATING.md"
+                "follow \"Repair a damaged node\" in reference/REPAIR.md"
             }
             K::WaitsAsNew | K::WaitsAsRestored | K::WaitsAfterRestart | K::ServesBackup => {
                 "start the other nodes\n\
-                 chat forget-node all     # on its machine, if they are gone for good"
+                 chat machine forget all     # on its machine, if they are gone for good"
             }
             K::StoreStalled => {
                 "dmesg | tail     # on that machine, shows errors of the disk\n\
@@ -287,7 +287,7 @@ impl AlarmKind {
             }
             K::Isolated => {
                 "chat doctor     # on that machine, finds the cause\n\
-                 only if a node is gone for good: chat forget-node NAME"
+                 only if a node is gone for good: chat machine forget NAME"
             }
             K::NodeDown | K::NoLink => "chat doctor     # on that machine, finds the cause",
             K::NatsRefuses | K::NatsUnreachable | K::NoSecondCopy | K::OneEngineOnly => {

@@ -75,7 +75,7 @@ fn down_alarm(member: &Member, all: &[(Member, Presence)], now: Ts) -> Alarm {
     let fix = format!(
         "systemctl restart {service}     # on {machine}, once that runs\n\
          chat doctor     # there, if it runs but is cut off\n\
-         chat forget-node {name}     # on another machine, if it is gone for good"
+         chat machine forget {name}     # on another machine, if it is gone for good"
     );
     let fix = if is_with_node { String::new() } else { fix };
     let text = format!("{what}down for {}{how}", lasted(since, now));

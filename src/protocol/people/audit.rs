@@ -53,6 +53,11 @@ pub enum Decision {
         reads: bool,
     },
     AppTokenRevoked,
+    AppRoomSet {
+        room: String,
+        on: bool,
+    },
+    SignedOut,
     RoleSet {
         role: RoomRole,
     },
@@ -353,6 +358,13 @@ impl Decision {
                 format!("set {owner} to no longer own the imported {person}")
             }
             Decision::ImportFinished { run } => format!("set up the history of the import {run}"),
+            Decision::AppRoomSet { room, on: true } => {
+                format!("set the app {user} to be in {room}")
+            }
+            Decision::AppRoomSet { room, .. } => {
+                format!("set the app {user} to no longer be in {room}")
+            }
+            Decision::SignedOut => format!("set {user} to be signed out on all devices"),
             _ => "set something".to_owned(),
         }
     }

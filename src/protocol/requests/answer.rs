@@ -292,6 +292,9 @@ extension_frames! {
         entries: Vec<AuditRecord>,
         more: bool,
     },
+    AdminTable(crate::admin::Table),
+    AdminDetails(crate::admin::RowDetails),
+    AdminReport(crate::admin::ChangeReport),
     Banned(super::Banned),
     /// Answers `ways_in`, in the order of the ids.
     WaysIn {
@@ -344,6 +347,7 @@ pages! {
     Unread [rooms] next String;
     Directory [people, apps] next String;
     RoomMembers [members] next String;
+    AdminTable [rows] next String;
     WaysIn [ways] next String;
     Mentions [messages, unread] next Ts;
     FollowedThreads [threads] next Ts;

@@ -6,6 +6,7 @@ use serde_json::value::RawValue;
 
 use super::{FactorAction, Hidden, InvitationAction, RoomCounts, RoomReceipts};
 use crate::accounts::UserRef;
+use crate::admin::{ClientZone, FormValues, ListName};
 use crate::decode::{not_json, required, time};
 use crate::notify::{NotifyLevel, TargetKind, TargetText};
 use crate::{MessageId, Refusal, RoomRef, Ts, VersionVector};
@@ -68,6 +69,9 @@ fields! {
     bool: |name, value| required(name, value);
     u32: |name, value| required(name, value);
     String: |name, value| required(name, value);
+    ClientZone: |name, value| required(name, value);
+    FormValues: |name, value| required(name, value);
+    ListName: |name, value| required(name, value);
     InvitationAction: |name, value| required(name, value);
     FactorAction: |name, value| required(name, value);
     Hidden: |name, value| required(name, value);

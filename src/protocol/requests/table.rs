@@ -12,6 +12,7 @@ use super::{
     RoomCounts, RoomReceipts, Rule, TypedRequest,
 };
 use crate::accounts::{self, AccountRequest, SessionToken, TicketCode, UserRef};
+use crate::admin::{ClientZone, FormValues, ListName};
 use crate::notify::{NotifyLevel, TargetKind, TargetText};
 use crate::{
     Claim, ClientFrame, HistoryRange, MessageId, Nonce, Refusal, RoomRef, Text, Ts, UserName,
@@ -275,6 +276,14 @@ requests! {
         /// Asks who has a second factor. An owner can require one, and a shell can `reset` a member's.
         "second_factor_policy" SecondFactorPolicy { required: Option<bool>, reset: Option<UserRef> }
             -> SecondFactorPolicy => Person, Other, NoRoom, Forward;
+        /// Reads a page of one of the administration's lists. Each word of `filter` has to match.
+        "admin_list" AdminList { list: ListName, filter: Option<String>, after: Option<String>, limit: Option<u32>, zone: Option<ClientZone> }
+            -> AdminTable, paged by after => Internal, Other, NoRoom, Forward;
+        /// Asks for the details of a row, and for the changes that the user may make to it.
+        "admin_item" AdminItem { list: ListName, id: String, zone: Option<ClientZone> } -> AdminDetails => Internal, Other, NoRoom, Forward;
+        /// Makes a change. Without `confirm`, a risky one is only described.
+        "admin_change" AdminChange { change: FormValues, confirm: Option<bool>, zone: Option<ClientZone> }
+            -> AdminReport => Internal, Other, NoRoom, Forward;
     }
 }
 

@@ -208,6 +208,17 @@ pub fn parse_end_date(text: &str, zone: &TimeZone) -> Option<Ts> {
     Some(Ts(end.timestamp().as_microsecond()))
 }
 
+/// Like [`parse_end_date`], and also takes a time from now, such as `30d`, `2 weeks` or `1 month`.
+pub fn parse_last_day(text: &str, zone: &TimeZone, now: Ts) -> Option<Ts> {
+    let Ok(span) = text.parse::<jiff::Span>() else {
+        return parse_end_date(text, zone);
+    };
+    // `1m` is a minute, although people may mean a month.
+    let today = today(zone, now)?;
+    let day = today.checked_add(span).ok().filter(|day| *day != today)?;
+    parse_end_date(&day.to_string(), zone)
+}
+
 /// Parses the time of a reminder: a duration such as `30m`, `2h` or `1d 12h`; the next `14:00`; or `tomorrow` or a date,
 /// with or without a time of day. Returns `None` for a time that has passed.
 pub fn parse_reminder(text: &str, zone: &TimeZone, now: Ts) -> Option<Ts> {

@@ -2,6 +2,7 @@
 
 use chat_client::Command;
 use chat_protocol::accounts::{Access, AccountRequest, NewTicket, TicketCode, UserRef};
+use chat_protocol::admin::{Action, AppKind};
 use chat_protocol::fact::Rank;
 use chat_protocol::requests::{ExtensionBody, Page, PeopleList, team_request};
 use chat_protocol::{
@@ -9,6 +10,7 @@ use chat_protocol::{
 };
 
 use super::support::{reject, split_word};
+use crate::admin;
 use crate::dialogs::{answers, former_user, password_prompt};
 use crate::model::event::Effect;
 use crate::model::outcome::Outcome;
@@ -114,12 +116,22 @@ pub(super) fn rename(state: &mut State, arguments: &str) -> Outcome {
 }
 
 pub(super) fn invite(state: &mut State, arguments: &str) -> Outcome {
-    let invitation = NewTicket::Invite {
-        rooms: parse_rooms(arguments.split_whitespace(), RoomName::parse)?,
+    let rooms = parse_rooms(arguments.split_whitespace(), RoomName::parse)?;
+    let action = Action::Invite {
+        rooms: rooms.iter().map(ToString::to_string).collect(),
+        days: String::new(),
+        uses: String::new(),
+    };
+    let request = AccountRequest::Ticket(NewTicket::Invite {
+        rooms,
         days: None,
         uses: None,
-    };
-    ask(state, AccountRequest::Ticket(invitation))
+    });
+    // The node rejects words that are no rooms, such as a misspelt name or a date.
+    match arguments.is_empty() {
+        true => ask(state, request),
+        false => admin::change_or(state, &action, move |state| ask(state, request)),
+    }
 }
 
 pub(super) fn team(state: &mut State, arguments: &str) -> Outcome {
@@ -140,9 +152,7 @@ pub(super) fn reset(state: &mut State, arguments: &str) -> Outcome {
 
 pub(super) fn app(state: &mut State, arguments: &str) -> Outcome {
     if arguments.is_empty() {
-        return reject(
-            "/app NAME ROOM… makes a token for a script, with --read for a bot; /app NAME off revokes it",
-        );
+        return admin::open(state, "apps");
     }
     let read = arguments.split_whitespace().any(|word| word == "--read");
     let mut words = arguments
@@ -156,15 +166,43 @@ pub(super) fn app(state: &mut State, arguments: &str) -> Outcome {
         ["off"] => (false, Vec::new()),
         rooms => (true, parse_rooms(rooms.iter().copied(), RoomRef::parse)?),
     };
-    ask(
-        state,
-        AccountRequest::App {
+    match on {
+        true => create_app(
+            state,
             name,
             rooms,
-            read,
-            on,
-        },
-    )
+            if read { AppKind::Bot } else { AppKind::Script },
+        ),
+        false => ask(
+            state,
+            AccountRequest::App {
+                name,
+                rooms,
+                read,
+                on,
+            },
+        ),
+    }
+}
+
+/// The node asks before it replaces an app.
+fn create_app(state: &mut State, name: UserName, rooms: Vec<RoomRef>, kind: AppKind) -> Outcome {
+    let action = Action::CreateApp {
+        name: name.to_string(),
+        rooms: rooms.iter().map(ToString::to_string).collect(),
+        kind,
+    };
+    admin::change_or(state, &action, move |state| {
+        ask(
+            state,
+            AccountRequest::App {
+                name,
+                rooms,
+                read: kind == AppKind::Bot,
+                on: true,
+            },
+        )
+    })
 }
 
 /// Creates an app that may send only to the shown room. The answer contains the address of the app's webhook.
@@ -177,13 +215,7 @@ pub(super) fn hook(state: &mut State, arguments: &str) -> Outcome {
     let Some(room) = room.and_then(|room| room.to_room_ref()) else {
         return reject("a webhook posts to a room: /join ROOM first");
     };
-    let request = AccountRequest::App {
-        name,
-        rooms: vec![room],
-        read: false,
-        on: true,
-    };
-    ask(state, request)
+    create_app(state, name, vec![room], AppKind::Webhook)
 }
 
 fn parse_rooms<'a, T>(

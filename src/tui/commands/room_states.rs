@@ -1,6 +1,6 @@
 //! `/room`, which renames and archives rooms, and the commands about external members.
 
-use chat_protocol::dates::parse_end_date;
+use chat_protocol::dates::parse_last_day;
 use chat_protocol::{RoomRef, Ts, request};
 
 use super::administration::{self, parse_user};
@@ -103,8 +103,8 @@ pub(super) fn invite_external(state: &mut State, words: &[&str]) -> Option<Outco
     let request = || {
         let until = match words[at + 1..] {
             [] => None,
-            ["until" | "--until", day] => Some(parse_day(state, day)?),
-            _ => return Err("/invite ROOM… external, or with until 2027-03-31".to_owned()),
+            ["until" | "--until", ref day @ ..] => Some(parse_day(state, &day.join(" "))?),
+            _ => return Err("/invite ROOM… external [until 2027-03-31]".to_owned()),
         };
         let rooms = match &words[..at] {
             [] => vec![named_or_shown(state, None)?],
@@ -139,7 +139,7 @@ pub(super) fn external(state: &mut State, arguments: &str) -> Outcome {
         ["add", ref named @ ..] => add = Some(rooms(named)?),
         ["remove", ref named @ ..] => remove = Some(rooms(named)?),
         ["until", "never"] => until = Some(Ts(0)),
-        ["until", day] => until = Some(parse_day(state, day)?),
+        ["until", ref day @ ..] => until = Some(parse_day(state, &day.join(" "))?),
         ["off"] => on = Some(false),
         _ => return reject(EXTERNAL_USAGE),
     }
@@ -189,5 +189,6 @@ fn parse_rooms(names: &[&str]) -> Result<Vec<RoomRef>, String> {
 }
 
 fn parse_day(state: &State, day: &str) -> Result<Ts, String> {
-    parse_end_date(day, &state.zone).ok_or_else(|| "write the day as 2027-03-31".to_owned())
+    parse_last_day(day, &state.zone, state.now)
+        .ok_or_else(|| "write the day as 2027-03-31, 30d or 1 month".to_owned())
 }

@@ -60,6 +60,11 @@ pub(super) fn leave(state: &mut State, arguments: &str) -> Outcome {
 }
 
 pub(super) fn remove(state: &mut State, arguments: &str) -> Outcome {
+    if state.directory.find(arguments).is_some() && !state.knows_room(arguments) {
+        return reject(format!(
+            "/remove is for rooms; to remove a person, type /admin {arguments}"
+        ));
+    }
     let room = match arguments {
         "" => shown_room(state)?,
         name => RoomRef::parse(name.trim_start_matches('#')).map_err(|refusal| refusal.message)?,

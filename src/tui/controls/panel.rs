@@ -28,6 +28,10 @@ pub(crate) fn takes(state: &State, input: PanelInput<'_>) -> bool {
     };
     match &state.panel {
         Some(Panel::SecondFactor(_) | Panel::Links(_)) => true,
+        // A slash begins a command, unless it is part of a text.
+        Some(Panel::Admin(panel)) => {
+            character != Some('/') || !panel.screens.is_empty() || !panel.filter.is_empty()
+        }
         Some(Panel::KeyQuestion(..)) => matches!(character, Some('y' | 'Y' | 'n' | 'N')),
         Some(Panel::Image(_)) => is_among(&[M::Leave], &[F::Save, F::View]),
         Some(Panel::Text(..)) => {
@@ -47,7 +51,7 @@ pub(crate) fn takes(state: &State, input: PanelInput<'_>) -> bool {
 /// Handles the keys that close, quit and redraw in every panel, and leaves all other input to the panel's handler.
 pub(crate) fn handle(state: &mut State, input: PanelInput<'_>) -> Vec<Effect> {
     if let PanelInput::Key(key) = input
-        && !matches!(state.panel, Some(Panel::SecondFactor(_)))
+        && !matches!(state.panel, Some(Panel::SecondFactor(_) | Panel::Admin(_)))
     {
         match (state.keys.choice(key), state.keys.action(key)) {
             (Some(ListAction::Leave), _) | (None, Some(Action::Cancel | Action::Interrupt)) => {
@@ -61,6 +65,7 @@ pub(crate) fn handle(state: &mut State, input: PanelInput<'_>) -> Vec<Effect> {
     }
     match &state.panel {
         None => Vec::new(),
+        Some(Panel::Admin(_)) => crate::admin::input::handle(state, input),
         Some(Panel::Image(_)) => reading::handle_in_viewer(state, input),
         Some(Panel::KeyQuestion(..)) => key_question::handle(state, input),
         Some(Panel::SecondFactor(_)) => factor_prompt::handle(state, input),

@@ -131,6 +131,7 @@ fn shown(state: &mut State) -> Option<&mut MessageList> {
         | Panel::SecondFactor(_)
         | Panel::Threads(_)
         | Panel::Links(_)
+        | Panel::Admin(_)
         | Panel::Card(_) => None,
     }
 }

@@ -125,7 +125,7 @@ fn end_access(state: &mut State) {
         if let (Some(me), true) = (&state.me, state.account.has_second_factor) {
             let text = format!(
                 "two-factor authentication stays on; if it is not yours, the operator removes it \
-                 with: chat 2fa --reset {}",
+                 with: chat user reset-2fa {}",
                 me.name
             );
             answers::show_lines(state, &[text]);

@@ -49,6 +49,7 @@ pub(super) fn chosen_files(state: &State) -> Result<Vec<FileLink>, &'static str>
                 | Panel::SecondFactor(_)
                 | Panel::Threads(_)
                 | Panel::Links(_)
+                | Panel::Admin(_)
                 | Panel::Card(_),
             ),
             _,

@@ -1,6 +1,8 @@
 //! The panels of later features. [`Overlay`](super::state::Overlay) is public, and a new variant would break programs
 //! that match on it.
 
+pub(crate) mod admin;
+
 use chat_protocol::bridge::ssh_session::KeyFingerprint;
 use chat_protocol::files::FileLink;
 use chat_protocol::requests::ThreadState;
@@ -30,6 +32,7 @@ pub(crate) enum Panel {
     /// A text, and the panel to return to.
     Text(Box<TextView>, Option<Box<Panel>>),
     Links(Box<LinkList>),
+    Admin(Box<admin::AdminPanel>),
 }
 
 /// The links and files of one message, or of all loaded ones.
@@ -73,6 +76,7 @@ impl Panel {
             Panel::Image(viewer) => viewer.list.map(Panel::Messages),
             Panel::Text(_, below) => below.map(|below| *below),
             Panel::Messages(_)
+            | Panel::Admin(_)
             | Panel::Links(_)
             | Panel::KeyQuestion(..)
             | Panel::SecondFactor(_)

@@ -238,7 +238,7 @@ pub struct State {
     /// When the client last sent a read marker. The client uses this time to avoid sending one for every new message.
     pub read_sent: Option<Ts>,
     pub nonces: Nonces,
-    next_request_id: i64,
+    pub(crate) next_request_id: i64,
 }
 
 /// A message in the shown room to which the client scrolls as soon as the message is loaded.

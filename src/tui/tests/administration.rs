@@ -70,10 +70,13 @@ fn commands_make_apps_and_invitations_close_the_chat_and_show_its_lists() {
 }
 
 #[test]
-fn the_command_for_apps_alone_shows_its_usage() {
+fn the_command_for_apps_alone_opens_their_list() {
     let mut alice = TestClient::in_lobby(80, 24, Vec::new());
     alice.submit("/app");
-    assert!(alice.screen().contains("/app NAME ROOM…"));
+    assert!(matches!(
+        alice.state.panel,
+        Some(crate::model::panel::Panel::Admin(_))
+    ));
 }
 
 #[test]

@@ -99,6 +99,12 @@ fn draw_overlay(state: &State, cursor: Option<Position>, frame: &mut Frame<'_>) 
             calls::draw_threads(state, threads, frame.buffer_mut());
             None
         }
+        Some(Panel::Admin(panel)) => {
+            let layout = crate::admin::layout::screen(state, panel);
+            frame.render_widget(ratatui::widgets::Clear, frame.area());
+            drawing::draw_lines(layout.lines, frame.area(), frame.buffer_mut());
+            layout.cursor
+        }
         Some(Panel::Links(links)) => opening::draw_list(state, links, frame.buffer_mut()),
         Some(Panel::Text(view, _)) => {
             opening::draw_text(state, view, frame.buffer_mut());

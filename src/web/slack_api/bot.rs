@@ -54,7 +54,7 @@ impl Bot {
         let token = bare.unwrap_or(&token).to_owned();
         if !token.starts_with(APP_TOKEN_PREFIX) {
             let message =
-                "that is no token of an app: `chat app NAME --room ROOM --read` makes one";
+                "that is no token of an app: `chat app create NAME --room ROOM --read` makes one";
             return Err(ApiError::new("invalid_auth", message));
         }
         let session = AppSession::sign_in(&app, &caller, &token, presence).await?;

@@ -2,6 +2,7 @@
 
 import { execFileSync } from "node:child_process";
 
+import { press } from "./administration.mjs";
 import { room_is_open, say } from "./browser.mjs";
 import { empty_team, PASSWORD } from "./team.mjs";
 
@@ -58,13 +59,15 @@ export async function each_security_view(t, device, look) {
   };
 
   await say(page, "/2fa required");
-  await see("members lack it", "second factor due");
+  await press(page, "Make it required", "Done");
+  await say(page, "/2fa");
+  await see("This chat requires it", "second factor due");
   await button(page, "Set it up").click();
   const { key } = await read_setup(page);
   await look(page, "second factor setup");
   await page.getByLabel("Your password").fill(PASSWORD);
   await type_code(page, code_of(key));
-  await see("1 of 2 members", "second factor on");
+  await see("Turn it off…", "second factor on");
   await button(page, "Turn it off…").click();
   await see("No phone at hand?", "second factor off");
 
@@ -79,15 +82,12 @@ export async function each_security_view(t, device, look) {
   }
 
   await open("/people tom");
-  await button(dialog, "More for tom").click();
-  await page.getByRole("menuitem", { name: "Rename…" }).click();
-  await see("Keep it reserved", "rename");
-  await page.keyboard.press("Escape");
-  await dialog.getByRole("list", { name: "People" }).waitFor();
+  await press(page, "tom", "Rename");
+  await see("Free the old name", "rename");
+  await press(page, "Close");
   await open("/ban tom");
-  await button(page, "Remove").click();
-  await button(page, "Make a new team link").click();
-  await see("Everybody who has it can join", "ban");
+  await press(page, "Ban tom", "Create a new team link", "Create team link");
+  await see("Everybody who has the team link can join", "ban");
 
   await open("/devices");
   await see("the webhook backup", "ways in");

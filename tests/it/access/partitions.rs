@@ -35,8 +35,12 @@ impl Split {
         wait_agreed(&[&one, &two]).await;
         accepted(&mut olga, set_access("closed")).await;
         // The first use of an external member or a second factor needs all nodes.
-        invitation(&mut olga, "nobody", for_external("design")).await;
-        accepted(&mut olga, set_access("closed")).await;
+        let unused = invitation(&mut olga, "nobody", for_external("design")).await;
+        accepted(
+            &mut olga,
+            json!({"type": "tickets", "revoke": unused["ticket"]}),
+        )
+        .await;
         Split {
             one,
             two,
@@ -163,10 +167,21 @@ async fn a_chat_stays_invite_only_if_an_external_member_joins_while_it_is_opened
 #[tokio::test]
 async fn opening_the_chat_brings_no_invitation_back() {
     let mut chat = Split::start().await;
+    accepted(&mut chat.olga, set_access("open")).await;
+    let guest = Client::connect(chat.one.node.listen)
+        .await
+        .user_join(json!({"name": "gus"}))
+        .await;
+    accepted(&mut chat.olga, set_access("closed")).await;
     let invited = invitation(&mut chat.olga, "cleo", for_external("design")).await;
-    for access in ["closed", "open"] {
-        accepted(&mut chat.olga, set_access(access)).await;
-    }
+    // Keeping one more guest closes the chat anew, which ends the invitation.
+    let keep = format!("={}", guest["uid"].as_str().unwrap());
+    accepted(
+        &mut chat.olga,
+        json!({"type": "access", "access": "closed", "keep": [keep]}),
+    )
+    .await;
+    accepted(&mut chat.olga, set_access("open")).await;
     for node in chat.nodes_after("must not work again").await {
         assert_eq!(try_join(node, invited.clone()).await["code"], "bad_token");
     }

@@ -1,4 +1,4 @@
-//! Tries each cell of the table "What ends which way in" of `docs/PEOPLE.md`. Each test is one column: ann has every
+//! Tries each cell of the table "What revokes sessions, keys and tokens" of `docs/reference/ACCESS.md`. Each test is one column: ann has every
 //! way in, the occasion comes, and each way is tried.
 
 use chat::node::{Config, Node, Tuning};
@@ -308,7 +308,7 @@ impl Scene {
 
 /// Returns the title of each row in the manual, with its cell in this column.
 fn cells_of(column: &str) -> Vec<(&'static str, &'static str)> {
-    let lines = include_str!("../../../docs/PEOPLE.md").lines();
+    let lines = include_str!("../../../docs/reference/ACCESS.md").lines();
     let table = lines.skip_while(|line| !line.starts_with("| | sign-out |"));
     let table = table.take_while(|line| line.starts_with('|'));
     let rows = Vec::from_iter(table.map(|line| Vec::from_iter(line.split('|').map(str::trim))));

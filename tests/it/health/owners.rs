@@ -57,7 +57,7 @@ async fn the_owners_phone_names_the_dead_node_once_and_then_its_return() {
         notice["text"]
             .as_str()
             .unwrap()
-            .contains("chat forget-node n3"),
+            .contains("chat machine forget n3"),
         "{notice}"
     );
     assert_nothing_more_is_told(&mut olga).await;

@@ -40,7 +40,7 @@ async fn a_node_that_does_not_return_from_a_power_cut_is_missed_until_it_is_forg
             .any(|it| it.starts_with("n3") && it.contains("down")),
         "{status:?}"
     );
-    assert!(finding(&space, &[], "problem", "ports").contains("chat forget-node n3"));
+    assert!(finding(&space, &[], "problem", "ports").contains("chat machine forget n3"));
 
     let data = space.path("n1");
     let forget = ["forget-node", "n3", "--data", path_str(&data)];

@@ -119,7 +119,7 @@ async fn neither_a_later_export_nor_a_password_reset_makes_a_guest_a_full_member
         .to_owned();
     chat.try_run(&["reset-password", &id])
         .await
-        .assert_error(1, &["chat claim"]);
+        .assert_error(1, &["chat import claim"]);
     let mut gus = chat.claim("gus").await;
     export.0["users.json"][3]["is_restricted"] = json!(false);
     assert_contains(
@@ -159,7 +159,7 @@ async fn an_account_that_has_a_second_person_is_not_handed_on_with_them() {
     chat.run(&["claim", "carl", "--by", "bberg"]).await;
     chat.try_run(&["claim", "bberg", "--undo"])
         .await
-        .assert_error(1, &["chat claim carl --undo"]);
+        .assert_error(1, &["chat import claim carl --undo"]);
     for name in ["carl", "bberg"] {
         chat.run(&["claim", name, "--undo"]).await;
     }

@@ -166,7 +166,7 @@ async fn each_start_prints_a_link_until_one_of_them_has_made_the_owner() {
     );
     assert!(!third.contains("#code="), "{third}");
     let again = space.run("chat", &["owner"]);
-    again.assert_error(1, &["has an owner", "chat owner NAME"]);
+    again.assert_error(1, &["has an owner", "chat user role NAME owner"]);
 }
 
 #[tokio::test]
@@ -275,12 +275,14 @@ fn an_operator_who_closes_an_empty_chat_is_told_the_way_to_an_owner() {
     let _node = space.node("n1", &[]);
     let closed = space.run("chat", &["close"]);
     assert!(
-        closed.err.contains("`chat owner` prints a link"),
+        closed
+            .err
+            .contains("`chat invitation create --owner` prints a link"),
         "{closed:?}"
     );
     closed.assert_success();
     let unknown = space.run("chat", &["owner", "ann"]);
-    unknown.assert_error(1, &["there is no user ann", "without a name"]);
+    unknown.assert_error(1, &["there is no user ann", "--owner"]);
     let run = |arguments: &[&str]| space.run("chat", arguments).assert_success();
     assert!(run(&["team", "name", "Acme", "Labs"]).contains("called Acme Labs"));
     assert!(run(&["owner"]).contains("becomes the owner of Acme Labs"));

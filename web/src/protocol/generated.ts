@@ -286,6 +286,21 @@ node: string, own_origin?: string, certificate_expires?: Ts,
  */
 entrances: Array<string>, };
 
+export type Cell = null | number | string | Array<string> | { time: Ts, } | { warning: string, };
+
+/**
+ * What a change has done or, with a `question`, what it would do.
+ */
+export type ChangeReport = { lines: Array<string>, question?: Question, 
+/**
+ * The most useful one comes first.
+ */
+credentials: Array<Credential>, 
+/**
+ * What the user may want to do next.
+ */
+actions: Array<Form>, };
+
 /**
  * A client's request, one line of JSON. [`decode`](crate::decode::decode) creates it and checks every value.
  */
@@ -295,10 +310,26 @@ export type ClientFrame = { "type": "user_join", admin?: string, brief?: boolean
  */
 device: string, } & ({ name: UserName, password?: string, } | { token: string, name?: UserName, } | { ticket: string, name?: UserName, password?: string, }) | { "type": "join", room: RoomRef, since?: VersionVector, limit?: number, } | { "type": "leave", room: RoomRef, } | { "type": "remove_room", room: RoomRef, } | { "type": "send", room: RoomRef, text: Text, nonce?: Nonce, reply_to?: MessageId, after?: Ts, } | { "type": "edit", room: RoomRef, id: MessageId, text: Text, nonce?: Nonce, after?: Ts, } | { "type": "delete", room: RoomRef, id: MessageId, nonce?: Nonce, after?: Ts, } | { "type": "react", room: RoomRef, id: MessageId, emoji: string, on: boolean, nonce?: Nonce, after?: Ts, } | { "type": "topic", room: RoomRef, topic: string, nonce?: Nonce, after?: Ts, } | { "type": "history", room: RoomRef, limit?: number, } & ({} | { "before": Ts } | { "after": Ts } | { "id": MessageId } | { "since": VersionVector }) | { "type": "typing", room: RoomRef, on: boolean, } | { "type": "read", room: RoomRef, since: VersionVector, } | { "type": "search", query: string, room?: RoomRef, before?: Ts, limit?: number, } | { "type": "rooms" } | { "type": "who", room: RoomRef, } | { "type": "away", on: boolean, } | { "type": "ping" } | { "type": "stats", every?: number, node?: string, } | { "type": "quit" } | AccountRequest;
 
+export type ClientZone = { 
+/**
+ * Such as `Europe/Berlin`.
+ */
+name?: string, 
+/**
+ * Seconds east of UTC, for a node that does not know the name.
+ */
+offset: number, };
+
 /**
  * The reason for which a server ends a connection.
  */
 export type CloseReason = "quit" | "shutting_down" | "kicked" | "banned" | "flood" | "too_many_connections" | "replaced";
+
+export type Column = { 
+/**
+ * The name in filters, and in the JSON that commands print.
+ */
+key: string, title: string, };
 
 export type Connect = { protocol: number, 
 /**
@@ -330,6 +361,25 @@ tls?: string,
  * Tells a person who sees this line in `telnet` what to type. On TCP only.
  */
 hint?: string, };
+
+/**
+ * A secret that only the answer to its change contains.
+ */
+export type Credential = { label: string, 
+/**
+ * The code or the token.
+ */
+value: string, 
+/**
+ * If people use it as a URL, the part after the web app's address.
+ */
+path?: string, 
+/**
+ * The whole URL, if the node knows that address.
+ */
+url?: string, };
+
+export type Detail = { column: Column, value: Cell, };
 
 /**
  * A device in the list of a user's devices.
@@ -533,7 +583,7 @@ alarms: Array<AlarmCount>,
 /**
  * The kinds of this node's own alarms.
  */
-own: Array<string>, } | { "type": "audit_log", entries: Array<AuditRecord>, more: boolean, } | { "type": "banned" } & Banned | { "type": "ways_in", ways: Array<WayIn>, next?: string, } | { "type": "access_ended", ended: Array<string>, more: number, nodes: Array<UnconfirmedNode>, } | { "type": "second_factor" } & FactorStatus | { "type": "second_factor_policy" } & FactorPolicy | { "type": "second_factor_needed", 
+own: Array<string>, } | { "type": "audit_log", entries: Array<AuditRecord>, more: boolean, } | { "type": "admin_table" } & Table | { "type": "admin_details" } & RowDetails | { "type": "admin_report" } & ChangeReport | { "type": "banned" } & Banned | { "type": "ways_in", ways: Array<WayIn>, next?: string, } | { "type": "access_ended", ended: Array<string>, more: number, nodes: Array<UnconfirmedNode>, } | { "type": "second_factor" } & FactorStatus | { "type": "second_factor_policy" } & FactorPolicy | { "type": "second_factor_needed", 
 /**
  * Present if the chat requires a second factor, and the person has none yet.
  */
@@ -550,7 +600,7 @@ url?: string, };
 /**
  * A request that came after version 0.2.0. An older node answers it with `unknown_type`.
  */
-export type ExtensionRequest = { "type": "list_rooms", after?: string, } | { "type": "browse_rooms", counts: RoomCounts, after?: string, bounded?: boolean, prefix?: string, } | { "type": "list_people", after?: string, guests?: boolean, } | { "type": "list_devices", after?: string, } | { "type": "keep_alive", } | { "type": "fitness", } | { "type": "node_state", } | { "type": "erase", user: UserRef, confirm?: boolean, } | { "type": "unread", room?: RoomRef, after?: string, words?: Array<string>, ignore?: Array<UserRef>, } | { "type": "mark_unread", room: RoomRef, id: MessageId, } | { "type": "mark_read", room?: RoomRef, } | { "type": "mentions", before?: Ts, words?: Array<string>, ignore?: Array<UserRef>, } | { "type": "notify", words?: Array<string>, ignore?: Array<UserRef>, room?: RoomRef, level?: NotifyLevel, pause?: number, quiet?: string, zone?: string, } | { "type": "notify_target", kind?: TargetKind, url?: string, p256dh?: string, auth?: string, key?: string, page?: string, token?: string, to?: string, text?: TargetText, id?: string, code?: string, on?: boolean, test?: boolean, } | { "type": "seen", room: RoomRef, since: VersionVector, } | { "type": "team", } | { "type": "set_team", name?: string, rooms?: Array<RoomRef>, welcomed?: boolean, } | { "type": "team_invitation", action?: InvitationAction, } | { "type": "directory", after?: string, bounded?: boolean, prefix?: string, } | { "type": "profile", full_name?: string, status?: string, } | { "type": "room_members", room: RoomRef, after?: string, bounded?: boolean, } | { "type": "add_member", room: RoomRef, user?: UserRef, } | { "type": "conversation", users: Array<UserRef>, } | { "type": "rename_room", room: RoomRef, name: string, } | { "type": "archive_room", room: RoomRef, on?: boolean, confirm?: boolean, } | { "type": "archived_rooms", after?: string, } | { "type": "invite_external", rooms: Array<RoomRef>, days?: number, uses?: number, until?: Ts, } | { "type": "external_members", after?: string, } | { "type": "set_external", user: UserRef, on?: boolean, until?: Ts, add?: Array<RoomRef>, remove?: Array<RoomRef>, } | { "type": "threads", room: RoomRef, ids: Array<MessageId>, } | { "type": "thread", room: RoomRef, id: MessageId, after?: Ts, } | { "type": "thread_state", id: MessageId, } | { "type": "follow_thread", id: MessageId, on: boolean, } | { "type": "read_thread", id: MessageId, } | { "type": "followed_threads", before?: Ts, unread?: boolean, } | { "type": "read_up_to", room: RoomRef, id: MessageId, folded?: boolean, } | { "type": "read_message", id: MessageId, } | { "type": "groups", } | { "type": "set_group", name: string, users: Array<UserRef>, } | { "type": "uncalled", id: MessageId, } | { "type": "urgent", id: MessageId, on?: boolean, } | { "type": "urgent_messages", } | { "type": "acknowledge", id?: MessageId, } | { "type": "find", query: string, room?: RoomRef, before?: Ts, limit?: number, } | { "type": "preferences", room?: RoomRef, favourite?: boolean, muted?: boolean, bare_names?: boolean, urgent_when_quiet?: boolean, alarms_when_quiet?: boolean, } | { "type": "save", id: MessageId, on?: boolean, remind_at?: Ts, } | { "type": "saved", before?: Ts, } | { "type": "set_picture", data?: string, } | { "type": "picture", user: UserRef, } | { "type": "pins", room: RoomRef, before?: Ts, } | { "type": "unpin", room: RoomRef, id: MessageId, } | { "type": "locate", id: MessageId, } | { "type": "message_at", room: RoomRef, ts: Ts, } | { "type": "find_users", users: Array<UserRef>, watch?: boolean, } | { "type": "app_rooms", } | { "type": "app_events", after?: Ts, since?: VersionVector, done?: VersionVector, } | { "type": "room_files", room: RoomRef, before?: Ts, } | { "type": "extra_figures", } | { "type": "receipts", client: string, rooms?: { [key in string]: VersionVector }, } | { "type": "health", } | { "type": "load_history", node: string, } | { "type": "audit_log", room?: RoomRef, before?: Ts, limit?: number, } | { "type": "alarm_counts", } | { "type": "ban", user: UserRef, why?: string, } | { "type": "rename", user: UserRef, name: string, keep_former: boolean, } | { "type": "ways_in", after?: string, } | { "type": "end_access", id?: string, } | { "type": "second_factor", action?: FactorAction, setup?: string, code?: Hidden, password?: Hidden, } | { "type": "one_time_code", code: Hidden, setup?: string, } | { "type": "second_factor_policy", required?: boolean, reset?: UserRef, };
+export type ExtensionRequest = { "type": "list_rooms", after?: string, } | { "type": "browse_rooms", counts: RoomCounts, after?: string, bounded?: boolean, prefix?: string, } | { "type": "list_people", after?: string, guests?: boolean, } | { "type": "list_devices", after?: string, } | { "type": "keep_alive", } | { "type": "fitness", } | { "type": "node_state", } | { "type": "erase", user: UserRef, confirm?: boolean, } | { "type": "unread", room?: RoomRef, after?: string, words?: Array<string>, ignore?: Array<UserRef>, } | { "type": "mark_unread", room: RoomRef, id: MessageId, } | { "type": "mark_read", room?: RoomRef, } | { "type": "mentions", before?: Ts, words?: Array<string>, ignore?: Array<UserRef>, } | { "type": "notify", words?: Array<string>, ignore?: Array<UserRef>, room?: RoomRef, level?: NotifyLevel, pause?: number, quiet?: string, zone?: string, } | { "type": "notify_target", kind?: TargetKind, url?: string, p256dh?: string, auth?: string, key?: string, page?: string, token?: string, to?: string, text?: TargetText, id?: string, code?: string, on?: boolean, test?: boolean, } | { "type": "seen", room: RoomRef, since: VersionVector, } | { "type": "team", } | { "type": "set_team", name?: string, rooms?: Array<RoomRef>, welcomed?: boolean, } | { "type": "team_invitation", action?: InvitationAction, } | { "type": "directory", after?: string, bounded?: boolean, prefix?: string, } | { "type": "profile", full_name?: string, status?: string, } | { "type": "room_members", room: RoomRef, after?: string, bounded?: boolean, } | { "type": "add_member", room: RoomRef, user?: UserRef, } | { "type": "conversation", users: Array<UserRef>, } | { "type": "rename_room", room: RoomRef, name: string, } | { "type": "archive_room", room: RoomRef, on?: boolean, confirm?: boolean, } | { "type": "archived_rooms", after?: string, } | { "type": "invite_external", rooms: Array<RoomRef>, days?: number, uses?: number, until?: Ts, } | { "type": "external_members", after?: string, } | { "type": "set_external", user: UserRef, on?: boolean, until?: Ts, add?: Array<RoomRef>, remove?: Array<RoomRef>, } | { "type": "threads", room: RoomRef, ids: Array<MessageId>, } | { "type": "thread", room: RoomRef, id: MessageId, after?: Ts, } | { "type": "thread_state", id: MessageId, } | { "type": "follow_thread", id: MessageId, on: boolean, } | { "type": "read_thread", id: MessageId, } | { "type": "followed_threads", before?: Ts, unread?: boolean, } | { "type": "read_up_to", room: RoomRef, id: MessageId, folded?: boolean, } | { "type": "read_message", id: MessageId, } | { "type": "groups", } | { "type": "set_group", name: string, users: Array<UserRef>, } | { "type": "uncalled", id: MessageId, } | { "type": "urgent", id: MessageId, on?: boolean, } | { "type": "urgent_messages", } | { "type": "acknowledge", id?: MessageId, } | { "type": "find", query: string, room?: RoomRef, before?: Ts, limit?: number, } | { "type": "preferences", room?: RoomRef, favourite?: boolean, muted?: boolean, bare_names?: boolean, urgent_when_quiet?: boolean, alarms_when_quiet?: boolean, } | { "type": "save", id: MessageId, on?: boolean, remind_at?: Ts, } | { "type": "saved", before?: Ts, } | { "type": "set_picture", data?: string, } | { "type": "picture", user: UserRef, } | { "type": "pins", room: RoomRef, before?: Ts, } | { "type": "unpin", room: RoomRef, id: MessageId, } | { "type": "locate", id: MessageId, } | { "type": "message_at", room: RoomRef, ts: Ts, } | { "type": "find_users", users: Array<UserRef>, watch?: boolean, } | { "type": "app_rooms", } | { "type": "app_events", after?: Ts, since?: VersionVector, done?: VersionVector, } | { "type": "room_files", room: RoomRef, before?: Ts, } | { "type": "extra_figures", } | { "type": "receipts", client: string, rooms?: { [key in string]: VersionVector }, } | { "type": "health", } | { "type": "load_history", node: string, } | { "type": "audit_log", room?: RoomRef, before?: Ts, limit?: number, } | { "type": "alarm_counts", } | { "type": "ban", user: UserRef, why?: string, } | { "type": "rename", user: UserRef, name: string, keep_former: boolean, } | { "type": "ways_in", after?: string, } | { "type": "end_access", id?: string, } | { "type": "second_factor", action?: FactorAction, setup?: string, code?: Hidden, password?: Hidden, } | { "type": "one_time_code", code: Hidden, setup?: string, } | { "type": "second_factor_policy", required?: boolean, reset?: UserRef, } | { "type": "admin_list", list: ListName, filter?: string, after?: string, limit?: number, zone?: ClientZone, } | { "type": "admin_item", list: ListName, id: string, zone?: ClientZone, } | { "type": "admin_change", change: FormValues, confirm?: boolean, zone?: ClientZone, };
 
 export type ExternalInvitation = { ticket: TicketInfo, rooms: Array<string>, until?: Ts, };
 
@@ -643,12 +693,28 @@ has_password: boolean,
  */
 setup?: FactorSetup, };
 
+export type FieldKind = "flag" | "date" | "one_of" | "some_of" | "rooms" | "people" | "text";
+
 export type FirstUnread = { id: MessageId, ts: Ts, };
 
 /**
  * How well a server can serve people. A greater value is fitter.
  */
 export type Fitness = "no_node" | "cannot_store" | "stalled" | "isolated" | "minority" | "fit";
+
+/**
+ * A button, and the fields to fill in before its change is sent. A form without fields is sent at once.
+ */
+export type Form = { label: string, change: FormValues, fields: Array<FormField>, };
+
+export type FormField = { key: string, label: string, kind: FieldKind, hint: string, choices: Array<string>, };
+
+export type FormValue = boolean | string | Array<string>;
+
+/**
+ * The fields of an [`Action`]. A client fills them in without knowing the action, so it works with newer nodes too.
+ */
+export type FormValues = { [key in string]: FormValue };
 
 export type Gap = { room: string, since: VersionVector, };
 
@@ -740,6 +806,8 @@ room: number,
  * Maximum number of messages in one answer to a `history` request.
  */
 history: number, };
+
+export type ListName = "people" | "invitations" | "rooms" | "groups" | "apps" | "audit_log" | "settings" | "status";
 
 /**
  * A node's load at one moment. The fields are those of [`NodeFigures`].
@@ -1111,6 +1179,19 @@ export type Presence = "up" | "stopped" | "awaited" | "down";
 export type Quantiles = { p50: number, p99: number, };
 
 /**
+ * Nothing has changed yet. To go on, the client sends `change` with `confirm`.
+ */
+export type Question = { button: string, 
+/**
+ * The change destroys something, or opens the chat to everybody. Even a script has to confirm it.
+ */
+severe: boolean, 
+/**
+ * It names the person by id, so it cannot reach somebody who takes the name meanwhile.
+ */
+change: FormValues, };
+
+/**
  * The rights of a user in the chat. A greater rank includes the rights of the smaller ones.
  */
 export type Rank = "guest" | "member" | "administrator" | "owner";
@@ -1282,6 +1363,17 @@ last: Ts,
  */
 people?: Array<NamedUser>, };
 
+export type Row = { 
+/**
+ * For `admin_item`. It is absent if the cells say everything.
+ */
+id?: string, cells: Array<Cell>, };
+
+/**
+ * One row with all its details, and the changes that the user may make to it.
+ */
+export type RowDetails = { title: string, details: Array<Detail>, actions: Array<Form>, };
+
 export type SavedMessage = { message: Message, saved_at: Ts, 
 /**
  * Absent without a reminder, and once that was sent.
@@ -1344,6 +1436,16 @@ without_tls?: Array<string>,
  * that it can reach.
  */
 figures?: Array<NodeFigures>, };
+
+export type Table = { columns: Array<Column>, rows: Array<Row>, 
+/**
+ * A value for one of these fields becomes the word `key:value` in the filter.
+ */
+filters: Array<FormField>, 
+/**
+ * The forms that add something to the list.
+ */
+actions: Array<Form>, notes: Array<string>, next?: string, };
 
 /**
  * A target without its address and keys.
@@ -1655,6 +1757,9 @@ export type AnswerTypes = {
   access: "access" | "ok";
   acknowledge: "urgent_messages";
   add_member: "done";
+  admin_change: "admin_report";
+  admin_item: "admin_details";
+  admin_list: "admin_table";
   alarm_counts: "alarm_counts";
   app: "app" | "ok";
   app_events: "app_events";
@@ -1800,6 +1905,16 @@ const isHealthEvent = check.objectOf({ at: check.number, node: check.text, level
 const isLoadSample = check.objectOf({ at: check.number, messages_per_s: check.number, deliveries_per_s: check.number, sessions: check.number, cpu_ms: check.number, memory_bytes: check.number, store_bytes: check.number, commit_p99_us: check.number, delivery_p99_us: check.number, late: check.number, merged: check.number, refused: check.number, throttled: check.number, faults: check.number });
 const isAlarmCount = check.objectOf({ kind: check.text, level: check.text, count: check.number });
 const isAuditRecord = check.objectOf({ ts: check.number, by: check.optional(check.text), user: check.optional(check.text), node: check.text, why: check.text, void: check.boolean, text: check.text });
+const isColumn = check.objectOf({ key: check.text, title: check.text });
+const isCell = check.oneOf(check.isNull, check.number, check.text, check.arrayOf(check.text), check.objectOf({ time: check.number }), check.objectOf({ warning: check.text }));
+const isRow = check.objectOf({ id: check.optional(check.text), cells: check.arrayOf(isCell) });
+const isFormField = check.objectOf({ key: check.text, label: check.text, kind: check.text, hint: check.text, choices: check.arrayOf(check.text) });
+const isFormValue = check.oneOf(check.boolean, check.text, check.arrayOf(check.text));
+const isFormValues = check.recordOf(isFormValue);
+const isForm = check.objectOf({ label: check.text, change: isFormValues, fields: check.arrayOf(isFormField) });
+const isDetail = check.objectOf({ column: isColumn, value: isCell });
+const isQuestion = check.objectOf({ button: check.text, severe: check.boolean, change: isFormValues });
+const isCredential = check.objectOf({ label: check.text, value: check.text, path: check.optional(check.text), url: check.optional(check.text) });
 const isWayIn = check.objectOf({ id: check.text, kind: check.text, text: check.text, until: check.optional(check.number), can_end: check.boolean });
 const isFactorSetup = check.objectOf({ id: check.text, key: check.text, url: check.text, recovery_codes: check.arrayOf(check.text) });
 const isAppRoom = check.objectOf({ room: check.text, id: check.text, former: check.arrayOf(check.text), topic: check.text, archived: check.optional(check.boolean) });
@@ -1896,6 +2011,9 @@ export const FRAME_CHECKS = {
   load_history: check.objectOf({ node: check.text, time: check.number, samples: check.arrayOf(isLoadSample), re: check.optional(isRe) }),
   alarm_counts: check.objectOf({ node: check.text, alarms: check.arrayOf(isAlarmCount), own: check.arrayOf(check.text), re: check.optional(isRe) }),
   audit_log: check.objectOf({ entries: check.arrayOf(isAuditRecord), more: check.boolean, re: check.optional(isRe) }),
+  admin_table: check.objectOf({ columns: check.arrayOf(isColumn), rows: check.arrayOf(isRow), filters: check.arrayOf(isFormField), actions: check.arrayOf(isForm), notes: check.arrayOf(check.text), next: check.optional(check.text), re: check.optional(isRe) }),
+  admin_details: check.objectOf({ title: check.text, details: check.arrayOf(isDetail), actions: check.arrayOf(isForm), re: check.optional(isRe) }),
+  admin_report: check.objectOf({ lines: check.arrayOf(check.text), question: check.optional(isQuestion), credentials: check.arrayOf(isCredential), actions: check.arrayOf(isForm), re: check.optional(isRe) }),
   banned: check.objectOf({ user: check.text, open: check.boolean, invitations: isEndedInvitations, apps: check.arrayOf(check.text), stopped_apps: check.arrayOf(check.text), emptied_groups: check.optional(check.arrayOf(check.text)), nodes: check.arrayOf(isUnconfirmedNode), re: check.optional(isRe) }),
   ways_in: check.objectOf({ ways: check.arrayOf(isWayIn), next: check.optional(check.text), re: check.optional(isRe) }),
   access_ended: check.objectOf({ ended: check.arrayOf(check.text), more: check.number, nodes: check.arrayOf(isUnconfirmedNode), re: check.optional(isRe) }),

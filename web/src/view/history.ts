@@ -1,7 +1,7 @@
 /** Keeps the browser's history, so that Back leads to the previous room, or on a phone closes what covers the room. */
 import { createEffect, onCleanup } from "solid-js";
 import type { Chat } from "../browser/runtime";
-import { setOverlay, setPanel, toggleDrawer } from "../machine/panels/ui";
+import { overlayBelow, setOverlay, setPanel, toggleDrawer } from "../machine/panels/ui";
 import { linkedMessage } from "../text/messageLink";
 
 /**
@@ -31,8 +31,7 @@ export function keepHistory({ state, run }: Chat): void {
     const hasLeftCover = isOnCover && history.state !== COVER && location.hash === knownHash;
     isOnCover = history.state === COVER;
     if (!hasLeftCover) return;
-    if (state.overlay.kind !== "none")
-      run(setOverlay, "back" in state.overlay ? state.overlay.back : { kind: "none" });
+    if (state.overlay.kind !== "none") run(setOverlay, overlayBelow(state));
     else if (state.drawer !== "none") run(toggleDrawer, "none");
     else if (state.panel !== "none") run(setPanel, "none");
     else history.back();

@@ -66,7 +66,7 @@ pub(crate) fn run(args: &Restore, options: &RestoreOptions) -> Result<(), ExitEr
                 None => "give the node the --listen, --peer or --nats that it had. It",
             };
             let notice = format!(
-                "{options} takes newer decisions from {names}; if they are gone for good, type `chat forget-node all` once it runs"
+                "{options} takes newer decisions from {names}; if they are gone for good, type `chat machine forget all` once it runs"
             );
             print_notice(PROGRAM, &clean(&notice, false));
         }

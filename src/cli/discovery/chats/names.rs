@@ -13,6 +13,9 @@ use crate::cli::settings::{dirs, value_parsers};
 /// Maximum characters of a name.
 const NAME_CHARS_MAX: usize = 32;
 
+/// The file in the state folder that names the chat of `chat login`.
+const LOGIN_FILE: &str = "login";
+
 #[derive(Debug)]
 pub(crate) struct NamedChat {
     pub name: ChatName,
@@ -78,7 +81,50 @@ fn typed_word(addresses: &[String]) -> Option<String> {
     (words.all(|other| other.is_some()) && !is_known_host(&word)).then_some(word)
 }
 
-fn all() -> Vec<NamedChat> {
+/// Returns the chat of `--chat`.
+pub(crate) fn find(name: &str) -> Result<ChatName, ExitError> {
+    let chats = Vec::from_iter(all().into_iter().map(|chat| chat.name));
+    let known = Vec::from_iter(chats.iter().map(|it| it.name.as_str())).join(", ");
+    let advice = if known.is_empty() {
+        "run `chat login URL` first".to_owned()
+    } else {
+        format!("the known chats are: {known}")
+    };
+    chats
+        .into_iter()
+        .find(|it| it.name == name.to_lowercase())
+        .ok_or_else(|| usage_error(format!("there is no chat {name}; {advice}")))
+}
+
+/// Returns the chat of the last `chat login`. A chat that the terminal client has only opened does not count, because
+/// commands for a local node that is down must not go to it.
+pub(crate) fn logged_in() -> Option<ChatName> {
+    find(
+        std::fs::read_to_string(dirs::state_dir().ok()?.join(LOGIN_FILE))
+            .ok()?
+            .trim(),
+    )
+    .ok()
+}
+
+pub(crate) fn save_login(name: Option<&str>) -> Result<(), ExitError> {
+    let file = dirs::state_dir()?.join(LOGIN_FILE);
+    std::fs::write(&file, name.unwrap_or_default())
+        .map_err(|error| ExitError::Failed(format!("cannot write {}: {error}", file.display())))
+}
+
+/// Returns the name under which this identity knows the chat that it has reached.
+pub(crate) fn name_for(identity: &SavedIdentity) -> Option<String> {
+    let chats = KnownChats::read(&dirs::state_dir().ok()?);
+    let mut names = chats.0[chats.position(&identity.first_server()?)?]
+        .names
+        .iter();
+    names
+        .find(|it| it.user == identity.saved_as)
+        .map(|it| it.name.clone())
+}
+
+pub(crate) fn all() -> Vec<NamedChat> {
     let chats = dirs::state_dir().map_or(Vec::new(), |state| KnownChats::read(&state).0);
     let mut named = Vec::from_iter(chats.iter().flat_map(|chat| {
         chat.names.iter().map(|name| NamedChat {

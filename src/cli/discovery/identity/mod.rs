@@ -189,6 +189,18 @@ impl SavedIdentity {
         })
     }
 
+    /// Deletes the files that have the current token.
+    pub(crate) fn remove_token(&self) -> io::Result<()> {
+        let Some(state) = &self.state else {
+            return Ok(());
+        };
+        let mut files = self
+            .files()
+            .into_iter()
+            .filter(|file| Some(&file.token) == self.token.as_ref());
+        files.try_for_each(|file| std::fs::remove_file(state.join("tokens").join(file.name)))
+    }
+
     /// Writes the token only to a file of the server's own chat, or to a new one.
     fn write(
         &self,

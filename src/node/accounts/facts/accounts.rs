@@ -95,6 +95,7 @@ pub struct AppAccount {
     /// Whether the app may also read these rooms.
     pub read: bool,
     pub(super) made: Made,
+    pub(super) rooms_added_at: BTreeMap<RoomName, Ts>,
 }
 
 impl AppAccount {
@@ -502,6 +503,13 @@ impl Accounts {
         // Its maker's next sign-on brings an app back that reads.
         let is_paused = app.read && app.maker.as_ref().is_some_and(|it| self.has_lapsed(it));
         (!sends && !is_paused).then_some(AppStop::Maker)
+    }
+
+    /// Returns whether the app's token works in any of its rooms, even if its webhook has stopped.
+    pub(crate) fn has_working_token(&self, uid: &Uid, app: &AppAccount) -> bool {
+        self.secrets.can_recognise(&app.made)
+            && self.may_run(app)
+            && app.rooms.iter().any(|room| self.may_see(room, uid))
     }
 
     /// Returns the name of a member or an app.

@@ -227,7 +227,10 @@ fn subject_of_extension(change: ExtensionChange) -> Option<Subject> {
         | E::CallSettings { uid, .. }
         | E::Picture { uid, .. }
         | E::NotifyTarget { uid, .. } => Subject::Settings(uid),
-        E::TeamStarted { .. } | E::Team { .. } | E::TeamInvitation { .. } => Subject::Team,
+        E::TeamStarted { .. }
+        | E::Team { .. }
+        | E::TeamInvitation { .. }
+        | E::RoomCreated { .. } => Subject::Team,
         E::Group { name, .. } => Subject::Group(fold_name(&name)),
         E::Urgent { id, .. } | E::UrgentResolved { id } => Subject::Urgent(id),
         E::SshKey { uid, .. } => Subject::SshKeys(uid),
@@ -247,8 +250,11 @@ fn subject_of_extension(change: ExtensionChange) -> Option<Subject> {
         } => Subject::PrivateNames(room),
         E::RoomRenamed { .. } => Subject::RoomNames,
         E::RoomArchived { room, .. } => Subject::Archived(room),
-        E::External { uid, .. } | E::ExternalRoom { uid, .. } => Subject::User(uid),
+        E::External { uid, .. } | E::ExternalRoom { uid, .. } | E::AppRoom { uid, .. } => {
+            Subject::User(uid)
+        }
         E::Unpinned { .. }
+        | E::SignedOutByAdministrator { .. }
         | E::ImportFinished { .. }
         | E::ExternalInvitation(_)
         | E::Lapsed { .. }

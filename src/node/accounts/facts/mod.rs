@@ -39,9 +39,9 @@ mod ways_in;
 use std::collections::HashMap;
 use std::sync::Arc;
 
-pub(crate) use accounts::AppStop;
 pub(crate) use accounts::name_words::has_prefix;
 pub use accounts::{Account, Accounts};
+pub(crate) use accounts::{AppAccount, AppStop};
 pub(crate) use calls::Urgent;
 use chat_protocol::cluster_secret::Secret;
 use chat_protocol::fact::index::{FactIndex, IndexedFact, is_short_form};

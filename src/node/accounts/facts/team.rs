@@ -16,6 +16,7 @@ pub(crate) struct Team {
     /// The name that somebody has set; empty if they have removed it.
     set_name: Option<String>,
     pub rooms: Vec<RoomName>,
+    pub created_rooms: std::collections::BTreeSet<RoomName>,
     /// Whether an owner has finished setting the team up.
     pub is_welcomed: bool,
     /// The ticket and the salt of each invitation for the whole team, the oldest first.
@@ -54,6 +55,9 @@ impl Team {
                 }
                 (_, Some(ExtensionChange::TeamInvitation { id, salt })) => {
                     team.invitations.push((id, salt));
+                }
+                (_, Some(ExtensionChange::RoomCreated { room })) => {
+                    _ = team.created_rooms.insert(room)
                 }
                 _ => {}
             }

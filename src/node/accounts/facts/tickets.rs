@@ -53,6 +53,10 @@ impl Ticket {
         super::room_access::external_members::terms_of(&self.made.fact)
     }
 
+    pub(crate) fn created_at(&self) -> Ts {
+        self.made.fact.ts
+    }
+
     pub(crate) fn uses(&self) -> &[(Uid, Arc<Fact>)] {
         &self.uses
     }

@@ -6,8 +6,9 @@
 use std::collections::BTreeSet;
 use std::sync::Arc;
 
+use chat_protocol::fact::extensions::ExtensionChange;
 use chat_protocol::fact::{Change, Rank};
-use chat_protocol::{FactExt, Ts, Uid, UserName};
+use chat_protocol::{ChangeExt, FactExt, Ts, Uid, UserName};
 
 use super::accounts::{Account, Accounts, AppAccount};
 use super::decide::{Decision, Decisions, author_of};
@@ -188,6 +189,13 @@ impl Accounts {
             if let Change::App { rooms, .. } = decision.change() {
                 let known = self.rooms_of_apps.entry(uid.clone()).or_default();
                 known.extend(rooms.iter().cloned());
+            } else if let Some(ExtensionChange::AppRoom { room, .. }) =
+                decision.change().extension()
+            {
+                self.rooms_of_apps
+                    .entry(uid.clone())
+                    .or_default()
+                    .insert(room);
             }
         }
     }
@@ -279,11 +287,15 @@ fn current_values(decisions: &Decisions) -> (Account, Option<(Ts, UserName)>) {
                     rooms: rooms.clone(),
                     read: *read,
                     made: Made::by(&decision.fact),
+                    rooms_added_at: Default::default(),
                 });
                 account.sign_outs.before = decision.fact.ts;
             }
             _ => {}
         }
+    }
+    if let Some(app) = &mut account.app {
+        app.apply_room_changes(decisions);
     }
     // Only a user with a password can have a rank.
     account.rank = match account.password {

@@ -1,4 +1,4 @@
-//! The table of the ways into an account, and of what ends each. `docs/PEOPLE.md` shows it, and
+//! The table of the ways into an account, and of what ends each. `docs/reference/ACCESS.md` shows it, and
 //! `tests/it/access/table.rs` tries each cell.
 //!
 //! An occasion has its own change, such as a new password, whose meaning all versions share. What the table ends beyond
@@ -221,7 +221,7 @@ mod tests {
 
     #[test]
     fn the_manual_shows_this_table() {
-        let manual = include_str!("../../../../docs/PEOPLE.md");
+        let manual = include_str!("../../../../docs/reference/ACCESS.md");
         for (title, way) in [
             ("tokens of other devices", Way::Devices),
             ("file cookies", Way::Devices),
@@ -243,7 +243,10 @@ mod tests {
         ] {
             let cells = row(way).map(|outcome| format!("{outcome:?}").to_lowercase());
             let line = format!("| {title} | {} |\n", cells.join(" | "));
-            assert!(manual.contains(&line), "docs/PEOPLE.md lacks {line}");
+            assert!(
+                manual.contains(&line),
+                "docs/reference/ACCESS.md lacks {line}"
+            );
         }
     }
 }

@@ -59,7 +59,7 @@ pub(super) async fn make(
             it.get(uid)?
                 .app
                 .as_ref()
-                .filter(|app| !app.rooms.is_empty())?
+                .filter(|app| app.has_token())?
                 .maker
                 .clone()
         })
@@ -107,7 +107,7 @@ pub(super) async fn make(
 }
 
 /// An app's token opens its direct conversations. People have trusted those to its maker, and not to each administrator.
-async fn check_may_take_over(
+pub(super) async fn check_may_take_over(
     shared: &Shared,
     actor: &Actor,
     app: &Uid,
@@ -126,7 +126,7 @@ async fn check_may_take_over(
     }
     Err(forbidden(format!(
         "{name} has direct messages, which its new token would open: revoke it and choose another name, \
-         or type chat app on a node's machine"
+         or type chat app replace on a node's machine"
     )))
 }
 
@@ -152,10 +152,10 @@ pub(super) async fn revoke(
     actor.require_password("revoke apps")?;
     let uid = find_app(shared, actor, name)?
         .ok_or_else(|| Refusal::new(ErrorCode::NoSuchUser, format!("there is no app {name}")))?;
-    // An app has rooms until it is revoked. No limit refuses a revocation, so a repeated one must store nothing.
+    // No limit refuses a revocation, so a repeated one must store nothing.
     let is_revoked = shared.accounts.look(|accounts| {
         let app = accounts.get(&uid).and_then(|account| account.app.as_ref());
-        app.is_some_and(|app| app.rooms.is_empty())
+        app.is_some_and(|app| !app.has_token())
     });
     if is_revoked {
         return Ok(AccountOutcome::Done);
@@ -192,7 +192,11 @@ pub(in crate::dispatch) fn app_of_token(
 }
 
 /// Returns the app with this name; `None` if there is none. Fails if the actor may not change the app.
-fn find_app(shared: &Shared, actor: &Actor, name: &UserName) -> Result<Option<Uid>, Refusal> {
+pub(super) fn find_app(
+    shared: &Shared,
+    actor: &Actor,
+    name: &UserName,
+) -> Result<Option<Uid>, Refusal> {
     let app = shared.accounts.look(|accounts| {
         let uid = accounts.holder(&name.key())?;
         let maker = accounts.get(uid)?.app.as_ref()?.maker.clone();
@@ -219,7 +223,11 @@ fn find_app(shared: &Shared, actor: &Actor, name: &UserName) -> Result<Option<Ui
 /// `no_such_room`, if the room does not exist or the actor may not see it. `forbidden`, if a request from a shell on
 /// the node's machine names a private room. A private room's name is looked up among the requesting user's rooms, and a
 /// shell request has no user.
-async fn find_room(shared: &Shared, actor: &Actor, room: &RoomRef) -> Result<RoomName, Refusal> {
+pub(super) async fn find_room(
+    shared: &Shared,
+    actor: &Actor,
+    room: &RoomRef,
+) -> Result<RoomName, Refusal> {
     let found = match (&actor.user, room) {
         (Some((uid, _)), _) => shared.find_room(room, uid)?,
         (None, RoomRef::Private(_)) => {
@@ -238,7 +246,9 @@ async fn find_room(shared: &Shared, actor: &Actor, room: &RoomRef) -> Result<Roo
         true => Ok(name),
         false => Err(Refusal::new(
             ErrorCode::NoSuchRoom,
-            format!("there is no room {room}; /join {room} in a client makes it"),
+            format!(
+                "there is no room {room}; create it with `chat room create {room}`, or /join {room} in a client"
+            ),
         )),
     }
 }
@@ -249,7 +259,7 @@ fn no_room_of_people() -> Refusal {
 }
 
 /// Returns the author of a fact that changes an app. The accounts record this author as the app's maker.
-fn author(actor: &Actor) -> Author {
+pub(super) fn author(actor: &Actor) -> Author {
     match &actor.user {
         Some((uid, _)) => Author::Self_ { uid: uid.clone() },
         None => Author::Machine,

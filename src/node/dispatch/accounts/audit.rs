@@ -36,7 +36,7 @@ pub(super) fn entries(
     limit: Option<usize>,
     room: Option<&RoomRef>,
 ) -> Result<AccountOutcome, Refusal> {
-    let (records, more) = page(shared, actor, before, limit, room)?;
+    let (records, more) = page(shared, actor, before, limit, room, |_| true)?;
     let entries = records
         .into_iter()
         .map(AuditRecord::into_released)
@@ -55,6 +55,7 @@ pub(in crate::dispatch) fn page(
     before: Option<Ts>,
     limit: Option<usize>,
     room: Option<&RoomRef>,
+    matches: impl Fn(&AuditRecord) -> bool,
 ) -> Result<(Vec<AuditRecord>, bool), Refusal> {
     let room = match room {
         Some(room) => Some(managed_room(shared, actor, room)?),
@@ -76,7 +77,7 @@ pub(in crate::dispatch) fn page(
         };
         let changes = fact.changes.iter().filter(is_listed);
         let found = changes.filter_map(|change| entry(shared, fact, change, is_void));
-        let found: Vec<AuditRecord> = found.collect();
+        let found: Vec<AuditRecord> = found.filter(&matches).collect();
         // Never splits one decision's entries across pages: they all have the same timestamp, and a client requests the
         // next page by the timestamp of the last entry.
         if entries.len() >= limit && !found.is_empty() {
@@ -117,6 +118,7 @@ fn room_of(change: &Change) -> Option<RoomName> {
         _ => match change.extension()? {
             ExtensionChange::Unpinned { room, .. }
             | ExtensionChange::RoomRenamed { room, .. }
+            | ExtensionChange::AppRoom { room, .. }
             | ExtensionChange::RoomArchived { room, .. } => Some(room),
             _ => None,
         },
@@ -135,7 +137,7 @@ fn tickets_for_others(facts: &[Arc<Fact>]) -> HashSet<&TicketId> {
     tickets.collect()
 }
 
-/// Returns whether the chat's administrators see the change in the audit log. They always see changes to apps, and the
+/// Returns whether the chat's administrators see the change in the audit log. They always see apps' tokens, and the
 /// change that makes a room private. They do not see other changes in private rooms, or users' changes to their own
 /// accounts. They see the end of each of the `tickets`, whoever has revoked it.
 fn is_about_chat(
@@ -161,6 +163,7 @@ fn is_about_chat(
         // The first owner has chosen the name, although the link makes the decision a shell's.
         Change::Name { .. } if fact.changes.iter().any(uses_ticket) => false,
         Change::TicketRevoked { id } if tickets.contains(id) => true,
+        _ if let Some(ExtensionChange::AppRoom { .. }) = change.extension() => !is_private(),
         _ if matches!(
             change.extension(),
             Some(
@@ -369,6 +372,13 @@ fn describe_room_access(
             },
             None,
         ),
+        ExtensionChange::AppRoom { uid, room, on, .. } => (
+            Decision::AppRoomSet {
+                room: named(&room),
+                on,
+            },
+            Some(uid),
+        ),
         // The removal at the end date repeats the decision.
         ExtensionChange::External {
             until: Some(until), ..
@@ -454,6 +464,7 @@ fn describe_extension(
             let version = it.version.to_string();
             Some((Decision::VersionRequired { version }, None))
         }
+        ExtensionChange::SignedOutByAdministrator { uid } => Some((Decision::SignedOut, Some(uid))),
         ExtensionChange::SecretsRetired {} => Some((Decision::EverybodySignedOut, None)),
         ExtensionChange::Group { name, members } => {
             let members = members.iter().map(name_of).collect();
@@ -467,6 +478,8 @@ fn describe_extension(
         | ExtensionChange::External { .. }
         | ExtensionChange::ExternalRoom { .. }
         | ExtensionChange::ExternalInvitation(_)
+        | ExtensionChange::AppRoom { .. }
+        | ExtensionChange::RoomCreated { .. }
         | ExtensionChange::Urgent { .. }
         | ExtensionChange::UrgentResolved { .. }
         | ExtensionChange::CallSettings { .. }

@@ -62,7 +62,7 @@ pub(in crate::dispatch) async fn make_room_for_device(
     Ok(sign_outs)
 }
 
-fn is_signed_in(shared: &Shared, device: &DeviceRecord) -> bool {
+pub(super) fn is_signed_in(shared: &Shared, device: &DeviceRecord) -> bool {
     shared.accounts.look(|accounts| {
         let sign_in = accounts.probable_sign_in(&device.uid, device.signed_in_at);
         accounts.check_device(&device.uid, sign_in).is_ok()
@@ -148,17 +148,7 @@ pub(super) async fn sign_out(
         if u128::from(shared.now().0.abs_diff(last.0)) < SIGN_OUT_PAUSE.as_micros() {
             tokio::time::sleep(SIGN_OUT_PAUSE).await;
         }
-        let devices = signed_in(&context).await?;
-        let now = shared.now();
-        let mut changes = shared
-            .accounts
-            .look(|it| it.endings(Occasion::SignOut, &uid, Some(this), now));
-        // The sign-out covers only earlier devices, and a clock that was ahead may have dated some in the future.
-        let times = devices.iter().map(|device| device.signed_in_at);
-        for signed_in_at in times.filter(|at| *at > now && *at != this) {
-            let uid = uid.clone();
-            changes.push(Change::DeviceSignedOut { uid, signed_in_at });
-        }
+        let changes = signing_out(shared, &uid, Some(this)).await?;
         end_access(shared, by, changes.clone()).await?;
         tell_of_team_link(shared, &uid, &changes).await;
         return Ok(done);
@@ -176,6 +166,33 @@ pub(super) async fn sign_out(
     let decided = end_access(shared, by, vec![change]).await;
     decided.inspect_err(|_| user.set_signing_out(false))?;
     Ok(done.and(Effect::Close))
+}
+
+/// Returns the changes that sign out all devices of the user but `kept`.
+pub(super) async fn signing_out(
+    shared: &Shared,
+    uid: &Uid,
+    kept: Option<Ts>,
+) -> Result<Vec<Change>, Refusal> {
+    let asked = uid.clone();
+    let mut devices = shared
+        .store
+        .read(move |reader| reader.devices(&asked))
+        .await?;
+    ssh_keys::list_keys(shared, uid, &mut devices);
+    let now = shared.now();
+    let mut changes = shared
+        .accounts
+        .look(|it| it.endings(Occasion::SignOut, uid, kept, now));
+    // The sign-out covers only earlier devices, and a clock that was ahead may have dated some in the future.
+    devices.retain(|it| {
+        it.signed_in_at > now && Some(it.signed_in_at) != kept && is_signed_in(shared, it)
+    });
+    changes.extend(devices.iter().map(|it| Change::DeviceSignedOut {
+        uid: uid.clone(),
+        signed_in_at: it.signed_in_at,
+    }));
+    Ok(changes)
 }
 
 fn require_password(context: &RequestContext) -> Result<(), Refusal> {

@@ -111,7 +111,7 @@ pub(in crate::dispatch) async fn set(
     if before.is_none() && add.is_empty() && !remove.is_empty() {
         return Err(forbidden(format!(
             "{name} is a full member, and can read every open room. To make {name} an external member, add the rooms \
-             that they keep: chat external {name} --add ROOM"
+             that they keep: chat user external {name} --add ROOM"
         )));
     }
     let held = Holdings::of(shared, actor, &uid);
@@ -214,7 +214,7 @@ pub(super) async fn check_may_return(
     }
     match shared.accounts.look(|it| it.external(uid)?.until) {
         Some(until) if until <= shared.now() => Err(forbidden(format!(
-            "the end date of {name} has passed: set another one, as with chat external {name} --until DATE"
+            "the end date of {name} has passed: set another one, as with chat user external {name} --until DATE"
         ))),
         _ => Ok(()),
     }
@@ -230,7 +230,7 @@ pub(super) fn check_none(shared: &Shared) -> Result<(), Refusal> {
     match has_some {
         true => Err(forbidden(
             "this chat has external members or invitations for them, and they could read everything in an open chat: \
-             chat external and chat codes list them"
+             chat user list --role external and chat invitation list list them"
                 .to_owned(),
         )),
         false => Ok(()),
@@ -238,7 +238,7 @@ pub(super) fn check_none(shared: &Shared) -> Result<(), Refusal> {
 }
 
 /// Finds a member whom the actor may make external, or who is.
-fn find_member(
+pub(super) fn find_member(
     shared: &Shared,
     actor: &Actor,
     user: &UserRef,
@@ -270,7 +270,7 @@ fn check_end_date(shared: &Shared, until: Option<Ts>) -> Result<(), Refusal> {
 }
 
 /// Returns the names in the log of rooms to which the actor may add people.
-async fn find_rooms(
+pub(super) async fn find_rooms(
     shared: &Shared,
     actor: &Actor,
     asked: &[RoomRef],
@@ -292,7 +292,7 @@ async fn find_rooms(
     Ok(rooms)
 }
 
-fn describe(shared: &Shared, actor: &Actor, uid: &Uid) -> Option<ExternalMember> {
+pub(super) fn describe(shared: &Shared, actor: &Actor, uid: &Uid) -> Option<ExternalMember> {
     let (rooms, until, removed) = shared.accounts.look(|it| {
         let rooms = Vec::from_iter(it.rooms_of_external(uid).cloned());
         Some((rooms, it.external(uid)?.until, it.is_removed(uid)))

@@ -1,5 +1,6 @@
 //! Handles the requests about accounts: passwords, tickets, ranks, removing a user, and closing the chat to strangers.
 
+pub(super) mod admin;
 mod apps;
 pub(super) mod audit;
 mod devices;
@@ -124,9 +125,9 @@ impl Actor {
     /// `forbidden`.
     fn require_above(&self, other: Rank, name: &str) -> Result<(), Refusal> {
         match &self.user {
-            Some((_, rank)) if *rank <= other => {
-                Err(forbidden(format!("{name} has no lower rank than you")))
-            }
+            Some((_, rank)) if *rank <= other => Err(forbidden(format!(
+                "you can do this only to people with a lower role than yours, so not to {name}"
+            ))),
             Some(_) | None => Ok(()),
         }
     }
@@ -280,7 +281,7 @@ async fn forget_node(
     node: &str,
 ) -> Result<AccountOutcome, Refusal> {
     if actor.user.is_some() {
-        let message = "nodes are forgotten on a node's own machine, by chat forget-node NAME";
+        let message = "nodes are forgotten on a node's own machine, by chat machine forget NAME";
         return Err(forbidden(message.to_owned()));
     }
     match shared.forget_node(node).await {

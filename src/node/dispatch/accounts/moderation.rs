@@ -145,9 +145,9 @@ pub(super) async fn set_rank(
     let (uid, name) = find_user(shared, user).map_err(|mut unknown| {
         if rank == Rank::Owner && actor.user.is_none() {
             unknown.message += match shared.accounts.look(Accounts::has_owner) {
-                true => ": `chat people` lists the names, and `chat invite` lets somebody in",
+                true => ": `chat user list` lists the names, and `chat invitation create` lets somebody in",
                 false => {
-                    ": `chat owner` without a name prints a link whose first user becomes the owner"
+                    ": `chat invitation create --owner` prints a link whose first user becomes the owner"
                 }
             };
         }
@@ -156,7 +156,8 @@ pub(super) async fn set_rank(
     let current = shared.accounts.look(|accounts| accounts.rank(&uid));
     if rank == Rank::Owner || current == Rank::Owner {
         if actor.user.is_some() {
-            let message = "owners are made and unmade on a node's own machine, by chat owner NAME";
+            let message =
+                "owners are made and unmade on a node's own machine, by chat user role NAME owner";
             return Err(forbidden(message.to_owned()));
         }
     } else {
@@ -299,8 +300,12 @@ pub(super) async fn set_access(
     }
     shared.check_facts_possible()?;
     let earlier_guests: Vec<Uid> = guests(shared).into_iter().map(|guest| guest.uid).collect();
-    let change = Change::Access { access, kept };
-    shared.decide(actor.author(), "", vec![change]).await?;
+    // Each closing revokes all invitations, so a repeated one must store nothing.
+    if access != Access::Closed || !is_closed_with(shared, &kept) {
+        shared
+            .decide(actor.author(), "", vec![Change::Access { access, kept }])
+            .await?;
+    }
     shared.store_stricter_outcomes().await;
     appoint_in_rooms_of(shared, &earlier_guests).await;
     let nodes = wait_for_confirmations(shared).await;
@@ -314,8 +319,19 @@ pub(super) async fn set_access(
     )
 }
 
+/// Returns whether the chat is invite-only, and all these people may stay.
+pub(super) fn is_closed_with(shared: &Shared, kept: &[Uid]) -> bool {
+    shared.accounts.look(|it| {
+        let known: HashSet<&Uid> = it.kept().collect();
+        it.access() == Access::Closed
+            && kept
+                .iter()
+                .all(|uid| known.contains(uid) || !it.is_guest(uid))
+    })
+}
+
 /// Returns the guests who can sign in.
-fn guests(shared: &Shared) -> Vec<PersonInfo> {
+pub(super) fn guests(shared: &Shared) -> Vec<PersonInfo> {
     listed(shared, |person| {
         let check =
             |accounts: &Accounts| accounts.check_device(&person.uid, DeviceSignIn::default());

@@ -7,7 +7,7 @@ use super::{AccountOutcome, Actor, forbidden};
 use crate::shared::Shared;
 
 /// The longest limit, in days: a hundred years.
-const DAYS_MAX: u32 = 36_500;
+pub(super) const DAYS_MAX: u32 = 36_500;
 
 /// Sets the limit of a room, or of the whole chat if `room` is `None`, and returns the limit that applies there.
 /// Without `days`, changes nothing.
@@ -28,8 +28,7 @@ pub(super) async fn set(
             return Err(Refusal::field("days", format!("is more than {DAYS_MAX}")));
         }
         if at_once && actor.user.is_some() {
-            let message =
-                "deleting begins at once only on a node's own machine, by chat retain --now";
+            let message = "deleting begins at once only on a node's own machine, by chat room retention --now";
             return Err(forbidden(message.to_owned()));
         }
         shared.check_facts_possible()?;
@@ -48,7 +47,11 @@ pub(super) async fn set(
 }
 
 /// Returns the room's name in the log.
-async fn find_room(shared: &Shared, actor: &Actor, room: &RoomRef) -> Result<RoomName, Refusal> {
+pub(super) async fn find_room(
+    shared: &Shared,
+    actor: &Actor,
+    room: &RoomRef,
+) -> Result<RoomName, Refusal> {
     if room.is_direct() {
         let message = "direct conversations have the limit of the whole chat";
         return Err(Refusal::new(ErrorCode::BadRoom, message));
@@ -65,7 +68,11 @@ async fn find_room(shared: &Shared, actor: &Actor, room: &RoomRef) -> Result<Roo
 
 /// Checks that the actor may set the limit, and returns the author to record. An owner sets the chat's limit, an
 /// administrator an open room's, and a manager a private room's.
-fn author(shared: &Shared, actor: &Actor, room: Option<&RoomName>) -> Result<Author, Refusal> {
+pub(super) fn author(
+    shared: &Shared,
+    actor: &Actor,
+    room: Option<&RoomName>,
+) -> Result<Author, Refusal> {
     match (room, &actor.user) {
         (Some(room), Some((uid, _))) if shared.is_private(room) => {
             let is_manager = shared.accounts.look(|accounts| {

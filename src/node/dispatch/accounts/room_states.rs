@@ -186,7 +186,7 @@ async fn store(
     Ok(())
 }
 
-async fn room_to_change(
+pub(super) async fn room_to_change(
     shared: &Shared,
     actor: &Actor,
     asked: &RoomRef,

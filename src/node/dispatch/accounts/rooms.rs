@@ -39,7 +39,7 @@ pub(super) fn create(context: &RequestContext, room: RoomRef) -> Result<Handling
     }))
 }
 
-async fn make(context: &RequestContext, label: &RoomName) -> Result<RoomName, Refusal> {
+pub(super) async fn make(context: &RequestContext, label: &RoomName) -> Result<RoomName, Refusal> {
     let (shared, uid) = (&context.shared, &context.user.uid);
     rooms::check_knows_private_rooms(context)?;
     rooms::check_can_enter_another(&context.user)?;

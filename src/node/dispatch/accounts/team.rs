@@ -19,7 +19,7 @@ use crate::dispatch::rooms::create_room;
 use crate::shared::Shared;
 
 /// Days for which the invitation for the whole team is valid.
-const TEAM_INVITATION_DAYS: i64 = 30;
+pub(super) const TEAM_INVITATION_DAYS: i64 = 30;
 
 pub(in crate::dispatch) fn show(shared: &Shared, actor: &Actor) -> answer::Team {
     let mut team = shared.team_info(Some(actor.rank()));
@@ -131,7 +131,7 @@ pub(in crate::dispatch) async fn invitation(
 }
 
 /// There are several only if nodes have made one without knowing of each other.
-fn valid_invitations(shared: &Shared) -> Vec<(TicketId, TicketCode, Ts)> {
+pub(super) fn valid_invitations(shared: &Shared) -> Vec<(TicketId, TicketCode, Ts)> {
     let (secret, now) = (&shared.config.secret, shared.now());
     shared.accounts.look(|accounts| {
         let valid = accounts.team.invitations.iter().filter_map(|(id, salt)| {
@@ -159,7 +159,7 @@ pub async fn owner_link(shared: &Shared) -> Result<TicketInfo, Refusal> {
     shared.check_facts_possible()?;
     let _alone = shared.redeeming.lock().await;
     if shared.accounts.look(Accounts::has_owner) {
-        let message = "this chat has an owner: `chat owner NAME` makes another one, and `chat reset-password NAME` \
+        let message = "this chat has an owner: `chat user role NAME owner` makes another one, and `chat user reset-password NAME` \
                        lets one choose a new password";
         return Err(forbidden(message.to_owned()));
     }

@@ -40,7 +40,7 @@ pub(super) const CLICKED_CHARS: usize = 20;
 pub(in crate::dispatch) const WRONG_TICKET_PAUSE: Duration = Duration::from_secs(1);
 
 /// Days for which an invitation is valid, unless its maker names another number.
-const INVITATION_DAYS: u32 = 7;
+pub(super) const INVITATION_DAYS: u32 = 7;
 
 /// Number of characters of a ticket's id in the lists that people see. The id is not the secret code.
 const SHORT_ID_CHARS: usize = 8;
@@ -98,7 +98,7 @@ pub(super) async fn make_with_terms(
             };
             if shared.accounts.look(is_unclaimed) {
                 return Err(forbidden(format!(
-                    "{name} was imported, and has no account yet: the operator hands it over with chat claim"
+                    "{name} was imported, and has no account yet: the operator hands it over with chat import claim"
                 )));
             }
             (TicketPurpose::Password { uid }, DAY_US, 1, CLICKED_CHARS)
@@ -198,17 +198,7 @@ pub(super) async fn list(
     revoke: Option<String>,
 ) -> Result<AccountOutcome, Refusal> {
     if let Some(id) = revoke {
-        let mut listed = listed_tickets(shared, actor);
-        // Revoking a link that was used too often ends its alarm.
-        if actor.rank() == Rank::Owner {
-            let clone = |(id, ticket): (&TicketId, &Ticket)| (id.clone(), ticket.clone());
-            shared
-                .accounts
-                .look(|it| listed.extend(it.overused_tickets().map(clone)));
-        }
-        let (id, ticket) = listed
-            .into_iter()
-            .find(|(known, _)| short_id(known) == id)
+        let (id, ticket) = revocable_ticket(shared, actor, &id)
             .ok_or_else(|| Refusal::field("revoke", "is no code in the list"))?;
         let change = Change::TicketRevoked { id };
         let own = actor.user.as_ref().map(|(uid, _)| uid.clone());
@@ -240,7 +230,30 @@ pub(super) async fn list(
     }))
 }
 
-fn listed_tickets(shared: &Shared, actor: &Actor) -> Vec<(TicketId, Ticket)> {
+/// Finds a ticket by its id in the list, or by its code or link.
+pub(super) fn revocable_ticket(
+    shared: &Shared,
+    actor: &Actor,
+    id: &str,
+) -> Option<(TicketId, Ticket)> {
+    let mut listed = listed_tickets(shared, actor);
+    // Revoking a link that was used too often ends its alarm.
+    if actor.rank() == Rank::Owner {
+        let clone = |(id, ticket): (&TicketId, &Ticket)| (id.clone(), ticket.clone());
+        shared
+            .accounts
+            .look(|it| listed.extend(it.overused_tickets().map(clone)));
+    }
+    let code = TicketCode::parse(id)
+        .ok()
+        .filter(|it| it.as_str().len() >= CLICKED_CHARS);
+    let of_code = code.and_then(|code| Some(find(shared, &code).ok()?.0));
+    listed
+        .into_iter()
+        .find(|(known, _)| short_id(known) == id || Some(known) == of_code.as_ref())
+}
+
+pub(super) fn listed_tickets(shared: &Shared, actor: &Actor) -> Vec<(TicketId, Ticket)> {
     let is_listed = |ticket: &Ticket| match &actor.user {
         None => true,
         Some((uid, _)) if ticket.by.as_ref() == Some(uid) => true,

@@ -10,6 +10,7 @@ use super::{check_may_add, find_recipient};
 use crate::dispatch::accounts::{check_internal, set_member};
 use crate::dispatch::pages::{self, PAGE_ITEMS_MAX, Page};
 use crate::dispatch::{RequestContext, RequestError, own_rooms};
+use crate::shared::Shared;
 
 pub(in crate::dispatch) async fn page(
     context: &RequestContext,
@@ -113,6 +114,15 @@ async fn add_other(
         return Ok(());
     }
     check_may_add(context, &other)?;
+    join_for(shared, name, other).await.map_err(Into::into)
+}
+
+/// Makes a room that somebody may see one of their own.
+pub(in crate::dispatch) async fn join_for(
+    shared: &Shared,
+    name: &RoomName,
+    other: Uid,
+) -> Result<(), Refusal> {
     let asked = other.clone();
     let count = shared
         .store
@@ -122,7 +132,7 @@ async fn add_other(
     if count + 1 >= SESSION_ROOMS_MAX {
         let name = shared.named_user(&other).name;
         let message = format!("{name} is in too many rooms, and has to leave one first");
-        return Err(Refusal::new(ErrorCode::Forbidden, message).into());
+        return Err(Refusal::new(ErrorCode::Forbidden, message));
     }
     Ok(own_rooms::make_member(shared, &other, name, None).await?)
 }

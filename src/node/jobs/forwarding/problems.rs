@@ -80,8 +80,8 @@ impl WebhookStatus {
         let (name, reason) = (&self.name, &stuck.reason);
         let text = format!("the outgoing webhook {name} is stuck: {reason}");
         let fix = format!(
-            "chat forward     # lists the webhooks with their receivers\n\
-             chat forward {name} --off     # if it is no longer needed"
+            "chat app show {name}/outgoing     # shows its receiver\n\
+             chat app revoke {name} --outgoing     # if it is no longer needed"
         );
         Some(
             Alarm::new(AlarmKind::WebhookStopped, text)

@@ -78,7 +78,7 @@ pub async fn create(
 /// `bad_name`, `unavailable`.
 pub async fn end(shared: &Shared, name: UserName) -> Result<(), Refusal> {
     if find(shared, &name).is_none() {
-        let message = format!("there is no outgoing webhook {name}; chat forward lists them");
+        let message = format!("there is no outgoing webhook {name}; chat app list lists them");
         return Err(Refusal::new(ErrorCode::BadName, message));
     }
     let change = Change::Forward { name, to: None };

@@ -47,7 +47,7 @@ pub(super) async fn watch(shared: Arc<Shared>) {
 fn empty_group(name: &str) -> Alarm {
     let text = format!("@{name} notifies nobody, because all its members are banned");
     let fix = format!(
-        "chat group set {name} PERSON…\nchat group remove {name}     # if it is no longer needed"
+        "chat group set {name} PERSON…\nchat group delete {name}     # if it is no longer needed"
     );
     Alarm::new(AlarmKind::GroupEmpty, text)
         .about(name)
@@ -68,7 +68,7 @@ fn stopped_apps(accounts: &Accounts) -> Vec<Alarm> {
             ),
         };
         let alarm = Alarm::new(AlarmKind::WebhookStopped, format!("the webhook {name} has stopped: {why}"));
-        Some(alarm.with_fix(format!("{fix}\nchat app {name} --revoke")).about(name))
+        Some(alarm.with_fix(format!("{fix}\nchat app revoke {name}")).about(name))
     });
     alarms.take(ALARMS_MAX).collect()
 }
@@ -79,7 +79,7 @@ fn used_twice(accounts: &Accounts, id: &TicketId, ticket: &Ticket) -> Alarm {
     let (what, fix) = match ticket.user().map(|uid| accounts.name_of(uid)) {
         Some(name) => (
             format!("the reset link of {name}"),
-            format!("chat reset-password {name}     # if one of them was somebody else"),
+            format!("chat user reset-password {name}     # if one of them was somebody else"),
         ),
         None => (
             if id.is_of_owner_link() {
@@ -88,7 +88,7 @@ fn used_twice(accounts: &Accounts, id: &TicketId, ticket: &Ticket) -> Alarm {
                 "an invitation"
             }
             .to_owned(),
-            "chat ban NAME     # whoever should not be here".to_owned(),
+            "chat user ban NAME     # whoever should not be here".to_owned(),
         ),
     };
     let (uses, id) = (Vec::from_iter(uses).join(", and by "), short_id(id));
@@ -97,7 +97,7 @@ fn used_twice(accounts: &Accounts, id: &TicketId, ticket: &Ticket) -> Alarm {
         format!("{what} was used too often: by {uses}"),
     )
     .with_fix(format!(
-        "{fix}\nchat invitations --revoke {id}     # if all is well"
+        "{fix}\nchat invitation revoke {id}     # if all is well"
     ))
     .about(id)
 }
@@ -117,8 +117,8 @@ fn other_issuers(accounts: &Accounts, issuer: &str) -> Vec<Alarm> {
             "the bridge uses {issuer}, and takes those who sign on at {former} for strangers; members: {count}"
         );
         let fix = format!(
-            "chat signon --move {former} --to {issuer}     # if it is the same provider\n\
-             chat signon --unlink NAME     # otherwise, for each of them"
+            "chat signon move {former} {issuer}     # if it is the same provider\n\
+             chat signon unlink NAME     # otherwise, for each of them"
         );
         Alarm::new(AlarmKind::IssuerChanged, text)
             .about(former)

@@ -62,7 +62,7 @@ pub(crate) async fn begin(
     let log = log
         .filter(|log| shared.store.last_seq(log) > 0 && !is_of_moves(run))
         .ok_or_else(|| {
-            let message = format!("there is no run {run}; chat import --undo lists them");
+            let message = format!("there is no run {run}; chat import list lists them");
             Refusal::new(ErrorCode::NoSuchMessage, message)
         })?;
     check_possible(shared)?;
@@ -155,7 +155,7 @@ async fn check_none_moved(shared: &Shared, log: &Origin) -> Result<(), Refusal> 
             ErrorCode::Forbidden,
             format!(
                 "this run cannot be undone, because a later one has moved its messages ({count}) to another room; \
-                 chat retention erases old messages"
+                 chat room retention erases old messages"
             ),
         )),
     }

@@ -4,6 +4,7 @@ pub(super) mod attachments;
 mod by_time;
 pub(super) mod current_message;
 pub(super) mod dump;
+mod last_messages;
 pub(super) mod message_scan;
 pub(super) mod missed_events;
 pub(super) mod missed_messages;

@@ -44,6 +44,7 @@ pub(crate) enum Topic {
     Muting,
     Urgency,
     Monitor,
+    AdminList,
 }
 
 /// Why a request has no answer.

@@ -67,5 +67,5 @@ fn signing_out_everywhere_says_that_the_second_factor_stays() {
         json!({"type": "access_ended", "ended": [], "more": 0, "nodes": []}),
     );
     alice.sees("two-factor authentication stays on");
-    alice.sees("chat 2fa --reset alice");
+    alice.sees("chat user reset-2fa alice");
 }

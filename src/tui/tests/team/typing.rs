@@ -14,6 +14,7 @@ use super::*;
 use crate::model::event::TuiEvent;
 use crate::model::files::previews::Viewer;
 use crate::model::panel::Panel;
+use crate::model::panel::admin::{AdminPanel, Content};
 use crate::model::state::Overlay;
 
 const PRIVATE: &str = "/msg bob I am quitting on Friday";
@@ -61,6 +62,9 @@ const SCENES: &[Scene] = &[
     ("a password", false, |alice| alice.submit("/password")),
     ("a code of the second factor", false, |alice| alice.submit("/2fa off")),
     ("a name", false, |alice| alice.state.ask_name("alice", "who are you?")),
+    ("the administration", false, |alice| alice.submit("/admin")),
+    ("a change that asks", false, ask_about_a_ban),
+    ("a selected confirmation", false, |alice| { ask_about_a_ban(alice); alice.press(KeyCode::Down) }),
     ("a lost room", false, |alice| alice.state.overlay = Overlay::LostRoom { text: "gone".to_owned(), typed: false }),
 ];
 
@@ -102,6 +106,15 @@ fn hear_code(alice: &mut Alice) {
     let re = alice.request_id(|frame| matches!(frame, ClientFrame::Account(_)));
     alice.hear(json!({"type": "ticket", "re": re, "for": "device", "ticket": "K7QF2M4Z", "url": "https://chat.example/#code=K7QF2M4Z", "expires": 0}));
     assert!(matches!(alice.state.overlay, Overlay::Link(_)));
+}
+
+fn ask_about_a_ban(alice: &mut Alice) {
+    let question =
+        json!({"button": "Ban bob", "severe": false, "change": {"action": "ban", "user": "bob"}});
+    let report = json!({"lines": [], "credentials": [], "actions": [], "question": question});
+    let mut panel = AdminPanel::new(None);
+    panel.push(Content::Report(serde_json::from_value(report).unwrap()));
+    alice.state.panel = Some(Panel::Admin(Box::new(panel)));
 }
 
 fn viewer() -> Viewer {
@@ -174,7 +187,7 @@ proptest! {
                 enter(&mut alice, line, *is_pasted);
             }
             for request in sent(&mut alice) {
-                let harmful = ["delete", "ban", "remove", "erase", "member", "remove_room", "rank", "retention"];
+                let harmful = ["delete", "ban", "remove", "erase", "member", "remove_room", "rank", "retention", "admin_change"];
                 prop_assert!(!harmful.iter().any(|kind| request["type"] == *kind), "{scene}: {request}");
             }
         }

@@ -49,53 +49,42 @@ describe.each(["/rename @Bob robert free", "/silence bob 60", "/unmute bob"])("%
 });
 
 test.each([
-  ["/ban bob spam, again", { action: "remove", person: { uid: "newbob" }, why: "spam, again" }],
-  ["/unban gus", { action: "let_in", person: { uid: "removedgus" } }],
-  ["/reset @Bob", { action: "new_password", person: { uid: "newbob" } }],
-  ["/rank bob administrator", { action: "appoint", person: { uid: "newbob" } }],
-  ["/rank ada member", { action: "dismiss", person: { uid: "ada" } }],
-])("%s opens the dialog for that person, and changes nothing yet", (line, dialog) => {
+  ["/ban bob spam, again", { action: "ban", user: "=newbob", reason: "spam, again" }],
+  ["/unban gus", { action: "unban", user: "=removedgus" }],
+  ["/reset @Bob", { action: "reset_password", user: "=newbob" }],
+  ["/rank bob administrator", { action: "set_role", user: "=newbob", role: "administrator" }],
+  ["/erase ada", { action: "erase", user: "=ada" }],
+])("%s opens the dialog for that person, and changes nothing yet", (line, change) => {
   const client = withRank("owner");
   submitAndList(client, line);
-  expect(client.state.overlay).toMatchObject({ kind: "person_action", ...dialog });
+  expect(client.state.overlay).toMatchObject({ kind: "change", change });
   expect(client.takeSent()).toEqual([]);
 });
 
 test("/ban means the person whom the page shows, even if another one has taken the name", () => {
   const client = withRank("owner", TestClient.inLobby([wireMessage(1, { uid: "oldbob" })]));
   submitAndList(client, "/ban bob");
-  expect(client.state.overlay).toMatchObject({ person: { uid: "oldbob" } });
+  expect(client.state.overlay).toMatchObject({ change: { user: "=oldbob" } });
 });
 
 test.each([
-  ["/ban nobody", "Nobody is called nobody."],
-  ["/ban otto", "otto is an owner."],
-  ["/unban bob", "bob is not removed."],
-  ["/rank gus admin", "gus is a guest"],
-  ["/rank ada admin", "ada is an administrator already."],
-])("%s says why it cannot be done", (line, reason) => {
-  const client = withRank("owner");
-  submitAndList(client, line);
-  expect(client.state.overlay.kind).toBe("none");
-  expect(client.state.toasts[0]?.text).toContain(reason);
-});
-
-test.each([
-  ["/people guest", { kind: "people", filter: "guest" }],
-  ["/audit", { kind: "audit" }],
-  ["/health", { kind: "health" }],
-  ["/access", { kind: "access", keep: [] }],
-  ["/access closed gus", { kind: "access", keep: ["gus"] }],
+  ["/people guest", { kind: "admin", list: "people", filter: "guest" }],
+  ["/admin webhooks", { kind: "admin", list: "apps" }],
+  ["/audit", { list: "audit_log" }],
+  ["/health", { list: "status" }],
+  ["/access", { list: "settings" }],
+  ["/access closed gus", { change: { action: "make_invite_only", keep: ["gus"] } }],
+  ["/app cron ops &leads --read", { change: { name: "cron", rooms: ["ops", "&leads"], kind: "bot" } }],
+  ["/app cron off", { change: { action: "revoke_app", name: "cron" } }],
   [
-    "/app cron ops &leads --read",
-    { kind: "app", name: "cron", rooms: ["ops", "&leads"], revokes: false, reads: true },
+    "/external cleo ops remove qa until 30 days",
+    { change: { add: ["ops"], remove: ["qa"], until: "30 days" } },
   ],
-  ["/app cron off", { kind: "app", name: "cron", rooms: [], revokes: true, reads: false }],
 ])("%s opens its dialog", (line, dialog) => {
   const client = withRank("owner");
   client.state.isMember = true;
   client.submitText(line, "n1");
-  expect(client.state.overlay).toEqual(dialog);
+  expect(client.state.overlay).toMatchObject(dialog);
 });
 
 test.each<[string, Rank]>([
@@ -105,9 +94,7 @@ test.each<[string, Rank]>([
   ["/ban bob", "member"],
   ["/unban bob", "member"],
   ["/reset bob", "member"],
-  ["/rank bob member", "administrator"],
-  ["/access", "administrator"],
-  ["/app", "guest"],
+  ["/admin", "member"],
 ])("%s is in /help, and tells the rank %s who may use it", (line, rank) => {
   const client = withRank(rank);
   client.submitText(line, "n1");

@@ -1,129 +1,160 @@
-/**
- * The slash commands with which administrators and owners manage people and the chat, and `/app`. Each opens the same
- * dialog as the menus do, so the user answers the same questions before anything changes.
- */
-import type { PersonInfo } from "../../protocol/generated";
+/** The slash commands that open a list of the Administration view, or begin one of its changes. The node asks the same questions for both. */
+import type { FormValues, ListName } from "../../protocol/generated";
 import { warningNote, wordsOf } from "./commandParts";
 import { hasName } from "../people/knownPeople";
-import { actionsOn, isAdministrator, isManager } from "../people/personActions";
+import { isAdministrator, isManager } from "../people/personActions";
 import { choosePerson, requestNamesakes } from "../people/personLookup";
-import type { ComposerNote, Room, State, PersonAction } from "../model/state";
+import type { ComposerNote, Room } from "../model/state";
 import { setOverlay } from "../panels/ui";
 import type { UpdateContext } from "../model/updateContext";
 
-export function showPeople(context: UpdateContext, _room: Room, filter: string): ComposerNote | null {
-  if (!isAdministrator(context.state.rank))
-    return warningNote("Only administrators list everybody. /who shows who is in this room.");
-  setOverlay(context, { kind: "people", filter: filter.replace(/^@/, "") });
+const LISTS: [RegExp, ListName][] = [
+  [/^invit/, "invitations"],
+  [/^rooms?$/, "rooms"],
+  [/^groups?$/, "groups"],
+  [/^(app|webhook)s?$/, "apps"],
+  [/^audit/, "audit_log"],
+  [/^(team|settings)$/, "settings"],
+  [/^status$/, "status"],
+  [/^(people|users)$/, "people"],
+];
+
+export function showList(context: UpdateContext, list: ListName, filter = ""): ComposerNote | null {
+  if (isAdministrator(context.state.rank)) setOverlay(context, { kind: "admin", list, filter });
+  else if (list === "apps" && context.state.isMember) setOverlay(context, { kind: "own_apps" });
+  else
+    return warningNote(
+      list === "apps" ? "Apps need an account. /password creates one." : "Only administrators can see this.",
+    );
+  return null;
+}
+
+export function beginChange(context: UpdateContext, title: string, change: FormValues): null {
+  setOverlay(context, { kind: "change", title, change });
+  return null;
+}
+
+export function administrate(context: UpdateContext, _room: Room, argument: string): ComposerNote | null {
+  const named = LISTS.find(([pattern]) => pattern.test(argument.toLowerCase()));
+  return named ? showList(context, named[1]) : showList(context, "people", argument);
+}
+
+/** A member's own codes are listed with their devices. */
+export function showCodes(context: UpdateContext): ComposerNote | null {
+  if (isAdministrator(context.state.rank)) return showList(context, "invitations");
+  if (!context.state.isMember)
+    return warningNote(
+      "Your sign-in codes expire by themselves. To revoke them now, set a password with /password.",
+    );
+  setOverlay(context, { kind: "devices" });
   return null;
 }
 
 export function setUpTeam(context: UpdateContext): ComposerNote | null {
-  if (!isAdministrator(context.state.rank)) return warningNote("Only administrators set up the team.");
+  if (!context.state.team.welcome) return showList(context, "settings");
   setOverlay(context, { kind: "team" });
   return null;
 }
 
-/** Shows the audit log of the private room if the user manages it, and otherwise that of the chat. */
+/** Shows the audit log of the private room if the user moderates it, and otherwise that of the chat. */
 export function showAudit(context: UpdateContext, room: Room): ComposerNote | null {
-  if (isManager(context.state, room)) setOverlay(context, { kind: "audit", room: room.name });
-  else if (isAdministrator(context.state.rank)) setOverlay(context, { kind: "audit" });
-  else return warningNote("Only administrators, and moderators in their private room, see the audit log.");
-  return null;
-}
-
-export function showHealth(context: UpdateContext): ComposerNote | null {
-  if (!isAdministrator(context.state.rank))
-    return warningNote("Only administrators see the status of the chat.");
-  setOverlay(context, { kind: "health" });
+  if (!isManager(context.state, room)) return showList(context, "audit_log");
+  setOverlay(context, { kind: "audit", room: room.name });
   return null;
 }
 
 export function ban(context: UpdateContext, _room: Room, argument: string): ComposerNote | null {
-  if (!isAdministrator(context.state.rank)) return warningNote("Only administrators remove people.");
-  const [, name = "", why = ""] = /^(\S*)\s*([^]*)$/.exec(argument) ?? [];
-  if (name === "") return warningNote("Whom? /ban NAME [REASON]");
-  return openActionDialog(context, "remove", name, why);
+  const [, name = "", reason = ""] = /^(\S*)\s*([^]*)$/.exec(argument) ?? [];
+  return changePerson(context, name, "Ban", { action: "ban", reason }, "/ban NAME [REASON]");
 }
 
 export function unban(context: UpdateContext, _room: Room, name: string): ComposerNote | null {
-  if (!isAdministrator(context.state.rank)) return warningNote("Only administrators let people in again.");
-  if (!/^\S+$/.test(name)) return warningNote("Who may come in again? /unban NAME");
-  return openActionDialog(context, "let_in", name);
+  return changePerson(context, name, "Unban", { action: "unban" }, "/unban NAME");
+}
+
+export function erase(context: UpdateContext, _room: Room, name: string): ComposerNote | null {
+  return changePerson(context, name, "Erase", { action: "erase" }, "/erase NAME");
 }
 
 export function resetPassword(context: UpdateContext, _room: Room, name: string): ComposerNote | null {
-  if (!isAdministrator(context.state.rank))
-    return warningNote("Only administrators give somebody a new password. /password changes yours.");
-  if (!/^\S+$/.test(name)) return warningNote("Who needs a new password? /reset NAME");
-  return openActionDialog(context, "new_password", name);
+  return changePerson(context, name, "Reset password", { action: "reset_password" }, "/reset NAME");
 }
 
 export function changeRank(context: UpdateContext, _room: Room, argument: string): ComposerNote | null {
-  if (context.state.rank !== "owner") return warningNote("Only owners change ranks.");
-  const [, name, rank] = /^(\S+)\s+(admin|administrator|member)$/.exec(argument) ?? [];
-  if (!name) return warningNote("Who gets which rank? /rank NAME administrator, or member");
-  return openActionDialog(context, rank === "member" ? "dismiss" : "appoint", name);
+  const [, name = "", role] = /^(\S+)\s+(admin|administrator|member)$/.exec(argument) ?? [];
+  return changePerson(
+    context,
+    name,
+    "Change role",
+    { action: "set_role", role: role === "member" ? role : "administrator" },
+    "/rank NAME administrator, or member",
+  );
 }
 
-/** Opens the dialog that closes or opens the chat. It preselects the guests who are named after `closed`. */
 export function changeAccess(context: UpdateContext, _room: Room, argument: string): ComposerNote | null {
-  if (context.state.rank !== "owner") return warningNote("Only owners make the chat invite-only or open.");
-  if (!/^(open|(closed?|invite-only)(\s[^]*)?)?$/.test(argument))
-    return warningNote("Open or closed? /access open, or /access closed with the guests who may stay");
-  setOverlay(context, { kind: "access", keep: wordsOf(argument).slice(1) });
-  return null;
+  const [word, ...keep] = wordsOf(argument);
+  if (word === undefined) return showList(context, "settings");
+  if (argument === "open") return beginChange(context, "Access", { action: "open_chat" });
+  if (/^(closed?|invite-only)$/.test(word))
+    return beginChange(context, "Access", { action: "make_invite_only", keep });
+  return warningNote("Type /access open, or /access invite-only with the guests who may stay.");
 }
 
-export function openAppDialog(context: UpdateContext, _room: Room, argument: string): ComposerNote | null {
-  if (!context.state.isMember)
-    return warningNote("Only people with a password make tokens for apps. /password sets one.");
+export function changeApp(context: UpdateContext, _room: Room, argument: string): ComposerNote | null {
   const words = wordsOf(argument);
   const [name = "", ...rooms] = words.filter((word) => word !== "--read");
-  const revokes = rooms.join() === "off";
-  setOverlay(context, {
-    kind: "app",
-    name,
-    rooms: revokes ? [] : rooms,
-    revokes,
-    reads: words.includes("--read"),
-  });
-  return null;
+  if (rooms.length === 0) return showList(context, "apps", name);
+  const kind = words.includes("--read") ? "bot" : "script";
+  return beginChange(
+    context,
+    "App",
+    rooms.join() === "off" ? { action: "revoke_app", name } : { action: "create_app", name, rooms, kind },
+  );
 }
 
-/** Asks the server who has the typed name, and opens the dialog for the action if the user may take it. */
-function openActionDialog(
+/** Reads the words of `/external NAME …` and of `/invite … external`. The node checks the rooms and the day. */
+export function externalTerms(words: string[]): { add: string[]; remove: string[]; until: string } {
+  const terms: Record<"add" | "remove" | "until", string[]> = { add: [], remove: [], until: [] };
+  let part: keyof typeof terms = "add";
+  for (const word of words.map((word) => word.toLowerCase().replace(/^--/, ""))) {
+    if (word === "add" || word === "remove" || word === "until") part = word;
+    else if (word !== "external") terms[part].push(word);
+  }
+  return { ...terms, until: terms.until.join(" ") };
+}
+
+export function changeExternal(context: UpdateContext, room: Room, argument: string): ComposerNote | null {
+  const [user = "", ...words] = wordsOf(argument);
+  if (words.length === 0) return showList(context, "people", user || "role:external");
+  if (/ (add|remove)$/.test(argument)) words.push(room.name);
+  const isOff = /^(--)?off$/.test(words.join());
+  return beginChange(
+    context,
+    "External member",
+    isOff
+      ? { action: "set_role", user, role: "member" }
+      : { action: "set_external", user, ...externalTerms(words) },
+  );
+}
+
+/** Several guests may have had the typed name, so this first asks the server who they are. */
+function changePerson(
   context: UpdateContext,
-  action: PersonAction,
   typed: string,
-  why = "",
+  title: string,
+  change: FormValues,
+  usage: string,
 ): ComposerNote | null {
-  const { me, connection } = context.state;
+  const { me, rank, connection } = context.state;
+  if (!isAdministrator(rank)) return warningNote("Only administrators can do this.");
+  if (!/^\S+$/.test(typed)) return warningNote(`Whom? ${usage}`);
   if (me && hasName(me, typed)) return warningNote("That is you.");
   if (connection.phase !== "up") return warningNote("There is no connection at the moment.");
   requestNamesakes(context, typed, (namesakes, context) => {
-    const { state } = context;
-    // A guest may have taken the name of a removed person, who is the one to let in again.
-    const removed = action === "let_in" ? namesakes.find((one) => one.removed) : undefined;
-    const person = removed ?? choosePerson(state, namesakes, typed);
-    if (!person) return context.showToast(`Nobody is called ${typed}. /people lists everybody.`, "warn");
-    if (!actionsOn(person, state.rank).includes(action))
-      return context.showToast(actionProblem(state, person, action), "warn");
-    const { name, uid } = person;
-    const back = { kind: "none" } as const;
-    setOverlay(context, { kind: "person_action", action, person: { name, uid }, why, back });
+    // A guest may have taken the name of a banned person, who is the one to unban.
+    const banned = change["action"] === "unban" ? namesakes.find((one) => one.removed) : undefined;
+    const person = banned ?? choosePerson(context.state, namesakes, typed);
+    beginChange(context, title, { ...change, user: person ? `=${person.uid}` : typed });
   });
   return null;
-}
-
-/** Returns the reason why `actionsOn` does not offer this action. */
-function actionProblem(state: State, person: PersonInfo, action: PersonAction): string {
-  const { name, rank = "guest" } = person;
-  if (actionsOn(person, state.rank).length === 0)
-    return `${name} is an ${rank}. You can do that only to people of a lower rank.`;
-  if (person.removed) return `${name} is removed. /unban ${name} lets them in again.`;
-  if (action === "let_in") return `${name} is not removed.`;
-  if (person.app) return `${name} is an app, which has neither a password nor a rank.`;
-  if (rank === "guest") return `${name} is a guest, and has to set a password first.`;
-  return `${name} is ${rank === "member" ? "a member" : "an administrator"} already.`;
 }

@@ -1,4 +1,5 @@
 /** The slash commands that need only a few lines: joining and leaving, muting, the topic, and the user's own account. */
+import { beginChange } from "./administrationCommands";
 import { ignoredName } from "../attention/ignoring";
 import { threadReplyTarget } from "../messages/composer";
 import { goToNewest } from "../messages/history";
@@ -175,7 +176,7 @@ export function changeName(context: UpdateContext, _room: Room, name: string): n
 }
 
 /** Returns a command that only opens a dialog. */
-export function opensDialog(kind: "devices" | "commands" | "codes" | "switcher" | "former_user"): RunCommand {
+export function opensDialog(kind: "devices" | "commands" | "switcher" | "former_user"): RunCommand {
   return (context) => {
     setOverlay(context, { kind });
     return null;
@@ -185,8 +186,7 @@ export function opensDialog(kind: "devices" | "commands" | "codes" | "switcher" 
 export function openHookDialog(context: UpdateContext, room: Room, name: string): ComposerNote | null {
   if (!/^\S+$/.test(name)) return warningNote("Under which name does it post? /hook NAME");
   if (isConversation(room)) return warningNote("A webhook posts to a room: /join ROOM first.");
-  setOverlay(context, { kind: "hook", name, room: room.name });
-  return null;
+  return beginChange(context, "Webhook", { action: "create_app", name, rooms: [room.name], kind: "webhook" });
 }
 
 /** Returns a command that takes no argument and shows no note. */

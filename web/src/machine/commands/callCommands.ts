@@ -1,4 +1,5 @@
 /** The slash commands for urgent messages and groups. */
+import { isAdministrator } from "../people/personActions";
 import { authorOf, waitingUrgent } from "../attention/urgent";
 import { threadReplyTarget } from "../messages/composer";
 import { goToNewest } from "../messages/history";
@@ -44,7 +45,11 @@ export function group(context: UpdateContext, _room: Room, argument: string): Co
   const [name, ...people] = wordsOf(argument).map((word) => word.replace(/^@/, ""));
   const known = context.state.calls.groups.find((one) => hasName(one, name ?? ""));
   const isOff = people.join() === "off";
-  if (name === undefined) setOverlay(context, { kind: "groups" });
+  if (name === undefined)
+    setOverlay(
+      context,
+      isAdministrator(context.state.rank) ? { kind: "admin", list: "groups" } : { kind: "groups" },
+    );
   else if (!known && (isOff || people.length === 0))
     return warningNote(`There is no group @${name}. /group lists them.`);
   else if (people.length === 0)

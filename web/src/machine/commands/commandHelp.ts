@@ -107,7 +107,7 @@ export const COMMAND_GROUPS: { title: string; commands: CommandHelp[] }[] = [
     commands: [
       [
         "app",
-        "NAME ROOM…",
+        "[NAME ROOM…]",
         "a token with which a script sends to these rooms; --read makes a bot, /app NAME off revokes it",
       ],
       ["hook", "NAME", "a webhook: an address with which other tools post to this room"],
@@ -135,6 +135,11 @@ export const COMMAND_GROUPS: { title: string; commands: CommandHelp[] }[] = [
         "give somebody another name, and keep or free the former one, as an administrator",
       ],
       ["team", "", "the team's name, rooms and invitation link, as an administrator"],
+      [
+        "admin",
+        "[LIST]",
+        "administration: people, invitations, rooms, groups, apps, audit log, team and status",
+      ],
       ["people", "", "everybody in the chat, as an administrator"],
       [
         "external",

@@ -7,12 +7,15 @@ import {
   ban,
   changeAccess,
   changeRank,
-  openAppDialog,
+  changeApp,
   resetPassword,
   setUpTeam,
   showAudit,
-  showHealth,
-  showPeople,
+  administrate,
+  changeExternal,
+  erase,
+  showCodes,
+  showList,
   unban,
 } from "./administrationCommands";
 import {
@@ -38,7 +41,6 @@ import {
 } from "./basicCommands";
 import { acknowledge, group, resolve, urgent } from "./callCommands";
 import type { RunCommand } from "./commandParts";
-import { erase } from "./erase";
 import {
   deleteMessages,
   edit,
@@ -61,7 +63,6 @@ import {
 import { doNotDisturb, notify, quiet } from "./notifyCommands";
 import { retain } from "./retention";
 import {
-  changeExternal,
   changeRoom,
   createRoom,
   expel,
@@ -170,31 +171,32 @@ export const COMMANDS = [
   command(["whoami"], whoami),
   command(["password", "passwd"], openPasswordDialog),
   command(["code"], code),
-  command(["codes"], opensDialog("codes")),
+  command(["codes"], showCodes),
   command(["former"], opensDialog("former_user")),
   command(["devices"], opensDialog("devices")),
   command(["signout"], signOutDevices),
   command(["2fa"], secondFactor),
   command(["help", "h", "?"], opensDialog("commands")),
-  command(["app", "apps"], openAppDialog),
+  command(["app", "apps"], changeApp),
   command(["hook", "webhook"], openHookDialog),
   command(["expel", "kick"], expel),
   command(["manager", "moderator"], makeManager),
   command(["silence"], silence),
   command(["private"], makePrivate),
-  command(["retain"], retain),
+  command(["retain", "retention"], retain),
   command(["rename"], renamePerson),
   command(["team"], setUpTeam),
-  command(["people"], showPeople),
+  command(["admin", "administration"], administrate),
+  command(["people"], (context, _room, filter) => showList(context, "people", filter)),
   command(["external"], changeExternal),
-  command(["ban"], ban),
+  command(["ban", "deactivate"], ban),
   command(["unban"], unban),
   command(["erase"], erase),
   command(["reset"], resetPassword),
   command(["rank"], changeRank),
   command(["access"], changeAccess),
   command(["audit"], showAudit),
-  command(["health"], showHealth),
+  command(["health"], (context) => showList(context, "status")),
 ];
 
 /** Commands that work but are missing from `/help`, because only the page has them. So is `/mute NAME MINUTES`. */

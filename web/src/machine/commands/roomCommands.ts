@@ -1,7 +1,8 @@
 /** The slash commands for private rooms, and those with which administrators mute and rename people. */
+import { changeExternal } from "./administrationCommands";
 import { requestAnswer, requestWithToast } from "../people/accountRequests";
 import { hasName } from "../people/knownPeople";
-import { isAdministrator, canClose, isManager } from "../people/personActions";
+import { canClose, isManager } from "../people/personActions";
 import { resolveUser } from "../people/personLookup";
 import { renameMember } from "../people/renaming";
 import { momentText } from "../../text/time";
@@ -46,15 +47,6 @@ export function changeRoom(context: UpdateContext, current: Room, argument: stri
 function isRoom(state: State, word = ""): boolean {
   const isKnown = findRoom(state, word) ?? state.otherRooms.find(({ name }) => name === word);
   return /^[#&]/.test(word) || (isKnown !== undefined && !isDirect(word) && !state.directory.byName(word));
-}
-
-export function changeExternal(context: UpdateContext, room: Room, argument: string): ComposerNote | null {
-  if (!isAdministrator(context.state.rank))
-    return warningNote("Only administrators decide about external members.");
-  const words = wordsOf(argument);
-  if (/ (add|remove)$/.test(argument)) words.push(room.name);
-  setOverlay(context, { kind: "external", words, back: { kind: "none" } });
-  return null;
 }
 
 /** Opens the dialog that adds people. The dialog warns that new members can read all earlier messages. */

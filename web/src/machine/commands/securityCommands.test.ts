@@ -15,7 +15,7 @@ test.each([
   ["/2fa", { kind: "second_factor" }],
   ["/2FA on", { kind: "second_factor", turn: "on" }],
   ["/2fa off", { kind: "second_factor", turn: "off" }],
-  ["/2fa who", { kind: "second_factor" }],
+  ["/2fa who", { kind: "admin", list: "people", filter: "2fa:off" }],
   ["/signout all", { kind: "secure_account" }],
   ["/signout others", { kind: "devices" }],
 ])("%s opens its dialog, and changes nothing yet", (line, overlay) => {
@@ -40,13 +40,11 @@ test.each<[Rank, string]>([
   ]);
 });
 
-test("an owner who requires a second factor at an older node learns that it needs an upgrade", () => {
+test("an owner who requires a second factor is asked first", () => {
   const client = member("owner");
   client.submitText("/2fa required", "n1");
-  const [request] = client.takeSent();
-  expect(request).toMatchObject({ type: "second_factor_policy", required: true });
-  client.receive({ type: "error", re: request?.re ?? 0, code: "unknown_type", message: "unknown type" });
-  expect(client.state.toasts[0]?.text).toContain("needs an upgrade");
+  expect(client.state.overlay).toMatchObject({ change: { action: "require_two_factor", on: true } });
+  expect(client.takeSent()).toEqual([]);
 });
 
 test("the pages of the ways in arrive as one list", () => {

@@ -1,33 +1,27 @@
 /** The slash commands with which members protect their accounts. */
+import { beginChange, showList } from "./administrationCommands";
 import type { ComposerNote, Room } from "../model/state";
 import type { UpdateContext } from "../model/updateContext";
 import { setOverlay } from "../panels/ui";
-import { requestAnswer } from "../people/accountRequests";
-import { isAdministrator } from "../people/personActions";
 import { warningNote } from "./commandParts";
 
 const NEEDS_PASSWORD = "That needs an account. /password sets a password.";
 
 export function secondFactor(context: UpdateContext, _room: Room, argument: string): ComposerNote | null {
-  const { isMember, rank } = context.state;
+  const { isMember } = context.state;
   const word = argument.toLowerCase();
   if (!isMember) return warningNote(NEEDS_PASSWORD);
   if (word === "required" || word === "optional") return setRequired(context, word === "required");
-  if (word === "who" && !isAdministrator(rank))
-    return warningNote("Only administrators see who lacks two-factor authentication.");
+  if (word === "who") return showList(context, "people", "2fa:off");
   if (word === "on" || word === "off") setOverlay(context, { kind: "second_factor", turn: word });
-  else if (word === "" || word === "who") setOverlay(context, { kind: "second_factor" });
+  else if (word === "") setOverlay(context, { kind: "second_factor" });
   else return warningNote("/2fa on or off; for administrators: who; for owners: required or optional");
   return null;
 }
 
 function setRequired(context: UpdateContext, required: boolean): ComposerNote | null {
   if (context.state.rank !== "owner") return warningNote("Only owners require two-factor authentication.");
-  requestAnswer(context, { type: "second_factor_policy", required }, (answer, context) => {
-    if (answer.type === "error") context.showToast(answer.message, "warn");
-    else setOverlay(context, { kind: "second_factor" });
-  });
-  return null;
+  return beginChange(context, "Two-factor authentication", { action: "require_two_factor", on: required });
 }
 
 /** The terminal client's other words, such as `others`, lead to the list of devices, which has a button for each. */

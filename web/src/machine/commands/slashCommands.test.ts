@@ -133,7 +133,9 @@ describe("commands", () => {
     expect(client.state.overlay.kind).toBe("none");
     client.run(openRoom, "lobby");
     client.submitText("/hook grafana", "n4");
-    expect(client.state.overlay).toEqual({ kind: "hook", name: "grafana", room: "lobby" });
+    expect(client.state.overlay).toMatchObject({
+      change: { kind: "webhook", name: "grafana", rooms: ["lobby"] },
+    });
   });
 
   test("/topic with a text sets the room's topic", () => {

@@ -1,4 +1,5 @@
 /** The slash commands for conversations, for bringing people into a room, and for the user's profile. */
+import { beginChange, externalTerms, showList } from "./administrationCommands";
 import type { ClientFrame } from "../../protocol/frames";
 import { saveDraft } from "../messages/drafts";
 import { goToNewest } from "../messages/history";
@@ -82,14 +83,15 @@ function sendFirst(context: UpdateContext, name: string, text: string, nonce: st
   addToOutbox(context, name, nonce, { kind: "send", text, replyTo: null });
 }
 
-/** Brings people into the room. Without names, opens the dialog that invites somebody new to the chat. */
+/** Brings people into the room. Without names, opens the invitations to the chat. */
 export function invite(context: UpdateContext, room: Room, argument: string): ComposerNote | null {
   const words = wordsOf(argument);
   const at = words.findIndex((word) => /^(--)?external$/.test(word));
   if (at === 0 && !isConversation(room)) words.unshift(room.name);
   if (at < 0 && argument !== "") return add(context, room, argument);
-  setOverlay(context, at < 0 ? { kind: "invite" } : { kind: "invite", words });
-  return null;
+  if (at < 0) return showList(context, "invitations");
+  const { add: rooms, until } = externalTerms(words);
+  return beginChange(context, "Invite an external member", { action: "invite_external", rooms, until });
 }
 
 /** Adds people to a room. A conversation's people are fixed, so there it begins a new conversation. */

@@ -2,6 +2,7 @@
  * The complete state of the page. It is plain data, except for the `onAnswer` callbacks of some pending requests. The
  * views read the state; only the function `update` changes it.
  */
+import type { FormValues, ListName as AdminList } from "../../protocol/generated";
 import type { ClientFrame, Frame, Limits, RoomInfo, WireMessage } from "../../protocol/frames";
 import { DEFAULT_LIMITS } from "../../protocol/limits";
 import type { Attachment } from "../../text/fileLinks";
@@ -81,11 +82,6 @@ export interface Toast {
   until: number;
 }
 
-export type MuteAction = "mute_ten_minutes" | "mute_hour" | "mute_day" | "unmute";
-
-export type PersonAction =
-  MuteAction | "rename" | "new_password" | "appoint" | "dismiss" | "remove" | "let_in";
-
 /** The panel or dialog over the chat or beside it; at most one is open. */
 export type Overlay =
   | { kind: "none" }
@@ -96,14 +92,16 @@ export type Overlay =
   /** A person's card. */
   | { kind: "person"; name: string; uid: string }
   /** Sets the user's profile picture. */
-  | { kind: "picture" }
-  /** Lists the groups, such as `@oncall`. An administrator changes them there. */
+  | { kind: "picture"; back?: Overlay }
+  /** Lists the groups, such as `@oncall`. */
   | { kind: "groups" }
   /** Asks when to remind the user of a message. */
   | { kind: "remind"; id: string }
   /** Asks where to forward a message. `to` is what the user has typed already. */
   | { kind: "forward"; id: string; to: string }
   | { kind: "settings" }
+  | { kind: "account" }
+  | { kind: "own_apps" }
   | { kind: "notifications" }
   /** Lists the slash commands. */
   | { kind: "commands" }
@@ -114,38 +112,19 @@ export type Overlay =
   /** Brings people into an open room. */
   | { kind: "add_people"; room: string }
   /** Asks for a new password. */
-  | { kind: "password" }
+  | { kind: "password"; back?: Overlay }
   /** Says what the user loses by signing out. */
   | { kind: "sign_out" }
   /** Lets the user take another name. */
-  | { kind: "name" }
-  /** Lists everybody in the chat whose name or rank contains `filter`. */
-  | { kind: "people"; filter: string }
-  /**
-   * Explains an action on a person, such as removing them from the chat, and performs it. If `room` is set, muting
-   * applies only to that private room. `back` is the overlay to show again when this dialog closes. `why` prefills the
-   * reason.
-   */
-  | {
-      kind: "person_action";
-      action: PersonAction;
-      person: CurrentUser;
-      room?: string;
-      why?: string;
-      back: Overlay;
-    }
-  /**
-   * Shows whether the chat is open or closed to guests, and lets an owner change this. `keep` preselects, by name, the
-   * guests who may stay.
-   */
-  | { kind: "access"; keep?: string[] }
-  /**
-   * Shows the audit log of the administrators' actions, such as removing a user. If `room` is set, shows the actions of
-   * that private room's managers instead.
-   */
-  | { kind: "audit"; room?: string }
-  /** Shows an administrator the alarms, nodes and bridges. */
-  | { kind: "health" }
+  | { kind: "name"; back?: Overlay }
+  /** The Administration view. `row` is the id of the row whose details are open. */
+  | { kind: "admin"; list: AdminList; filter?: string; row?: string }
+  /** Makes the change of a slash command, after the node's question. */
+  | { kind: "change"; title: string; change: FormValues }
+  /** Lets a moderator mute a member of their private room. */
+  | { kind: "mute"; person: CurrentUser; room: string }
+  /** Shows a moderator the audit log of their private room. */
+  | { kind: "audit"; room: string }
   /**
    * Creates a private room. `name` and `people` prefill the form, with the user's input or the page's suggestions.
    * `draft` is the initial text in the new room's composer.
@@ -165,25 +144,13 @@ export type Overlay =
   /** Shows the user's two-factor authentication. `turn` is what the user has already chosen to do. */
   | { kind: "second_factor"; turn?: "on" | "off" }
   /** Shows a code with which the user can sign in on another device. */
-  | { kind: "device" }
-  /** Sets up the team: its name, its rooms and its invitation. */
+  | { kind: "device"; back?: Overlay }
+  /** Welcomes a new owner, who sets the team's name, rooms and invitation. */
   | { kind: "team" }
-  /** Shows a link that invites somebody. With the `words` of a command, it is for an external member. */
-  | { kind: "invite"; words?: string[] }
-  /** Lists the external members, or changes the one whom the `words` of a command name. */
-  | { kind: "external"; words: string[]; back: Overlay }
   | { kind: "rename_room"; room: string; name: string }
   | { kind: "archive_room"; room: string }
   | { kind: "archived_rooms" }
-  /** Lists the sign-in codes and invitations that are still valid. */
-  | { kind: "codes" }
-  /**
-   * Creates a token with which a script can send messages. `name` and `rooms` prefill the form. If `revokes` is set,
-   * the button that ends the token has the focus.
-   */
-  | { kind: "app"; name?: string; rooms?: string[]; revokes?: boolean; reads?: boolean }
-  /** Creates an incoming webhook that posts to `room` as `name`, and shows its address. */
-  | { kind: "hook"; name: string; room: string }
+
   /** Asks the user whether to switch back to the guest account that they previously used in this browser. */
   | { kind: "former_user" }
   /** A question or a failure at the end of a single sign-on. `browser/signOn.ts` knows which. */

@@ -17,6 +17,11 @@ export function setOverlay(context: UpdateContext, overlay: Overlay): void {
   if (overlay.kind !== "none") context.state.drawer = "none";
 }
 
+/** Returns the overlay that appears when the open one closes. */
+export function overlayBelow({ overlay }: { overlay: Overlay }): Overlay {
+  return ("back" in overlay && overlay.back) || { kind: "none" };
+}
+
 /** Shows a list, such as the pins or the mentions, beside the room, or closes the panel. */
 export function setPanel({ state }: UpdateContext, panel: Exclude<Panel, "thread">): void {
   closePanel(state);

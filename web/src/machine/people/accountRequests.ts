@@ -33,8 +33,8 @@ function requestOnce(context: UpdateContext, frame: ClientFrame, onAnswer: OnAns
   context.request(frame, {
     kind: "callback",
     onAnswer: (answer, context) => {
-      if (answer?.type === "error" && answer.code === "line_too_long" && asksForPeople(frame))
-        return requestPeoplePages(context, frame.type === "access", [], undefined, onAnswer);
+      if (answer?.type === "error" && answer.code === "line_too_long" && frame.type === "people")
+        return requestPeoplePages(context, [], undefined, onAnswer);
       if (answer?.type === "error" && answer.code === "unknown_type")
         return onAnswer(
           { ...answer, message: "The server is too old for this: it needs an upgrade." },
@@ -45,31 +45,22 @@ function requestOnce(context: UpdateContext, frame: ClientFrame, onAnswer: OnAns
   });
 }
 
-/** Returns whether the answer to the request is a list that `list_people` gives in pages. */
-function asksForPeople(frame: ClientFrame): boolean {
-  return frame.type === "people" || (frame.type === "access" && !("room" in frame) && !frame.access);
-}
-
 const RANKS = ["owner", "administrator", "member", undefined];
 
-/** Reads the pages after `after`, and calls `onAnswer` with what `people`, or for `guests` `access`, would answer. */
+/** Reads the pages after `after`, and calls `onAnswer` with what `people` would answer. */
 function requestPeoplePages(
   context: UpdateContext,
-  guests: boolean,
   soFar: PersonInfo[],
   after: string | undefined,
   onAnswer: OnAnswer<ServerFrame>,
 ): void {
-  const request: ClientFrame = { type: "list_people", guests, ...(after === undefined ? {} : { after }) };
+  const request: ClientFrame = { type: "list_people", ...(after === undefined ? {} : { after }) };
   requestAnswer(context, request, (page, context) => {
     if (page.type !== "people_page") return onAnswer(page, context);
     const people = [...soFar, ...page.people];
-    if (page.next !== undefined) return requestPeoplePages(context, guests, people, page.next, onAnswer);
+    if (page.next !== undefined) return requestPeoplePages(context, people, page.next, onAnswer);
     people.sort((one, other) => RANKS.indexOf(one.rank) - RANKS.indexOf(other.rank) || other.seen - one.seen);
-    onAnswer(
-      guests ? { type: "access", access: page.access, keep: people, nodes: [] } : { type: "people", people },
-      context,
-    );
+    onAnswer({ type: "people", people }, context);
   });
 }
 

@@ -2,45 +2,12 @@
  * Decides which actions, such as muting or removing, an administrator, an owner or a private room's manager may take on
  * another person.
  */
-import type { PersonInfo, Rank } from "../../protocol/generated";
-import {
-  isConversation,
-  isDirect,
-  isPrivate,
-  DEFAULT_ROOM,
-  type Room,
-  type State,
-  type MuteAction,
-  type PersonAction,
-} from "../model/state";
-
-export const MUTE_ACTIONS: MuteAction[] = ["mute_ten_minutes", "mute_hour", "mute_day", "unmute"];
-
-const RANKS: Rank[] = ["guest", "member", "administrator", "owner"];
+import type { Rank } from "../../protocol/generated";
+import { isConversation, isDirect, isPrivate, DEFAULT_ROOM, type Room, type State } from "../model/state";
 
 /** Returns whether people of this rank have the rights of an administrator. Owners have these rights too. */
 export function isAdministrator(rank: Rank | undefined): boolean {
   return rank === "administrator" || rank === "owner";
-}
-
-/**
- * Returns the actions that the user may take on `person`. `own` is the user's rank. The result is empty unless the user
- * outranks the person.
- */
-export function actionsOn(person: PersonInfo, own: Rank | undefined): PersonAction[] {
-  const rank = person.rank ?? "guest";
-  if (!isAdministrator(own) || RANKS.indexOf(own ?? "guest") <= RANKS.indexOf(rank)) return [];
-  if (person.removed) return ["let_in"];
-  if (person.app) return ["remove"];
-  const appointing: PersonAction[] = rank === "administrator" ? ["dismiss"] : ["appoint"];
-  return [
-    // The server does not let administrators rename guests.
-    ...(rank === "guest" ? [] : (["rename"] as const)),
-    "new_password",
-    ...(own === "owner" && rank !== "guest" ? appointing : []),
-    ...MUTE_ACTIONS.filter((action) => action !== "unmute" || person.muted !== undefined),
-    "remove",
-  ];
 }
 
 /** Returns whether the member with this `uid` manages the private room. `uid` defaults to the signed-in user. */

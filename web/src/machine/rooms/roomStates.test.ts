@@ -1,5 +1,4 @@
 import { expect, test } from "vitest";
-import { endOfDay, parseTerms } from "../../text/externalTerms";
 import { changeDraft } from "../messages/composer";
 import { isArchived, presentName } from "../model/roomStates";
 import { onTabChange } from "../session/tabSync";
@@ -103,19 +102,11 @@ test.each([
   ["/room rename new name", { kind: "rename_room", room: "desgin", name: "new name" }],
   ["/room archive", { kind: "archive_room", room: "desgin" }],
   ["/room archived", { kind: "archived_rooms" }],
-  ["/invite external", { kind: "invite", words: ["desgin", "external"] }],
-  ["/external cleo off", { kind: "external", words: ["cleo", "off"] }],
+  ["/invite external", { change: { action: "invite_external", rooms: ["desgin"] } }],
+  ["/external cleo off", { change: { action: "set_role", user: "cleo", role: "member" } }],
 ])("%s opens its dialog", (line, overlay) => {
   const { client } = inDesgin();
   client.state.rank = "owner";
   client.submitText(line, "n1");
   expect(client.state.overlay).toMatchObject(overlay);
-});
-
-test("the terms of an external member take only days that exist", () => {
-  expect(parseTerms(["#a", "&b", "external", "until", "2027-03-31"])).toMatchObject({
-    add: ["a", "&b"],
-    until: "2027-03-31",
-  });
-  expect([endOfDay("2027-02-30"), endOfDay(""), endOfDay("soon")]).toEqual([null, null, null]);
 });

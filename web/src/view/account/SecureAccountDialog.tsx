@@ -115,7 +115,8 @@ function Result(props: {
       <Show when={props.hasFactor}>
         <p class="remote">
           Two-factor authentication stays on. If you did not set it up, the operator removes it with{" "}
-          <code class="font-mono text-[0.9em]">chat 2fa --reset {sanitizeLine(state.me?.name ?? "")}</code>.
+          <code class="font-mono text-[0.9em]">chat user reset-2fa {sanitizeLine(state.me?.name ?? "")}</code>
+          .
         </p>
       </Show>
       <Show when={props.hasApps}>

@@ -1,15 +1,11 @@
-/**
- * The dialogs that show a new sign-in code, either for adding another of the user's devices or for inviting somebody.
- */
-import { For, createSignal, onCleanup, onMount, Show, type JSX } from "solid-js";
-import { onPartLoadFailed, setOverlay } from "../../machine/panels/ui";
+/** The dialog that shows a sign-in code for another of the user's devices, and the QR code of a link. */
+import { createSignal, onCleanup, onMount, Show, type JSX } from "solid-js";
+import { onPartLoadFailed } from "../../machine/panels/ui";
 import type { NewTicket } from "../../protocol/generated";
 import { serverUrl } from "../../transport/address";
-import { AccountDialog, LoadProblem, MAIN_BUTTON, QUIET_BUTTON, useRequests } from "../parts/accountParts";
+import { AccountDialog, LoadProblem, MAIN_BUTTON, useRequests } from "../parts/accountParts";
 import { useChat } from "../context";
-import { CopyField, CopyStatus, useCopy } from "../parts/copyParts";
 import type { QrCode } from "./qrCode";
-import { ExternalInvitationForm } from "../admin/externalDialogs";
 
 /** How long the server accepts a code for another device. */
 const DEVICE_CODE_MINUTES = 10;
@@ -82,86 +78,6 @@ export function DeviceDialog(): JSX.Element {
         }}
       </NewCode>
     </AccountDialog>
-  );
-}
-
-const INVITED = [
-  [false, "A member, who can read all open rooms"],
-  [true, "An external member, who sees only some rooms"],
-] as const;
-
-/** A member's link is made only while that choice is shown, and once. */
-export function InviteDialog(props: { words: string[] | undefined }): JSX.Element {
-  const { run } = useChat();
-  const [isExternal, setExternal] = createSignal(props.words !== undefined);
-  const [hasLink, setHasLink] = createSignal(!isExternal());
-  const choose = (external: boolean) => {
-    setExternal(external);
-    if (!external) setHasLink(true);
-  };
-  return (
-    <AccountDialog title="Invite somebody">
-      <div role="radiogroup" aria-label="Invite as" class="mb-3 text-sm">
-        <For each={INVITED}>
-          {([external, label]) => (
-            <label class="flex items-center gap-2.5 py-1 pointer-coarse:min-h-11">
-              <input
-                type="radio"
-                name="invited"
-                class="size-4.5 flex-none accent-accent"
-                checked={isExternal() === external}
-                onChange={() => choose(external)}
-              />
-              {label}
-            </label>
-          )}
-        </For>
-      </div>
-      <Show when={hasLink()}>
-        <div hidden={isExternal()}>
-          <NewLink
-            ticket={{ for: "invite" }}
-            text="Send this link to one person. It lets them in once, within 7 days."
-          />
-        </div>
-      </Show>
-      <Show when={isExternal()}>
-        <ExternalInvitationForm words={props.words ?? []}>
-          {(code, text) => <LinkToCopy id="external-link" code={code} text={text} hasFocus />}
-        </ExternalInvitationForm>
-      </Show>
-      <button class={`text-sm ${QUIET_BUTTON}`} onClick={() => run(setOverlay, { kind: "codes" })}>
-        Codes and invitations that are still valid
-      </button>
-    </AccountDialog>
-  );
-}
-
-/** Requests a code, and shows it as a link to copy. `text` says what the link is for. */
-export function NewLink(props: { ticket: NewTicket; text: string }): JSX.Element {
-  return (
-    <NewCode ticket={props.ticket}>
-      {(code) => <LinkToCopy id="new-link" code={code} text={props.text} />}
-    </NewCode>
-  );
-}
-
-function LinkToCopy(props: { id: string; code: string; text: string; hasFocus?: boolean }): JSX.Element {
-  const { copy, copied } = useCopy("The browser does not let the page copy. Copy the link yourself.");
-  onMount(() => props.hasFocus && document.getElementById(props.id)?.focus());
-  return (
-    <>
-      <label for={props.id} class="remote text-sm">
-        {props.text}
-      </label>
-      <div class="mt-4 flex gap-2">
-        <CopyField id={props.id} value={linkOf(props.code)} />
-        <button class={MAIN_BUTTON} onClick={() => copy(linkOf(props.code))}>
-          Copy
-        </button>
-      </div>
-      <CopyStatus text={copied()} />
-    </>
   );
 }
 

@@ -60,14 +60,7 @@ export function UserMenu(): JSX.Element {
       else signOutHere(chat);
     },
   };
-  const administration = () => [
-    dialogItem("Set up your team", { kind: "team" }),
-    dialogItem("Invite somebody", { kind: "invite" }),
-    dialogItem("People", { kind: "people", filter: "" }),
-    ...(state.rank === "owner" ? [dialogItem("Access", { kind: "access" })] : []),
-    dialogItem("Audit log", { kind: "audit" }),
-    dialogItem("Status of the chat", { kind: "health" }),
-  ];
+
   const formerUserItems = () => {
     const guest = loadFormerUser();
     const label = `Sign in as ${sanitizeLine(guest?.name ?? "")} again`;
@@ -75,28 +68,11 @@ export function UserMenu(): JSX.Element {
   };
   const entries = (): MenuItem[] => [
     pauseItem(isPausing()),
-    dialogItem("Notifications…", { kind: "notifications" }),
-    dialogItem("Change your name", { kind: "name" }),
-    ...(state.isMember && state.calls.isSupported
-      ? [dialogItem("Change your picture", { kind: "picture" })]
-      : []),
-    dialogItem(state.isMember ? "Change your password" : "Set a password", {
-      kind: "password",
-    }),
+    dialogItem("Settings", { kind: "settings" }),
+    ...(state.isMember ? [] : [dialogItem("Set a password", { kind: "password" })]),
     dialogItem("Sign in another device", { kind: "device" }),
-    ...(state.isMember
-      ? [
-          dialogItem("Devices", { kind: "devices" }),
-          dialogItem("Two-factor authentication", { kind: "second_factor" }),
-          isExternal(state)
-            ? dialogItem("Archived rooms", { kind: "archived_rooms" })
-            : dialogItem("Apps and webhooks", { kind: "app" }),
-        ]
-      : []),
-    ...(isAdministrator(state.rank) ? administration() : []),
-    ...(isAdministrator(state.rank) || state.calls.groups.length > 0
-      ? [dialogItem("Groups", { kind: "groups" })]
-      : []),
+    ...(isExternal(state) ? [dialogItem("Archived rooms", { kind: "archived_rooms" })] : []),
+    ...(isAdministrator(state.rank) ? [dialogItem("Administration", { kind: "admin", list: "people" })] : []),
     ...formerUserItems(),
     signOutItem,
   ];
@@ -178,6 +154,8 @@ function roomItems(state: State, room: Room): MenuItem[] {
         dialogItem("Archive…", { kind: "archive_room", room: room.name }),
       ]
     : [];
+  if (isAdministrator(state.rank))
+    changes.push(dialogItem("Retention and access…", { kind: "admin", list: "rooms", row: room.name }));
   if (isPrivate(room.name)) return privateRoomItems(state, room, [muting, ...changes]);
   if (isExternal(state)) return [muting];
   return [
@@ -236,7 +214,7 @@ export function MoreMenu(props: {
   label: string;
   entries: MenuItem[];
   class: string;
-  onOpen?: () => void;
+
   children?: JSX.Element;
 }): JSX.Element {
   const { run } = useChat();
@@ -245,7 +223,6 @@ export function MoreMenu(props: {
   let button!: HTMLButtonElement;
   const open = () => {
     setAnchor(button.getBoundingClientRect());
-    props.onOpen?.();
   };
   const close = () => {
     setAnchor(null);

@@ -2,7 +2,7 @@
 import { createSignal, Show, type JSX } from "solid-js";
 import { ask } from "../../machine/people/accountRequests";
 import type { Overlay } from "../../machine/model/state";
-import { setOverlay } from "../../machine/panels/ui";
+import { overlayBelow, setOverlay } from "../../machine/panels/ui";
 import type { AnswerType, ClientFrame, Frame, ServerFrame } from "../../protocol/frames";
 import { sanitizeLine, sanitizeText } from "../../text/sanitize";
 import { useChat } from "../context";
@@ -34,8 +34,9 @@ interface AccountDialogProps {
 
 export function AccountDialog(props: AccountDialogProps): JSX.Element {
   const close = useClose(props.back);
+  const { state } = useChat();
   return (
-    <Modal label={props.title} class={props.class ?? "w-[26rem]"} back={props.back}>
+    <Modal label={props.title} class={props.class ?? "w-[26rem]"} back={props.back ?? overlayBelow(state)}>
       <div class="flex items-center border-b border-line py-2 pr-2 pl-5">
         <h2 class="remote min-w-0 flex-1 font-semibold">{props.title}</h2>
         <button class="icon-button" aria-label="Close" onClick={close}>
@@ -47,9 +48,9 @@ export function AccountDialog(props: AccountDialogProps): JSX.Element {
   );
 }
 
-export function useClose(back: Overlay = { kind: "none" }): () => void {
-  const { run } = useChat();
-  return () => run(setOverlay, back);
+export function useClose(back?: Overlay): () => void {
+  const { state, run } = useChat();
+  return () => run(setOverlay, back ?? overlayBelow(state));
 }
 
 /**

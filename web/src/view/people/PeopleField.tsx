@@ -25,20 +25,17 @@ export interface PeopleChoice {
 
 /**
  * Creates the state of a `PeopleField`. The people in `names` are preselected. The list of suggestions omits people for
- * whom `isExcluded` returns true. With `listsAll`, it suggests people before the user has typed anything. With
- * `withUser`, the user is among them.
+ * whom `isExcluded` returns true. With `listsAll`, it suggests people before the user has typed anything.
  */
 export function createPeopleChoice(
   state: State,
   names: string[],
   isExcluded: (person: KnownPerson) => boolean = () => false,
   listsAll = false,
-  withUser = false,
 ): PeopleChoice {
-  const own = withUser && state.me ? [{ name: state.me.name, uid: state.me.uid, isHere: true }] : [];
   // The suggestions keep their order while people come and go, but a large chat adds those who are found.
   const found = createMemo(() => state.onDemand.lacksPeople && state.directory.size);
-  const people = createMemo(on(found, () => [...knownPeople(state), ...own]));
+  const people = createMemo(on(found, () => knownPeople(state)));
   const byName = (name: string) => findPeople(people(), name).find((person) => hasName(person, name));
   const [chosen, setChosen] = createSignal(names.flatMap((name) => byName(name) ?? []));
   const [typed, setTyped] = createSignal("");

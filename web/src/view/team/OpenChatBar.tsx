@@ -47,7 +47,10 @@ export function OpenChatWarning(): JSX.Element {
         {state.rank !== "owner" && "An owner can make it invite-only."}
       </span>
       <Show when={state.rank === "owner"}>
-        <button class={BUTTON} onClick={() => run(setOverlay, { kind: "access" })}>
+        <button
+          class={BUTTON}
+          onClick={() => run(setOverlay, { kind: "admin", list: "settings", row: "access" })}
+        >
           Make it invite-only…
         </button>
       </Show>

@@ -110,7 +110,7 @@ export function TeamDialog(): JSX.Element {
       </div>
       <div class="sticky bottom-0 -mx-5 mt-2.5 -mb-5 flex items-center justify-between gap-3 border-t border-line bg-raised px-5 py-3">
         <p class="text-[13px] text-muted">
-          {isWelcome && "To come back here, click your name below the rooms."}
+          {isWelcome && "To change these later, click your name, then Administration."}
         </p>
         <button class={MAIN_BUTTON} onClick={finish}>
           Done

@@ -9,8 +9,7 @@ import { CopyField, useCopy } from "../parts/copyParts";
 
 type Ending = Exclude<InvitationAction, "create">;
 
-/** `action` is what the user has already chosen to do. */
-export function TeamInvitation(props: { action?: InvitationAction }): JSX.Element {
+export function TeamInvitation(): JSX.Element {
   const { request, problem, isBusy } = useRequests();
   const [invitation, setInvitation] = createSignal<Invitation>();
   let section!: HTMLDivElement;
@@ -21,11 +20,11 @@ export function TeamInvitation(props: { action?: InvitationAction }): JSX.Elemen
     // The clicked button has disappeared, so the next step gets the focus.
     if (action) section.querySelector("button")?.focus();
   };
-  onMount(() => void ask(props.action));
+  onMount(() => void ask());
   return (
     <div ref={section}>
-      <h3 class="font-semibold">{props.action ? "New invitation link" : "Invitation link"}</h3>
-      <Show when={invitation()} fallback={<LoadProblem text={problem()} retry={() => ask(props.action)} />}>
+      <h3 class="font-semibold">Invitation link</h3>
+      <Show when={invitation()} fallback={<LoadProblem text={problem()} retry={() => ask()} />}>
         <Show
           when={invitation()?.ticket ? invitation() : undefined}
           keyed

@@ -44,7 +44,7 @@ impl Accounts {
         Err(Denial { kind, message })
     }
 
-    fn has_only_expired(&self, uid: &Uid) -> bool {
+    pub(crate) fn has_only_expired(&self, uid: &Uid) -> bool {
         self.is_external(uid)
             && self
                 .get(uid)

@@ -90,6 +90,12 @@ impl Facts {
                     it.links && accounts.sign_on_links(uid).any(|link| link.by_password)
                 }
                 Some(ExtensionChange::SecondFactor { .. }) => self.has_factor_from(reset),
+                Some(ExtensionChange::AppRoom {
+                    uid: app,
+                    room,
+                    on: true,
+                    ..
+                }) => accounts.is_bot(&app) && accounts.may_see(&room, &app),
                 _ => false,
             },
         };

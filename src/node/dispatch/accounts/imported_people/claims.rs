@@ -37,7 +37,7 @@ pub(crate) async fn claim(
     if let Some(owner) = shared.accounts.look(|accounts| owner(accounts, &uid)) {
         let owner = shared.named_user(&owner).name;
         let message = format!(
-            "{owner} has claimed {name} already; chat claim {person} --undo takes that back"
+            "{owner} has claimed {name} already; chat import claim {person} --undo takes that back"
         );
         return Err(forbidden(message));
     }
@@ -132,8 +132,9 @@ pub(crate) async fn undo_claim(
     };
     let (by_code, owner_name) = (owner == uid, shared.named_user(&owner).name);
     if by_code && shared.accounts.look(|it| it.rank(&uid)) == Rank::Owner {
-        let message =
-            format!("{owner_name} is an owner: end that first, with chat owner {owner_name} --off");
+        let message = format!(
+            "{owner_name} is an owner: end that first, with chat user role {owner_name} member"
+        );
         return Err(forbidden(message));
     }
     let other = shared
@@ -141,7 +142,7 @@ pub(crate) async fn undo_claim(
         .look(|it| Some(it.imported.get(it.with_claimed(&uid).get(1)?)?.name.clone()));
     if let Some(other) = other.filter(|_| by_code) {
         return Err(forbidden(format!(
-            "{owner_name} also has the history of {other}, which would go to the next owner: first use chat claim {other} --undo"
+            "{owner_name} also has the history of {other}, which would go to the next owner: first use chat import claim {other} --undo"
         )));
     }
     let undone = ExtensionChange::ClaimUndone {
@@ -348,9 +349,9 @@ pub(in crate::dispatch::accounts) fn find_imported(
     });
     let message = match found.len() {
         1 => return Ok(found.remove(0)),
-        0 => format!("no imported person is called {wanted}; chat claim lists them"),
+        0 => format!("no imported person is called {wanted}; chat import claim lists them"),
         _ => format!(
-            "several imported people are called {wanted}: name one by the id that chat claim lists"
+            "several imported people are called {wanted}: name one by the id that chat import claim lists"
         ),
     };
     Err(Refusal::new(ErrorCode::NoSuchUser, message))

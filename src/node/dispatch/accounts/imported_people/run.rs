@@ -237,7 +237,7 @@ impl ImportedLists {
             && let Err(refusal) = shared.check_external_possible().await
         {
             self.report.notes.push(format!(
-                "guests ({guests}) would be full members, so chat claim --links leaves them out: {}",
+                "guests ({guests}) would be full members, so chat import claim --links leaves them out: {}",
                 refusal.message
             ));
         }
@@ -251,7 +251,7 @@ fn compare(known: &ImportedProfile, new: &ImportedProfile, accounts: &Accounts) 
     if known.guest && !new.guest && !new.inactive && (!is_claimed || accounts.is_external(&new.uid))
     {
         notes.push(format!(
-            "{name} is no guest in this export, but stays one here until chat external {name} --off"
+            "{name} is no guest in this export, but stays one here until chat user role {name} member"
         ));
     }
     if let Some(email) = new

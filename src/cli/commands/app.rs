@@ -1,0 +1,256 @@
+//! `chat app`.
+
+use chat_protocol::UserName;
+use chat_protocol::admin::{Action, AppKind, ChangeReport, Credential, ListName};
+use chat_protocol::control::{ControlAnswer, ControlRequest, ForwardInfo};
+use clap::{Args, Subcommand};
+
+use super::{Context, ExitError, Filter, output};
+use crate::cli::exit_error::{failure, usage_error};
+use crate::cli::process::asking::{OLDER_NODE, refused};
+use crate::cli::settings::value_parsers::room_name;
+
+const EXAMPLES: &str = "Examples:
+  chat app list
+  chat app show grafana
+  chat app create grafana --room alerts --webhook
+  chat app create cron --room ops >cron.token
+  chat app create deploybot --room ops --read
+  chat app create archive --room ops --post-to https://example.org/in
+  chat app rooms deploybot --add incident-42
+  chat app replace grafana
+  chat app revoke grafana";
+
+/// List, create and revoke webhooks, bots and tokens for scripts
+#[derive(Debug, Args)]
+#[command(after_help = EXAMPLES)]
+pub(in crate::cli) struct Arguments {
+    #[command(subcommand)]
+    verb: Option<Verb>,
+}
+
+#[derive(Debug, Subcommand)]
+enum Verb {
+    /// List the apps and webhooks with their rooms, creator and status
+    #[command(alias = "ls")]
+    List {
+        #[command(flatten)]
+        filter: Filter,
+        /// Only those that this person has created
+        #[arg(long, value_name = "NAME")]
+        creator: Option<String>,
+    },
+    /// Show one app or webhook
+    Show {
+        /// The name of the app or webhook
+        name: String,
+    },
+    /// Create an app or a webhook, and print its token or URL
+    Create(Create),
+    /// Change an app's rooms; if somebody else than its creator adds one, the token is replaced
+    ///
+    /// A webhook's URL posts only to the first room. After the first change, the chat cannot be downgraded to 0.4.0.
+    Rooms {
+        /// The name of the app or webhook
+        name: String,
+        /// Rooms to add
+        #[arg(long, value_name = "ROOM,…", value_delimiter = ',')]
+        add: Vec<String>,
+        /// Rooms to remove
+        #[arg(long, value_name = "ROOM,…", value_delimiter = ',')]
+        remove: Vec<String>,
+    },
+    /// Replace (rotate) the token, and print a webhook's new URL or a bot's new token
+    #[command(alias = "rotate")]
+    Replace {
+        /// The name of the app or webhook
+        name: String,
+        /// Print the token, not the URL
+        #[arg(long)]
+        token: bool,
+    },
+    /// Revoke an app's token and URL; its messages stay
+    #[command(alias = "delete")]
+    Revoke {
+        /// The name of the app or webhook
+        name: String,
+        /// Revoke the outgoing webhook of this name, not the app (operator only)
+        #[arg(long)]
+        outgoing: bool,
+    },
+}
+
+#[derive(Debug, Args)]
+struct Create {
+    /// The name under which its messages appear
+    #[arg(value_parser = UserName::parse)]
+    name: UserName,
+    /// Its rooms; a webhook's URL posts to the first
+    #[arg(
+        long = "room",
+        alias = "rooms",
+        value_name = "ROOM,…",
+        value_delimiter = ',',
+        required = true
+    )]
+    rooms: Vec<String>,
+    /// An incoming webhook for Alertmanager, Grafana, GitHub and others: print its URL
+    #[arg(long, group = "kind")]
+    webhook: bool,
+    /// A bot, which also reads these rooms and gets direct messages
+    #[arg(long, group = "kind")]
+    read: bool,
+    /// An outgoing webhook: post the room's messages to this URL, and print the signing secret (operator only)
+    #[arg(long, value_name = "URL", group = "kind")]
+    post_to: Option<String>,
+    /// With --post-to: only messages that begin with this word, such as '!deploy'
+    #[arg(long, requires = "post_to", conflicts_with_all = ["read", "webhook"])]
+    word: Option<String>,
+    /// With --post-to: allow this private address or network, such as 10.0.0.0/8
+    #[arg(long, value_name = "NETWORK", value_delimiter = ',', requires = "post_to", conflicts_with_all = ["read", "webhook"])]
+    allow: Vec<String>,
+}
+
+pub(super) async fn run(it: &Context, arguments: Arguments) -> Result<(), ExitError> {
+    let Some(verb) = arguments.verb else {
+        return it.list(ListName::Apps, String::new()).await;
+    };
+    match verb {
+        Verb::List { filter, creator } => {
+            it.list(ListName::Apps, filter.with([("creator", creator)]))
+                .await
+        }
+        Verb::Show { name } => it.show(ListName::Apps, name).await,
+        Verb::Create(asked) if asked.post_to.is_some() => create_outgoing(it, asked).await,
+        Verb::Create(Create {
+            name,
+            rooms,
+            read,
+            webhook,
+            ..
+        }) => {
+            let kind = match (read, webhook) {
+                (true, _) => AppKind::Bot,
+                (_, true) => AppKind::Webhook,
+                _ => AppKind::Script,
+            };
+            it.change(Action::CreateApp {
+                name: name.to_string(),
+                rooms,
+                kind,
+            })
+            .await
+        }
+        Verb::Rooms { name, add, remove } if add.is_empty() && remove.is_empty() => {
+            it.show(ListName::Apps, name).await
+        }
+        Verb::Rooms { name, add, remove } => {
+            it.change(Action::ChangeAppRooms { name, add, remove })
+                .await
+        }
+        Verb::Replace { name, token } => {
+            let mut report = it.apply(Action::ReplaceToken { name }).await?;
+            report
+                .credentials
+                .sort_by_key(|it| token && it.path.is_some());
+            output::report(&report, it.options.json)
+        }
+        Verb::Revoke { name, outgoing } if outgoing || is_only_outgoing(it, &name).await? => {
+            revoke_outgoing(it, UserName::parse(&name).map_err(refused)?).await
+        }
+        Verb::Revoke { name, .. } => it.change(Action::RevokeApp { name }).await,
+    }
+}
+
+async fn is_only_outgoing(it: &Context, name: &str) -> Result<bool, ExitError> {
+    let rows = it
+        .table(ListName::Apps, format!("name:{name}"), 2)
+        .await?
+        .rows;
+    Ok(matches!(&rows[..], [only] if only.id.as_ref().is_some_and(|id| id.ends_with("/outgoing"))))
+}
+
+async fn find_outgoing(it: &Context, name: &UserName) -> Result<Option<ForwardInfo>, ExitError> {
+    let ControlAnswer::Forwards { forwards } = it.control(&ControlRequest::Forwards).await? else {
+        return Err(failure(OLDER_NODE));
+    };
+    Ok(forwards.into_iter().find(|it| it.name.key() == name.key()))
+}
+
+async fn create_outgoing(
+    it: &Context,
+    Create {
+        name,
+        rooms,
+        post_to,
+        word,
+        allow,
+        ..
+    }: Create,
+) -> Result<(), ExitError> {
+    let ([room], Some(url)) = (&rooms[..], post_to) else {
+        return Err(usage_error("an outgoing webhook has one room"));
+    };
+    let (room, before) = (
+        room_name(room).map_err(usage_error)?,
+        find_outgoing(it, &name).await?,
+    );
+    let mut effects = vec![format!("New messages in {room} will be sent to that URL.")];
+    effects.extend(before.iter().map(|it| {
+        format!(
+            "This replaces {name}, which posts {} to {}.",
+            it.room, it.to
+        )
+    }));
+    it.confirm(&effects, "Create the outgoing webhook", before.is_some())
+        .await?;
+    let lines = vec![format!(
+        "Created the outgoing webhook {name}. Its receiver checks the signatures with this secret."
+    )];
+    let ControlAnswer::Forwarding { secret } = it
+        .control(&ControlRequest::Forward {
+            name,
+            room,
+            url,
+            word,
+            allow,
+        })
+        .await?
+    else {
+        return Err(failure(OLDER_NODE));
+    };
+    let secret = Credential {
+        label: "Signing secret".to_owned(),
+        value: secret,
+        path: None,
+        url: None,
+    };
+    output::report(
+        &ChangeReport {
+            lines,
+            credentials: vec![secret],
+            ..ChangeReport::default()
+        },
+        it.options.json,
+    )
+}
+
+async fn revoke_outgoing(it: &Context, name: UserName) -> Result<(), ExitError> {
+    let found = find_outgoing(it, &name)
+        .await?
+        .ok_or_else(|| failure(format!("there is no outgoing webhook {name}")))?;
+    it.confirm(
+        &[format!(
+            "Messages in {} will no longer be sent to {}, not even those that are waiting.",
+            found.room, found.to
+        )],
+        &format!("Revoke {name}"),
+        false,
+    )
+    .await?;
+    it.control(&ControlRequest::EndForward { name }).await?;
+    output::done(
+        format!("Revoked the outgoing webhook {}.", found.name),
+        it.options.json,
+    )
+}

@@ -1,0 +1,288 @@
+//! `chat login` and `chat logout`. They use the same saved sign-in as the terminal client.
+
+use std::collections::BTreeMap;
+
+use chat_client::extensions::{AnyCommand, AnyEvent};
+use chat_client::{Client, ClientEvent, ClientExt, Command, HandleExt, Options};
+use chat_protocol::accounts::TicketCode;
+use chat_protocol::admin::Cell;
+use chat_protocol::password::Password;
+use chat_protocol::requests::{ExtensionBody, Hidden};
+use chat_protocol::server::Session;
+use chat_protocol::{UserName, request};
+use clap::Args;
+
+use super::{Context, ExitError, output, prompt};
+use crate::cli::args::Person;
+use crate::cli::discovery::chats::names;
+use crate::cli::discovery::identity::SavedIdentity;
+use crate::cli::discovery::identity::token_user;
+use crate::cli::discovery::{known_nodes, node_choice};
+use crate::cli::exit_error::{failure, usage_error};
+use crate::cli::process::asking::{Ask, refused};
+use crate::cli::process::stop_signal::stop_signal;
+use crate::cli::scripts::script_client::{ScriptClient, SignIn};
+use crate::cli::settings::value_parsers::node_or_bridge_address;
+
+const EXAMPLES: &str = "Examples:
+  chat login https://chat.example.org
+  chat login https://chat.example.org --code K7QF2M4Z";
+
+/// Sign in, to use and manage a chat from this machine
+///
+/// It asks for your password, or reads it from standard input, with a two-factor code on a second line. Without URL, it lists the known chats.
+#[derive(Debug, Args)]
+#[command(after_help = EXAMPLES)]
+pub(in crate::cli) struct Arguments {
+    /// The web app's address, or a node's
+    url: Option<String>,
+    /// Your user name [default: ask]
+    #[arg(long, alias = "user", value_parser = UserName::parse, requires = "url")]
+    name: Option<UserName>,
+    /// Use a code from "Sign in another device" in place of a password, as with single sign-on
+    #[arg(long, value_parser = TicketCode::parse, conflicts_with = "name", requires = "url")]
+    code: Option<TicketCode>,
+    /// The name for --chat [default: the team's name]
+    #[arg(long, value_name = "CHAT", value_parser = names::parse_name, requires = "url")]
+    save_as: Option<String>,
+}
+
+pub(super) async fn sign_in(it: &Context, asked: Arguments) -> Result<(), ExitError> {
+    let Some(url) = asked.url else {
+        return list_chats(it);
+    };
+    let search =
+        node_choice::choose_nodes(&[node_or_bridge_address(&url).map_err(usage_error)?]).await;
+    let (nodes, mut identity) = (
+        search.start_nodes.clone(),
+        SavedIdentity::find(None, &search.cluster_nodes()),
+    );
+    let mut keep_name = names::keeper(&identity, &nodes, asked.save_as)?;
+    let was_known = nodes.iter().any(|it| known_nodes::is_known(it));
+    let command = credentials(&url, asked.code, asked.name, &identity).await?;
+    let opened = stop_signal()?
+        .run_until_cancelled(open_session(search, &identity, command))
+        .await;
+    let session = opened.ok_or_else(|| failure("cancelled"))??;
+    if let Some(before) = identity.name_in_token()
+        && identity.token.as_deref().map(token_user) != Some(session.uid.to_string())
+        && (was_known || names::name_for(&identity).is_some())
+    {
+        let effect = format!(
+            "The terminal client and `chat send` are {before} in this chat, and will be {}. A user without a password cannot sign in again.",
+            session.user
+        );
+        it.confirm(&[effect], "Replace the saved sign-in", true)
+            .await?;
+    }
+    identity
+        .store_token(&session.token)
+        .map_err(|error| failure(format!("cannot save the sign-in: {error}")))?;
+
+    // A second connection shows that the saved sign-in works.
+    let mut client = ScriptClient::connect(
+        "chat",
+        &Person {
+            node: nodes.clone(),
+            ca: None,
+            name: None,
+        },
+        SignIn::Member,
+    )
+    .await?;
+    let (address, saved) = client.session().await?;
+    if saved.uid != session.uid {
+        return Err(failure(format!(
+            "you are signed in as {} here: run `chat logout` first",
+            saved.user
+        )));
+    }
+    let team = client
+        .ask(request::Team {})
+        .await?
+        .ok()
+        .and_then(|it| it.name);
+    keep_name(Some(team.as_deref().unwrap_or("chat"))).map_err(failure)?;
+    // A chat that has a name already must lose its previous address, which may be gone, or without encryption.
+    let name = names::name_for(&identity)
+        .ok_or_else(|| failure("give this sign-in a name with --save-as"))?;
+    names::keeper(&identity, &nodes, Some(name.clone()))?(None).map_err(failure)?;
+    if it.options.ca.is_some() {
+        output::advise(
+            "Later commands need --ca too, or `ca` under [chat] in the configuration file.",
+        );
+    }
+    let advice = match it.operator() {
+        Ok(_) => format!(
+            "A node runs on this machine, so commands still go to it. Add --chat {name} to use this account."
+        ),
+        Err(_) => {
+            known_nodes::save_default(&address, None);
+            names::save_login(Some(&name))?;
+            format!(
+                "Commands and the terminal client use this chat from now on, unless the setting `node` names another. Its name for --chat is {name}."
+            )
+        }
+    };
+    output::done(
+        format!("Signed in to {address} as {}.\n{advice}", session.user),
+        it.options.json,
+    )
+}
+
+async fn credentials(
+    url: &str,
+    code: Option<TicketCode>,
+    name: Option<UserName>,
+    identity: &SavedIdentity,
+) -> Result<Command, ExitError> {
+    let of_link = url
+        .contains("#code=")
+        .then(|| TicketCode::parse(url))
+        .transpose()
+        .map_err(refused)?;
+    Ok(match code.or(of_link) {
+        Some(ticket) => Command::UseTicket {
+            ticket,
+            name: identity.name.clone(),
+            password: None,
+        },
+        None => {
+            let name = match name {
+                Some(name) => name,
+                None => UserName::parse(prompt::read_line("User name: ").await?.trim())
+                    .map_err(refused)?,
+            };
+            Command::SignIn {
+                name,
+                password: Password::parse(&prompt::read_password("Password: ").await?)
+                    .map_err(refused)?,
+            }
+        }
+    })
+}
+
+async fn open_session(
+    search: node_choice::NodeSearch,
+    identity: &SavedIdentity,
+    command: Command,
+) -> Result<Box<Session>, ExitError> {
+    let options = Options {
+        nodes: search.start_nodes.clone(),
+        name: identity.name.clone(),
+        token: None,
+        take_suggestion: false,
+        stays_here: true,
+        admin: BTreeMap::new(),
+    };
+    let (client, mut events) = Client::connect_with_extensions(
+        options,
+        Some(Box::new(search)),
+        Some(Box::new(identity.clone())),
+        true,
+    );
+    client.command(command.clone()).map_err(failure)?;
+    let (mut needs_code, mut has_sent_code) = (false, false);
+    while let Some(event) = events.recv().await {
+        match event {
+            AnyEvent::Frame(frame) => match frame.body {
+                ExtensionBody::SecondFactorNeeded { setup: Some(_) } => {
+                    return Err(failure(
+                        "this chat requires two-factor authentication: set it up first, in the browser or with chat-tui",
+                    ));
+                }
+                ExtensionBody::SecondFactorNeeded { setup: None } => needs_code = true,
+                _ => {}
+            },
+            AnyEvent::Released(ClientEvent::NameRefused { .. }) if needs_code && !has_sent_code => {
+                let code = Hidden(prompt::read_line("Code from your authenticator app: ").await?);
+                client
+                    .command_any(AnyCommand::OneTimeCode { code, setup: None })
+                    .map_err(failure)?;
+                client.command(command.clone()).map_err(failure)?;
+                has_sent_code = true;
+            }
+            AnyEvent::Released(ClientEvent::NameRefused { error, .. }) => {
+                return Err(failure(&error.message));
+            }
+            AnyEvent::Released(ClientEvent::Online { session, .. }) if session.guest => {
+                return Err(failure(
+                    "that is a guest, and `chat login` needs an account with a password",
+                ));
+            }
+            AnyEvent::Released(ClientEvent::Online { session, .. }) => return Ok(session),
+            AnyEvent::Released(ClientEvent::Offline { reason, retry_in })
+                if !retry_in.is_zero() =>
+            {
+                return Err(failure(format!("cannot connect: {reason}")));
+            }
+            AnyEvent::Released(ClientEvent::Closed { reason }) => return Err(failure(reason)),
+            AnyEvent::Released(_) => {}
+        }
+    }
+    Err(failure("the connection has ended"))
+}
+
+fn list_chats(it: &Context) -> Result<(), ExitError> {
+    let rows = names::all().into_iter().map(|chat| {
+        let user = SavedIdentity::find(Some(chat.name.user), &chat.name.addresses).name_in_token();
+        [
+            Cell::Text(chat.name.name),
+            Cell::Names(chat.name.addresses),
+            user.map_or(Cell::Empty, |it| Cell::text(it.as_str())),
+        ]
+    });
+    let mut table = output::local_table(
+        [
+            ("name", "Chat"),
+            ("addresses", "Address"),
+            ("user", "Signed in as"),
+        ],
+        rows,
+    );
+    table
+        .notes
+        .push("To sign in, run `chat login URL`.".to_owned());
+    output::table(&table, it.options.json)
+}
+
+pub(super) async fn sign_out(it: &Context) -> Result<(), ExitError> {
+    let mut person = Person {
+        node: it.settings.person.node.clone(),
+        ca: None,
+        name: it.settings.person.name.clone(),
+    };
+    match &names::all()[..] {
+        _ if !person.node.is_empty() => {}
+        [] => {}
+        [only] => {
+            (person.node, person.name) = (only.name.addresses.clone(), Some(only.name.user.clone()))
+        }
+        _ => {
+            return Err(usage_error(
+                "name the chat with --chat; `chat login` lists them",
+            ));
+        }
+    }
+    let mut client = ScriptClient::connect("chat", &person, SignIn::Member).await?;
+    let (address, session) = client.session().await?;
+    client
+        .ask(request::SignOut {
+            device: None,
+            others: false,
+        })
+        .await?
+        .map_err(refused)?;
+    client.identity.remove_token().map_err(|error| {
+        failure(format!(
+            "signed out, but cannot delete the token's file: {error}"
+        ))
+    })?;
+    if names::logged_in().is_some_and(|chat| chat.addresses == person.node) {
+        names::save_login(None)?;
+    }
+    output::done(
+        format!("Signed {} out of {address}.", session.user),
+        it.options.json,
+    )
+}

@@ -1,0 +1,91 @@
+//! `chat machine`.
+
+use chat_protocol::admin::{Cell, ListName};
+use clap::{Args, Subcommand};
+
+use super::{Context, ExitError, Filter, output};
+use crate::cli::admin::{files, machine, manage_people};
+use crate::cli::args::{MachineArgs, MachineCommand, PeopleCommand};
+use crate::cli::exit_error::usage_error;
+
+const EXAMPLES: &str = "Examples:
+  chat machine list
+  chat machine export >machine.json
+  chat machine add machine.json --own-name b.chat.example.org
+  chat machine forget n3
+  chat machine files";
+
+/// List, add and forget the chat's nodes and bridges
+#[derive(Debug, Args)]
+#[command(after_help = EXAMPLES)]
+pub(in crate::cli) struct Arguments {
+    #[command(subcommand)]
+    verb: Option<Verb>,
+}
+
+#[derive(Debug, Subcommand)]
+enum Verb {
+    /// List the nodes and bridges, and the alarms
+    #[command(alias = "ls")]
+    List(Filter),
+    #[command(flatten)]
+    Setup(MachineCommand),
+    /// Forget a node or a bridge that is gone for good (operator only)
+    Forget {
+        /// Its name, or `all` for all that are down
+        name: String,
+    },
+    /// List the largest uploaded files on this node, and those that it lacks (operator only)
+    Files {
+        /// List all files, not only the ten largest
+        #[arg(long)]
+        all: bool,
+    },
+}
+
+pub(super) async fn run(it: &Context, arguments: Arguments) -> Result<(), ExitError> {
+    match arguments.verb.unwrap_or(Verb::List(Filter::default())) {
+        Verb::List(filter) => it.list(ListName::Status, filter.with([])).await,
+        Verb::Setup(_) if it.options.chat.is_some() || it.options.data.is_some() => {
+            Err(usage_error(
+                "this command is about the package on this machine, so it takes neither --chat nor --data",
+            ))
+        }
+        Verb::Setup(command) => machine::run(&MachineArgs { command }).await,
+        Verb::Forget { name } => {
+            let shell = it.operator()?;
+            it.confirm(&[format!("The chat will stop waiting for {name}, and go on without the messages and bans that only it has.")], &format!("Forget {name}"), false).await?;
+            manage_people::run(&PeopleCommand::Forget { node: name, shell }).await
+        }
+        Verb::Files { all } => list_files(it, if all { usize::MAX } else { files::LISTED_MAX }),
+    }
+}
+
+fn list_files(it: &Context, limit: usize) -> Result<(), ExitError> {
+    let (stored, missing, free) = files::read(it.operator()?.data.as_ref())?;
+    let rows = [("stored", &stored), ("missing", &missing)]
+        .into_iter()
+        .flat_map(|(status, files)| {
+            files.iter().take(limit).map(move |key| {
+                [
+                    Cell::Count(key.file.size),
+                    Cell::text(status),
+                    Cell::Text(key.to_string()),
+                ]
+            })
+        });
+    let mut table = output::local_table(
+        [("bytes", "Bytes"), ("status", "Status"), ("file", "File")],
+        rows,
+    );
+    table.notes.push(format!(
+        "Stored: {}. Missing: {}. Free on the disk: {free}.",
+        files::total(&stored),
+        files::total(&missing)
+    ));
+    table.notes.extend(
+        (stored.len().max(missing.len()) > limit)
+            .then(|| "These are the largest files; --all lists all.".to_owned()),
+    );
+    output::table(&table, it.options.json)
+}

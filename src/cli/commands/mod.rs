@@ -1,0 +1,130 @@
+//! The commands of the form `chat NOUN VERB`. Each noun has a file with its verbs, their help and their handler. Most only
+//! name a list or an action of `chat_protocol::admin`; the node supplies the columns, the question and the result.
+//!
+//! 1. A noun alone lists. It changes nothing.
+//! 2. What cannot be undone, or widens access, says what will happen and asks at a terminal. `--yes` skips the question.
+//! 3. Setting what is set already changes nothing.
+//! 4. The value goes to standard output, and advice to standard error. Every list has a heading and `--json`.
+//! 5. `--chat NAME` chooses a known chat.
+//! 6. Settings and variables configure the connection, never the arguments of an action.
+//!
+//! [`routing`] tells these commands from the spellings of earlier versions, which the rules do not bind.
+
+mod app;
+mod audit_log;
+mod context;
+mod group;
+pub(super) mod help;
+mod import;
+mod invitation;
+mod login;
+mod machine;
+mod output;
+mod prompt;
+#[cfg(test)]
+mod reference;
+mod room;
+pub(super) mod routing;
+mod search;
+mod signon;
+mod team;
+mod user;
+
+use std::path::PathBuf;
+
+use clap::{Args, Subcommand};
+
+use self::context::Context;
+use super::exit_error::ExitError;
+
+#[derive(Debug, Subcommand)]
+pub(super) enum Noun {
+    #[command(alias = "users")]
+    User(user::Arguments),
+    #[command(alias = "rooms")]
+    Room(room::Arguments),
+    #[command(alias = "groups")]
+    Group(group::Arguments),
+    Invitation(invitation::Arguments),
+    #[command(aliases = ["apps", "webhooks"])]
+    App(app::Arguments),
+    Team(team::Arguments),
+    AuditLog(audit_log::Arguments),
+    Signon(signon::Arguments),
+    Import(import::Arguments),
+    Machine(machine::Arguments),
+    Search(search::Arguments),
+    Login(login::Arguments),
+    /// Sign out of a chat on this machine
+    ///
+    /// The terminal client shares this sign-in, so it is signed out too.
+    Logout,
+}
+
+// The options of all these commands.
+#[derive(Debug, Args)]
+#[command(next_help_heading = "Common options")]
+pub(super) struct Options {
+    /// Act with your account in this chat (see `chat login`)
+    #[arg(long, global = true, value_name = "NAME", conflicts_with = "data")]
+    chat: Option<String>,
+    /// Act as the operator of the node with this data folder [default: the node that started last here]
+    #[arg(long, global = true, value_name = "DIR")]
+    data: Option<PathBuf>,
+    /// Print JSON
+    #[arg(long, global = true)]
+    json: bool,
+    /// Do not ask before a change
+    #[arg(long, short, global = true)]
+    yes: bool,
+    /// Trust this certificate authority for https, not the system's
+    #[arg(long, global = true, value_name = "FILE")]
+    ca: Option<PathBuf>,
+    /// Configuration file
+    #[arg(long, global = true, value_name = "FILE", hide = true)]
+    config: Option<PathBuf>,
+    /// error, warn, info or debug
+    #[arg(long, global = true, value_name = "LEVEL", hide = true)]
+    log: Option<String>,
+}
+
+#[derive(Debug, Default, Args)]
+struct Filter {
+    /// List only the rows that contain all these words
+    #[arg(value_name = "WORD")]
+    words: Vec<String>,
+}
+
+impl Filter {
+    /// Adds the options that were given, as `key:value`.
+    fn with<const N: usize>(mut self, options: [(&str, Option<String>); N]) -> String {
+        self.words.extend(
+            options
+                .into_iter()
+                .filter_map(|(key, value)| Some(format!("{key}:{}", value?))),
+        );
+        self.words.join(" ")
+    }
+}
+
+pub(super) fn run(noun: Noun, options: Options) -> Result<(), ExitError> {
+    let it = &Context::new(options)?;
+    super::trust_authority(&it.settings.person.ca);
+    super::run_async(&it.settings.common, "warn", async {
+        match noun {
+            Noun::User(arguments) => user::run(it, arguments).await,
+            Noun::Room(arguments) => room::run(it, arguments).await,
+            Noun::Group(arguments) => group::run(it, arguments).await,
+            Noun::Invitation(arguments) => invitation::run(it, arguments).await,
+            Noun::App(arguments) => app::run(it, arguments).await,
+            Noun::Team(arguments) => team::run(it, arguments).await,
+            Noun::AuditLog(arguments) => audit_log::run(it, arguments).await,
+            Noun::Signon(arguments) => signon::run(it, arguments).await,
+            Noun::Import(arguments) => import::run(it, arguments).await,
+            Noun::Machine(arguments) => machine::run(it, arguments).await,
+            Noun::Search(arguments) => search::run(it, arguments).await,
+            Noun::Login(arguments) => login::sign_in(it, arguments).await,
+            Noun::Logout => login::sign_out(it).await,
+        }
+    })
+}

@@ -1,0 +1,98 @@
+//! `chat search`.
+
+use chat_protocol::admin::Cell;
+use chat_protocol::{RoomRef, UserName, dates, request};
+use clap::Args;
+use jiff::tz::TimeZone;
+
+use super::{Context, ExitError, context, output};
+use crate::cli::args::Person;
+use crate::cli::exit_error::usage_error;
+use crate::cli::process::asking::{Ask, refused};
+use crate::cli::scripts::script_client::{ScriptClient, SignIn};
+use crate::cli::settings::value_parsers::{node_or_bridge_address, room};
+
+const EXAMPLES: &str = "Examples:
+  chat search certificate renewal
+  chat search from:bob after:2027-01-01 --room ops";
+
+/// Search the messages that you can read, the newest first
+#[derive(Debug, Args)]
+#[command(after_help = EXAMPLES)]
+pub(in crate::cli) struct Arguments {
+    /// Words, and the filters from: in: has: on: before: after:
+    #[arg(value_name = "WORD", required = true)]
+    words: Vec<String>,
+    /// Search only this room; `@name` for the conversation with a person
+    #[arg(long, value_parser = room)]
+    room: Option<RoomRef>,
+    /// Number of messages
+    #[arg(short = 'n', long, value_name = "COUNT", default_value_t = 50)]
+    lines: usize,
+    /// A node or https://… [default: last used, else local]
+    #[arg(long, value_name = "ADDR:PORT", value_delimiter = ',', value_parser = node_or_bridge_address)]
+    node: Option<Vec<String>>,
+    /// Your name in the chat [default: the login name]
+    #[arg(long, value_parser = UserName::parse)]
+    name: Option<UserName>,
+}
+
+pub(super) async fn run(it: &Context, asked: Arguments) -> Result<(), ExitError> {
+    if it.options.data.is_some() {
+        return Err(usage_error(
+            "a search uses your account, so choose the chat by --chat or --node",
+        ));
+    }
+    let usual = &it.settings.person;
+    let person = Person {
+        node: asked.node.unwrap_or(usual.node.clone()),
+        name: asked.name.or(usual.name.clone()),
+        ca: None,
+    };
+    let mut client = ScriptClient::connect("chat search", &person, SignIn::Exact).await?;
+    client.session().await?;
+    let query = dates::in_microseconds(&asked.words.join(" "), &TimeZone::system(), context::now());
+    let first = request::Find {
+        query,
+        room: asked.room,
+        before: None,
+        limit: None,
+    };
+    let found = client
+        .ask_pages(first, |next, all| {
+            (all.messages.len() < asked.lines).then_some(next)
+        })
+        .await?
+        .map_err(refused)?;
+    let messages = found.messages.iter().take(asked.lines);
+    let rows = messages.clone().map(|it| {
+        [
+            Cell::time(it.ts),
+            Cell::text(&it.room),
+            Cell::text(&it.from),
+            Cell::text(it.text.clone().unwrap_or_default()),
+        ]
+    });
+    let mut table = output::local_table(
+        [
+            ("time", "Time"),
+            ("room", "Room"),
+            ("from", "From"),
+            ("text", "Text"),
+        ],
+        rows,
+    );
+    table
+        .rows
+        .iter_mut()
+        .zip(messages)
+        .for_each(|(row, message)| row.id = Some(message.id.to_string()));
+    table.notes.extend(
+        (found.more || found.messages.len() > asked.lines)
+            .then(|| "There are older results; -n COUNT shows more.".to_owned()),
+    );
+    table.notes.extend((!found.indexed).then(|| {
+        "The node is still building its search index, so results may be missing.".to_owned()
+    }));
+    output::table(&table, it.options.json)
+}

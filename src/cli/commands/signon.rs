@@ -1,0 +1,111 @@
+//! `chat signon`.
+
+use chat_protocol::admin::Cell;
+use chat_protocol::control::{ControlAnswer, ControlRequest, SignOnState};
+use clap::{Args, Subcommand};
+
+use super::{Context, ExitError, output};
+use crate::cli::exit_error::failure;
+use crate::cli::process::asking::OLDER_NODE;
+
+const EXAMPLES: &str = "Examples:
+  chat signon list
+  chat signon unlink bob
+  chat signon move https://old.example.org https://id.example.org";
+
+/// List, unlink or move the members who use single sign-on (operator only)
+#[derive(Debug, Args)]
+#[command(after_help = EXAMPLES)]
+pub(in crate::cli) struct Arguments {
+    #[command(subcommand)]
+    verb: Option<Verb>,
+}
+
+#[derive(Debug, Subcommand)]
+enum Verb {
+    /// List the members who use single sign-on
+    #[command(alias = "ls")]
+    List,
+    /// Disconnect a member's account from the provider
+    Unlink {
+        /// The person's user name
+        #[arg(value_name = "NAME")]
+        user: String,
+    },
+    /// Move all members to the provider's new issuer URL
+    Move {
+        /// The old issuer
+        from: String,
+        /// The new issuer
+        to: String,
+    },
+}
+
+pub(super) async fn run(it: &Context, arguments: Arguments) -> Result<(), ExitError> {
+    it.operator()?;
+    let (button, effect, request) = match arguments.verb.unwrap_or(Verb::List) {
+        Verb::List => return list(it).await,
+        Verb::Unlink { user } => (
+            "Unlink",
+            format!(
+                "The account of {user} will stay signed in, even if the provider disables them."
+            ),
+            ControlRequest::Unlink { user },
+        ),
+        Verb::Move { from, to } => (
+            "Move",
+            format!(
+                "People who sign on at {to} will get the accounts that have the same subject at {from}."
+            ),
+            ControlRequest::MoveIssuer { from, to },
+        ),
+    };
+    it.confirm(&[effect], button, false).await?;
+    output::done(
+        match it.control(&request).await? {
+            ControlAnswer::Unlinked { user } => format!(
+                "Unlinked {user}.\nTo give them a password, run `chat user reset-password {user}`."
+            ),
+            ControlAnswer::IssuerMoved { moved, skipped } if skipped.is_empty() => {
+                format!("Members moved: {moved}.")
+            }
+            ControlAnswer::IssuerMoved { moved, skipped } => format!(
+                "Members moved: {moved}.\nNot moved, because they are linked at the new issuer already: {}.",
+                skipped.join(", ")
+            ),
+            _ => return Err(failure(OLDER_NODE)),
+        },
+        it.options.json,
+    )
+}
+
+async fn list(it: &Context) -> Result<(), ExitError> {
+    let ControlAnswer::SignOns { links } = it.control(&ControlRequest::SignOns).await? else {
+        return Err(failure(OLDER_NODE));
+    };
+    let columns = [
+        ("name", "Name"),
+        ("status", "Status"),
+        ("last_sign_on", "Last sign-on"),
+        ("expires", "Expires"),
+        ("subject", "Subject"),
+        ("issuer", "Issuer"),
+    ];
+    let rows = links.into_iter().map(|link| {
+        let status = match link.state {
+            SignOnState::Active => "active",
+            SignOnState::Lapsed => "expired",
+            SignOnState::Unlinked => "has to link again",
+            SignOnState::Banned => "banned",
+        };
+        [
+            Cell::text(link.name.as_str()),
+            Cell::text(status),
+            Cell::time(link.last),
+            Cell::time(link.until),
+            Cell::text(link.subject),
+            Cell::text(link.issuer),
+        ]
+    });
+    output::table(&output::local_table(columns, rows), it.options.json)
+}

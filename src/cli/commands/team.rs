@@ -1,0 +1,132 @@
+//! `chat team`.
+
+use chat_protocol::admin::{Action, ListName};
+use chat_protocol::control::{ControlAnswer, ControlRequest};
+use clap::{Args, Subcommand};
+
+use super::output;
+use super::{Context, ExitError};
+use crate::cli::admin::operator;
+use crate::cli::exit_error::{failure, usage_error};
+use crate::cli::process::asking::OLDER_NODE;
+
+const NEW_TEAM_LINK: &str = "chat invitation create --team";
+
+const EXAMPLES: &str = "Examples:
+  chat team show
+  chat team set --name 'Acme Labs' --rooms general,ops
+  chat team set --access invite-only
+  chat team set --2fa required
+  chat team set --retention 365
+  chat team sign-out-all";
+
+/// Show or set the team's name, access, two-factor rule and retention
+#[derive(Debug, Args)]
+#[command(after_help = EXAMPLES)]
+pub(in crate::cli) struct Arguments {
+    #[command(subcommand)]
+    verb: Option<Verb>,
+}
+
+#[derive(Debug, Subcommand)]
+enum Verb {
+    /// Show the team's settings
+    Show,
+    /// Change the team's settings
+    Set(Set),
+    /// After an operator has left and the secret was rotated: sign everybody out, and revoke all links and tokens (operator only)
+    SignOutAll,
+}
+
+#[derive(Debug, Args)]
+#[group(required = true, multiple = true)]
+#[command(override_usage = "chat team set [OPTIONS]")]
+struct Set {
+    /// The team's name; '' removes it
+    #[arg(long)]
+    name: Option<String>,
+    /// The rooms that new members join besides the lobby; '' for none
+    #[arg(long, value_name = "ROOM,…", value_delimiter = ',', num_args = 1..)]
+    rooms: Option<Vec<String>>,
+    /// Who can join
+    #[arg(long, value_parser = ["invite-only", "open"])]
+    access: Option<String>,
+    /// With --access invite-only: guests who may stay
+    #[arg(
+        long,
+        value_name = "NAME,…",
+        value_delimiter = ',',
+        requires = "access"
+    )]
+    keep: Vec<String>,
+    /// Whether everybody needs two-factor authentication
+    #[arg(long = "2fa", value_name = "RULE", value_parser = ["required", "optional"])]
+    two_factor: Option<String>,
+    /// Days after which all messages are deleted, also direct messages; or forever
+    #[arg(long, value_name = "DAYS")]
+    retention: Option<String>,
+    /// With --retention: delete at once, without the hour in which you can undo a mistake (operator only)
+    #[arg(long, requires = "retention")]
+    now: bool,
+}
+
+pub(super) async fn run(it: &Context, arguments: Arguments) -> Result<(), ExitError> {
+    match arguments.verb.unwrap_or(Verb::Show) {
+        Verb::Show => it.list(ListName::Settings, String::new()).await,
+        Verb::Set(asked) => set(it, asked).await,
+        Verb::SignOutAll => {
+            let ControlAnswer::AccessEnded(ended) = it
+                .control(&ControlRequest::EndAccess { dry_run: true })
+                .await?
+            else {
+                return Err(failure(OLDER_NODE));
+            };
+            it.confirm(
+                &operator::ended_access_lines(&ended, "This will revoke:", NEW_TEAM_LINK),
+                "Sign everybody out",
+                true,
+            )
+            .await?;
+            it.control(&ControlRequest::EndAccess { dry_run: false })
+                .await?;
+            output::done(
+                operator::ended_access_lines(
+                    &ended,
+                    "Signed everybody out, and revoked:",
+                    NEW_TEAM_LINK,
+                )
+                .join("\n"),
+                it.options.json,
+            )
+        }
+    }
+}
+
+/// Reports each change by itself, and stops at the first that fails. Those that may ask come first.
+async fn set(it: &Context, asked: Set) -> Result<(), ExitError> {
+    let access = match asked.access.as_deref() {
+        Some("open") if !asked.keep.is_empty() => {
+            return Err(usage_error("--keep needs --access invite-only"));
+        }
+        Some("open") => Some(Action::OpenChat {}),
+        other => other.map(|_| Action::MakeInviteOnly { keep: asked.keep }),
+    };
+    let actions = [
+        access,
+        asked.retention.map(|days| Action::SetTeamRetention {
+            days,
+            now: asked.now,
+        }),
+        asked.two_factor.map(|rule| Action::RequireTwoFactor {
+            on: rule == "required",
+        }),
+        asked.rooms.map(|rooms| Action::SetTeamRooms {
+            rooms: rooms.into_iter().filter(|it| !it.is_empty()).collect(),
+        }),
+        asked.name.map(|name| Action::SetTeamName { name }),
+    ];
+    for action in actions.into_iter().flatten() {
+        it.change(action).await?;
+    }
+    Ok(())
+}

@@ -1,0 +1,266 @@
+//! Renames, bans, erases, silences and signs out a person, and resets what they sign in with.
+
+use chat_protocol::accounts::NewTicket;
+use chat_protocol::admin::{Action, ChangeReport, Form};
+use chat_protocol::fact::Rank;
+use chat_protocol::fact::extensions::ExtensionChange;
+use chat_protocol::limits::MUTE_MINUTES_MAX;
+use chat_protocol::requests::EndedInvitations;
+use chat_protocol::text::parse_reason;
+use chat_protocol::{Uid, UserName};
+
+use super::{
+    Admin, Attempt, Outcome, Target, counted, invalid, line_with, parse_number, report, unchanged,
+    unconfirmed_line, with_link,
+};
+use crate::accounts::facts::{Accounts, AccountsExt};
+use crate::dispatch::accounts::{
+    devices, erasing, moderation, muting, names, second_factor, tickets,
+};
+
+pub(super) async fn rename(
+    it: &Attempt<'_>,
+    target: Target,
+    typed: &str,
+    frees_old_name: bool,
+) -> Outcome {
+    let (Admin { shared, actor, .. }, old, new) =
+        (it.admin, &target.name, UserName::parse(typed.trim())?);
+    if new == *old {
+        return Ok(unchanged(format!("{old} has that name already")));
+    }
+    let keeps = !frees_old_name && target.rank > Rank::Guest;
+    names::rename(shared, actor, new.clone(), Some(&target.user()), keeps).await?;
+    Ok(report(format!(
+        "Renamed {old} to {new}. The old name {}.",
+        if keeps {
+            "stays theirs for 90 days"
+        } else {
+            "is free"
+        }
+    )))
+}
+
+fn is_banned(accounts: &Accounts, uid: &Uid) -> bool {
+    accounts.is_banned(uid) && !accounts.has_only_expired(uid)
+}
+
+pub(super) async fn ban(it: &Attempt<'_>, target: Target, reason: &str) -> Outcome {
+    let (Admin { shared, actor, .. }, name, reason) =
+        (it.admin, &target.name, parse_reason(reason)?);
+    if shared.accounts.look(|it| is_banned(it, &target.uid)) {
+        return Ok(unchanged(format!("{name} is banned already")));
+    }
+    it.confirm(
+        &format!("Ban {name}"),
+        &format!(
+            "{name} will be signed out everywhere, and cannot sign in again. Their messages stay.\n\
+         Invitations that they have created, used or seen will be revoked."
+        ),
+    )?;
+    let banned = moderation::remove(shared, actor, &target.user(), true, &reason).await?;
+    let mut text = format!("Banned {name}.");
+    if banned.open {
+        text += "\nThe chat is open, so they can come back under another name. Make it invite-only to prevent that.";
+    }
+    text += &line_with("These apps of theirs have stopped", &banned.stopped_apps);
+    text += &line_with("These groups notify nobody now", &banned.emptied_groups);
+    text += &unconfirmed_line(&banned.nodes);
+    Ok(after_removal(it, &target, text, banned.invitations))
+}
+
+/// Adds what the person could still use, and the forms that replace it.
+fn after_removal(
+    it: &Attempt<'_>,
+    target: &Target,
+    mut text: String,
+    invitations: EndedInvitations,
+) -> ChangeReport {
+    let webhooks = it.admin.shared.accounts.look(|it| {
+        let working = it
+            .apps_made_by(&target.uid)
+            .filter(|(uid, app)| it.has_working_token(uid, app));
+        Vec::from_iter(working.map(|(uid, _)| it.name_of(uid)))
+    });
+    text += &line_with(
+        "These webhooks still work. Replace them, because their creator knows the URLs",
+        &webhooks,
+    );
+    text += last_owner_line(it, target);
+    let mut report = with_revoked(text, invitations);
+    report.actions.extend(
+        webhooks
+            .into_iter()
+            .map(|name| Form::new(format!("Replace {name}"), &Action::ReplaceToken { name })),
+    );
+    report
+}
+
+pub(super) fn last_owner_line(it: &Attempt<'_>, target: &Target) -> &'static str {
+    match target.rank == Rank::Owner && !it.admin.shared.accounts.look(Accounts::has_owner) {
+        true => {
+            "\nThe chat has no owner now, so nobody gets its alarms. Appoint one with `chat user role NAME owner`."
+        }
+        false => "",
+    }
+}
+
+pub(super) fn with_revoked(text: String, invitations: EndedInvitations) -> ChangeReport {
+    let mut report = report(text);
+    if invitations.others > 0 {
+        report.lines.push(format!(
+            "Revoked {} that they knew.",
+            counted(invitations.others, "invitation")
+        ));
+    }
+    if invitations.team_link {
+        report
+            .lines
+            .push("Revoked the team link, because they knew it.".to_owned());
+        report.actions.push(Form::new(
+            "Create a new team link",
+            &Action::InviteTeam { replace: false },
+        ));
+    }
+    report
+}
+
+pub(super) async fn unban(it: &Attempt<'_>, target: Target) -> Outcome {
+    let (Admin { shared, actor, .. }, name) = (it.admin, &target.name);
+    if !shared.accounts.look(|it| it.is_removed(&target.uid)) {
+        return Ok(unchanged(format!("{name} is not banned")));
+    }
+    it.confirm(
+        &format!("Unban {name}"),
+        &format!("{name} will get their access back, with their role, devices and apps."),
+    )?;
+    let lifted = moderation::remove(shared, actor, &target.user(), false, "").await?;
+    Ok(report(format!(
+        "Unbanned {name}.{}",
+        unconfirmed_line(&lifted.nodes)
+    )))
+}
+
+pub(super) async fn erase(it: &Attempt<'_>, target: Target) -> Outcome {
+    let (Admin { shared, actor, .. }, name) = (it.admin, &target.name);
+    let erased = erasing::erase(shared, actor, &target.user(), it.is_confirmed).await?;
+    let what = format!(
+        "{}, {} and {}",
+        counted(erased.messages, "message"),
+        counted(erased.reactions, "reaction"),
+        counted(erased.devices, "device")
+    );
+    let others = line_with("That includes their previous accounts", &erased.former);
+    it.confirm_severe(&format!("Erase {name}"), &format!("{name} will be banned, and their {what} will be erased on all nodes. This cannot be undone.{others}"))?;
+    let text = format!(
+        "Banned {name}, and erased {what}.{others}{}",
+        unconfirmed_line(&erased.nodes)
+    );
+    Ok(after_removal(
+        it,
+        &target,
+        text,
+        erased.invitations.unwrap_or_default(),
+    ))
+}
+
+pub(super) async fn silence(
+    it: &Attempt<'_>,
+    target: Target,
+    minutes: &str,
+    reason: &str,
+) -> Outcome {
+    let (Admin { shared, actor, .. }, name) = (it.admin, &target.name);
+    let (minutes, now) = (
+        parse_number(minutes, "the minutes", 0..=MUTE_MINUTES_MAX)?,
+        shared.now(),
+    );
+    if minutes == 0
+        && !shared
+            .accounts
+            .look(|it| it.is_muted_in(&target.uid, None, now))
+    {
+        return Ok(unchanged(format!("{name} is not silenced")));
+    }
+    if minutes == 0 {
+        it.confirm(
+            &format!("Let {name} write"),
+            &format!("{name} will be able to write again."),
+        )?;
+    }
+    muting::mute(
+        shared,
+        actor,
+        &target.user(),
+        minutes,
+        None,
+        &parse_reason(reason)?,
+    )
+    .await?;
+    Ok(report(match minutes {
+        0 => format!("{name} can write again."),
+        _ => format!(
+            "{name} can read, but not write, for {}.",
+            counted(minutes, "minute")
+        ),
+    }))
+}
+
+pub(super) async fn reset_password(it: &Attempt<'_>, target: Target) -> Outcome {
+    let (Admin { shared, actor, .. }, name) = (it.admin, &target.name);
+    it.require_secure()?;
+    moderation::check_not_removed(shared, &target.uid, name)?;
+    it.confirm("Create reset link", &format!("Whoever opens the link chooses a new password, and signs in as {name}. That signs out their other devices."))?;
+    let link = tickets::make_with_terms(
+        shared,
+        actor,
+        NewTicket::Password {
+            user: target.user(),
+        },
+        None,
+    )
+    .await?;
+    Ok(with_link(
+        format!(
+            "Send this to {name}, and to nobody else. It works once, until {}.",
+            it.admin.format_time(link.expires)
+        ),
+        link.ticket,
+        link.url,
+    ))
+}
+
+pub(super) async fn reset_two_factor(it: &Attempt<'_>, target: Target) -> Outcome {
+    let (Admin { shared, actor, .. }, name) = (it.admin, &target.name);
+    if it.admin.is_operator() {
+        if shared
+            .accounts
+            .look(|it| it.second_factor(&target.uid).is_none())
+        {
+            return Ok(unchanged(format!(
+                "{name} has no two-factor authentication"
+            )));
+        }
+        it.confirm("Reset two-factor authentication", &format!("The authenticator app and the recovery codes of {name} will stop working. Their password alone will let them in."))?;
+    }
+    second_factor::policy(shared, actor, None, Some(target.user())).await?;
+    Ok(report(format!(
+        "Removed the two-factor authentication of {name}."
+    )))
+}
+
+pub(super) async fn sign_out(it: &Attempt<'_>, Target { uid, name, rank }: Target) -> Outcome {
+    let Admin { shared, actor, .. } = it.admin;
+    if rank == Rank::Guest {
+        return Err(invalid(format!("{name} has no password, and could not sign in again. Ban a guest, or revoke an app, instead")).into());
+    }
+    shared.check_facts_possible()?;
+    it.confirm(&format!("Sign out {name}"), &format!("{name} will be signed out on all devices, and can sign in again. Their SSH keys and the invitations that they created will be revoked."))?;
+    let mut changes = devices::signing_out(shared, &uid, None).await?;
+    changes.push(ExtensionChange::SignedOutByAdministrator { uid }.into_change());
+    shared.decide(actor.author(), "", changes).await?;
+    Ok(report(format!(
+        "Signed out {name} everywhere.{}",
+        unconfirmed_line(&moderation::wait_for_confirmations(shared).await)
+    )))
+}

@@ -1,0 +1,136 @@
+//! Chooses the rows of one page. A word of the filter matches any part of a text, and `key:value` a whole word of one column.
+
+use chat_protocol::admin::{Cell, ROWS_MAX, Row, Table};
+use chat_protocol::{Refusal, request};
+
+use super::invalid;
+use crate::dispatch::pages;
+
+const ROWS_DEFAULT: u32 = 100;
+/// Each word is compared with each row.
+const WORDS_MAX: usize = 20;
+
+/// The columns that `key:value` can name besides a list's own filters. Times and counts would match nothing.
+const TEXT_COLUMNS: [&str; 4] = ["name", "rooms", "creator", "retention"];
+
+pub(super) struct Query {
+    pub words: Vec<String>,
+    pub after: Option<String>,
+    pub limit: usize,
+}
+
+/// The words, each with the index of its column if it names one.
+pub(super) struct Filter(Vec<(Option<usize>, String)>);
+
+impl Query {
+    pub(super) fn new(asked: request::AdminList) -> Result<Query, Refusal> {
+        let words = Vec::from_iter(
+            asked
+                .filter
+                .unwrap_or_default()
+                .split_whitespace()
+                .map(str::to_lowercase),
+        );
+        if words.len() > WORDS_MAX {
+            return Err(Refusal::field(
+                "filter",
+                format!("has more than {WORDS_MAX} words"),
+            ));
+        }
+        Ok(Query {
+            words,
+            after: asked.after,
+            limit: asked.limit.unwrap_or(ROWS_DEFAULT).clamp(1, ROWS_MAX) as usize,
+        })
+    }
+
+    /// Removes a word `key:value` that the list applies itself, and returns the value.
+    pub(super) fn take(&mut self, key: &str) -> Option<String> {
+        let at = self
+            .words
+            .iter()
+            .position(|word| word.split_once(':').is_some_and(|it| it.0 == key))?;
+        Some(self.words.remove(at).split_off(key.len() + 1)).filter(|it| !it.is_empty())
+    }
+
+    /// A misspelt filter is an error, because an empty list would pass for an answer.
+    pub(super) fn filter(&self, table: &Table) -> Result<Filter, Refusal> {
+        let mut words = Vec::new();
+        for word in &self.words {
+            let Some((key, value)) = word
+                .split_once(':')
+                .filter(|(key, value)| !key.contains('.') && !value.starts_with('/'))
+            else {
+                words.push((None, word.trim_start_matches(['#', '@']).to_owned()));
+                continue;
+            };
+            let is_offered =
+                TEXT_COLUMNS.contains(&key) || table.filters.iter().any(|it| it.key == key);
+            let Some(column) = table
+                .columns
+                .iter()
+                .position(|it| is_offered && it.key == key)
+            else {
+                let known =
+                    String::from_iter(table.filters.iter().map(|it| format!(" {}:", it.key)));
+                return Err(invalid(format!(
+                    "cannot filter by {word}. Use plain words, and each of these once:{known}"
+                )));
+            };
+            let field = table
+                .filters
+                .iter()
+                .find(|it| it.key == key && !it.choices.is_empty());
+            if let Some(field) = field.filter(|it| !it.choices.iter().any(|choice| choice == value))
+            {
+                return Err(invalid(format!(
+                    "{key}: takes one of {}",
+                    field.choices.join(", ")
+                )));
+            }
+            words.push((
+                Some(column),
+                value.trim_start_matches(['#', '@']).to_owned(),
+            ));
+        }
+        Ok(Filter(words))
+    }
+
+    /// Fills the table with the matching rows, in the order of their unique keys, and returns their items. It builds only as
+    /// many rows as that takes.
+    pub(super) fn fill<T>(
+        &self,
+        table: &mut Table,
+        mut all: Vec<(String, T)>,
+        row: impl Fn(&T) -> Row,
+    ) -> Result<Vec<T>, Refusal> {
+        let filter = self.filter(table)?;
+        all.retain(|(key, _)| Some(key) > self.after.as_ref());
+        all.sort_unstable_by(|one, other| one.0.cmp(&other.0));
+        let matching = all
+            .into_iter()
+            .map(|it| (row(&it.1), it))
+            .filter(|(row, _)| filter.matches(row));
+        let (mut rows, items): (Vec<Row>, Vec<_>) = matching.take(self.limit + 1).unzip();
+        let count = pages::fitting(&rows, pages::PAGE_BYTES_MAX).min(self.limit);
+        table.next = (count < rows.len()).then(|| items[count - 1].0.clone());
+        rows.truncate(count);
+        table.rows = rows;
+        Ok(items.into_iter().take(count).map(|it| it.1).collect())
+    }
+}
+
+impl Filter {
+    pub(super) fn matches(&self, row: &Row) -> bool {
+        let text = |cell: &Cell| cell.display(|_| String::new()).to_lowercase();
+        self.0.iter().all(|(column, word)| match column {
+            Some(at) => {
+                word.is_empty()
+                    || text(&row.cells[*at])
+                        .split([' ', ',', ':'])
+                        .any(|it| it == word || it.strip_prefix('&') == Some(word))
+            }
+            None => row.cells.iter().any(|cell| text(cell).contains(word)),
+        })
+    }
+}

@@ -1,0 +1,81 @@
+//! The changes that `admin_change` takes.
+
+use serde::{Deserialize, Serialize};
+
+use super::FormValues;
+use crate::Refusal;
+use crate::fact::Rank;
+
+/// The texts are as people have typed them, so that all clients get the same errors. An empty one stands for the default.
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+#[serde(tag = "action", rename_all = "snake_case", deny_unknown_fields)]
+#[rustfmt::skip]
+pub enum Action {
+    SetRole { user: String, role: Rank },
+    RenameUser { user: String, name: String, #[serde(default)] free_old_name: bool },
+    Ban { user: String, #[serde(default)] reason: String },
+    Unban { user: String },
+    Erase { user: String },
+    /// 0 minutes let the person write again.
+    Silence { user: String, minutes: String, #[serde(default)] reason: String },
+    ResetPassword { user: String },
+    ResetTwoFactor { user: String },
+    SignOut { user: String },
+    /// `until` is a date, a duration or `never`.
+    SetExternal { user: String, #[serde(default)] add: Vec<String>, #[serde(default)] remove: Vec<String>, #[serde(default)] until: String },
+
+    Invite { #[serde(default)] rooms: Vec<String>, #[serde(default)] days: String, #[serde(default)] uses: String },
+    InviteExternal { rooms: Vec<String>, #[serde(default)] until: String, #[serde(default)] days: String, #[serde(default)] uses: String },
+    /// Shows the team's link, and creates it if there is none.
+    InviteTeam { #[serde(default)] replace: bool },
+    RevokeInvitation { id: String },
+
+    CreateRoom { room: String },
+    RenameRoom { room: String, name: String },
+    ArchiveRoom { room: String },
+    UnarchiveRoom { room: String },
+    ChangeMembers { room: String, #[serde(default)] add: Vec<String>, #[serde(default)] remove: Vec<String> },
+    /// `days` is a number or `forever`.
+    SetRoomRetention { room: String, days: String, #[serde(default)] now: bool },
+
+    SetGroup { name: String, members: Vec<String> },
+    ChangeGroup { name: String, #[serde(default)] add: Vec<String>, #[serde(default)] remove: Vec<String> },
+    DeleteGroup { name: String },
+
+    CreateApp { name: String, rooms: Vec<String>, kind: AppKind },
+    ReplaceToken { name: String },
+    ChangeAppRooms { name: String, #[serde(default)] add: Vec<String>, #[serde(default)] remove: Vec<String> },
+    RevokeApp { name: String },
+
+    SetTeamName { name: String },
+    SetTeamRooms { rooms: Vec<String> },
+    SetTeamRetention { days: String, #[serde(default)] now: bool },
+    OpenChat {},
+    /// `keep` names the guests who may stay.
+    MakeInviteOnly { #[serde(default)] keep: Vec<String> },
+    RequireTwoFactor { on: bool },
+}
+
+/// A webhook and a script have the same rights. They differ in whether the URL or the token is shown first.
+#[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize)]
+#[serde(rename_all = "snake_case")]
+pub enum AppKind {
+    Webhook,
+    Script,
+    Bot,
+}
+
+impl From<&Action> for FormValues {
+    fn from(action: &Action) -> FormValues {
+        serde_json::to_value(action)
+            .and_then(serde_json::from_value)
+            .expect("an action has only flags, texts and lists of texts")
+    }
+}
+
+impl FormValues {
+    pub fn parse(&self) -> Result<Action, Refusal> {
+        let parsed = serde_json::to_value(self).and_then(serde_json::from_value);
+        parsed.map_err(|error| Refusal::field("change", format!("is not valid: {error}")))
+    }
+}

@@ -1,0 +1,236 @@
+//! `/admin`: the node's lists with their actions. This file has the requests, `input` the keys, and `layout` the screen.
+
+pub(crate) mod input;
+pub(crate) mod layout;
+
+use chat_protocol::admin::{Action, ChangeReport, ClientZone, FormValues, ListName, Table};
+use chat_protocol::fact::Rank;
+use chat_protocol::{ErrorCode, request};
+
+use crate::dialogs::answers;
+use crate::model::outcome::Outcome;
+use crate::model::panel::Panel;
+use crate::model::panel::admin::{AdminPanel, Content, Loading, TABS};
+use crate::model::state::State;
+use crate::model::state::asking::{Keepable, Topic};
+
+/// Handles `/admin [LIST] [FILTER]`.
+pub(crate) fn open(state: &mut State, arguments: &str) -> Outcome {
+    state.check_online()?;
+    let (word, rest) = arguments.split_once(' ').unwrap_or((arguments, ""));
+    let word = match word.to_lowercase().trim_end_matches('s') {
+        "user" | "member" => "people".to_owned(),
+        "webhook" | "bot" => "app".to_owned(),
+        "invite" => "invitation".to_owned(),
+        "setting" => "team".to_owned(),
+        other => other.to_owned(),
+    };
+    let named = TABS.iter().find(|tab| {
+        tab.1
+            .to_lowercase()
+            .split(' ')
+            .next()
+            .is_some_and(|it| it.trim_end_matches('s') == word)
+    });
+    let (list, filter) = named.map_or((tabs(state)[0].0, arguments), |tab| {
+        (tab.0, if rest == "log" { "" } else { rest })
+    });
+    let mut panel = AdminPanel::new(Some(list));
+    panel.filter.set_text(filter);
+    state.panel = Some(Panel::Admin(Box::new(panel)));
+    load(state);
+    Ok(Vec::new())
+}
+
+/// Makes the change of a slash command, and opens the panel with the node's question or result.
+pub(crate) fn change_or(
+    state: &mut State,
+    action: &Action,
+    at_older_node: impl FnOnce(&mut State) -> Outcome + Keepable,
+) -> Outcome {
+    if !state.has_current_node() {
+        return at_older_node(state);
+    }
+    let request = request::AdminChange {
+        change: action.into(),
+        confirm: None,
+        zone: Some(zone(state)),
+    };
+    state
+        .ask_node(request)
+        .or_at(ErrorCode::UnknownType, at_older_node)
+        .then(|state, report| {
+            if report.question.is_none() || state.has_dialog() || !state.composer().is_empty() {
+                return show_in_room(state, report);
+            }
+            let mut panel = AdminPanel::new(None);
+            panel.push(Content::Report(report));
+            state.panel = Some(Panel::Admin(Box::new(panel)));
+        })
+}
+
+/// A member has only the list of their apps.
+fn tabs(state: &State) -> Vec<(ListName, &'static str)> {
+    TABS.into_iter()
+        .filter(|tab| state.rank >= Rank::Administrator || tab.0 == ListName::Apps)
+        .collect()
+}
+
+fn zone(state: &State) -> ClientZone {
+    ClientZone::new(&state.zone, state.now)
+}
+
+fn shown(state: &mut State) -> Option<&mut AdminPanel> {
+    match state.panel.as_mut()? {
+        Panel::Admin(panel) => Some(panel),
+        _ => None,
+    }
+}
+
+fn wanted_page(state: &mut State) -> Option<request::AdminList> {
+    let (zone, panel) = (Some(zone(state)), shown(state)?);
+    let after = match panel.loading {
+        Loading::Done => return None,
+        Loading::NextPage => panel.table.next.clone(),
+        Loading::FirstPage { .. } => None,
+    };
+    Some(request::AdminList {
+        list: panel.list?,
+        filter: Some(panel.filter.text()),
+        after,
+        limit: None,
+        zone,
+    })
+}
+
+/// Has one request under way at a time, however fast the user types.
+fn load(state: &mut State) {
+    let Some(request) = wanted_page(state).filter(|_| !state.is_asking(Topic::AdminList)) else {
+        return;
+    };
+    let (answered, failed) = (request.clone(), request.clone());
+    let asking = state
+        .ask_node(request.clone())
+        .about(Topic::AdminList)
+        .on_failure(move |state, it| page_arrived(state, &failed, Err(it.why)));
+    if let Err(why) = asking.then(move |state, page| page_arrived(state, &answered, Ok(page))) {
+        page_arrived(state, &request, Err(why));
+    }
+}
+
+fn page_arrived(state: &mut State, asked: &request::AdminList, page: Result<Table, String>) {
+    let is_wanted = wanted_page(state).as_ref() == Some(asked);
+    let Some(panel) = shown(state).filter(|_| is_wanted) else {
+        return load(state);
+    };
+    match (std::mem::replace(&mut panel.loading, Loading::Done), page) {
+        (Loading::FirstPage { opens }, Ok(table)) => {
+            panel.table = table;
+            panel.at = panel
+                .at
+                .min(panel.first_row() + panel.table.rows.len().saturating_sub(1))
+                .max(panel.first_row());
+            if opens {
+                input::activate(state);
+            }
+        }
+        (Loading::FirstPage { .. }, Err(why)) => {
+            (panel.table.rows, panel.table.next, panel.problem, panel.at) =
+                (Vec::new(), None, Some(why), panel.first_row())
+        }
+        (_, Ok(page)) => {
+            panel.table.rows.extend(page.rows);
+            panel.table.next = page.next;
+        }
+        (_, Err(why)) => panel.problem = Some(why),
+    }
+}
+
+/// Returns the panel if it still waits for the answer to this request.
+fn waiting(state: &mut State, id: i64) -> Option<&mut AdminPanel> {
+    let panel = shown(state)?;
+    panel.awaited.take_if(|it| *it == id)?;
+    Some(panel)
+}
+
+fn failed(state: &mut State, id: i64, why: String) {
+    match waiting(state, id) {
+        Some(panel) => panel.problem = Some(why),
+        None => state.flash_error(why),
+    }
+}
+
+fn note_sent(state: &mut State, id: i64, sent: Outcome) {
+    if let Some(panel) = shown(state) {
+        (panel.awaited, panel.problem) = (sent.is_ok().then_some(id), sent.err());
+    }
+}
+
+fn open_row(state: &mut State, list: ListName, row: String) {
+    let (id, request) = (
+        state.next_request_id,
+        request::AdminItem {
+            list,
+            id: row,
+            zone: Some(zone(state)),
+        },
+    );
+    let sent = state
+        .ask_node(request)
+        .on_failure(move |state, it| failed(state, id, it.why))
+        .then(move |state, item| {
+            if let Some(panel) = waiting(state, id) {
+                panel.push(Content::Details(item));
+            }
+        });
+    note_sent(state, id, sent);
+}
+
+fn send_change(state: &mut State, change: FormValues, confirm: bool) {
+    let (id, request) = (
+        state.next_request_id,
+        request::AdminChange {
+            change: change.clone(),
+            confirm: Some(confirm),
+            zone: Some(zone(state)),
+        },
+    );
+    let sent = state
+        .ask_node(request)
+        .on_failure(move |state, it| failed(state, id, it.why))
+        .then(move |state, mut report| {
+            let Some(panel) = waiting(state, id) else {
+                return show_in_room(state, report);
+            };
+            if report.question.is_none() {
+                // The other suggestions of an earlier result are still to be done.
+                for screen in panel.screens.drain(..) {
+                    if let Content::Report(earlier) = screen.content {
+                        report
+                            .actions
+                            .extend(earlier.actions.into_iter().filter(|it| it.change != change));
+                    }
+                }
+                panel.loading = Loading::FirstPage { opens: false };
+            }
+            panel.push(Content::Report(report));
+            load(state);
+        });
+    note_sent(state, id, sent);
+}
+
+/// A new token must not be lost because the user has left the panel meanwhile.
+fn show_in_room(state: &mut State, mut report: ChangeReport) {
+    report.lines.extend(
+        report
+            .credentials
+            .iter()
+            .map(|it| format!("{}: {}", it.label, layout::credential_text(it))),
+    );
+    report.lines.extend(
+        report
+            .question
+            .map(|_| "Nothing has changed yet. Repeat the command to confirm it.".to_owned()),
+    );
+    answers::show_lines(state, &report.lines);
+}

@@ -1,0 +1,238 @@
+//! The rules of `chat NOUN VERB`.
+
+use portable_pty::CommandBuilder;
+
+use super::*;
+use crate::tui_support::Terminal;
+
+#[tokio::test(flavor = "multi_thread")]
+async fn a_noun_alone_changes_nothing_and_every_list_has_a_heading_and_json() {
+    let team = Team::start().await;
+    let before = team.stored();
+    for noun in [
+        "user",
+        "room",
+        "group",
+        "invitation",
+        "app",
+        "team",
+        "signon",
+        "import",
+        "machine",
+        "audit-log",
+    ] {
+        team.shell(noun).assert_success();
+    }
+    for list in [
+        "user list",
+        "room list",
+        "room members ops",
+        "group list on",
+        "invitation list",
+        "app list",
+        "team show",
+        "signon list",
+        "import list",
+        "import claim",
+        "machine list",
+        "machine files",
+        "audit-log --kind role",
+    ] {
+        let heading = team
+            .shell(list)
+            .assert_success()
+            .lines()
+            .next()
+            .unwrap()
+            .to_owned();
+        assert_eq!(heading, heading.to_uppercase(), "{list}");
+        serde_json::from_str::<Vec<Value>>(&team.shell(&format!("{list} --json")).assert_success())
+            .unwrap();
+    }
+    assert_eq!(team.stored(), before);
+}
+
+#[tokio::test(flavor = "multi_thread")]
+async fn guessed_commands_create_and_revoke_nothing() {
+    let team = Team::start().await;
+    team.shell("invitation create").assert_success();
+    let before = team.stored();
+    for (line, advice) in [
+        ("invite list", "chat invitation list"),
+        ("invite revoke 3fa2c91b", "chat invitation revoke"),
+        ("invite help", "chat invitation help"),
+        ("user remove bob", "chat user ban"),
+        ("webhook list", "chat app list"),
+        ("group remove oncall bob", "chat group drop"),
+    ] {
+        let ran = team.shell(line);
+        assert!(
+            ran.code == Some(2) && ran.err.contains(advice),
+            "{line}: {}",
+            ran.err
+        );
+    }
+    for line in [
+        "invite-only",
+        "invite-only --keep bob",
+        "team set --access invite-only",
+    ] {
+        team.shell(line).assert_success();
+    }
+    assert_eq!(team.stored(), before);
+    team.shell("room create help").assert_success();
+    team.shell("invite help").assert_success();
+}
+
+#[tokio::test(flavor = "multi_thread")]
+async fn erasing_asks_at_a_terminal_and_needs_yes_in_a_script() {
+    let mut team = Team::start().await;
+    assert_eq!(team.shell("user erase bob").code, Some(2));
+    for (answer, status) in [("", "active"), ("y", "erased")] {
+        let mut command = CommandBuilder::new(env!("CARGO_BIN_EXE_chat"));
+        command.args(["user", "erase", "bob", "--data", path_str(data(&team.node))]);
+        let mut terminal = Terminal::spawn(command, (200, 24));
+        terminal.wait_for_text("Erase bob? [y/N]");
+        terminal.say(answer);
+        assert_eq!(terminal.wait_exit().success(), answer == "y");
+        assert_eq!(
+            names(&mut team.olga, "people", &format!("bob status:{status}")).await,
+            ["bob"]
+        );
+    }
+}
+
+#[tokio::test(flavor = "multi_thread")]
+async fn standard_output_has_only_the_token_and_replacing_it_needs_yes() {
+    let mut team = Team::start().await;
+    let file = team.home.path("token");
+    std::fs::write(
+        &file,
+        team.shell("app create cron --room ops").assert_success(),
+    )
+    .unwrap();
+    assert_eq!(team.shell("app create cron --room ops").code, Some(2));
+    team.shell("app rooms cron --add design").assert_success();
+    let send = format!(
+        "send design done --token-file {} --node {}",
+        path_str(&file),
+        team.node.node.listen
+    );
+    team.shell(&send).assert_success();
+    team.olga
+        .next_where("the message", |it| it["text"] == "done")
+        .await;
+    team.shell("app replace cron --yes").assert_success();
+    assert_eq!(team.shell(&send).code, Some(1));
+}
+
+#[tokio::test(flavor = "multi_thread")]
+async fn variables_set_no_argument_of_an_action() {
+    let team = Team::start().await;
+    let before = team.stored();
+    let run = |line: &[&str]| {
+        let variables = [
+            ("CHAT_DATA", path_str(data(&team.node))),
+            ("CHAT_YES", "1"),
+            ("CHAT_ROOM", "ops"),
+            ("CHAT_NAME", "Other"),
+        ];
+        team.home
+            .command("chat", line)
+            .envs(variables)
+            .output()
+            .unwrap()
+            .status
+            .code()
+    };
+    assert_eq!(
+        [
+            run(&["user", "erase", "bob"]),
+            run(&["app", "list"]),
+            run(&["team", "set"])
+        ],
+        [Some(2), Some(0), Some(2)]
+    );
+    assert_eq!(team.stored(), before);
+}
+
+#[tokio::test(flavor = "multi_thread")]
+async fn wide_names_keep_their_columns() {
+    let mut team = Team::start().await;
+    accepted(
+        &mut team.bob,
+        json!({"type": "profile", "full_name": "山田太郎 <b>"}),
+    )
+    .await;
+    let table = team.shell("user list").assert_success();
+    assert!(
+        table.contains("\nbob   山田太郎 <b>  member")
+            && table.contains("\nolga  -             owner"),
+        "{table}"
+    );
+}
+
+#[tokio::test(flavor = "multi_thread")]
+async fn the_other_verbs_do_what_they_say() {
+    let team = Team::start().await;
+    for (line, check, expected) in [
+        (
+            "user role bob admin",
+            "user list --role administrator",
+            "bob",
+        ),
+        ("user silence bob 60", "user show bob", "silenced"),
+        ("room create launch", "room list", "launch"),
+        (
+            "room members launch --add bob",
+            "room members launch",
+            "bob",
+        ),
+        (
+            "room retention launch 30",
+            "room retention launch",
+            "30 days",
+        ),
+        ("room archive launch", "room list --archived", "launch"),
+        ("group create oncall bob", "group", "bob"),
+        ("group add oncall olga", "group", "olga"),
+        ("group drop oncall bob", "group list on", "oncall  olga\n"),
+        ("group delete oncall", "group", "no groups"),
+        (
+            "team set --name Acme --rooms ops,design",
+            "team show",
+            "ops, design",
+        ),
+        (
+            "app create out --room ops --post-to http://127.0.0.1:9/ --allow 127.0.0.1",
+            "app",
+            "outgoing",
+        ),
+        ("app revoke out", "app --json", "[]"),
+        ("user rename bob robert", "user", "robert"),
+    ] {
+        team.shell(line).assert_success();
+        let shown = team.shell(check).assert_success();
+        assert!(shown.contains(expected), "{line}: {shown}");
+    }
+    let code = team.shell("invitation create").assert_success();
+    team.shell(&format!("invitation revoke {}", code.trim()))
+        .assert_success();
+    assert_eq!(team.shell("invitation --json").assert_success(), "[]\n");
+}
+
+#[test]
+fn help_shows_the_current_names() {
+    let help = |line: &str| {
+        Workspace::new()
+            .run("chat", &Vec::from_iter(line.split(' ')))
+            .assert_success()
+    };
+    assert!(help("--help").contains("\n  invitation ") && !help("help").contains("invite-only"));
+    assert!(
+        help("remove --help").contains("Usage: chat ban")
+            && help("help ban").contains("chat user ban")
+    );
+    assert!(help("room rename --help").contains("chat room rename desgin design"));
+    assert!(help("send --help").contains("<ROOM> [TEXT"));
+}

@@ -1,0 +1,118 @@
+//! `chat login` and `chat logout` on a machine without a node.
+
+use super::*;
+
+impl Team {
+    fn laptop(&self, line: &str) -> ProgramOutput {
+        self.home.run("chat", &Vec::from_iter(line.split(' ')))
+    }
+
+    fn login(&self, name: &str, password: &str) -> ProgramOutput {
+        self.home.run_with(
+            "chat",
+            &[
+                "login",
+                &self.node.node.listen.to_string(),
+                "--name",
+                name,
+                "--save-as",
+                "acme",
+            ],
+            &format!("{password}\n"),
+        )
+    }
+}
+
+#[tokio::test(flavor = "multi_thread")]
+async fn an_owner_manages_the_chat_from_a_laptop_until_logout() {
+    let team = Team::start().await;
+    team.laptop("user list")
+        .assert_error(1, &["chat login URL"]);
+    assert_eq!(team.login("olga", "not the password").code, Some(1));
+    team.login("olga", PASSWORD).assert_success();
+    for line in [
+        "user role bob administrator",
+        "room rename design art",
+        "group set oncall bob",
+        "room create &plans",
+        "room members &plans --add bob",
+        "send ops rollback",
+        "send ops again --chat acme",
+    ] {
+        team.laptop(line).assert_success();
+    }
+    assert!(
+        team.laptop("--chat acme audit-log")
+            .assert_success()
+            .contains("olga made bob an administrator")
+    );
+    assert!(
+        team.laptop("search rollback")
+            .assert_success()
+            .contains("ops   olga  rollback")
+    );
+    for line in [
+        "user role bob owner",
+        "user reset-2fa bob",
+        "import list",
+        "team sign-out-all --yes",
+        "machine forget n2",
+    ] {
+        let ran = team.laptop(line);
+        assert!(
+            ran.code == Some(1) && ran.err.contains("machine"),
+            "{ran:?}"
+        );
+    }
+    team.laptop("user --chat other").assert_error(2, &["acme"]);
+    team.laptop("logout").assert_success();
+    team.laptop("user list")
+        .assert_error(1, &["chat login URL"]);
+}
+
+#[tokio::test(flavor = "multi_thread")]
+async fn a_member_signs_in_by_a_code_and_can_do_only_what_members_can() {
+    let mut team = Team::start().await;
+    team.login("olga", PASSWORD).assert_success();
+    let replacing = team.login("bob", PASSWORD);
+    assert!(
+        replacing.code == Some(2) && replacing.err.contains("are olga in this chat"),
+        "{replacing:?}"
+    );
+    let code = accepted(&mut team.bob, json!({"type": "ticket", "for": "device"})).await;
+    let signed_in = team
+        .laptop(&format!(
+            "login {} --code {} --yes",
+            team.node.node.listen,
+            code["ticket"].as_str().unwrap()
+        ))
+        .assert_success();
+    assert!(signed_in.contains("as bob"), "{signed_in}");
+    team.laptop("app create cron --room ops").assert_success();
+    team.laptop("user list")
+        .assert_error(1, &["only an administrator"]);
+}
+
+#[tokio::test(flavor = "multi_thread")]
+async fn a_node_that_starts_on_the_laptop_does_not_get_the_commands_for_the_team() {
+    let team = Team::start().await;
+    team.login("olga", PASSWORD).assert_success();
+    let _trial = team.home.node("trial", &[]);
+    team.laptop("user ban bob")
+        .assert_error(2, &["--chat", "--data"]);
+    team.laptop("user ban bob --chat acme").assert_success();
+}
+
+#[tokio::test(flavor = "multi_thread")]
+async fn a_login_at_another_address_replaces_the_previous_one() {
+    let team = Team::start().await;
+    team.login("olga", PASSWORD).assert_success();
+    team.laptop("logout").assert_success();
+    let address = format!("localhost:{}", team.node.node.listen.port());
+    team.home
+        .run_with("chat", &["login", &address, "--name", "olga"], PASSWORD)
+        .assert_success();
+    let chats = team.laptop("login").assert_success();
+    assert!(chats.contains(&format!("acme  {address}  olga")), "{chats}");
+    team.laptop("user --2fa off").assert_success();
+}

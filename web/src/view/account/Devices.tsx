@@ -1,0 +1,192 @@
+/** Lists the devices on which the user is signed in, and all else that acts as the user, and ends them. */
+import { createSignal, For, onMount, Show, type JSX } from "solid-js";
+import { stopPush } from "../../browser/push";
+import { setOverlay } from "../../machine/panels/ui";
+import type { ClientFrame } from "../../protocol/frames";
+import type { DeviceInfo, WayIn } from "../../protocol/generated";
+import { sanitizeLine } from "../../text/sanitize";
+import { fullTime } from "../../text/time";
+import { formatEnd, LoadProblem, QUIET_BUTTON, useRequests, WARNING_BUTTON } from "../parts/accountParts";
+import { useChat } from "../context";
+import { HINT, Section } from "../notifications/parts";
+import { describeSeen } from "../people/PersonLine";
+
+export function Devices(): JSX.Element {
+  const { run } = useChat();
+  const { request, problem, isBusy } = useRequests();
+  const [devices, setDevices] = createSignal<DeviceInfo[]>([]);
+  const [undoUntil, setUndoUntil] = createSignal<number | undefined>();
+  const [done, setDone] = createSignal("");
+  let list!: HTMLUListElement;
+  const load = async () => {
+    const answer = await request("devices", { type: "devices" });
+    if (!answer) return;
+    setDevices(answer.devices);
+    setUndoUntil(answer.undo_until);
+  };
+  onMount(load);
+  /** Sends a request that signs out devices, and then shows the remaining ones and the text `result`. */
+  const signOut = async (frame: ClientFrame, result: string) => {
+    if (!(await request("ok", frame))) return;
+    await load();
+    setDone(result);
+    // The clicked button has disappeared, so the list gets the focus.
+    list.focus();
+  };
+  return (
+    <>
+      <p class="text-sm">
+        You are signed in on these devices. If you do not know one, secure your account: that takes a new
+        password, and ends all other ways in.
+      </p>
+      <button
+        class={`mt-3 text-sm ${WARNING_BUTTON}`}
+        onClick={() => run(setOverlay, { kind: "secure_account" })}
+      >
+        Secure my account
+      </button>
+      <Show when={undoUntil()}>
+        {(until) => (
+          <div class="mt-3 rounded-xl border border-line-strong p-3 text-sm">
+            <p>
+              Another device has replaced your lost password. If that was not you, undo it before{" "}
+              {formatEnd(until())}: your former password counts again, and that device is signed out.
+            </p>
+            <button
+              class={`mt-2 ${WARNING_BUTTON}`}
+              disabled={isBusy()}
+              onClick={() => signOut({ type: "password", undo: true }, "Your former password counts again.")}
+            >
+              Undo the new password
+            </button>
+          </div>
+        )}
+      </Show>
+      <ul
+        ref={list}
+        tabindex="-1"
+        aria-label="Devices"
+        class="mt-3 max-h-[min(20rem,40vh)] overflow-y-auto outline-none"
+      >
+        <For each={devices()}>
+          {(device) => (
+            <li class="flex items-center gap-3 border-b border-line py-2 last:border-none">
+              <DeviceLine device={device} />
+              <Show when={!device.this}>
+                <button
+                  class={`text-sm ${QUIET_BUTTON}`}
+                  aria-label={`Sign out ${nameOf(device)}`}
+                  disabled={isBusy()}
+                  onClick={() =>
+                    signOut({ type: "sign_out", device: device.device }, `${nameOf(device)} is signed out.`)
+                  }
+                >
+                  Sign out
+                </button>
+              </Show>
+            </li>
+          )}
+        </For>
+      </ul>
+      <Show when={devices().length > 2}>
+        <button
+          class={`mt-3 text-sm ${QUIET_BUTTON}`}
+          disabled={isBusy()}
+          onClick={() =>
+            signOut(
+              { type: "sign_out", others: true },
+              "All other devices are signed out. Your invitations, sign-in codes and reset links have ended.",
+            )
+          }
+        >
+          Sign out all others
+        </button>
+        <p class={`mt-1.5 ${HINT}`}>This also ends your invitations, sign-in codes and reset links.</p>
+      </Show>
+      <p role="status" class="remote text-sm text-muted not-empty:mt-3">
+        {done()}
+      </p>
+      <LoadProblem text={problem()} retry={load} />
+      {/* A sign-out also ends other ways in, so their list is loaded anew with each list of devices. */}
+      <Show when={devices().length > 0 && devices()} keyed>
+        <OtherWays />
+      </Show>
+    </>
+  );
+}
+
+function OtherWays(): JSX.Element {
+  const chat = useChat();
+  const { request, problem, isBusy } = useRequests();
+  const [ways, setWays] = createSignal<WayIn[]>([]);
+  const [done, setDone] = createSignal("");
+  let list!: HTMLUListElement;
+  const load = async () => {
+    const answer = await request("ways_in", { type: "ways_in" });
+    if (answer) setWays(answer.ways);
+  };
+  onMount(load);
+  const end = async (way: WayIn) => {
+    if (!(await request("access_ended", { type: "end_access", id: way.id }))) return;
+    // The page would otherwise restore this browser's target.
+    if (way.id === `target:${chat.state.alerts.push?.id}`) void stopPush(chat);
+    setWays(ways().filter(({ id }) => id !== way.id));
+    setDone(`Ended: ${sanitizeLine(way.text)}.`);
+    // The clicked button has disappeared, so the list gets the focus.
+    list.focus();
+  };
+  return (
+    <Section title="What else acts as you">
+      <ul
+        ref={list}
+        tabindex="-1"
+        aria-label="What else acts as you"
+        class="max-h-[min(20rem,40vh)] overflow-y-auto outline-none"
+      >
+        <For each={ways()}>
+          {(way) => (
+            <li class="flex items-center gap-3 border-b border-line py-2 last:border-none">
+              <span class="min-w-0 flex-1">
+                <span class="remote block first-letter:uppercase">{sanitizeLine(way.text)}</span>
+                <Show when={way.until}>
+                  {(until) => <span class={`block ${HINT}`}>valid until {formatEnd(until())}</span>}
+                </Show>
+              </span>
+              <Show when={way.can_end}>
+                <button
+                  class={QUIET_BUTTON}
+                  aria-label={`End: ${sanitizeLine(way.text)}`}
+                  disabled={isBusy()}
+                  onClick={() => end(way)}
+                >
+                  End
+                </button>
+              </Show>
+            </li>
+          )}
+        </For>
+      </ul>
+      <p role="status" class="remote text-muted not-empty:mt-2">
+        {done()}
+      </p>
+      <LoadProblem text={problem()} retry={load} />
+    </Section>
+  );
+}
+
+function DeviceLine(props: { device: DeviceInfo }): JSX.Element {
+  const seen = () => (props.device.this ? "this device" : describeSeen(props.device.seen, Infinity));
+  return (
+    <span class="min-w-0 flex-1">
+      <span class="remote block truncate text-sm font-medium">{nameOf(props.device)}</span>
+      <span class="remote block text-[13px] text-muted">
+        {seen()}, {sanitizeLine(props.device.address)}, signed in {fullTime(props.device.since)}
+      </span>
+    </span>
+  );
+}
+
+/** Returns the device's name. Old clients and scripts send no name. */
+function nameOf({ name }: DeviceInfo): string {
+  return name === "" ? "Unknown device" : sanitizeLine(name);
+}

@@ -1,0 +1,57 @@
+/** The Administration view, and the dialogs that show one of its lists or changes by itself. */
+import { Show, type JSX } from "solid-js";
+import type { Overlay } from "../../machine/model/state";
+import type { FormValues, ListName } from "../../protocol/generated";
+import { sanitizeLine } from "../../text/sanitize";
+import { AccountDialog, useClose } from "../parts/accountParts";
+import { SectionsView } from "../parts/SectionsView";
+import { Change } from "./Change";
+import { List } from "./List";
+import { Status } from "./Status";
+
+const TITLES: Record<ListName, string> = {
+  people: "People",
+  invitations: "Invitations",
+  rooms: "Rooms",
+  groups: "Groups",
+  apps: "Apps and webhooks",
+  audit_log: "Audit log",
+  settings: "Team settings",
+  status: "Status",
+};
+
+export function Administration(props: { overlay: Extract<Overlay, { kind: "admin" }> }): JSX.Element {
+  const sections = () =>
+    (Object.keys(TITLES) as ListName[]).map((list) => ({
+      title: TITLES[list],
+      overlay: { kind: "admin", list } as const,
+      isShown: list === props.overlay.list,
+    }));
+  return (
+    <SectionsView title="Administration" sections={sections()} class="w-[74rem]">
+      <Show when={props.overlay.list !== "status" && props.overlay} keyed fallback={<Status />}>
+        {(shown) => (
+          <List list={shown.list} title={TITLES[shown.list]} filter={shown.filter} row={shown.row} />
+        )}
+      </Show>
+    </SectionsView>
+  );
+}
+
+export function RoomAuditDialog(props: { room: string }): JSX.Element {
+  return (
+    <AccountDialog title={`Audit log of ${sanitizeLine(props.room)}`} class="w-[52rem]">
+      <List list="audit_log" title="Audit log" scope={`room:${props.room}`} />
+    </AccountDialog>
+  );
+}
+
+/** The change of a slash command, with the node's question and result. */
+export function ChangeDialog(props: { title: string; change: FormValues }): JSX.Element {
+  const close = useClose();
+  return (
+    <AccountDialog title={props.title} class="w-[34rem]">
+      <Change form={{ label: "", change: props.change, fields: [] }} close={close} />
+    </AccountDialog>
+  );
+}

@@ -1,0 +1,182 @@
+/** What notifies the user, when, and where. */
+import { createMemo, For, Show, type JSX } from "solid-js";
+import { levelOf, quietHours } from "../../machine/attention/alertRules";
+import { placeName } from "../../machine/model/state";
+import { isPaused, pauseText, setLevel, setPause, setQuiet } from "../../machine/panels/notifyChanges";
+import { setOverlay } from "../../machine/panels/ui";
+import type { NotifyLevel } from "../../protocol/generated";
+import { localZone, parseQuietHours } from "../../text/quietHours";
+import { sanitizeLine } from "../../text/sanitize";
+import { useChat } from "../context";
+import { FIELD, HINT, LINK, Section, SMALL_BUTTON, submitting, useOutcome } from "./parts";
+import { Targets } from "./Targets";
+import { ThisDevice } from "./ThisDevice";
+import { setAlarmsWhenQuiet, setCallPreference } from "../../machine/panels/settings";
+import { Option } from "../parts/Option";
+
+const PAUSES = [
+  { label: "30 minutes", minutes: 30 },
+  { label: "1 hour", minutes: 60 },
+  { label: "8 hours", minutes: 480 },
+  { label: "1 day", minutes: 1440 },
+];
+
+export function NotificationSettings(): JSX.Element {
+  return (
+    <>
+      <Section title="On this device">
+        <ThisDevice />
+      </Section>
+      <Levels />
+      <Pause />
+      <QuietHours />
+      <Targets />
+    </>
+  );
+}
+
+/** The level of the current room, and of each room in which the user has chosen one. */
+function Levels(): JSX.Element {
+  const { state, run } = useChat();
+  const { report, Outcome } = useOutcome();
+  // A room stays in the list when it returns to its default, so that its field keeps the focus.
+  const rooms = createMemo<string[]>((listed) => {
+    const chosen = Object.keys({ ...state.alerts.stored.levels, ...state.alerts.local.levels }).sort();
+    return [...new Set([state.current, ...listed, ...chosen])].filter((name) => name !== "");
+  }, []);
+  const choose = (room: string, field: HTMLSelectElement) =>
+    run(setLevel, room, field.value as NotifyLevel, (note) => {
+      if (note.tone === "warn") field.value = levelOf(state, room);
+      report(note);
+    });
+  return (
+    <Section title="What notifies you">
+      <For each={rooms()}>
+        {(room) => (
+          <label class="flex items-center justify-between gap-3 py-1">
+            <span class="remote min-w-0 truncate font-medium">{sanitizeLine(placeName(state, room))}</span>
+            <select
+              class={FIELD}
+              value={levelOf(state, room)}
+              onChange={(event) => choose(room, event.currentTarget)}
+            >
+              <option value="all">Every message</option>
+              <option value="mentions">Mentions</option>
+              <option value="none">Nothing</option>
+            </select>
+          </label>
+        )}
+      </For>
+      <p class={`remote mt-1 ${HINT}`}>
+        Elsewhere: direct messages, mentions, threads that you follow and{" "}
+        <button class="rounded text-accent underline" onClick={() => run(setOverlay, { kind: "settings" })}>
+          your keywords
+        </button>
+        {state.lists.keywords.length > 0 ? ` (${sanitizeLine(state.lists.keywords.join(", "))}).` : "."}
+      </p>
+      <Show when={state.isMember && state.calls.isSupported}>
+        <Option
+          id="bare-names"
+          label="Your name without @"
+          hint="Also calls you in the middle of a sentence"
+          isOn={state.calls.bareNames}
+          toggle={() => run(setCallPreference, "bare_names", !state.calls.bareNames)}
+        />
+        <Option
+          id="urgent-when-quiet"
+          label="Urgent messages at any time"
+          hint="They notify you even while notifications are paused"
+          isOn={state.calls.urgentWhenQuiet}
+          toggle={() => run(setCallPreference, "urgent_when_quiet", !state.calls.urgentWhenQuiet)}
+        />
+        <Show when={state.rank === "owner"}>
+          <Option
+            id="alarms-when-quiet"
+            label="Alarms at any time"
+            hint="A failed machine notifies you even in quiet hours"
+            isOn={state.calls.alarmsWhenQuiet}
+            toggle={() => run(setAlarmsWhenQuiet, !state.calls.alarmsWhenQuiet)}
+          />
+        </Show>
+      </Show>
+      <Outcome />
+    </Section>
+  );
+}
+
+function Pause(): JSX.Element {
+  const { state, run } = useChat();
+  const { reportBriefly, Outcome } = useOutcome();
+  let buttons!: HTMLDivElement;
+  const pause = (minutes: number) => run(setPause, minutes, reportBriefly);
+  const end = () => {
+    buttons.querySelector("button")?.focus();
+    pause(0);
+  };
+  return (
+    <Section title="Do not disturb">
+      <div ref={buttons} role="group" aria-label="Do not disturb for" class="flex flex-wrap gap-2">
+        <For each={PAUSES}>
+          {({ label, minutes }) => (
+            <button class={SMALL_BUTTON} onClick={() => pause(minutes)}>
+              {label}
+            </button>
+          )}
+        </For>
+      </div>
+      <p role="status" class="mt-1.5">
+        <Show when={isPaused(state)} fallback={<span class={HINT}>Pauses sounds and notifications.</span>}>
+          {pauseText(state)}.{" "}
+          <button class={LINK} onClick={end}>
+            End now
+          </button>
+        </Show>
+      </p>
+      <Outcome />
+    </Section>
+  );
+}
+
+function QuietHours(): JSX.Element {
+  const { state, run } = useChat();
+  const { report, reportBriefly, Outcome } = useOutcome();
+  const hours = createMemo(() => quietHours(state)?.hours ?? "22:00-07:00");
+  let setButton!: HTMLButtonElement;
+  const save = (field: (name: string) => string) => {
+    const typed = parseQuietHours(`${field("from")}-${field("until")}`);
+    if (typed === null) report({ text: "Choose two different times.", tone: "warn" });
+    else run(setQuiet, typed, reportBriefly);
+  };
+  const end = () => {
+    setButton.focus();
+    run(setQuiet, "", reportBriefly);
+  };
+  return (
+    <Section title="Quiet hours">
+      <form class="flex flex-wrap items-center gap-2" onSubmit={submitting(save)}>
+        <input type="time" name="from" aria-label="From" class={FIELD} value={hours().slice(0, 5)} />
+        to
+        <input type="time" name="until" aria-label="Until" class={FIELD} value={hours().slice(6)} />
+        <button ref={setButton} class={SMALL_BUTTON} aria-label="Set quiet hours">
+          Set
+        </button>
+      </form>
+      <p role="status" class="remote mt-1.5">
+        <Show
+          when={quietHours(state)}
+          fallback={<span class={HINT}>Off. The times are those of {localZone()}.</span>}
+        >
+          {(quiet) => (
+            <>
+              Every day {sanitizeLine(`${quiet().hours} (${quiet().zone})`)}.{" "}
+              <button class={LINK} onClick={end}>
+                Turn off
+              </button>
+            </>
+          )}
+        </Show>
+      </p>
+      <Outcome />
+    </Section>
+  );
+}

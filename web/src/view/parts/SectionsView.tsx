@@ -1,0 +1,61 @@
+/** A large dialog with a list of sections, as Administration and Settings have. On a phone it fills the screen. */
+import { Index, type JSX } from "solid-js";
+import type { Overlay } from "../../machine/model/state";
+import { setOverlay } from "../../machine/panels/ui";
+import { useChat } from "../context";
+import { useClose } from "./accountParts";
+import { Close } from "./icons";
+import { Modal } from "./Modal";
+
+export interface Section {
+  title: string;
+  overlay: Overlay;
+  isShown: boolean;
+}
+
+export function SectionsView(props: {
+  title: string;
+  sections: Section[];
+  class: string;
+  children: JSX.Element;
+}): JSX.Element {
+  const { run } = useChat();
+  const close = useClose();
+  const shown = () => props.sections.find((section) => section.isShown)?.title ?? "";
+  return (
+    <Modal
+      label={`${props.title}: ${shown()}`}
+      class={`h-[46rem] max-sm:h-dvh max-sm:max-h-none max-sm:w-screen max-sm:max-w-none max-sm:rounded-none max-sm:border-0 ${props.class}`}
+    >
+      <div class="flex h-full flex-col">
+        <div class="flex items-center border-b border-line py-2 pr-2 pl-5">
+          <h2 tabindex="-1" autofocus class="flex-1 font-semibold outline-none">
+            {props.title}
+          </h2>
+          <button class="icon-button" aria-label="Close" onClick={close}>
+            <Close class="size-4.5" />
+          </button>
+        </div>
+        <div class="flex min-h-0 flex-1 max-md:flex-col">
+          <nav
+            aria-label={props.title}
+            class="flex flex-none gap-0.5 border-line bg-shade p-2 max-md:overflow-x-auto max-md:whitespace-nowrap max-md:border-b md:w-52 md:flex-col md:border-r"
+          >
+            <Index each={props.sections}>
+              {(section) => (
+                <button
+                  aria-current={section().isShown ? "page" : undefined}
+                  class={`rounded-lg px-2.5 py-2 text-left text-sm pointer-coarse:min-h-11 ${section().isShown ? "bg-accent-soft font-semibold text-accent" : "hover:bg-hover"}`}
+                  onClick={() => run(setOverlay, { ...section().overlay })}
+                >
+                  {section().title}
+                </button>
+              )}
+            </Index>
+          </nav>
+          <div class="min-w-0 flex-1 overflow-y-auto p-5 max-sm:p-4">{props.children}</div>
+        </div>
+      </div>
+    </Modal>
+  );
+}
