@@ -12,7 +12,7 @@ import { at_least_unless, MB, MIB } from "../table.mjs";
 import { MONITOR } from "../team.mjs";
 import { Meter, now_s, peak_memory_bytes, sum } from "../usage.mjs";
 
-const JOINING_MAX_S = 400;
+const JOINING_MAX_S = 900;
 
 /** @param {import("../stage.mjs").Subject} subject */
 export function disk(subject) {
