@@ -106,7 +106,14 @@ impl Context {
                 "a node runs on this machine, but `chat login` or the setting `node` names another address: choose with --chat NAME or --data DIR",
             )),
             Ok(folder) => Ok(Connection::Operator(folder)),
-            Err(_) if names::logged_in().is_some() => account.await,
+            Err(_) if names::login_stands_in_for_node() => account.await,
+            Err(error) if let Some(chat) = names::logged_in() => Err(with_advice(
+                error,
+                &format!(
+                    "for the chat of `chat login`, add --chat {}, or log in again",
+                    chat.name
+                ),
+            )),
             Err(error) => Err(with_advice(
                 error,
                 "to manage a chat on another machine, run `chat login URL` first",
@@ -116,10 +123,10 @@ impl Context {
 
     fn names_another_chat(&self) -> bool {
         let is_local = |address: &String| {
-            address.starts_with("localhost:")
-                || local_nodes::registered_nodes()
-                    .iter()
-                    .any(|node| node.address == *address)
+            let address = address.replace("localhost:", "127.0.0.1:");
+            local_nodes::registered_nodes()
+                .iter()
+                .any(|node| node.address == address)
         };
         let named = &self.settings.person.node;
         !named.is_empty() && !named.iter().any(is_local)

@@ -3,6 +3,7 @@
 use std::collections::BTreeMap;
 
 use chat_client::extensions::{AnyCommand, AnyEvent};
+use chat_client::keyring::Keyring;
 use chat_client::{Client, ClientEvent, ClientExt, Command, HandleExt, Options};
 use chat_protocol::accounts::TicketCode;
 use chat_protocol::admin::Cell;
@@ -58,15 +59,18 @@ pub(super) async fn sign_in(it: &Context, asked: Arguments) -> Result<(), ExitEr
         SavedIdentity::find(None, &search.cluster_nodes()),
     );
     let mut keep_name = names::keeper(&identity, &nodes, asked.save_as)?;
-    let was_known = nodes.iter().any(|it| known_nodes::is_known(it));
+
     let command = credentials(&url, asked.code, asked.name, &identity).await?;
     let opened = stop_signal()?
         .run_until_cancelled(open_session(search, &identity, command))
         .await;
     let session = opened.ok_or_else(|| failure("cancelled"))??;
+    // Before the server answered, the saved token was only a guess.
+    identity.token = identity
+        .first_server()
+        .and_then(|server| identity.saved_token(&server));
     if let Some(before) = identity.name_in_token()
         && identity.token.as_deref().map(token_user) != Some(session.uid.to_string())
-        && (was_known || names::name_for(&identity).is_some())
     {
         let effect = format!(
             "The terminal client and `chat send` are {before} in this chat, and will be {}. A user without a password cannot sign in again.",
@@ -113,9 +117,12 @@ pub(super) async fn sign_in(it: &Context, asked: Arguments) -> Result<(), ExitEr
         );
     }
     let advice = match it.operator() {
-        Ok(_) => format!(
-            "A node runs on this machine, so commands still go to it. Add --chat {name} to use this account."
-        ),
+        Ok(_) => {
+            names::save_login(None)?;
+            format!(
+                "A node runs on this machine, so commands still go to it. Add --chat {name} to use this account."
+            )
+        }
         Err(_) => {
             known_nodes::save_default(&address, None);
             names::save_login(Some(&name))?;
@@ -225,7 +232,10 @@ async fn open_session(
 
 fn list_chats(it: &Context) -> Result<(), ExitError> {
     let rows = names::all().into_iter().map(|chat| {
-        let user = SavedIdentity::find(Some(chat.name.user), &chat.name.addresses).name_in_token();
+        let identity = SavedIdentity::find(Some(chat.name.user), &chat.name.addresses);
+        let user = identity
+            .name_in_token()
+            .filter(|_| !identity.is_signed_out_at(&chat.name.addresses));
         [
             Cell::Text(chat.name.name),
             Cell::Names(chat.name.addresses),
@@ -278,7 +288,7 @@ pub(super) async fn sign_out(it: &Context) -> Result<(), ExitError> {
             "signed out, but cannot delete the token's file: {error}"
         ))
     })?;
-    if names::logged_in().is_some_and(|chat| chat.addresses == person.node) {
+    if names::logged_in().map(|chat| chat.name) == names::name_for(&client.identity) {
         names::save_login(None)?;
     }
     output::done(

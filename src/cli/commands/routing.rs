@@ -85,7 +85,7 @@ fn shared_noun(line: &[OsString], command: &Command) -> Result<Route, ExitError>
         Ok(chat)
             if shell_of(&chat.command)
                 .is_some_and(|it| local_nodes::node_data(it.data.as_ref()).is_err())
-                && names::logged_in().is_some() =>
+                && names::login_stands_in_for_node() =>
         {
             tree(line).or(Ok(Route::Released(chat)))
         }

@@ -229,6 +229,16 @@ fn interface_addresses() -> Vec<IpAddr> {
     interfaces.filter_map(|one| ip(one.address?)).collect()
 }
 
+/// Returns when a node last added or removed its record.
+pub(crate) fn last_start_or_stop() -> Option<std::time::SystemTime> {
+    let folders = registry_dir()
+        .into_iter()
+        .chain([Path::new(dirs::SERVICE_DIR).join(REGISTRY)]);
+    folders
+        .filter_map(|it| it.metadata().ok()?.modified().ok())
+        .max()
+}
+
 fn registry_dir() -> Option<PathBuf> {
     dirs::state_dir().ok().map(|state| state.join(REGISTRY))
 }

@@ -106,7 +106,9 @@ impl ScriptClient {
                 &search.cluster_nodes(),
             ),
         };
-        if sign_in == SignIn::Member && identity.token.is_none() {
+        if sign_in == SignIn::Member
+            && (identity.token.is_none() || identity.is_signed_out_at(&search.start_nodes))
+        {
             return Err(failure(NOT_SIGNED_IN));
         }
         search.identity = Some(identity.clone());

@@ -97,9 +97,13 @@ async fn a_member_signs_in_by_a_code_and_can_do_only_what_members_can() {
 async fn a_node_that_starts_on_the_laptop_does_not_get_the_commands_for_the_team() {
     let team = Team::start().await;
     team.login("olga", PASSWORD).assert_success();
-    let _trial = team.home.node("trial", &[]);
+    let trial = team.home.node("trial", &[]);
     team.laptop("user ban bob")
         .assert_error(2, &["--chat", "--data"]);
+    drop(trial);
+    for line in ["user ban bob", "room archive ops"] {
+        team.laptop(line).assert_error(1, &["no node"]);
+    }
     team.laptop("user ban bob --chat acme").assert_success();
 }
 
@@ -115,4 +119,24 @@ async fn a_login_at_another_address_replaces_the_previous_one() {
     let chats = team.laptop("login").assert_success();
     assert!(chats.contains(&format!("acme  {address}  olga")), "{chats}");
     team.laptop("user --2fa off").assert_success();
+}
+
+#[tokio::test(flavor = "multi_thread")]
+async fn the_sign_in_of_another_chat_does_not_count_after_logout() {
+    let (team, elsewhere) = (Team::start().await, Workspace::new());
+    let other = elsewhere.node("other", &[]);
+    let address = other.address();
+    let mut bob = Client::connect(address.parse().unwrap()).await;
+    bob.user_join(json!({"name": "bob"})).await;
+    accepted(&mut bob, json!({"type": "password", "new": PASSWORD})).await;
+    team.home
+        .run_with("chat", &["login", &address, "--name", "bob"], PASSWORD)
+        .assert_success();
+    team.login("olga", PASSWORD).assert_success();
+    team.laptop("logout").assert_success();
+    assert_eq!(
+        team.laptop("login").assert_success().matches("bob").count(),
+        1
+    );
+    team.login("olga", PASSWORD).assert_success();
 }

@@ -7,6 +7,7 @@ use chat_tui::runtime::KeepChat;
 use super::{ChatName, KnownChat, KnownChats};
 use crate::cli::discovery::identity::SavedIdentity;
 use crate::cli::discovery::known_nodes;
+use crate::cli::discovery::local_nodes;
 use crate::cli::process::exit_error::{ExitError, print_output, usage_error};
 use crate::cli::settings::{dirs, value_parsers};
 
@@ -105,6 +106,21 @@ pub(crate) fn logged_in() -> Option<ChatName> {
             .trim(),
     )
     .ok()
+}
+
+/// Returns whether commands go to that chat while no node runs here. Once a node has run since the login, they may be
+/// meant for that node.
+pub(crate) fn login_stands_in_for_node() -> bool {
+    let login = || {
+        dirs::state_dir()
+            .ok()?
+            .join(LOGIN_FILE)
+            .metadata()
+            .ok()?
+            .modified()
+            .ok()
+    };
+    logged_in().is_some() && login() > local_nodes::last_start_or_stop()
 }
 
 pub(crate) fn save_login(name: Option<&str>) -> Result<(), ExitError> {

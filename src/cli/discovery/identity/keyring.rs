@@ -178,6 +178,18 @@ impl SavedIdentity {
         Some(file.token)
     }
 
+    /// Returns whether the chat at these addresses is known, and all saved tokens are known to be of other chats.
+    pub(crate) fn is_signed_out_at(&self, nodes: &[String]) -> bool {
+        let chats = self.chats();
+        let Some(at) = nodes.iter().find_map(|it| chats.last_at(it)) else {
+            return false;
+        };
+        self.files()
+            .iter()
+            .map(TokenFile::entry)
+            .all(|it| chats.issuer_of(&it).is_some() && !chats.0[at].tokens.contains(&it))
+    }
+
     /// Leaves out a file `NAME@ADDRESS` of an earlier version, if only that other address tells its chat.
     fn is_candidate(&self, file: &TokenFile, chats: &KnownChats) -> bool {
         !file.name.contains('@')
