@@ -116,7 +116,16 @@ pub(super) async fn sign_in(it: &Context, asked: Arguments) -> Result<(), ExitEr
             "Later commands need --ca too, or `ca` under [chat] in the configuration file.",
         );
     }
-    let advice = match it.operator() {
+    let advice = make_default(it, &address, &name)?;
+    output::done(
+        format!("Signed in to {address} as {}.\n{advice}", session.user),
+        it.options.json,
+    )
+}
+
+/// Makes later commands use this chat, unless a node runs here. Returns a sentence that says which it is.
+fn make_default(it: &Context, address: &str, name: &str) -> Result<String, ExitError> {
+    Ok(match it.operator() {
         Ok(_) => {
             names::save_login(None)?;
             format!(
@@ -124,17 +133,13 @@ pub(super) async fn sign_in(it: &Context, asked: Arguments) -> Result<(), ExitEr
             )
         }
         Err(_) => {
-            known_nodes::save_default(&address, None);
-            names::save_login(Some(&name))?;
+            known_nodes::save_default(address, None);
+            names::save_login(Some(name))?;
             format!(
                 "Commands and the terminal client use this chat from now on, unless the setting `node` names another. Its name for --chat is {name}."
             )
         }
-    };
-    output::done(
-        format!("Signed in to {address} as {}.\n{advice}", session.user),
-        it.options.json,
-    )
+    })
 }
 
 async fn credentials(

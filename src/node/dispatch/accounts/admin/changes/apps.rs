@@ -154,10 +154,7 @@ pub(super) async fn change_rooms(
     if !added.is_empty() && app.maker.as_ref() != actor.uid() {
         return create(it, name, &labels, kind_of(&app)).await;
     }
-    if let Err(mut refusal) = shared.check_versions(FOR_APP_ROOMS, CHANGING_ROOMS).await {
-        refusal.message += ". Until then, create the app again with its new rooms";
-        return Err(refusal.into());
-    }
+    check_versions(it).await?;
     let gain = if app.read {
         "read these rooms, with all earlier messages"
     } else {
@@ -204,6 +201,15 @@ pub(super) async fn change_rooms(
         labels.join(", "),
         unconfirmed_line(&nodes)
     )))
+}
+
+async fn check_versions(it: &Attempt<'_>) -> Result<(), Refusal> {
+    let shared = it.admin.shared;
+    if let Err(mut refusal) = shared.check_versions(FOR_APP_ROOMS, CHANGING_ROOMS).await {
+        refusal.message += ". Until then, create the app again with its new rooms";
+        return Err(refusal);
+    }
+    Ok(())
 }
 
 pub(super) async fn revoke(it: &Attempt<'_>, name: &UserName) -> Outcome {
