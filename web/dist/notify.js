@@ -2,7 +2,7 @@
 // their rooms, and replaces a subscription that the browser has lost. It stores no messages.
 
 /** The build replaces this line: see `listFilesInWorker` in vite.config.ts. */
-const BUILD = {"hash":"5c4b0267bfb9575f","script":"assets/index-B8FALtDz.js","assets":["assets/ClosedLinks-BRSbEaGK.js","assets/CodeForm-DH0CyHuR.js","assets/Dialogs-qDdZLB_O.js","assets/EmojiPicker-B1Q5RGBP.js","assets/ListPanels-CyG7kogE.js","assets/NewPersonForm-DjFc-vRQ.js","assets/SearchPanel-Bt20kbq6.js","assets/SetupSteps-BA904Cid.js","assets/ShortcutsHelp-DlZuFj-o.js","assets/Switcher-BADNotnf.js","assets/codeHighlight-DIQW8qjk.js","assets/commandHelp-CVf5hn9R.js","assets/emoji-BjNx9wnd.js","assets/index-B8FALtDz.js","assets/index-CRWLYJP9.css","assets/qrCode-uTFMRd6U.js","assets/rolldown-runtime-XKyaHtl9.js"]};
+const BUILD = {"hash":"96752e63475d1243","script":"assets/index-Di0pP7GD.js","assets":["assets/ClosedLinks-CCs1gXoG.js","assets/CodeForm-Dk-9AoP4.js","assets/Dialogs-YjInz00n.js","assets/EmojiPicker-BQ-uIh0v.js","assets/ListPanels-ClcUwE_3.js","assets/NewPersonForm-DgpZDaT0.js","assets/SearchPanel-C-4Tkrl0.js","assets/SetupSteps-CBptk1zi.js","assets/ShortcutsHelp-Dk719VgK.js","assets/Switcher-eerwn79-.js","assets/codeHighlight-DIQW8qjk.js","assets/commandHelp-CVf5hn9R.js","assets/emoji-CelNDpe8.js","assets/index-BkS5VzfN.css","assets/index-Di0pP7GD.js","assets/qrCode-uTFMRd6U.js","assets/rolldown-runtime-XKyaHtl9.js"]};
 
 /** The page's address. A proxy may serve the chat below a path, beside other chats that share the browser's caches. */
 const PAGE = new URL("./", location.href);

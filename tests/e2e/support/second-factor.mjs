@@ -88,6 +88,7 @@ export async function each_security_view(t, device, look) {
   await open("/ban tom");
   await press(page, "Ban tom", "Create a new team link", "Create team link");
   await see("Everybody who has the team link can join", "ban");
+  await press(page, "Close");
 
   await open("/devices");
   await see("the webhook backup", "ways in");

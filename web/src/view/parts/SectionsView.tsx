@@ -39,7 +39,7 @@ export function SectionsView(props: {
         <div class="flex min-h-0 flex-1 max-md:flex-col">
           <nav
             aria-label={props.title}
-            class="flex flex-none gap-0.5 border-line bg-shade p-2 max-md:overflow-x-auto max-md:whitespace-nowrap max-md:border-b md:w-52 md:flex-col md:border-r"
+            class="flex flex-none gap-0.5 border-line bg-shade p-2 max-md:flex-wrap max-md:border-b md:w-52 md:flex-col md:border-r"
           >
             <Index each={props.sections}>
               {(section) => (
