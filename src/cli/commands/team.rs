@@ -48,7 +48,7 @@ struct Set {
     /// The rooms that new members join besides the lobby; '' for none
     #[arg(long, value_name = "ROOM,…", value_delimiter = ',', num_args = 1..)]
     rooms: Option<Vec<String>>,
-    /// Who can join
+    /// Whether people need an invitation to join
     #[arg(long, value_parser = ["invite-only", "open"])]
     access: Option<String>,
     /// With --access invite-only: guests who may stay

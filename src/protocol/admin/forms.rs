@@ -57,7 +57,7 @@ pub enum FieldKind {
     Text,
 }
 
-/// What a change has done or, with a `question`, what it would do.
+/// The result of a change or, with a `question`, its expected effects.
 #[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
 #[cfg_attr(test, derive(ts_rs::TS), ts(optional_fields))]
 pub struct ChangeReport {
@@ -66,7 +66,7 @@ pub struct ChangeReport {
     pub question: Option<Question>,
     /// The most useful one comes first.
     pub credentials: Vec<Credential>,
-    /// What the user may want to do next.
+    /// Suggested next changes.
     pub actions: Vec<Form>,
 }
 

@@ -1,4 +1,4 @@
-//! What the lists show, and to whom.
+//! Tests the content of the lists, and who may read them.
 
 use super::*;
 

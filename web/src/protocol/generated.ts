@@ -289,7 +289,7 @@ entrances: Array<string>, };
 export type Cell = null | number | string | Array<string> | { time: Ts, } | { warning: string, };
 
 /**
- * What a change has done or, with a `question`, what it would do.
+ * The result of a change or, with a `question`, its expected effects.
  */
 export type ChangeReport = { lines: Array<string>, question?: Question, 
 /**
@@ -297,7 +297,7 @@ export type ChangeReport = { lines: Array<string>, question?: Question,
  */
 credentials: Array<Credential>, 
 /**
- * What the user may want to do next.
+ * Suggested next changes.
  */
 actions: Array<Form>, };
 
