@@ -23,10 +23,11 @@ use std::process::ExitCode;
 use chat_client::bridge_stream;
 use clap::CommandFactory;
 
-use self::admin::{backup, files, import, machine, manage_people, operator, team};
+use self::admin::{backup, files, import, machine};
 use self::args::{
     AnyChat, AnyChatCommand, AnyImport, AnyOwner, ChatCommand, Common, FileOptions, Passed,
 };
+use self::commands::released::{operator, people, rooms, team};
 use self::commands::routing::{self, Route};
 pub use self::process::exit_error;
 use self::process::exit_error::{ExitError, failure};
@@ -205,20 +206,16 @@ fn run_any_command(chat: AnyChat) -> Result<(), ExitError> {
             "warn",
             machine::run(&args),
         ),
-        AnyChatCommand::Invite(args) if args.terms.external => run_async(
-            &args.shell.common,
-            "warn",
-            admin::rooms::invite_external(&args),
-        ),
+        AnyChatCommand::Invite(args) if args.terms.external => {
+            run_async(&args.shell.common, "warn", rooms::invite_external(&args))
+        }
         AnyChatCommand::Invite(args) => run_command(
-            ChatCommand::People(admin::rooms::plain_invite(*args)?),
+            ChatCommand::People(rooms::plain_invite(*args)?),
             &chat.files,
         ),
-        AnyChatCommand::Room(args) => {
-            run_async(&args.shell.common, "warn", admin::rooms::room(&args))
-        }
+        AnyChatCommand::Room(args) => run_async(&args.shell.common, "warn", rooms::room(&args)),
         AnyChatCommand::External(args) => {
-            run_async(&args.shell.common, "warn", admin::rooms::external(&args))
+            run_async(&args.shell.common, "warn", rooms::external(&args))
         }
         AnyChatCommand::Files(args) => files::run(&args),
         AnyChatCommand::Group(args) => {
@@ -268,11 +265,9 @@ fn run_command(command: ChatCommand, files: &FileOptions) -> Result<(), ExitErro
         ChatCommand::Import(args) => run_async(&args.common, "warn", async {
             import::run(&args, &files.import).await
         }),
-        ChatCommand::People(command) => run_async(
-            &command.shell().common,
-            "warn",
-            manage_people::run(&command),
-        ),
+        ChatCommand::People(command) => {
+            run_async(&command.shell().common, "warn", people::run(&command))
+        }
         ChatCommand::Forward(args) => {
             run_async(&args.shell.common, "warn", operator::forward(&args))
         }

@@ -9,7 +9,7 @@ use chat_protocol::text::clean;
 use serde::Serialize;
 
 use super::control_client::ControlClient;
-use super::manage_people::{local_time, print_lines};
+use super::printing::{local_time, print_lines};
 use crate::cli::args::{ClaimArgs, ClaimOptions};
 use crate::cli::process::exit_error::{ExitError, failure, print_notice, print_output};
 

@@ -1,4 +1,4 @@
-//! Finds the DNS records that lead to a forgotten machine, which `chat forget-node` then prints.
+//! Finds the DNS records that lead to a forgotten machine, which `chat machine forget` then prints.
 
 use std::collections::BTreeSet;
 use std::time::Duration;
@@ -14,7 +14,7 @@ use tokio::time::timeout;
 const LOOKUP_MAX: Duration = Duration::from_secs(3);
 
 /// Returns a line for each DNS record of the bridges that counted `before`, and no longer do.
-pub(super) async fn dns_advice(before: &Checkup, after: &Checkup) -> String {
+pub(crate) async fn dns_advice(before: &Checkup, after: &Checkup) -> String {
     let bridges = |checkup: &Checkup| {
         checkup
             .health

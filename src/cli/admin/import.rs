@@ -4,7 +4,7 @@ use chat_import::{Host, ImportError, Node};
 use chat_protocol::control::{ControlAnswer, ControlRequest};
 
 use super::control_client::ControlClient;
-use super::manage_people::local_time;
+use super::printing::local_time;
 use crate::cli::args::{Import, ImportFiles, ImportFormat, UndoImport};
 use crate::cli::process::exit_error::{ExitError, print_notice, print_output};
 

@@ -5,7 +5,7 @@ use chat_protocol::control::{ControlAnswer, ControlRequest};
 use clap::{Args, Subcommand};
 
 use super::{Context, ExitError, Filter, output};
-use crate::cli::admin::manage_people::local_time;
+use crate::cli::admin::printing::local_time;
 use crate::cli::exit_error::failure;
 use crate::cli::process::asking::OLDER_NODE;
 

@@ -1,12 +1,15 @@
 //! `chat machine`.
 
 use chat_protocol::admin::{Cell, ListName};
+use chat_protocol::request;
 use clap::{Args, Subcommand};
 
 use super::{Context, ExitError, Filter, output};
-use crate::cli::admin::{files, machine, manage_people};
-use crate::cli::args::{MachineArgs, MachineCommand, PeopleCommand};
+use crate::cli::admin::control_client::ControlClient;
+use crate::cli::admin::{files, forget, machine};
+use crate::cli::args::{MachineArgs, MachineCommand};
 use crate::cli::exit_error::usage_error;
+use crate::cli::process::asking::{Ask, refused};
 
 const EXAMPLES: &str = "Examples:
   chat machine list
@@ -55,7 +58,13 @@ pub(super) async fn run(it: &Context, arguments: Arguments) -> Result<(), ExitEr
         Verb::Forget { name } => {
             let shell = it.operator()?;
             it.confirm(&[format!("The chat will stop waiting for {name}, and go on without the messages and bans that only it has.")], &format!("Forget {name}"), false).await?;
-            manage_people::run(&PeopleCommand::Forget { node: name, shell }).await
+            let mut node = ControlClient::connect(shell.data.as_ref()).await?;
+            let before = node.checkup().await?;
+            node.ask(request::Forget { node: name.clone() })
+                .await?
+                .map_err(refused)?;
+            let advice = forget::dns_advice(&before, &node.checkup().await?).await;
+            output::done(format!("Forgot {name}.\n{advice}"), shell.json)
         }
         Verb::Files { all } => list_files(it, if all { usize::MAX } else { files::LISTED_MAX }),
     }

@@ -23,6 +23,7 @@ mod output;
 mod prompt;
 #[cfg(test)]
 mod reference;
+pub(super) mod released;
 mod room;
 pub(super) mod routing;
 mod search;

@@ -9,7 +9,7 @@ use jiff::tz::TimeZone;
 use serde_json::{Map, Value, json};
 use unicode_width::UnicodeWidthStr;
 
-use crate::cli::admin::manage_people::local_time;
+use crate::cli::admin::printing::local_time;
 use crate::cli::exit_error::{ExitError, print_output};
 use crate::cli::process::how_to_run::shell_word;
 use crate::cli::scripts::message_format::escape_json;

@@ -1,12 +1,12 @@
 //! `chat team`.
 
 use chat_protocol::admin::{Action, ListName};
+use chat_protocol::control::EndedAccess;
 use chat_protocol::control::{ControlAnswer, ControlRequest};
 use clap::{Args, Subcommand};
 
 use super::output;
 use super::{Context, ExitError};
-use crate::cli::admin::operator;
 use crate::cli::exit_error::{failure, usage_error};
 use crate::cli::process::asking::OLDER_NODE;
 
@@ -82,7 +82,7 @@ pub(super) async fn run(it: &Context, arguments: Arguments) -> Result<(), ExitEr
                 return Err(failure(OLDER_NODE));
             };
             it.confirm(
-                &operator::ended_access_lines(&ended, "This will revoke:", NEW_TEAM_LINK),
+                &ended_access_lines(&ended, "This will revoke:", NEW_TEAM_LINK),
                 "Sign everybody out",
                 true,
             )
@@ -90,12 +90,8 @@ pub(super) async fn run(it: &Context, arguments: Arguments) -> Result<(), ExitEr
             it.control(&ControlRequest::EndAccess { dry_run: false })
                 .await?;
             output::done(
-                operator::ended_access_lines(
-                    &ended,
-                    "Signed everybody out, and revoked:",
-                    NEW_TEAM_LINK,
-                )
-                .join("\n"),
+                ended_access_lines(&ended, "Signed everybody out, and revoked:", NEW_TEAM_LINK)
+                    .join("\n"),
                 it.options.json,
             )
         }
@@ -129,4 +125,56 @@ async fn set(it: &Context, asked: Set) -> Result<(), ExitError> {
         it.change(action).await?;
     }
     Ok(())
+}
+
+pub(super) fn ended_access_lines(
+    ended: &EndedAccess,
+    head: &str,
+    link_command: &str,
+) -> Vec<String> {
+    let list = |names: &[chat_protocol::UserName]| {
+        Vec::from_iter(names.iter().map(|it| it.as_str())).join(", ")
+    };
+
+    let mut lines = vec![
+        head.to_owned(),
+        format!(
+            "- the devices, SSH keys and notification targets of all {} members, who sign in again",
+            ended.members
+        ),
+        format!("- all invitations and codes; `{link_command}` makes a new link for the team"),
+    ];
+    if ended.second_factors > 0 {
+        let count = ended.second_factors;
+        lines.push(format!(
+            "- the authenticator apps of {count} members, who sign in with a recovery code"
+        ));
+    }
+    if ended.sign_on_links > 0 {
+        let count = ended.sign_on_links;
+        lines.push(format!("- the single sign-on of {count} members who have linked it by password, and have to again"));
+    }
+    if !ended.apps.is_empty() {
+        lines.push(format!(
+            "- these apps and webhooks, each an alarm until it is made again or revoked: {}",
+            list(&ended.apps)
+        ));
+    }
+    lines.extend(
+        ended
+            .outgoing_webhooks
+            .iter()
+            .map(|it| format!("- the outgoing webhook {it}")),
+    );
+    lines.push(format!(
+        "passwords and ranks stay; check these owners and administrators: {}",
+        list(&ended.administrators)
+    ));
+    lines.extend(
+        ended
+            .nodes
+            .iter()
+            .map(|node| format!("{node} has not confirmed; it follows when it is reached")),
+    );
+    lines
 }

@@ -44,6 +44,9 @@ enum Verb {
         /// Two-factor authentication: on, off, or sso for people without a password
         #[arg(long = "2fa", value_name = "STATE", value_parser = ["on", "off", "sso"], hide_possible_values = true)]
         two_factor: Option<String>,
+        /// The same as --2fa off
+        #[arg(long, conflicts_with = "two_factor")]
+        no_2fa: bool,
     },
     /// Show a person's role, groups, apps and devices
     Show {
@@ -151,7 +154,9 @@ pub(super) async fn run(it: &Context, arguments: Arguments) -> Result<(), ExitEr
             role,
             status,
             two_factor,
+            no_2fa,
         } => {
+            let two_factor = two_factor.or(no_2fa.then(|| "off".to_owned()));
             return it
                 .list(
                     ListName::People,

@@ -7,15 +7,16 @@ use std::time::Duration;
 use chat_client::query::{self, QUERY_TIMEOUT};
 use chat_node::accounts::facts::Accounts;
 use chat_node::{AccountsExt, Shared, SharedTeam, dispatch};
-use chat_protocol::accounts::TicketCode;
+use chat_protocol::accounts::{TicketCode, TicketInfo};
 use chat_protocol::public_url::PublicUrl;
 use chat_protocol::requests::OPEN_WARNING;
 use chat_protocol::text::clean;
 use chat_protocol::{AccessExt, PublicUrlExt, request};
 use tokio::time::{sleep, timeout};
 
-use crate::cli::admin::team::owner_link_text;
+use crate::cli::admin::printing::local_time;
 use crate::cli::process::how_to_run::chat_command;
+use crate::cli::process::qr_code;
 
 /// How long a node waits for a bridge to tell it the public address, before it prints the owner's link without one.
 const PUBLIC_URL_WAIT: Duration = Duration::from_secs(3);
@@ -70,7 +71,7 @@ pub(super) async fn of_team(node: &Shared, wanted: &str, page: Option<&PublicUrl
             if let (Some(page), Some(Ok(code))) = (page, code) {
                 ticket.url = Some(page.link_to(&code));
             }
-            text + "\n" + &owner_link_text(&ticket, name.as_deref())
+            text + "\n" + &owner_link_text(&ticket, name.as_deref(), "invitation create --owner")
         }
         Err(refusal) => format!(
             "{text}There is no link for the owner: {}. `{chat} invitation create --owner` tries again.\n",
@@ -113,4 +114,24 @@ pub(super) async fn at_bridge(is_public: bool, nodes: Vec<String>) {
         }
         sleep(POLL).await;
     }
+}
+
+/// Explains the owner's link. The link stands below its QR code, so that a small terminal still shows it.
+pub(crate) fn owner_link_text(ticket: &TicketInfo, team: Option<&str>, command: &str) -> String {
+    let team = clean(team.unwrap_or("this chat"), false);
+    let code = ticket.ticket.as_deref().unwrap_or_default();
+    let (chat, until) = (chat_command(), local_time(ticket.expires));
+    let placeholder = format!("ADDRESS-OF-THE-PAGE/#code={code}");
+    let link = ticket.url.as_deref().unwrap_or(&placeholder);
+    let picture = ticket.url.as_deref().map(qr_code::draw).unwrap_or_default();
+    let mut text = format!(
+        "{picture}\nThe first who opens this link becomes the owner of {team}:\n\n  {link}\n\n\
+         In the terminal client, type /code {code}\n\
+         It works until {until}; `{chat} {command}` prints another one.\n"
+    );
+    if !link.starts_with("https:") {
+        text += "Browsers on other machines cannot use it, because passwords need https there.\n\
+                 For them, start the bridge with --https HOST, or behind a proxy with --public-url.\n";
+    }
+    text
 }

@@ -1,6 +1,6 @@
 //! Starts the programs that keep running: nodes, the web bridge, the terminal client, or `chat up`.
 
-mod access_notice;
+pub(super) mod access_notice;
 mod bridge_setup;
 
 mod entrances;

@@ -367,7 +367,7 @@ async fn a_lapse() {
     let mut scene = Scene::new(1).await;
     scene.sign_on("alice", json!({"name": "alice"})).await;
     scene.people[0].next("disconnect").await;
-    scene.assert_column("lapse", None).await;
+    scene.assert_column("expired sign-on", None).await;
 }
 
 #[tokio::test]

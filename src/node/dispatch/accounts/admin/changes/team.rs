@@ -94,15 +94,25 @@ pub(super) async fn set_retention(
 /// Returns 0 for `forever`. A typed 0 is an error, because it could mean that nothing is kept.
 fn parse_days(typed: &str) -> Option<u32> {
     let typed = typed.trim().to_lowercase();
-    let number = ["days", "day", "d"]
-        .iter()
-        .find_map(|unit| typed.strip_suffix(unit))
-        .unwrap_or(&typed);
-    (typed == "forever").then_some(0).or(number
-        .trim()
-        .parse()
-        .ok()
-        .filter(|days| (1..=retention::DAYS_MAX).contains(days)))
+    let (number, unit) = typed.split_at(
+        typed
+            .find(|c: char| !c.is_ascii_digit())
+            .unwrap_or(typed.len()),
+    );
+    let unit_days = match unit.trim() {
+        "forever" if number.is_empty() => return Some(0),
+        "" | "d" | "day" | "days" => 1,
+        "w" | "week" | "weeks" => 7,
+        // The longest month and year, so that nothing is deleted sooner than the owner expects.
+        "month" | "months" => 31,
+        "y" | "year" | "years" => 366,
+        _ => return None,
+    };
+    number
+        .parse::<u32>()
+        .ok()?
+        .checked_mul(unit_days)
+        .filter(|days| (1..=retention::DAYS_MAX).contains(days))
 }
 
 pub(super) async fn open(it: &Attempt<'_>) -> Outcome {
@@ -211,4 +221,38 @@ pub(super) async fn require_two_factor(it: &Attempt<'_>, on: bool) -> Outcome {
     })?;
     second_factor::policy(shared, actor, Some(on), None).await?;
     Ok(report(format!("Two-factor authentication is {rule}.")))
+}
+
+#[cfg(test)]
+mod tests {
+    #[test]
+    fn a_retention_is_read_in_the_units_that_people_type() {
+        let typed = [
+            "30",
+            "30 days",
+            "2w",
+            "3 Months",
+            "1 year",
+            "forever",
+            "0",
+            "3m",
+            "1.5 years",
+            "4000000000y",
+        ];
+        assert_eq!(
+            typed.map(super::parse_days),
+            [
+                Some(30),
+                Some(30),
+                Some(14),
+                Some(93),
+                Some(366),
+                Some(0),
+                None,
+                None,
+                None,
+                None
+            ]
+        );
+    }
 }

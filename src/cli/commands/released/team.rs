@@ -2,18 +2,19 @@
 
 use std::io::{IsTerminal, Write};
 
-use chat_protocol::accounts::{AccountAnswer, TicketInfo};
+use chat_protocol::accounts::AccountAnswer;
 use chat_protocol::control::{ControlAnswer, ControlRequest};
 use chat_protocol::requests::{ExtensionBody, ExtensionFrame, team_request};
 use chat_protocol::text::clean;
 use chat_protocol::{ServerFrame, request};
 
-use super::control_client::ControlClient;
-use super::manage_people::local_time;
+use crate::cli::admin::control_client::ControlClient;
+use crate::cli::admin::printing::local_time;
 use crate::cli::args::{Shell, TeamCommandArgs};
 use crate::cli::process::asking::{Ask, OLDER_NODE, refused};
 use crate::cli::process::exit_error::{ExitError, failure, usage_error};
-use crate::cli::process::{how_to_run, qr_code};
+use crate::cli::process::qr_code;
+use crate::cli::programs::access_notice::owner_link_text;
 
 pub(crate) async fn run(args: &TeamCommandArgs) -> Result<(), ExitError> {
     let words: Vec<&str> = args.words.iter().map(String::as_str).collect();
@@ -54,29 +55,11 @@ pub(crate) async fn print_owner_link(shell: &Shell) -> Result<(), ExitError> {
     };
     match shell.json {
         true => print(&ServerFrame::Account(AccountAnswer::Ticket(ticket)).encode()),
-        false => print(owner_link_text(&ticket, name(&mut node).await.as_deref()).as_bytes()),
+        false => {
+            print(owner_link_text(&ticket, name(&mut node).await.as_deref(), "owner").as_bytes())
+        }
     }
     Ok(())
-}
-
-/// Explains the owner's link. The link stands below its QR code, so that a small terminal still shows it.
-pub(crate) fn owner_link_text(ticket: &TicketInfo, team: Option<&str>) -> String {
-    let team = clean(team.unwrap_or("this chat"), false);
-    let code = ticket.ticket.as_deref().unwrap_or_default();
-    let (chat, until) = (how_to_run::chat_command(), local_time(ticket.expires));
-    let placeholder = format!("ADDRESS-OF-THE-PAGE/#code={code}");
-    let link = ticket.url.as_deref().unwrap_or(&placeholder);
-    let picture = ticket.url.as_deref().map(qr_code::draw).unwrap_or_default();
-    let mut text = format!(
-        "{picture}\nThe first who opens this link becomes the owner of {team}:\n\n  {link}\n\n\
-         In the terminal client, type /code {code}\n\
-         It works until {until}; `{chat} owner` prints another one.\n"
-    );
-    if !link.starts_with("https:") {
-        text += "Browsers on other machines cannot use it, because passwords need https there.\n\
-                 For them, start the bridge with --https HOST, or behind a proxy with --public-url.\n";
-    }
-    text
 }
 
 /// A closed pipe, as after `| head`, is no failure.

@@ -8,13 +8,13 @@ use chat_protocol::accounts::{Access, AccountAnswer, AccountRequest, NewTicket};
 use chat_protocol::fact::Rank;
 use chat_protocol::requests::ExtensionBody;
 use chat_protocol::text::clean;
-use chat_protocol::{RoomRef, ServerFrame, Ts, TsExt, Uid, account_text, answer, request};
-use jiff::tz::TimeZone;
+use chat_protocol::{RoomRef, ServerFrame, Uid, account_text, answer, request};
 
-use super::control_client::ControlClient;
+use crate::cli::admin::control_client::ControlClient;
+use crate::cli::admin::printing::{local_time, print_lines};
 use crate::cli::args::PeopleCommand;
 use crate::cli::process::asking::{Ask, refused, unless_too_old};
-use crate::cli::process::exit_error::{ExitError, failure, print_notice, print_output};
+use crate::cli::process::exit_error::{ExitError, failure, print_notice};
 use crate::cli::scripts::message_format::frame_line;
 
 const HOOK_NEEDS_HTTPS: &str = "the address is a secret, so other machines can use it only by https; on the machine of a \
@@ -83,7 +83,7 @@ pub(crate) async fn run(command: &PeopleCommand) -> Result<(), ExitError> {
         _ => match &before {
             Some(before) => format!(
                 "done\n{}",
-                super::forget::dns_advice(before, &node.checkup().await?).await
+                crate::cli::admin::forget::dns_advice(before, &node.checkup().await?).await
             ),
             None => "done\n".to_owned(),
         },
@@ -291,16 +291,4 @@ fn request(command: &PeopleCommand) -> AccountRequest {
             limit: Some(*lines),
         },
     }
-}
-
-pub(super) fn print_lines(lines: &[String]) -> Result<(), ExitError> {
-    print_output(&String::from_iter(
-        lines.iter().map(|line| clean(line, false) + "\n"),
-    ))
-    .map(drop)
-}
-
-/// Formats a time in this machine's time zone.
-pub(crate) fn local_time(ts: Ts) -> String {
-    ts.format(&TimeZone::system(), "%Y-%m-%d %H:%M")
 }

@@ -4,8 +4,8 @@ use chat_protocol::accounts::UserRef;
 use chat_protocol::requests::{ExtensionBody, ExtensionFrame, Paged, TypedRequest};
 use chat_protocol::{RoomRef, request};
 
-use super::control_client::ControlClient;
-use super::manage_people::{local_time, print_lines};
+use crate::cli::admin::control_client::ControlClient;
+use crate::cli::admin::printing::{local_time, print_lines};
 use crate::cli::args::{AnyInvite, ExternalArgs, PeopleCommand, RoomAction, RoomArgs, Shell};
 use crate::cli::process::asking::{Ask, refused};
 use crate::cli::process::exit_error::{ExitError, failure, print_output, usage_error};

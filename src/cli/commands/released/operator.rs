@@ -1,19 +1,18 @@
 //! The commands that send one request to a node on this machine, and print the answer: `chat forward`, `signon`,
 //! `erase`, `2fa`, `end-access` and `test-mail`.
 
-use chat_protocol::control::{
-    ControlAnswer, ControlRequest, EndedAccess, ForwardInfo, SignOnInfo, SignOnState,
-};
+use chat_protocol::control::{ControlAnswer, ControlRequest, ForwardInfo, SignOnInfo, SignOnState};
 use chat_protocol::request;
 use chat_protocol::requests::{ExtensionBody, ExtensionRequest, TypedRequest};
 
-use super::control_client::ControlClient;
-use super::manage_people::{local_time, print_lines};
 use super::rooms::{ask, show};
+use crate::cli::admin::control_client::ControlClient;
+use crate::cli::admin::printing::{local_time, print_lines};
 use crate::cli::args::{
     EndAccessArgs, EraseArgs, ForwardArgs, GroupAction, GroupArgs, SecondFactorArgs, Shell,
     SignOnLinksArgs, TestMailArgs,
 };
+use crate::cli::commands::team::ended_access_lines;
 use crate::cli::process::exit_error::{ExitError, failure, print_output, usage_error};
 
 pub(crate) async fn forward(args: &ForwardArgs) -> Result<(), ExitError> {
@@ -132,58 +131,6 @@ async fn run_extension(
     request: impl TypedRequest<Answer: Into<ExtensionBody>>,
 ) -> Result<(), ExitError> {
     show(shell, ask(shell, request).await?, "")
-}
-
-pub(crate) fn ended_access_lines(
-    ended: &EndedAccess,
-    head: &str,
-    link_command: &str,
-) -> Vec<String> {
-    let list = |names: &[chat_protocol::UserName]| {
-        Vec::from_iter(names.iter().map(|it| it.as_str())).join(", ")
-    };
-
-    let mut lines = vec![
-        head.to_owned(),
-        format!(
-            "- the devices, SSH keys and notification targets of all {} members, who sign in again",
-            ended.members
-        ),
-        format!("- all invitations and codes; `{link_command}` makes a new link for the team"),
-    ];
-    if ended.second_factors > 0 {
-        let count = ended.second_factors;
-        lines.push(format!(
-            "- the authenticator apps of {count} members, who sign in with a recovery code"
-        ));
-    }
-    if ended.sign_on_links > 0 {
-        let count = ended.sign_on_links;
-        lines.push(format!("- the single sign-on of {count} members who have linked it by password, and have to again"));
-    }
-    if !ended.apps.is_empty() {
-        lines.push(format!(
-            "- these apps and webhooks, each an alarm until it is made again or revoked: {}",
-            list(&ended.apps)
-        ));
-    }
-    lines.extend(
-        ended
-            .outgoing_webhooks
-            .iter()
-            .map(|it| format!("- the outgoing webhook {it}")),
-    );
-    lines.push(format!(
-        "passwords and ranks stay; check these owners and administrators: {}",
-        list(&ended.administrators)
-    ));
-    lines.extend(
-        ended
-            .nodes
-            .iter()
-            .map(|node| format!("{node} has not confirmed; it follows when it is reached")),
-    );
-    lines
 }
 
 fn lines(answer: ControlAnswer) -> Vec<String> {
