@@ -68,6 +68,9 @@ struct Set {
     /// With --retention: delete at once, without the hour in which you can undo a mistake (operator only)
     #[arg(long, requires = "retention")]
     now: bool,
+    /// Whether members' devices store messages, to read them during an outage
+    #[arg(long, value_parser = ["on", "off"])]
+    offline_copies: Option<String>,
 }
 
 pub(super) async fn run(it: &Context, arguments: Arguments) -> Result<(), ExitError> {
@@ -116,6 +119,9 @@ async fn set(it: &Context, asked: Set) -> Result<(), ExitError> {
         asked.two_factor.map(|rule| Action::RequireTwoFactor {
             on: rule == "required",
         }),
+        asked
+            .offline_copies
+            .map(|rule| Action::AllowOfflineCopies { on: rule == "on" }),
         asked.rooms.map(|rooms| Action::SetTeamRooms {
             rooms: rooms.into_iter().filter(|it| !it.is_empty()).collect(),
         }),

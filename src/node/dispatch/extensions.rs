@@ -12,7 +12,8 @@ use super::accounts::admin::Admin;
 use super::accounts::{audit, external_members, room_states, second_factor, team, ways_in};
 use super::calls::{groups, uncalled, urgent};
 use super::team::{
-    conversations, directory, preferences, receipts, room_members, saved, settings, targets,
+    conversations, directory, offline_copy, preferences, receipts, room_members, saved, settings,
+    targets,
 };
 use super::unread::{self, MessageFilter, ThreadAction};
 use super::{
@@ -92,6 +93,8 @@ async fn run(
             Unpin(it) => pins::unpin(context()?, &it.room, it.id).await?,
             Save(it) => saved::save(context()?, it.id, it.on != Some(false), it.remind_at).await?,
             Saved(it) => saved::page(context()?, it.before).await?,
+            OfflineCopy(it) => offline_copy::page(context()?, it).await?,
+            LinkedMessage(it) => message_links::read(context()?, it.id).await?,
             Locate(it) => message_links::locate(context()?, it.id).await?,
             MessageAt(it) => message_links::message_at(context()?, &it.room, it.ts).await?,
             Find(it) => search::wide(context()?, &it.query, it.room, it.before, it.limit).await?,

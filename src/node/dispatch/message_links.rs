@@ -1,4 +1,4 @@
-//! The requests `locate` and `message_at`, by which a client follows or makes a link to a message.
+//! The requests `locate`, `linked_message` and `message_at`, by which a client follows, previews or makes a link to a message.
 
 use chat_protocol::message_link::link_to;
 use chat_protocol::server::Message;
@@ -21,6 +21,20 @@ pub(super) async fn locate(
             .public_url()
             .map(|page| link_to(Some(&page), &id)),
         id,
+    })
+}
+
+pub(super) async fn read(
+    context: &RequestContext,
+    id: MessageId,
+) -> Result<answer::LinkedMessage, RequestError> {
+    let (room, mut message) = readable_message(context, &id).await?;
+    if message.deleted {
+        return Err(no_such_message().into());
+    }
+    context.view(&room).apply_to(&mut message);
+    Ok(answer::LinkedMessage {
+        message: Box::new(message),
     })
 }
 

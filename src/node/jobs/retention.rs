@@ -46,6 +46,9 @@ async fn sweep(shared: &Shared, revision: u64, is_regular: bool) -> Result<usize
             more = removed.more;
         }
     }
+    if events > 0 {
+        shared.show_history_changed();
+    }
     for (room, cutoff) in shared.retention_cutoffs() {
         let (mut more, events_before) = (true, events);
         while more && shared.may_expire() && shared.accounts.revision() == revision {

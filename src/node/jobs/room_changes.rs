@@ -1,4 +1,4 @@
-//! Tells clients when an open room comes or goes, and counts those rooms.
+//! Tells clients when an open room comes or goes, or an import has added history. Also counts the open rooms.
 //!
 //! So clients need not poll. They wait a random time before they react, because the notice reaches all of them.
 
@@ -9,7 +9,7 @@ use chat_protocol::RoomName;
 use chat_protocol::requests::on_demand::WHOLE_LIST_MAX;
 
 use crate::shared::Shared;
-use crate::store::Reader;
+use crate::store::{Reader, imported_events};
 
 /// How often the node compares the names of the open rooms with the previous ones, if anything was stored. One comparison
 /// covers all the ways in which rooms come and go: by requests, from other nodes, by imports and by decisions.
@@ -21,6 +21,8 @@ const ROOMS_PER_PAUSE: usize = 2_000;
 /// Announces changes until the node stops.
 pub async fn run(shared: Arc<Shared>) {
     let (mut known, mut compared_at) = (None, None);
+    let mut imported = imported_events(&shared.store.held());
+    let mut announced = imported;
     loop {
         let (store, mut pause) = (&shared.store, COMPARE_EVERY);
         let state = (
@@ -28,6 +30,11 @@ pub async fn run(shared: Arc<Shared>) {
             store.held(),
             shared.accounts.revision(),
         );
+        // An import is announced once it has stopped growing.
+        let before = std::mem::replace(&mut imported, imported_events(&state.1));
+        if imported == before && std::mem::replace(&mut announced, imported) != imported {
+            shared.show_history_changed();
+        }
         if compared_at.as_ref() != Some(&state) {
             match store.read(Reader::room_names).await {
                 Ok(mut rooms) => {

@@ -141,6 +141,14 @@ impl Shared {
                     let is_listed = |accounts: &Accounts| accounts.team.rooms.contains(room);
                     concerns_all |= self.accounts.look(is_listed);
                 }
+                change
+                    if matches!(
+                        change.extension(),
+                        Some(ExtensionChange::OfflineCopies { .. })
+                    ) =>
+                {
+                    self.tell_watchers(&self.watchers.all(), ExtensionBody::OfflineCopyChanged {});
+                }
                 change => {
                     concerns_all |= match change.extension() {
                         Some(

@@ -267,6 +267,10 @@ impl Shared {
         self.tell_watchers(users, ExtensionBody::RoomsChanged {});
     }
 
+    pub(crate) fn show_history_changed(&self) {
+        self.tell_watchers(&self.watchers.all(), ExtensionBody::HistoryChanged {});
+    }
+
     /// Tells users which of these newly stored rows change their threads, their counts or their saved messages.
     pub(crate) fn show_marks(&self, rows: &[SoftRow]) {
         for (uid, room) in BTreeSet::from_iter(rows.iter().filter_map(Register::thread_change_in)) {

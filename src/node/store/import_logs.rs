@@ -6,6 +6,7 @@ use chat_protocol::control::ImportRun;
 use chat_protocol::requests::PIN;
 use chat_protocol::{
     Event, MessageId, Nonce, Origin, OriginExt, RoomKey, Ts, Uid, UserName, UserNameExt,
+    VersionVector,
 };
 
 use super::erasing::duplicates;
@@ -57,6 +58,16 @@ impl Store {
 }
 
 impl Reader {
+    /// Returns how many events of imports this node has undone.
+    pub(crate) fn undone_events(&self) -> Result<i64, StoreError> {
+        let sql =
+            "SELECT coalesce(sum(CAST(value AS INTEGER)), 0) FROM meta WHERE key GLOB 'undone/*'";
+        Ok(self
+            .conn()
+            .prepare_cached(sql)?
+            .query_row([], |row| row.get(0))?)
+    }
+
     /// Returns the log and the room of the message, if this node has it.
     pub(crate) fn message_log(
         &self,
@@ -236,4 +247,11 @@ impl Reader {
         }
         Ok((run.rooms > 0).then_some(run))
     }
+}
+
+pub(crate) fn imported_events(held: &VersionVector) -> u64 {
+    held.iter()
+        .filter(|(origin, _)| origin.is_of_import())
+        .map(|(_, seq)| seq)
+        .sum()
 }

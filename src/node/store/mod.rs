@@ -72,6 +72,7 @@ use disk::high_water_mark::HighWaterMark;
 pub use disk::high_water_mark::MARKS;
 use disk::wal::Checkpointer;
 pub use error::StoreError;
+pub(crate) use import_logs::imported_events;
 pub(crate) use import_logs::{LogUse, Writers};
 pub(crate) use reading::attachments::Attachments;
 pub use reading::current_message::message_bytes;

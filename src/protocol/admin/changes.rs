@@ -53,6 +53,7 @@ pub enum Action {
     OpenChat {},
     /// `keep` names the guests who may stay.
     MakeInviteOnly { #[serde(default)] keep: Vec<String> },
+    AllowOfflineCopies { on: bool },
     RequireTwoFactor { on: bool },
 }
 

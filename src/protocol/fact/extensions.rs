@@ -64,6 +64,10 @@ pub enum ExtensionChange {
         #[serde(default, skip_serializing_if = "Option::is_none")]
         welcomed: Option<bool>,
     },
+    /// Whether clients may store messages on their devices.
+    OfflineCopies {
+        on: bool,
+    },
     /// The ticket `id` is the invitation for the whole team. Its code follows from the salt and the cluster's secret.
     TeamInvitation {
         id: TicketId,

@@ -126,6 +126,9 @@ pub enum Decision {
     SignOnUnlinked,
     SecondFactorReset,
     SecondFactorAdded,
+    OfflineCopies {
+        on: bool,
+    },
     SecondFactorRequired {
         on: bool,
     },
@@ -312,6 +315,10 @@ impl Decision {
             }
             Decision::SecondFactorAdded => format!("set {user} to have two-factor authentication"),
             Decision::GroupSet { name, members } => group_phrase(name, members),
+            Decision::OfflineCopies { on } => format!(
+                "set offline copies to be {}",
+                if *on { "on" } else { "off" }
+            ),
             Decision::SecondFactorRequired { on } => {
                 let rule = if *on { "required" } else { "optional" };
                 format!("set two-factor authentication to be {rule}")

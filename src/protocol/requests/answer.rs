@@ -329,6 +329,14 @@ extension_frames! {
         since: VersionVector,
         more: bool,
     },
+    LinkedMessage {
+        message: Box<Message>,
+    },
+    OfflineCopy(super::offline_copy::CopyPage),
+    /// The owner has turned offline copies on or off.
+    OfflineCopyChanged {},
+    /// An import has added messages, or was undone. No live frames tell of those, so clients load their messages again.
+    HistoryChanged {},
     Located {
         room: String,
         id: MessageId,

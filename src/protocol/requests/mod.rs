@@ -12,6 +12,7 @@
 //! - `second_factor` and `ways_in` have the frames about two-factor authentication, and about all that acts as a person.
 //! - `calls` has followed threads, groups and urgent messages, and `personal` preferences and saved messages.
 //! - `rooms` has renamed and archived rooms, and external members.
+//! - `offline_copy` has the messages that clients keep for an outage.
 //! - `apps` has an app's rooms and events.
 //! - `team` has the team's settings and its invitation.
 //! - `fields` parses the fields of an extension request.
@@ -25,6 +26,7 @@ mod entries;
 mod fields;
 mod frames;
 mod lists;
+pub mod offline_copy;
 pub mod on_demand;
 mod personal;
 mod rooms;

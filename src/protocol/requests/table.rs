@@ -230,6 +230,12 @@ requests! {
         "unpin" Unpin { room: RoomRef, id: MessageId } -> Done => Person, Other, Joined(room), Forward;
         /// Finds the room of a message, and its link.
         "locate" Locate { id: MessageId } -> Located => AppReads, Other, NoRoom, Forward;
+        /// Reads one message of any room that the user may read, for the preview of its link.
+        "linked_message" LinkedMessage { id: MessageId }
+            -> LinkedMessage => Person, Other, NoRoom, Forward;
+        /// Reads the pins and newest messages of these rooms, and the saved messages; with `have` and `since`, their changes.
+        "offline_copy" OfflineCopy { rooms: Vec<String>, have: Option<Vec<String>>, since: Option<VersionVector>, after: Option<String> }
+            -> OfflineCopy, paged by after => Person, Other, NoRoom, Forward;
         /// Finds a message by its time, and answers as `locate` does. An app that only sends finds only its own.
         "message_at" MessageAt { room: RoomRef, ts: Ts } -> Located => AppSends, Other, Joined(room), Forward;
         /// Describes these people and apps. Leaves out those that do not exist. With `watch`, the user hears of their

@@ -7,6 +7,7 @@ mod followed_threads;
 mod for_later;
 mod groups;
 mod members;
+mod offline_copy;
 mod on_demand;
 mod room_list;
 mod threads_and_pins;

@@ -229,6 +229,7 @@ fn subject_of_extension(change: ExtensionChange) -> Option<Subject> {
         | E::NotifyTarget { uid, .. } => Subject::Settings(uid),
         E::TeamStarted { .. }
         | E::Team { .. }
+        | E::OfflineCopies { .. }
         | E::TeamInvitation { .. }
         | E::RoomCreated { .. } => Subject::Team,
         E::Group { name, .. } => Subject::Group(fold_name(&name)),

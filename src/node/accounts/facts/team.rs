@@ -19,6 +19,7 @@ pub(crate) struct Team {
     pub created_rooms: std::collections::BTreeSet<RoomName>,
     /// Whether an owner has finished setting the team up.
     pub is_welcomed: bool,
+    pub forbids_offline_copies: bool,
     /// The ticket and the salt of each invitation for the whole team, the oldest first.
     pub invitations: Vec<(TicketId, String)>,
     /// Whether anybody has ever opened or closed the chat.
@@ -55,6 +56,9 @@ impl Team {
                 }
                 (_, Some(ExtensionChange::TeamInvitation { id, salt })) => {
                     team.invitations.push((id, salt));
+                }
+                (_, Some(ExtensionChange::OfflineCopies { on })) => {
+                    team.forbids_offline_copies = !on
                 }
                 (_, Some(ExtensionChange::RoomCreated { room })) => {
                     _ = team.created_rooms.insert(room)

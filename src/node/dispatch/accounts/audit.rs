@@ -457,6 +457,7 @@ fn describe_extension(
         ExtensionChange::SecondFactorRemoved { uid } => {
             Some((Decision::SecondFactorReset, Some(uid)))
         }
+        ExtensionChange::OfflineCopies { on } => Some((Decision::OfflineCopies { on }, None)),
         ExtensionChange::SecondFactorRequired { on } => {
             Some((Decision::SecondFactorRequired { on }, None))
         }

@@ -3,6 +3,7 @@
 
 pub(super) mod conversations;
 pub(super) mod directory;
+pub(super) mod offline_copy;
 pub(super) mod preferences;
 pub(super) mod receipts;
 pub(super) mod room_members;

@@ -83,7 +83,7 @@ pub(in crate::dispatch) async fn page(
 }
 
 /// Returns the last `limit` saved messages that still exist, and that the user may read.
-fn entries(
+pub(super) fn entries(
     shared: &Shared,
     reader: &Reader,
     uid: &Uid,

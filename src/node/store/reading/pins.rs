@@ -8,21 +8,42 @@ use chat_protocol::{MessageId, RoomKey, Ts, Uid, UserName, UserNameExt};
 use super::pages::Page;
 use super::reader::Reader;
 use crate::store::error::StoreError;
+use crate::store::tables::interner::Rid;
+
+/// The pinned messages of all rooms.
+pub(crate) struct AllPins(Vec<(Rid, MessageId)>);
 
 impl Reader {
     /// Returns the pinned messages of these rooms that are older than `before`, the newest first.
     pub(crate) fn pins(&self, rooms: &[RoomKey], before: Option<Ts>) -> Result<Page, StoreError> {
+        self.pins_among(&self.all_pins()?, rooms, before)
+    }
+
+    pub(crate) fn all_pins(&self) -> Result<AllPins, StoreError> {
         // The room of the message counts, because an import can move it out of the room of its pin.
         let mut select = self.conn().prepare_cached(
             "SELECT DISTINCT uid || '.' || nonce FROM reactions INDEXED BY pins WHERE emoji = '📌' AND active",
         )?;
-        let rids = rooms.iter().map(|room| self.rid(room));
-        let rids = rids.collect::<Result<Vec<_>, _>>()?;
-        let mut pinned = Vec::new();
+        let mut all = Vec::new();
         for id in select.query_map([], |row| row.get::<_, String>(0))? {
             let id = MessageId::parse(&id?).map_err(StoreError::damaged("a message's id"))?;
-            if rids.contains(&self.message_position(&id)?.map(|it| it.rid)) {
-                pinned.extend(self.message(&id)?);
+            all.extend(self.message_position(&id)?.map(|it| (it.rid, id)));
+        }
+        Ok(AllPins(all))
+    }
+
+    /// Like [`Reader::pins`], for a caller that reads many rooms.
+    pub(crate) fn pins_among(
+        &self,
+        all: &AllPins,
+        rooms: &[RoomKey],
+        before: Option<Ts>,
+    ) -> Result<Page, StoreError> {
+        let mut pinned = Vec::new();
+        for room in rooms {
+            let rid = self.rid(room)?;
+            for (_, id) in all.0.iter().filter(|it| Some(it.0) == rid) {
+                pinned.extend(self.message(id)?);
             }
         }
         pinned.retain(|message| !message.deleted && before.is_none_or(|end| message.ts < end));

@@ -129,6 +129,7 @@ fn change_of_access() -> impl Strategy<Value = Change> {
             code: UsedCode::Step(step)
         }),
         user().prop_map(|uid| ExtensionChange::SecondFactorRemoved { uid }),
+        any::<bool>().prop_map(|on| ExtensionChange::OfflineCopies { on }),
         any::<bool>().prop_map(|on| ExtensionChange::SecondFactorRequired { on }),
         user().prop_map(|uid| ExtensionChange::SignOnLimitKept { uid }),
         user().prop_map(|uid| ExtensionChange::FormerNameKept { uid }),

@@ -156,6 +156,7 @@ async fn run(it: &Attempt<'_>, action: Action) -> Outcome {
         Action::SetTeamRetention { days, now } => team::set_retention(it, None, &days, now).await,
         Action::OpenChat {} => team::open(it).await,
         Action::MakeInviteOnly { keep } => team::make_invite_only(it, &keep).await,
+        Action::AllowOfflineCopies { on } => team::allow_offline_copies(it, on).await,
         Action::RequireTwoFactor { on } => team::require_two_factor(it, on).await,
     }
 }

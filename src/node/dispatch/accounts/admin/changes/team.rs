@@ -2,6 +2,7 @@
 
 use chat_protocol::Refusal;
 use chat_protocol::accounts::{Access, UserRef};
+use chat_protocol::fact::extensions::ExtensionChange;
 use chat_protocol::fact::Rank;
 use chat_protocol::{AccessExt, FIRST_ROOM, RoomRef};
 
@@ -201,6 +202,29 @@ pub(super) async fn make_invite_only(it: &Attempt<'_>, keep: &[String]) -> Outco
         report.lines.push("Nobody has an account yet. `chat invitation create --owner` prints a link for the first owner.".to_owned());
     }
     Ok(report)
+}
+
+pub(super) async fn allow_offline_copies(it: &Attempt<'_>, on: bool) -> Outcome {
+    let Admin { shared, actor, .. } = it.admin;
+    actor.require(Rank::Owner, "turn offline copies on or off")?;
+    let rule = if on { "on" } else { "off" };
+    if shared.accounts.look(|it| it.team.forbids_offline_copies) != on {
+        return Ok(unchanged(format!("offline copies are {rule} already")));
+    }
+    let effect = match on {
+        true => "Members' devices will store their pinned, saved and newest messages.",
+        false => {
+            "Each device will delete its stored messages when it next connects. An app that starts during an outage will then show none."
+        }
+    };
+    it.confirm(&format!("Turn {rule}"), effect)?;
+    shared.check_facts_possible()?;
+    let change = ExtensionChange::OfflineCopies { on }.into_change();
+    shared.decide(actor.author(), "", vec![change]).await?;
+    Ok(report(format!(
+        "Offline copies are {rule}.{}",
+        unconfirmed_line(&moderation::wait_for_confirmations(shared).await)
+    )))
 }
 
 pub(super) async fn require_two_factor(it: &Attempt<'_>, on: bool) -> Outcome {

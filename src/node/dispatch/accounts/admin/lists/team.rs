@@ -58,7 +58,26 @@ fn access_setting(admin: &Admin<'_>, is_open: bool) -> (Cell, Form) {
     }
 }
 
-fn all_settings(admin: &Admin<'_>) -> [Setting; 5] {
+fn offline_copies_setting(admin: &Admin<'_>) -> Setting {
+    let is_off = admin
+        .shared
+        .accounts
+        .look(|it| it.team.forbids_offline_copies);
+    let (value, button) = if is_off {
+        ("off", "Turn on")
+    } else {
+        ("on", "Turn off")
+    };
+    Setting {
+        key: "offline-copies",
+        title: "Offline copies on devices",
+        value: Cell::text(value),
+        role: Rank::Owner,
+        form: Form::new(button, &Action::AllowOfflineCopies { on: is_off }),
+    }
+}
+
+fn all_settings(admin: &Admin<'_>) -> [Setting; 6] {
     let team = team::show(admin.shared, admin.actor);
     let (is_open, is_required, days) = admin.shared.accounts.look(|it| {
         (
@@ -122,6 +141,7 @@ fn all_settings(admin: &Admin<'_>) -> [Setting; 5] {
             )
             .with(retention_field()),
         },
+        offline_copies_setting(admin),
     ]
 }
 

@@ -1,0 +1,269 @@
+//! The request `offline_copy`.
+//!
+//! Events tell of new, edited and deleted messages, so a room whose key the client has costs only those. All that changes
+//! a room without an event goes into its key, and makes the node send the room again.
+
+use std::collections::BTreeMap;
+
+use chat_protocol::requests::SavedMessage;
+use chat_protocol::requests::offline_copy::{
+    CopiedRoom, CopyPage, CopyScope, NEWEST_MAX, PINS_MAX, ROOMS_MAX, SAVED_MAX, SavedMark,
+};
+use chat_protocol::server::Message;
+use chat_protocol::{Refusal, RoomKey, RoomRef, Ts, VersionVector, request};
+
+use super::saved;
+use crate::dispatch::{RequestContext, RequestError};
+use crate::store::{Reader, StoreError, imported_events, message_bytes};
+
+/// A page is full at this size, which takes 4 s at 64 kbit/s. Live messages wait behind it.
+const PAGE_BYTES: usize = 32 * 1024;
+
+/// A key lasts a week at most. That also removes messages which the chat has lost, for example by a restore.
+const KEY_LIFE_US: i64 = 7 * 86_400_000_000;
+
+struct WantedRoom {
+    room: RoomKey,
+    saved: Vec<SavedMessage>,
+}
+
+/// A page begins at this room. With a time, the client has the room's messages up to that time.
+#[derive(Default)]
+struct Cursor {
+    room: String,
+    sent: Option<Ts>,
+}
+
+struct Snapshot<'a> {
+    context: &'a RequestContext,
+    reader: &'a Reader,
+    held: &'a VersionVector,
+    /// The numbers of imported events and of undone ones.
+    imports: (u64, i64),
+}
+
+pub(in crate::dispatch) async fn page(
+    context: &RequestContext,
+    asked: request::OfflineCopy,
+) -> Result<CopyPage, RequestError> {
+    if asked.rooms.len() > ROOMS_MAX {
+        return Err(Refusal::field("rooms", format!("has more than {ROOMS_MAX} rooms")).into());
+    }
+    let (shared, uid) = (&context.shared, &context.user.uid);
+    shared.watchers.add(uid);
+    let (own, held) = (context.clone(), shared.store.held());
+    let since = shared.retirement().shorten(&held);
+    let read = move |reader: &Reader| {
+        let imports = (imported_events(&held), reader.undone_events()?);
+        Snapshot {
+            context: &own,
+            reader,
+            held: &held,
+            imports,
+        }
+        .read_page(asked)
+    };
+    let (mut rooms, next) = shared.store.read(read).await?;
+    rooms.retain(|(room, _)| shared.may_see(room, uid));
+    Ok(CopyPage {
+        persist: shared
+            .accounts
+            .look(|it| !it.is_guest(uid) && !it.team.forbids_offline_copies),
+        rooms: rooms.into_iter().map(|(_, copied)| copied).collect(),
+        since,
+        next: next.map(Cursor::encode),
+    })
+}
+
+type RoomsRead = (Vec<(RoomKey, CopiedRoom)>, Option<Cursor>);
+
+impl Snapshot<'_> {
+    fn read_page(&self, asked: request::OfflineCopy) -> Result<RoomsRead, StoreError> {
+        let Snapshot {
+            context,
+            reader,
+            held,
+            ..
+        } = *self;
+        let start = asked
+            .after
+            .as_deref()
+            .map(Cursor::parse)
+            .unwrap_or_default();
+        let since = asked.since.map(|it| context.shared.retirement().expand(it));
+        let have = asked.have.unwrap_or_default();
+        let (mut rooms, mut bytes, mut all_pins) = (Vec::new(), 0, None);
+        for (label, wanted) in self.wanted_rooms(asked.rooms)?.split_off(&start.room) {
+            let (stored, mut scope) = (
+                context.stored_rooms(&wanted.room),
+                self.scope(&label, &wanted),
+            );
+            let sent = start.sent.filter(|_| label == start.room);
+            let changes = match since
+                .as_ref()
+                .filter(|_| sent.is_none() && have.contains(&scope.key))
+            {
+                Some(since) => self.changes(&stored, since)?,
+                None => None,
+            };
+            if bytes + changes.as_deref().map_or(1, size_of_all) > PAGE_BYTES {
+                return Ok((rooms, Some(Cursor { room: label, sent })));
+            }
+            let (is_reset, mut cut_at) = (changes.is_none() && sent.is_none(), None);
+            let messages = if let Some(changes) = changes {
+                changes
+            } else {
+                let all_pins = match &mut all_pins {
+                    Some(known) => known,
+                    unknown => unknown.insert(reader.all_pins()?),
+                };
+                let newest = reader.newest(&stored, NEWEST_MAX, held)?;
+                scope.from = newest
+                    .messages
+                    .first()
+                    .filter(|_| newest.more)
+                    .map_or(Ts(0), |it| it.ts);
+                let mut all = reader.pins_among(all_pins, &stored, None)?.messages;
+                all.truncate(PINS_MAX);
+                all.extend(newest.messages);
+                all.extend(wanted.saved.into_iter().map(|it| it.message));
+                all.retain(|it| !it.deleted && Some(it.ts) > sent);
+                cut_at = keep_oldest(&mut all, PAGE_BYTES - bytes);
+                all
+            };
+            bytes += size_of_all(&messages);
+            let messages = context.view(&wanted.room).messages(messages);
+            rooms.push((
+                wanted.room,
+                CopiedRoom {
+                    room: label.clone(),
+                    reset: is_reset.then_some(scope),
+                    messages,
+                },
+            ));
+            if cut_at.is_some() {
+                return Ok((
+                    rooms,
+                    Some(Cursor {
+                        room: label,
+                        sent: cut_at,
+                    }),
+                ));
+            }
+        }
+        Ok((rooms, None))
+    }
+
+    /// Returns those of the named rooms that the user may read, and the rooms of the saved messages.
+    fn wanted_rooms(
+        &self,
+        labels: Vec<String>,
+    ) -> Result<BTreeMap<String, WantedRoom>, StoreError> {
+        let (shared, uid) = (&self.context.shared, &self.context.user.uid);
+        let found = labels.into_iter().filter_map(|label| {
+            let room = shared.find_room(&RoomRef::parse(&label).ok()?, uid).ok()?;
+            Some((
+                label,
+                WantedRoom {
+                    room,
+                    saved: Vec::new(),
+                },
+            ))
+        });
+        let mut rooms = BTreeMap::from_iter(found);
+        for (room, entry) in saved::entries(shared, self.reader, uid, None, SAVED_MAX)? {
+            let wanted = rooms.entry(self.context.view(&room).label);
+            wanted
+                .or_insert(WantedRoom {
+                    room,
+                    saved: Vec::new(),
+                })
+                .saved
+                .push(entry);
+        }
+        Ok(rooms)
+    }
+
+    fn scope(&self, label: &str, wanted: &WantedRoom) -> CopyScope {
+        let (shared, uid) = (&self.context.shared, &self.context.user.uid);
+        let name = match &wanted.room {
+            RoomKey::Room(name) => Some(name),
+            RoomKey::Direct(..) => None,
+        };
+        let (retention, erased) = shared.accounts.look(|it| {
+            (
+                it.retention.of(name).map(|it| it.days),
+                it.erased.iter().count(),
+            )
+        });
+        let saved = Vec::from_iter(wanted.saved.iter().map(|it| SavedMark {
+            id: it.message.id.clone(),
+            saved_at: it.saved_at,
+        }));
+        let (stored, imports) = (self.context.stored_rooms(&wanted.room), self.imports);
+        let state = blake3::hash(
+            format!(
+                "{:?}",
+                (uid, label, stored, retention, erased, &saved, imports)
+            )
+            .as_bytes(),
+        );
+        // Each key expires at another time of the week.
+        let week =
+            (shared.now().0 + KEY_LIFE_US / 256 * i64::from(state.as_bytes()[0])) / KEY_LIFE_US;
+        CopyScope {
+            key: format!("{}{week}", &state.to_hex()[..12]),
+            from: Ts(0),
+            saved,
+            retention,
+        }
+    }
+
+    /// Returns `None` if it is better to send the whole room.
+    fn changes(
+        &self,
+        stored: &[RoomKey],
+        since: &VersionVector,
+    ) -> Result<Option<Vec<Message>>, StoreError> {
+        let missed = self.reader.since(stored, since, NEWEST_MAX, self.held)?;
+        let fits = !missed.more
+            && missed.updates.is_empty()
+            && size_of_all(&missed.messages) <= PAGE_BYTES;
+        Ok(fits.then_some(missed.messages))
+    }
+}
+
+fn size_of_all(messages: &[Message]) -> usize {
+    messages.iter().map(message_bytes).sum()
+}
+
+/// Sorts the messages, and keeps the oldest until they fill `bytes_max`. If others follow, returns the last kept time.
+fn keep_oldest(messages: &mut Vec<Message>, bytes_max: usize) -> Option<Ts> {
+    messages.sort_by(|a, b| (a.ts, &a.id).cmp(&(b.ts, &b.id)));
+    messages.dedup_by(|a, b| a.id == b.id);
+    let mut bytes = 0;
+    let last = messages.windows(2).position(|pair| {
+        bytes += message_bytes(&pair[0]);
+        bytes >= bytes_max && pair[0].ts != pair[1].ts
+    })?;
+    messages.truncate(last + 1);
+    Some(messages[last].ts)
+}
+
+impl Cursor {
+    fn parse(text: &str) -> Cursor {
+        let (sent, room) = text.split_once(' ').unwrap_or_default();
+        Cursor {
+            room: room.to_owned(),
+            sent: sent.parse().ok().map(Ts),
+        }
+    }
+
+    fn encode(self) -> String {
+        format!(
+            "{} {}",
+            self.sent.map_or("-".to_owned(), |it| it.0.to_string()),
+            self.room
+        )
+    }
+}
