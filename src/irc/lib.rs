@@ -162,7 +162,8 @@ async fn serve_client(
         .switchboard
         .open(peer.address, peer.is_secure, None)
     else {
-        let line = Line::new("", "ERROR").text("The server has too many sessions; try again later");
+        let line =
+            Line::new("", "ERROR").text("The server has too many connections; try again later");
         // The connection ends in any case.
         let _ = socket.write_all(line.as_bytes()).await;
         let _ = socket.flush().await;

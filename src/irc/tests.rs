@@ -416,7 +416,7 @@ fn a_bot_stays_in_a_renamed_channel_and_is_told_once() {
     assert!(
         client
             .output()
-            .contains("NOTICE #ops :This room is called #sre now")
+            .contains("NOTICE #ops :This room was renamed to #sre")
     );
     client.frame(renamed);
     assert_eq!(client.output(), "");

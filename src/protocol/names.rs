@@ -375,7 +375,7 @@ pub fn name_from_stored(stored: &str) -> String {
 /// Returns the reason why a name is invalid, as the end of a sentence. `typed` is the name before its normalization.
 fn name_error(name: &str, typed: &str, chars_max: usize) -> Option<String> {
     if name.is_empty() || name.chars().count() > chars_max {
-        return Some(format!("has 1 to {chars_max} characters"));
+        return Some(format!("must have 1 to {chars_max} characters"));
     }
     match letters::first_invalid(name) {
         Some(bad) => {
@@ -387,12 +387,12 @@ fn name_error(name: &str, typed: &str, chars_max: usize) -> Option<String> {
             };
             let typed = typed.chars().find(becomes).unwrap_or(bad);
             Some(format!(
-                "has letters, digits, \"_\", \"-\" and \".\" only, not {}",
+                "can have only letters, digits, \"_\", \"-\" and \".\", not {}",
                 describe_char(typed)
             ))
         }
         None if !name.chars().any(char::is_alphanumeric) => {
-            Some("has at least one letter or digit".to_owned())
+            Some("needs at least one letter or digit".to_owned())
         }
         None => None,
     }

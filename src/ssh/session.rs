@@ -33,7 +33,7 @@ const SIGN_IN_DEADLINE: Duration = Duration::from_secs(120);
 
 const NO_KEY: &str = "ssh has offered no usable key, and commands need one";
 
-const NEW_KEY: &str = "ssh-keygen -t ed25519 makes a new one";
+const NEW_KEY: &str = "ssh-keygen -t ed25519 creates a new key";
 
 const UNREAD_INPUT: &str = "chat: only the text in the command was sent, and not standard input: leave the text out \
                             to send that, or use ssh -n\n";

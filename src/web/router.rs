@@ -128,21 +128,21 @@ fn not_found_message(path: &str) -> String {
     let nothing = "there is nothing at this address";
     if path.starts_with("/assets/") {
         return format!(
-            "{nothing}: the page is of another version than this bridge; load it again"
+            "{nothing}: the web app has a different version than this bridge; reload it"
         );
     }
     // The first segment of the path: `chat` for `/chat` and for `/chat/ws`.
     let folder = path.split('/').nth(1).unwrap_or_default();
     match folder.parse::<BasePath>() {
         Ok(base) if !folder.contains('.') => format!(
-            "{nothing}; if a proxy shows the page below {base}, start the bridge with --base-path {base}"
+            "{nothing}; if a proxy serves the web app below {base}, start the bridge with --base-path {base}"
         ),
         Ok(_) | Err(_) => nothing.to_owned(),
     }
 }
 
 async fn method_not_allowed() -> HttpError {
-    let message = "this address is not asked with this method";
+    let message = "this URL does not accept this HTTP method";
     HttpError::new(ErrorCode::BadFrame, message).with_status(StatusCode::METHOD_NOT_ALLOWED)
 }
 

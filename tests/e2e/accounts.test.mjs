@@ -74,7 +74,7 @@ test("a guest chooses a password, and is the same user in another browser", asyn
   await phone.getByRole("button", { name: "Use alice-2" }).waitFor();
   await password_field(phone).fill("tea at five");
   await phone.keyboard.press("Enter");
-  await phone.getByRole("alert").getByText("alice does not sign in with this password").waitFor();
+  await phone.getByRole("alert").getByText("wrong name or password").waitFor();
   assert.equal(await password_field(phone).inputValue(), "tea at five");
   assert.ok(await has_focus(password_field(phone)));
   await password_field(phone).fill("tea at four");
@@ -363,7 +363,7 @@ test("a person who was removed is told so, and stays out", async () => {
   await say(page, "something unkind");
   await shows(page, ["something unkind"]);
   chat.people("remove", "rolf");
-  const reason = page.getByText("an administrator has removed you from this chat");
+  const reason = page.getByText("an administrator has banned you from this chat");
   await reason.waitFor();
   await page.reload();
   await reason.waitFor();
@@ -488,7 +488,7 @@ test("an owner removes somebody, lets them in again, and appoints an administrat
   await dialog.getByRole("textbox", { name: "Reason" }).fill("<b>advertising</b>");
   await press(owner, "Continue", "Ban rudi");
   await dialog.getByText("The chat is open, so they can come back").waitFor();
-  await guest.getByText("an administrator has removed you from this chat").waitFor();
+  await guest.getByText("an administrator has banned you from this chat").waitFor();
   await press(owner, "Done", "rudi", "Unban", "Unban rudi", "Done");
   await guest.reload();
   await is(guest, "online");

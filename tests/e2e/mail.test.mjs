@@ -105,7 +105,7 @@ test("three unseen mentions make one mail, which tells nothing of a private room
     "bob in ops\n> ann, one\nhttps://chat.example/#ops",
     "New message\nhttps://chat.example/",
     "bob in ops\n> ann, three\nhttps://chat.example/#ops",
-    "To end these mails, type /notify in the chat.",
+    "To stop these mails, type /notify in the chat.",
   ];
   assert.equal(mail.body.trimEnd(), listed.join("\n\n"));
 

@@ -61,7 +61,7 @@ test("alice of the staff follows a link to a message, signs on below a path and 
 
   const bob = await open(t, chat.url);
   await sign_on(bob, "2");
-  await bob.getByRole("alert").getByText("Your account <b>bob</b> is not among those").waitFor();
+  await bob.getByRole("alert").getByText("Your account <b>bob</b> is not allowed").waitFor();
   assert.doesNotMatch(chat.command("signon"), /bob/);
 });
 
@@ -93,7 +93,7 @@ test("a member opens #terminal, links her account by its password, and gets a co
   await button(page, "I have an account already").click();
   await page.getByLabel("Password", { exact: true }).fill("not her password");
   await button(page, "Sign in").click();
-  await page.getByRole("alert").getByText("does not sign in with this password").waitFor();
+  await page.getByRole("alert").getByText("wrong name or password").waitFor();
   await page.getByLabel("Password", { exact: true }).fill(PASSWORD);
   await button(page, "Sign in").click();
   const command = await page.getByRole("dialog", { name: "Sign in another device" }).getByText(/^\/code /).innerText();
@@ -168,7 +168,7 @@ test("carol is reminded, runs out when alice signs on, and comes back with her d
   await (await chat.client({ token })).expect({ type: "join", room: "&leads" });
 
   chat.command("ban", "carol");
-  assert.match((await visitor(chat.url).sign_on("3")).message, /has removed you from this chat/);
+  assert.match((await visitor(chat.url).sign_on("3")).message, /has banned you from this chat/);
 });
 
 test("while the provider is down, everybody stays in after the limit, and the button says what is wrong", async (t) => {

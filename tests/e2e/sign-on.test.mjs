@@ -287,7 +287,7 @@ test("no lie of a provider gives a token, and its new key works without a restar
     [{ back: { iss: "http://127.0.0.1:1" } }, /answer is from another issuer/],
     [{ back: { iss: null } }, /answer is from another issuer/],
     [{ back: { error: "access_denied", error_description: "no\u001b[2J\nway" } }, /: access_denied \(no way\)$/],
-    [{ client: true }, /refuses --oidc-client-id or the secret/],
+    [{ client: true }, /rejects --oidc-client-id or the secret/],
     [{ claims: { nonce: "other" } }, /belongs to another sign-in/],
     [{ claims: { aud: "wiki" } }, /for another client/],
     [{ claims: { iss: "http://127.0.0.1:1" } }, /token is from another issuer/],
@@ -346,7 +346,7 @@ test("behind Caddy its header signs alice on, and from anybody else it does noth
   };
   assert.equal((await chat.session((await behind_caddy("alice")).token)).user, "alice");
   const claimed = { "Remote-User": "alice", "Remote-Groups": "staff" };
-  assert.match((await behind_caddy("bob", claimed)).message, /your account bob is not among/);
+  assert.match((await behind_caddy("bob", claimed)).message, /your account bob is not allowed/);
   assert.equal((await fetch(`${url}/signon/start`, { headers: claimed, redirect: "manual" })).status, 401);
 
   const https = { "X-Forwarded-Proto": "https" };
@@ -359,8 +359,8 @@ test("behind Caddy its header signs alice on, and from anybody else it does noth
   };
   const all = { ...claimed, "Chat-Proxy-Secret": secret };
   assert.ok((await direct(all)).token);
-  assert.match((await direct(all, "127.0.0.2")).message, /127.0.0.2, which is no --trusted-proxy/);
-  assert.match((await direct({ ...all, "X-Forwarded-For": "127.0.0.1" }, "127.0.0.2")).message, /no --trusted-proxy/);
+  assert.match((await direct(all, "127.0.0.2")).message, /127.0.0.2, which is not a --trusted-proxy/);
+  assert.match((await direct({ ...all, "X-Forwarded-For": "127.0.0.1" }, "127.0.0.2")).message, /not a --trusted-proxy/);
   assert.match((await direct(claimed)).message, /has not sent its secret/);
   assert.match((await direct({ ...all, "Chat-Proxy-Secret": "a guess" })).message, /has not sent its secret/);
   assert.match((await direct({ ...all, "Remote-User": ["bob", "alice"] })).message, /has come twice/);

@@ -28,7 +28,7 @@ test("the node switches telnet to 8-bit text after a damaged line", async () => 
   telnet.say("tess");
   await telnet.shows("welcome, tess");
   telnet.say("she said “hi");
-  await telnet.shows("your telnet took a letter for a key");
+  await telnet.shows("your telnet mistook a character for a control key");
   telnet.say("she said “hi” 日本語 Ĝ");
   await telnet.shows("tess: she said “hi” 日本語 Ĝ");
 });

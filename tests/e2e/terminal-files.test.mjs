@@ -80,7 +80,7 @@ test("a dragged image is half blocks, scrolls away without debris, and no typed 
 });
 
 for (const [name, options, refusal] of [
-  ["large", ["--file-max", "1KiB"], "takes 1 KiB at most"],
+  ["large", ["--file-max", "1KiB"], "the limit is 1 KiB"],
   ["quota", ["--files-per-day", "1KiB"], "1 KiB left"],
   ["disk", ["--keep-free", "10000TiB"], "too full"],
 ]) {

@@ -307,7 +307,7 @@ fn a_script_sends_as_an_app_until_its_token_is_revoked() {
 
     app(&["--revoke"]).assert_success();
     let refused = space.run("chat", &send);
-    let reason = "chat: this app's token was revoked or replaced: make a new one, or check that this is its chat\n";
+    let reason = "chat: this app's token was revoked or replaced: create a new one, or check that this is its chat\n";
     assert_eq!((refused.code, refused.err.as_str()), (Some(1), reason));
     fs::write(&file, "hello").unwrap();
     let wrong = space.run("chat", &send);

@@ -246,7 +246,7 @@ async fn an_app_belongs_to_its_maker_and_a_guest_makes_none() {
     let cut_off = json!({"type": "user_join", "token": "app-K7"});
     let refused = again.request(cut_off).await;
     assert!(
-        refused["message"].to_string().contains("token of an app"),
+        refused["message"].to_string().contains("app token"),
         "{refused}"
     );
     node.stop().await;

@@ -121,7 +121,7 @@ async fn a_person_at_telnet_and_a_client_talk_in_the_lobby() {
     alice.type_line("alice").await;
     assert_eq!(
         alice.next_line().await.unwrap(),
-        "-- welcome, alice; /help lists the commands, /quit goes"
+        "-- welcome, alice; /help lists the commands, /quit exits"
     );
     assert_eq!(alice.next_line().await.unwrap(), "-- you are in lobby");
     assert_eq!(alice.next_line().await.unwrap(), "-- 2 here: alice, bob");
@@ -273,7 +273,7 @@ async fn a_telnet_user_with_a_taken_name_is_offered_a_free_name() {
     let _bob = node.user("bob").await;
     let mut terminal = TextClient::connect(node.node.listen).await;
     terminal.type_line("/who").await;
-    terminal.read_until("-- This is chat. Type the name").await;
+    terminal.read_until("-- This is chat. Type your name").await;
     terminal.type_line("two words").await;
     terminal.read_until("-- names can't have spaces").await;
     terminal.type_line("Bob").await;
@@ -333,7 +333,7 @@ async fn every_command_does_what_it_says() {
         .await;
 
     alice.type_line("/join ops").await;
-    alice.read_until("-- nothing has been said yet").await;
+    alice.read_until("-- no messages yet").await;
     bob.say("lobby", "where is she?").await;
     assert_eq!(alice.next_message().await, "[lobby] bob: where is she?");
     alice.type_line("/rooms").await;
@@ -441,7 +441,7 @@ async fn a_rejected_line_is_reported_and_later_lines_are_still_sent() {
         .await;
     alice.type_line(&"x".repeat(4001)).await;
     alice
-        .read_until("-- not sent: the text has 4001 characters")
+        .read_until("-- not sent: the text is too long: it has 4001 characters")
         .await;
     for n in 0..4 {
         alice.type_line(&format!("burst {n}")).await;
@@ -515,4 +515,41 @@ async fn a_stopping_node_tells_telnet_users_that_it_shuts_down() {
             .starts_with("-- closed: the node is shutting down"),
         "{rest:?}"
     );
+}
+
+#[tokio::test]
+async fn the_pins_command_shows_pinned_messages_whole() {
+    let node = TestNode::start().await;
+    let mut bob = node.user_in("bob", "ops").await;
+    for text in ["runbook\nrestart the queue", "ann is on call"] {
+        let id = bob.say("ops", text).await["id"].clone();
+        let pin = json!({"type": "react", "room": "ops", "id": id, "emoji": "📌", "on": true});
+        accepted(&mut bob, pin).await;
+    }
+    bob.say("ops", "lunch?").await;
+
+    let mut alice = TextClient::user(&node, "alice").await;
+    alice
+        .type_line("/pins\r\n/pins ops\r\n/join ops\r\n/pins")
+        .await;
+    alice.read_until("-- no pinned messages").await;
+    alice.read_until("-- /pins: show this room's").await;
+    alice.read_until("-- 2 pinned messages:").await;
+    for part in [
+        "bob: runbook",
+        "  restart the queue",
+        "bob: ann is on call",
+        "-- end",
+    ] {
+        let line = alice.next_line().await.unwrap();
+        assert!(line.contains(part), "{line}");
+    }
+}
+
+#[tokio::test]
+async fn a_search_error_names_no_field_of_the_protocol() {
+    let node = TestNode::start().await;
+    let mut alice = TextClient::user(&node, "alice").await;
+    alice.type_line("/search before:soon").await;
+    alice.read_until("-- before: needs a date").await;
 }

@@ -167,7 +167,7 @@ async fn the_error_for_an_unknown_path_mentions_the_base_path_option() {
         .await
         .json();
     assert!(
-        old["message"].as_str().unwrap().ends_with("load it again"),
+        old["message"].as_str().unwrap().ends_with("reload it"),
         "{old}"
     );
     bridge.stop().await;

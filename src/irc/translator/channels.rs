@@ -60,7 +60,7 @@ impl Translator {
             Ok(state) => {
                 if state.room != label && matches!(joining, Joining::Asked) {
                     let (asked, present) = (target_of(&label), target_of(&state.room));
-                    let text = format!("{asked} is called {present} now");
+                    let text = format!("{asked} was renamed to {present}");
                     this.numeric(LINKCHANNEL, &[&asked, &present], &text);
                 }
                 let known = this.find_room(&state.room);
@@ -206,7 +206,7 @@ impl Translator {
     pub(super) fn require_channel(&mut self, target: &str) -> Option<usize> {
         let found = self.find_channel(target);
         if found.is_none() {
-            let text = "No such channel among yours; join it first";
+            let text = "You are not in this channel; join it first";
             self.numeric(NOSUCHCHANNEL, &[target], text);
         }
         found

@@ -38,8 +38,8 @@ const COMMANDS: &[Row] = &[
     Row("CHATHISTORY LATEST|BEFORE|AFTER|AROUND|BETWEEN|TARGETS ...", Registered, 0, T::chat_history, "Fetches earlier messages."),
     Row("HELP [command]", Registered, 0, T::help, "Lists the commands, or explains one."),
     Row("HELPOP [command]", Registered, 0, T::help, "The same as HELP."),
-    Row("INVITE nick #room", Registered, 2, T::invite, "Adds somebody to an open room, or to a private one that you moderate."),
-    Row("ISON nick ...", Registered, 1, T::is_on, "Tells who of these people is online."),
+    Row("INVITE nick #room", Registered, 2, T::invite, "Adds somebody to a public room, or to a private one that you moderate."),
+    Row("ISON nick ...", Registered, 1, T::is_on, "Shows which of these people are online."),
     Row("JOIN #room[,&room]", Registered, 1, T::join, "Joins rooms. A new #room is created; a private &room is not."),
     Row("KICK &room nick", Registered, 2, T::kick, "Removes somebody from a private room that you moderate."),
     Row("LIST [pattern]", Registered, 0, T::list, "Lists the rooms."),
@@ -54,7 +54,7 @@ const COMMANDS: &[Row] = &[
     Row("PING token", Always, 1, T::ping, "Is answered after all earlier commands."),
     Row("PONG token", Always, 0, T::pong, "Answers the server's PING."),
     Row("PRIVMSG target text", Registered, 0, T::message, "Sends a message to a room or a person."),
-    Row("QUIT", Always, 0, T::quit, "Ends the connection."),
+    Row("QUIT", Always, 0, T::quit, "Closes the connection."),
     Row("REDACT target msgid", Registered, 2, T::redact, "Deletes a message for everybody."),
     Row("TAGMSG target", Registered, 1, T::tag_message, "Sends a reaction, or says that you are typing."),
     Row("TOPIC #room [text]", Registered, 1, T::topic, "Shows or sets a room's topic."),
@@ -84,7 +84,7 @@ impl T {
         match command.fault {
             Some(Fault::TooLong) => {
                 let text = format!(
-                    "The line was skipped: it may have {RECEIVED_BYTES_MAX} bytes, and {TAGS_BYTES_MAX} of tags"
+                    "The line was skipped: the limit is {RECEIVED_BYTES_MAX} bytes, and {TAGS_BYTES_MAX} of tags"
                 );
                 return self.numeric(INPUTTOOLONG, &[], &text);
             }
@@ -152,7 +152,9 @@ impl T {
             self.numeric(HELPSTART, &["*"], "The commands; HELP NAME explains one");
             let names = Vec::from_iter(COMMANDS.iter().map(|row| row.name().to_owned()));
             self.numeric_list(HELPTXT, &["*"], &names);
-            let more = format!("/msg {SERVICE} help lists what IRC has no command for");
+            let more = format!(
+                "/msg {SERVICE} help lists more commands, such as history, pins and search"
+            );
             return self.numeric(ENDOFHELP, &["*"], &more);
         }
         let Some(Row(usage, _, _, _, text)) = Row::find(&subject) else {

@@ -99,7 +99,7 @@ impl Translator {
             is_offline.then(|| "is offline, and gets your messages later".to_owned()),
             entry.external.then(|| "is an external member".to_owned()),
             entry.status.as_ref().map(|text| format!("status: {text}")),
-            pause.map(|until| format!("is not to be disturbed until {}", self.time_text(until))),
+            pause.map(|until| format!("has paused notifications until {}", self.time_text(until))),
         ];
         for remark in remarks.iter().flatten() {
             self.numeric(WHOISSPECIAL, &[name], remark);
@@ -141,7 +141,7 @@ impl Translator {
             room @ RoomRef::Private(_) => {
                 self.ask_for_service(request::Who { room }, |_, list| match list.members {
                     Some(members) => readers_text(&members),
-                    None => "This room is open: everybody in the chat can read it".to_owned(),
+                    None => "This room is public: everybody in the chat can read it".to_owned(),
                 });
             }
             room => {

@@ -66,12 +66,7 @@ impl Translator {
     /// Handles `history` of `*chat`.
     pub(super) fn read_back(&mut self, arguments: &str) -> Result<(), Refusal> {
         let (target, amount) = next_word(arguments);
-        let room = self.reachable_room(target).ok_or_else(|| {
-            Refusal::new(
-                ErrorCode::NotInRoom,
-                "name a nick, or a channel that you have joined",
-            )
-        })?;
+        let room = self.readable_room(target)?;
         let oldest = self.find_room(&room.to_string());
         let oldest = oldest.and_then(|at| self.rooms[at].read_back_to);
         let (range, limit) = match (amount, amount.parse()) {
@@ -101,6 +96,13 @@ impl Translator {
             Err(refusal) => this.service_reply(&refusal.message),
         });
         Ok(())
+    }
+
+    /// Finds the room that a command of `*chat` names.
+    pub(super) fn readable_room(&self, target: &str) -> Result<RoomRef, Refusal> {
+        let message = "name a nick, or a channel that you have joined";
+        self.reachable_room(target)
+            .ok_or_else(|| Refusal::new(ErrorCode::NotInRoom, message))
     }
 
     pub(super) fn read_back_page(&mut self, at: usize, page: &[Message], has_older: bool) {
@@ -150,7 +152,7 @@ impl Translator {
         let Ok(limit @ 1..) = command.param(count - 1).parse::<usize>() else {
             return self.refuse_history(
                 &["INVALID_PARAMS", &subcommand],
-                "The limit is no positive number",
+                "The limit must be a positive number",
             );
         };
         let (target, limit) = (command.param(1).to_owned(), limit.min(HISTORY_MAX));

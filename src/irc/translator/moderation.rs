@@ -91,7 +91,7 @@ impl Translator {
         };
         let (channel, nick) = (self.rooms[at].target(), nick.to_owned());
         if !self.rooms[at].is_private() && membership != Membership::Invited {
-            let text = "Everybody may join an open room; only private rooms have operators";
+            let text = "Everybody may join a public room; only private rooms have operators";
             return self.numeric(CHANOPRIVSNEEDED, &[&channel], text);
         }
         let Ok(user) = UserRef::parse(&nick) else {
@@ -241,7 +241,7 @@ impl Translator {
             self.out.send(&match now.map(target_of) {
                 Some(now) if is_renamed => Line::new(&self.own_mask(), "PART")
                     .param(&target)
-                    .text(&format!("{target} is called {now} now")),
+                    .text(&format!("{target} was renamed to {now}")),
                 Some(now) => kick.text(&format!("The room is private now, and continues as {now}")),
                 None => kick.text("You are no longer a member of this room"),
             });

@@ -85,9 +85,12 @@ impl Translator {
             self.refuse_draft(&["MULTILINE_INVALID"], text);
         } else if !target.eq_ignore_ascii_case(&draft.target) {
             let params = ["MULTILINE_INVALID_TARGET", &draft.target.clone(), target];
-            self.refuse_draft(&params, "All lines of a batch have its target");
+            self.refuse_draft(&params, "All lines of a batch must have the same target");
         } else if is_concat && text.is_empty() {
-            self.refuse_draft(&["MULTILINE_INVALID"], "A blank line continues no other");
+            self.refuse_draft(
+                &["MULTILINE_INVALID"],
+                "A blank line cannot continue another line",
+            );
         } else if draft.lines > MULTILINE_LINES_MAX {
             let params = ["MULTILINE_MAX_LINES", &MULTILINE_LINES_MAX.to_string()];
             self.refuse_draft(&params, "The message has too many lines");

@@ -102,7 +102,8 @@ impl Translator {
     /// A pattern finds only those who share a channel with the client, as for the user mode `+i`.
     fn who_matches(&mut self, pattern: &str) {
         if pattern.len() > CONDITIONS_BYTES_MAX {
-            let text = format!("The pattern may have {CONDITIONS_BYTES_MAX} bytes");
+            let text =
+                format!("The pattern is too long: the limit is {CONDITIONS_BYTES_MAX} bytes");
             self.fail(&["WHO", "INVALID_PARAMS"], &text);
         } else {
             let neighbours = self.rooms.iter().flat_map(|room| room.roster.all());
@@ -205,7 +206,8 @@ impl Translator {
     pub(super) fn list(&mut self, command: &Command) {
         let conditions = command.param(0).to_owned();
         if conditions.len() > CONDITIONS_BYTES_MAX {
-            let text = format!("The conditions may have {CONDITIONS_BYTES_MAX} bytes");
+            let text =
+                format!("The conditions are too long: the limit is {CONDITIONS_BYTES_MAX} bytes");
             return self.fail(&["LIST", "INVALID_PARAMS"], &text);
         }
         self.ask_rooms(RoomCounts::None, move |this, answer| {

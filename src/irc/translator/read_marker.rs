@@ -26,7 +26,7 @@ impl Translator {
         let Ok(room) = room_of(target) else {
             return self.fail(
                 &["MARKREAD", "INVALID_PARAMS"],
-                "That is no channel or nick",
+                "That is not a channel or a nick",
             );
         };
         let label = room.to_string();

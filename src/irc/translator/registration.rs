@@ -168,8 +168,8 @@ impl Translator {
             ));
         } else if self.is_member() && registration.token.is_none() {
             self.service_reply(&format!(
-                "Each sign-in by password adds a device to your account. To stay one device, \
-                 save the token from /msg {SERVICE} token as this client's password."
+                "Each sign-in by password adds a device to your account. To avoid that, save the token from /msg \
+                 {SERVICE} token as this client's password."
             ));
         }
         self.out.stream_response(&self.shared.server);
@@ -208,9 +208,11 @@ impl Translator {
     pub(super) fn motd(&mut self, _: &Command) {
         let start = format!("- {} message of the day -", self.shared.server);
         self.numeric(MOTDSTART, &[], &start);
-        let rooms = "- /list shows the rooms, and /join #lobby enters the first. Rooms keep their messages.";
+        let rooms =
+            "- /list shows the rooms, and /join #lobby joins the lobby. Rooms keep their messages.";
         self.numeric(MOTD, &[], rooms);
-        let help = format!("- /msg {SERVICE} help lists what IRC has no command for.");
+        let help =
+            format!("- /msg {SERVICE} help lists more commands, such as history, pins and search.");
         self.numeric(MOTD, &[], &help);
         self.numeric(ENDOFMOTD, &[], "End of /MOTD command");
     }

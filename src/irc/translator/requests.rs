@@ -286,7 +286,7 @@ impl Translator {
                 pending.is_delay_reported = Some(true);
                 let seconds = PATIENCE.as_secs();
                 let text = format!(
-                    "Not sent yet, nor what you write next: the chat is unavailable. Trying for {seconds} s"
+                    "Not sent yet: the chat is unavailable. Retrying for {seconds} s; your next messages wait too"
                 );
                 self.report_delivery(&pending, &text);
             }

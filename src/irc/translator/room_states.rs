@@ -23,7 +23,7 @@ impl Translator {
         if std::mem::replace(&mut room.is_archived, told.archived) != told.archived {
             let text = match told.archived {
                 true => "This room is archived: you can read it, but not write",
-                false => "This room is in use again",
+                false => "This room is no longer archived",
             };
             self.out.send(&self.room_notice(at, text));
         }
@@ -31,7 +31,7 @@ impl Translator {
             Ok(present) if is_former && self.is_member() => self.move_channel(at, present),
             _ if is_new_name => {
                 let present = target_of(&told.room);
-                let text = format!("This room is called {present} now; both names lead to it");
+                let text = format!("This room was renamed to {present}; the old name still works");
                 self.out.send(&self.room_notice(at, &text));
             }
             _ => {}
@@ -46,7 +46,7 @@ impl Translator {
         (room.id, room.label) = (present.clone(), label.as_str().into());
         room.backlog.get_or_insert_default();
         let topic = room.topic.clone();
-        let reason = format!("{former} is called {target} now");
+        let reason = format!("{former} was renamed to {target}");
         self.out
             .send(&Line::new(&own, "PART").param(&former).text(&reason));
         self.out.send(&Line::new(&own, "JOIN").param(&target).end());
@@ -76,7 +76,7 @@ impl Translator {
         if let Some(uid) = self.me.as_ref().map(|me| me.uid.clone()) {
             self.ask_person(uid, |this, entry| {
                 if entry.is_some_and(|entry| entry.external) {
-                    this.notice("You are in no room yet: somebody of the team has to add you.");
+                    this.notice("You are in no room yet: ask a team member to add you.");
                 }
             });
         }

@@ -27,17 +27,18 @@ struct Row(
 const COMMANDS: &[Row] = &[
     Row("help", Translator::service_help, "lists these commands"),
     Row("token", Translator::show_token, "shows this device's token, to save as your client's password"),
-    Row("rename NAME", Translator::rename_account, "gives your account another name, for everybody"),
+    Row("rename NAME", Translator::rename_account, "renames your account for everybody"),
     Row("create &room", Translator::create_room, "creates a private room; /invite adds people"),
     Row("who [ROOM|WORDS]", Translator::show_people, "lists the people of the chat or of a room, online or not, or finds one"),
     Row("history ROOM|NICK [NUMBER|more]", Translator::read_back, "shows the newest messages again, or older ones"),
+    Row("pins ROOM|NICK", Translator::show_pins, "shows the pinned messages"),
     Row("search WORDS", Translator::search, "finds messages; from:NICK, in:ROOM and before:DATE narrow it"),
-    Row("urgent ROOM|NICK TEXT", Translator::send_urgent, "notifies those whom it names until one acknowledges it"),
+    Row("urgent ROOM|NICK TEXT", Translator::send_urgent, "notifies the people it mentions until one of them acknowledges it"),
     Row("ack", Translator::acknowledge, "acknowledges the urgent message that was shown last"),
     Row("group [NAME NICK…|NAME off]", Translator::group, "lists the groups such as @oncall; administrators set one"),
-    Row("silence NICK MINUTES [ROOM] [REASON]", Translator::silence, "lets somebody only read; 0 minutes end it"),
-    Row("ban NICK [REASON]", Translator::ban, "removes somebody from the chat"),
-    Row("unban NICK", Translator::unban, "lets somebody in again"),
+    Row("silence NICK MINUTES [ROOM] [REASON]", Translator::silence, "stops somebody from writing; 0 minutes lifts the silence"),
+    Row("ban NICK [REASON]", Translator::ban, "bans (deactivates) an account"),
+    Row("unban NICK", Translator::unban, "lifts a ban"),
 ];
 
 impl Translator {
@@ -99,7 +100,7 @@ impl Translator {
         let (name, user) = (UserName::parse(name)?, None);
         let mut done = format!("You are {name} now.");
         if self.is_member() {
-            done += " Save that name in your IRC clients: the former one signs in for 90 days.";
+            done += " Save that name in your IRC clients: the old name works for 90 days.";
         }
         let nick = name.to_string();
         self.ask(request::Nick { name, user }, move |this, answer| {
@@ -124,6 +125,12 @@ impl Translator {
         Ok(())
     }
 
+    fn show_pins(&mut self, target: &str) -> Result<(), Refusal> {
+        let room = self.readable_room(target)?;
+        self.ask_for_service(request::Pins { room, before: None }, Translator::pins_text);
+        Ok(())
+    }
+
     fn search(&mut self, query: &str) -> Result<(), Refusal> {
         let query = query.replace("in:#", "in:").replace("room:#", "room:");
         let limit = Some(SEARCH_RESULTS as u32);
@@ -139,7 +146,7 @@ impl Translator {
                 this.service_reply(&this.results_text(&results));
             }
             Err(refusal) if refusal.code != ErrorCode::UnknownType => {
-                this.service_reply(&refusal.message)
+                this.service_reply(refusal.message.trim_start_matches("field \"query\": "))
             }
             Err(_) => {
                 let released = request::Search {
@@ -242,23 +249,39 @@ impl Translator {
         } else if messages.is_empty() {
             lines.push("No message matches".to_owned());
         }
-        for message in messages {
-            let text = readable(
-                &message.id,
-                message.text.as_deref().unwrap_or_default(),
-                self.shared.page.as_deref(),
-            );
-            let (time, room) = (
-                clock_time(message.ts, self.now.ts),
-                target_of(&message.room),
-            );
-            lines.push(format!(
-                "[{time}] {room} <{}> {}",
-                message.from,
-                text.replace('\n', " ")
-            ));
+        lines.extend(messages.iter().map(|it| self.quoted(it, " ")));
+        lines.join("\n")
+    }
+
+    fn pins_text(&self, pins: answer::Pins) -> String {
+        let mut lines = Vec::new();
+        if pins.more {
+            lines.push("Older pins are not shown".to_owned());
+        }
+        let shown = pins
+            .messages
+            .iter()
+            .rev()
+            .filter(|it| !self.ignores(&it.uid, &it.from));
+        // The indentation tells a message's further lines from the service's own.
+        lines.extend(shown.map(|it| self.quoted(it, "\n  ")));
+        if lines.is_empty() {
+            lines.push(format!("No pinned messages in {}", target_of(&pins.room)));
         }
         lines.join("\n")
+    }
+
+    /// Returns a message with its time, room and author, and with `line_break` between its lines.
+    fn quoted(&self, message: &Message, line_break: &str) -> String {
+        let text = message.text.as_deref().unwrap_or_default();
+        let text = readable(&message.id, text, self.shared.page.as_deref());
+        format!(
+            "[{}] {} <{}> {}",
+            clock_time(message.ts, self.now.ts),
+            target_of(&message.room),
+            message.from,
+            text.replace('\n', line_break)
+        )
     }
 }
 

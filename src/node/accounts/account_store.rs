@@ -34,9 +34,9 @@ use crate::support::injected_faults::{InjectedFault, is_injected};
 /// Why a node does not store a fact.
 #[derive(Debug, thiserror::Error)]
 pub enum DecideError {
-    #[error("an administrator has removed you from this chat")]
+    #[error("an administrator has banned you from this chat")]
     AuthorRemoved,
-    #[error("that is too often for one day; try again tomorrow")]
+    #[error("you have reached the daily limit for this; try again tomorrow")]
     TooMany,
     #[error(transparent)]
     Store(#[from] StoreError),

@@ -171,12 +171,12 @@ impl Tokens {
         last_seen: impl Fn(&Uid) -> Option<Ts>,
     ) -> Result<(TokenUser, KnownFactor), Refusal> {
         let (user, known) = self.verify(token, now).ok_or_else(|| {
-            bad_token("the token does not belong to this cluster: join with a name instead")
+            bad_token("this token belongs to another chat, or is no longer valid: sign in again")
         })?;
         let used_at = last_seen(&user.uid).map_or(user.issued_at, |at| at.max(user.issued_at));
         if now.0.saturating_sub(used_at.0) > TOKEN_VALID_US {
             return Err(bad_token(
-                "the token was not used for 30 days: join with a name instead",
+                "the token has expired, because it was not used for 30 days: sign in again",
             ));
         }
         Ok((user, known))

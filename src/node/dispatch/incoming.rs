@@ -187,7 +187,7 @@ fn check_rights(session: &NodeSession, rule: &Rule<'_>) -> Result<(), Refusal> {
         };
     };
     if rule.right == Right::Internal && session.shared().is_external(&user.uid) {
-        let message = "an external member cannot do this: ask somebody of the team";
+        let message = "an external member cannot do this: ask a team member";
         return Err(Refusal::new(ErrorCode::Forbidden, message));
     }
     let find = |room: &RoomRef| match session.shared().find_room(room, &user.uid) {

@@ -300,7 +300,7 @@ impl RequestContext {
             ),
             Ok(false) => Refusal::new(
                 ErrorCode::NoSuchRoom,
-                format!("there is no room {label}; joining it makes it"),
+                format!("there is no room {label}; join it to create it"),
             ),
             Err(error) => return self.store_failure(error),
         };

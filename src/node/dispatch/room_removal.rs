@@ -27,8 +27,9 @@ pub(super) fn remove(context: &RequestContext, room: RoomRef) -> Result<Handling
 async fn remove_room(context: RequestContext, name: RoomName) -> Result<Answer, RequestError> {
     let label = context.shared.open_name(&name);
     if context.shared.landing_rooms().contains(&name) {
-        let message =
-            format!("new members land in {label}: an administrator has to change that first");
+        let message = format!(
+            "new members join {label} automatically: an administrator has to change that first"
+        );
         return Err(Refusal::new(ErrorCode::Forbidden, message).into());
     }
     let now = context.shared.now();
@@ -44,7 +45,8 @@ async fn remove_room(context: RequestContext, name: RoomName) -> Result<Answer, 
         return Err(Refusal::new(ErrorCode::Forbidden, message).into());
     }
     if let Some(other) = other_user_in(&context, &name) {
-        let message = format!("{other} is in {label}: a room is removed when nobody else is in it");
+        let message =
+            format!("{other} is in {label}: a room can be removed only when nobody else is in it");
         return Err(Refusal::new(ErrorCode::Forbidden, message).into());
     }
     let key = RoomKey::Room(name.clone());

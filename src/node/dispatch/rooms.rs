@@ -63,7 +63,7 @@ fn find_room_to_join(context: &RequestContext, room: &RoomRef) -> Result<RoomNam
         {
             Err(Refusal::new(
                 ErrorCode::Forbidden,
-                format!("the name {room} is taken: the room was closed"),
+                format!("the name {room} is taken: the room was made private"),
             ))
         }
         Err(refusal) => Err(refusal),

@@ -210,13 +210,13 @@ fn check_recipient(context: &RequestContext, room: &RoomKey) -> Result<(), Refus
         match accounts.check_device(reader, DeviceSignIn::default()) {
             // The message waits for the next sign-on.
             Err(SignedOut::Removed) if accounts.has_lapsed(reader) => None,
-            Err(SignedOut::Removed) => Some("was removed from this chat"),
+            Err(SignedOut::Removed) => Some("is banned from this chat"),
             // The owner of an imported person reads the messages after claiming that person.
             Err(SignedOut::Closed) if accounts.imported.get(reader).is_none() => {
-                Some("has had no access since this chat was closed")
+                Some("has had no access since this chat became invite-only")
             }
             _ if accounts.is_app(reader) && !accounts.is_bot(reader) => {
-                Some("is an app that does not read")
+                Some("is an app without read access")
             }
             _ => (!is_known).then_some("is an external member who shares no room with you"),
         }
@@ -265,7 +265,7 @@ async fn check_reaction_fits(
         });
     if count > REACTIONS_MAX || bytes > REACTIONS_BYTES_MAX {
         let message = format!(
-            "this message has {} reactions, and room for no more",
+            "this message has {} reactions, which is the limit",
             count - 1
         );
         return Err(Refusal::new(ErrorCode::Forbidden, message).into());

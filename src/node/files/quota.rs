@@ -54,7 +54,8 @@ impl Quotas {
         now: Instant,
     ) -> Result<(), Refusal> {
         if self.running.get(&uploader.uid) >= Some(&UPLOADS_MAX) {
-            let message = format!("{UPLOADS_MAX} uploads at a time at most");
+            let message =
+                format!("{UPLOADS_MAX} uploads at a time at most: wait for one to finish");
             return Err(later(message, Duration::from_secs(1)));
         }
         let day = self.day_of(&uploader.payer, now);

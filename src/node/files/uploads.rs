@@ -75,12 +75,12 @@ impl Files {
     ) -> Result<Upload, Refusal> {
         let settings = self.settings();
         if settings.max == 0 {
-            let message = "this chat takes no files (--file-max is 0)";
+            let message = "uploads are turned off in this chat (--file-max is 0)";
             return Err(Refusal::new(ErrorCode::Forbidden, message));
         }
         if size > settings.max {
             let message = format!(
-                "the file has {size} bytes, and this chat takes {} at most (--file-max)",
+                "the file is too large: it has {size} bytes, and the limit is {} (--file-max)",
                 ByteSize(settings.max)
             );
             return Err(Refusal::new(ErrorCode::LineTooLong, message));
@@ -145,7 +145,7 @@ impl Upload {
         }
         if received != self.size {
             let message = format!(
-                "the upload broke off after {received} of {} bytes: send it again",
+                "the upload was interrupted after {received} of {} bytes: send it again",
                 self.size
             );
             return Err(Refusal::new(ErrorCode::BadFrame, message));

@@ -350,7 +350,7 @@ fn subject_and_text(content: &Content, (allowed, page): Shown<'_>) -> (String, S
         let lines = [Some(alert.title), quoted, link].into_iter().flatten();
         parts.push(Vec::from_iter(lines).join("\n"));
     }
-    parts.push("To end these mails, type /notify in the chat.\n".to_owned());
+    parts.push("To stop these mails, type /notify in the chat.\n".to_owned());
     let subject = match all.len() {
         _ if content.is_urgent() => "An urgent message in the chat".to_owned(),
         1 => "An unread message in the chat".to_owned(),

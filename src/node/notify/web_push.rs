@@ -76,16 +76,16 @@ pub fn request(
     notifier: &Notifier,
 ) -> Result<Request<Bytes>, BoxError> {
     let TargetAddress::Web { p256dh, auth, .. } = &sending.target.address else {
-        return Err("the target is no subscription".into());
+        return Err("the device has no push subscription".into());
     };
     let subscription = Subscription::parse(p256dh, auth)?;
-    let key = sending.key.as_ref().ok_or("the target's key is unknown")?;
+    let key = sending.key.as_ref().ok_or("the device's key is unknown")?;
     let (page, service) = (sending.page.as_deref(), destination.url.origin());
     let contact = notifier.options().contact.as_deref().or(page);
     let token = notifier
         .tokens
         .get(key, &service.ascii_serialization(), contact, sending.now);
-    destination.login = Some(token.ok_or("cannot sign with the target's key")?);
+    destination.login = Some(token.ok_or("cannot sign with the device's key")?);
     let payload = payload(
         sending.content.alert(sending.target.text),
         page,
@@ -100,7 +100,7 @@ pub fn request(
         .header(CONTENT_ENCODING, "aes128gcm")
         .header("ttl", TTL_S)
         .header("urgency", "high");
-    Ok(request.body(body.map_err(|_| "cannot encrypt for the target")?.into())?)
+    Ok(request.body(body.map_err(|_| "cannot encrypt for the device")?.into())?)
 }
 
 /// Returns the payload in the declarative form, which Safari shows without the page's service worker.

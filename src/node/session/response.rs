@@ -136,7 +136,7 @@ impl Answer {
 
 /// Returns the two frames for a client whose address already has `max` connections.
 pub fn too_many_connections(max: usize) -> [ServerFrame; 2] {
-    let message = format!("{max} connections from one address at most");
+    let message = format!("too many connections from your address: the limit is {max}");
     let refusal = Refusal {
         retry_after_ms: Some(TOO_MANY_RETRY_MS),
         ..Refusal::new(ErrorCode::TooManyConnections, &message)
@@ -171,12 +171,12 @@ pub fn signed_out_message(why: SignedOut) -> &'static str {
         SignedOut::NewPassword => {
             "you were signed out on this device, because you have a new password: sign in with it"
         }
-        SignedOut::Removed => "an administrator has removed you from this chat",
+        SignedOut::Removed => "an administrator has banned you from this chat",
         SignedOut::ByUser => "you were signed out on this device",
         SignedOut::PasswordUndone => {
-            "you were signed out on this device, because another one has undone your new password: sign in with the former one"
+            "you were signed out on this device, because another device has undone your new password: sign in with the old password"
         }
-        SignedOut::AppRevoked => "this app's token was revoked or replaced: make a new one",
+        SignedOut::AppRevoked => "this app's token was revoked or replaced: create a new one",
         SignedOut::Closed => {
             "this chat is invite-only: sign in with your name and password, or use an invitation"
         }

@@ -45,8 +45,8 @@ impl Rights {
         match self {
             Rights::Everything => Ok(()),
             Rights::Figures => Err(forbidden(
-                "this chat is invite-only, and you see only the figures of its nodes until you sign in: \
-                 type /code CODE or /signin NAME"
+                "this chat is invite-only, and you see only the statistics of its nodes until you sign in: type /code \
+                 CODE or /signin NAME"
                     .to_owned(),
             )),
             Rights::App { rooms, read } => check_app(rooms, *read, rule, find),
@@ -96,7 +96,7 @@ fn check_app(
 
 pub(crate) fn no_direct_messages() -> Refusal {
     forbidden(
-        "only an app that may read writes direct messages; make it again with --read".to_owned(),
+        "an app needs read access to send direct messages; create it again with --read".to_owned(),
     )
 }
 

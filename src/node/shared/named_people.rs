@@ -101,30 +101,30 @@ impl Shared {
     fn explain_uncalled(&self, word: &str, room: &RoomKey, ts: Ts, author: &Uid) -> UncalledWord {
         let is_known = |uid: &Uid| self.may_know(author, uid);
         let (user, mut likely) = (self.user_named(word).filter(is_known), None);
-        let why = match user {
+        let not_notified = |why| format!("@{word} was not notified: {why}");
+        let text = match user {
             Some(uid) if self.accounts.look(|it| it.is_app(&uid)) => {
-                "that app does not read here".to_owned()
+                not_notified("that app cannot read this room")
             }
             Some(uid) if self.accounts.look(|it| it.is_removed(&uid)) => {
-                format!("{word} is no longer in this chat")
+                not_notified("they are no longer in this chat")
             }
-            Some(_) => format!("{word} cannot read here"),
+            Some(_) => not_notified("they cannot read this room"),
             None if self.people_named(word, ts).iter().any(is_known) => {
-                "nobody in that group can read here".to_owned()
+                not_notified("nobody in that group can read this room")
             }
             None => {
                 likely = self.likely_name(word, room, author);
-                likely
-                    .as_ref()
-                    .map_or("no person or group has that name".to_owned(), |name| {
-                        format!("did you mean @{name}?")
-                    })
+                match &likely {
+                    Some(name) => format!("nobody is named @{word}. Did you mean @{name}?"),
+                    None => format!("nobody is named @{word}"),
+                }
             }
         };
         UncalledWord {
             word: word.to_owned(),
             likely,
-            text: format!("@{word} has called nobody: {why}"),
+            text,
         }
     }
 

@@ -226,7 +226,7 @@ impl Shared {
         let options = self.required_mail_options()?;
         let no_page = || {
             unavailable(
-                "a link needs the page's address: start the bridge with --public-url".to_owned(),
+                "a link needs the web app's address: start the bridge with --public-url".to_owned(),
             )
         };
         self.public_url().map(|_| options).ok_or_else(no_page)

@@ -233,7 +233,7 @@ impl Shared {
             RoomKey::Room(name) if self.is_archived(name) => {
                 let label = self.room_label(room, uid);
                 let message = format!(
-                    "{label} is archived: it can be read, but nobody writes there until it is unarchived"
+                    "{label} is archived: it can be read, but nobody can write there until it is unarchived"
                 );
                 Err(Refusal::new(ErrorCode::Forbidden, message))
             }
@@ -287,7 +287,7 @@ impl Shared {
         let left_ms = (until.0 - now.0) / 1000;
         let minutes = left_ms / 60_000 + 1;
         let message =
-            format!("you are muted for {minutes} more minutes: you can read, but not write");
+            format!("you are silenced for {minutes} more minutes: you can read, but not write");
         Err(Refusal {
             retry_after_ms: u64::try_from(left_ms).ok(),
             ..Refusal::new(ErrorCode::Forbidden, message)

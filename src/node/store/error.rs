@@ -37,7 +37,7 @@ pub enum StoreError {
     SqliteTooOld(String),
 
     /// Only the author of a message may edit or delete it.
-    #[error("only its writer may change a message")]
+    #[error("only its author can change a message")]
     Forbidden,
     /// This node does not have the message, or the message is in another room or deleted.
     #[error("there is no such message in this room")]

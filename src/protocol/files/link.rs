@@ -227,7 +227,7 @@ impl TryFrom<String> for FileKey {
     type Error = &'static str;
 
     fn try_from(text: String) -> Result<FileKey, &'static str> {
-        FileKey::parse(&text).ok_or("that names no file")
+        FileKey::parse(&text).ok_or("that is not a link to a file")
     }
 }
 

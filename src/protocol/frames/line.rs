@@ -123,7 +123,7 @@ impl LineBuffer {
                     // the line. The `telnet` module has since asked the client for 8-bit data, so the line will arrive
                     // intact if the user types it again.
                     true => {
-                        "your telnet took a letter for a key, and the line was skipped: type it again"
+                        "your telnet mistook a character for a control key, and the line was skipped: type it again"
                     }
                     false => "the line is not UTF-8, and was skipped",
                 };

@@ -133,7 +133,7 @@ fn muted_text(room: Option<&str>, until: Option<String>, why: &str) -> String {
     };
     match until {
         Some(until) => {
-            format!("you are muted{place} until {until}: you can read, but not write{why}")
+            format!("you are silenced{place} until {until}: you can read, but not write{why}")
         }
         None => format!("you can write again{place}{why}"),
     }
@@ -150,7 +150,7 @@ fn expelled_text(room: &str, now: Option<&str>) -> String {
         Some(now) if now.starts_with('&') == room.starts_with('&') => {
             format!("{room} is called {now} now")
         }
-        Some(now) => format!("{room} is private now, and is called {now}: /join {now}"),
+        Some(now) => format!("{room} is private now, and is named {now}: /join {now}"),
     }
 }
 

@@ -58,7 +58,7 @@ impl Password {
         let normalized: String = spaced.nfc().collect();
         // Normalizing makes a few letters longer, and a password that was chosen with them must stay valid.
         if normalized.len().min(text.len()) > PASSWORD_BYTES_MAX {
-            let message = format!("a password has at most {PASSWORD_BYTES_MAX} bytes");
+            let message = format!("a password can have at most {PASSWORD_BYTES_MAX} bytes");
             return Err(refusal(message));
         }
         Ok(Password(normalized))
@@ -91,7 +91,7 @@ impl PasswordExt for Password {
     fn check_new_with(&self, user: &UserName, chars_min: usize) -> Result<(), Refusal> {
         if self.0.chars().count() < chars_min {
             let message = format!(
-                "a password has at least {chars_min} characters; a few words in a row are good"
+                "a password needs at least {chars_min} characters; try a few words in a row"
             );
             return Err(refusal(message));
         }
@@ -103,12 +103,12 @@ impl PasswordExt for Password {
             || word.is_empty() && is_pattern(lower.as_bytes())
         {
             return Err(refusal(
-                "that is one of the first passwords that anybody would try".to_owned(),
+                "that password is too easy to guess; try a few words in a row".to_owned(),
             ));
         }
         if word.is_empty() && lower.len() < DIGITS_MIN {
             return Err(refusal(format!(
-                "a password without letters has at least {DIGITS_MIN} characters; a few words in a row are good"
+                "a password without letters needs at least {DIGITS_MIN} characters; try a few words in a row"
             )));
         }
         if word == user.as_str().to_lowercase() {
@@ -157,13 +157,13 @@ mod tests {
         assert_eq!(check("пароль для чата"), Ok(()));
         assert_eq!(check("83920175648302917465"), Ok(()));
         for (password, rule) in [
-            ("8392017564830291746", "without letters has at least 20"),
-            ("12345678901234567890123", "first passwords"),
-            ("20262026202620262026", "first passwords"),
+            ("8392017564830291746", "without letters needs at least 20"),
+            ("12345678901234567890123", "too easy to guess"),
+            ("20262026202620262026", "too easy to guess"),
             ("tea at 4!", "at least 10"),
-            ("Password2026", "first passwords"),
-            ("1234567890", "first passwords"),
-            ("xxxxxxxxxxxx", "first passwords"),
+            ("Password2026", "too easy to guess"),
+            ("1234567890", "too easy to guess"),
+            ("xxxxxxxxxxxx", "too easy to guess"),
             ("alice-of-wonderland1", "own name"),
         ] {
             let message = check(password).unwrap_err();

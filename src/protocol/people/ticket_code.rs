@@ -32,7 +32,7 @@ impl TicketCode {
         if is_valid {
             Ok(TicketCode(code))
         } else {
-            let message = "that is no code or invitation: a code is like K7QF2M4Z";
+            let message = "that is not a code or an invitation: a code looks like K7QF2M4Z";
             Err(Refusal::new(ErrorCode::BadToken, message))
         }
     }

@@ -136,8 +136,8 @@ fn ended_lines(ended: &[String], more: u32, nodes: &[UnconfirmedNode]) -> Vec<St
 }
 
 fn sign_on_due(date: &str, url: Option<&str>) -> String {
-    let place = url.unwrap_or("open the chat's page");
-    format!("your sign-on runs out on {date}; to stay in the chat, sign on again: {place}")
+    let place = url.unwrap_or("open the web app");
+    format!("your sign-on expires on {date}; to stay in the chat, sign on again: {place}")
 }
 
 /// A frame that came after version 0.2.0.

@@ -64,7 +64,7 @@ impl FactorStatus {
         vec![match (self.on, self.due) {
             (true, false) => format!("two-factor authentication is on; recovery codes left: {left}"),
             (true, true) => {
-                "the codes of your authenticator app have ended with the chat's former secret; /2fa on sets it up again"
+                "your authenticator app's codes stopped working when the chat's secret was rotated; /2fa on sets it up again"
                     .to_owned()
             }
             (false, false) => "two-factor authentication is off; /2fa on sets it up".to_owned(),

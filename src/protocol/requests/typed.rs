@@ -87,8 +87,5 @@ pub fn decode_answer<A: Answer>(line: &str) -> Result<A, Refusal> {
 }
 
 fn unexpected_answer() -> Refusal {
-    Refusal::new(
-        ErrorCode::Internal,
-        "the node has answered with something else",
-    )
+    Refusal::new(ErrorCode::Internal, "the node sent an unexpected answer")
 }

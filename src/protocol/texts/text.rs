@@ -20,7 +20,9 @@ impl Text {
         }
         let chars = text.chars().count();
         if chars > TEXT_CHARS_MAX {
-            let message = format!("the text has {chars} characters, {TEXT_CHARS_MAX} at most");
+            let message = format!(
+                "the text is too long: it has {chars} characters, and the limit is {TEXT_CHARS_MAX}"
+            );
             return Err(Refusal::new(ErrorCode::TextTooLong, message));
         }
         Ok(Text(text.to_owned()))
@@ -56,7 +58,7 @@ pub fn parse_line(
 ) -> Result<String, Refusal> {
     let line = text.trim();
     if line.chars().count() > chars_max {
-        let message = format!("a {what} has {chars_max} characters at most");
+        let message = format!("a {what} can have {chars_max} characters at most");
         return Err(Refusal::new(ErrorCode::TextTooLong, message));
     }
     if line.chars().any(char::is_control) {
@@ -270,7 +272,7 @@ mod tests {
         assert!(parse_topic("a\nb").is_err());
         assert!(parse_topic(&"x".repeat(301)).is_err());
         let long = parse_reason(&"x".repeat(301)).unwrap_err();
-        assert_eq!(long.message, "a reason has 300 characters at most");
+        assert_eq!(long.message, "a reason can have 300 characters at most");
         let two_lines = parse_reason("a\nb").unwrap_err();
         assert!(two_lines.message.contains("\"why\""), "{two_lines:?}");
         assert_eq!(parse_emoji("👩‍👩‍👧").unwrap(), "👩‍👩‍👧");

@@ -51,7 +51,7 @@ impl AppUpload<'_> {
                 {
                     return Ok(link);
                 }
-                Ok(_) => failure = unavailable(&"the node has answered with something else"),
+                Ok(_) => failure = unavailable(&"the node sent an unexpected answer"),
                 Err(error) if error.refusal().code == ErrorCode::NoSuchMessage => {}
                 Err(error) if error.refusal().code == ErrorCode::Forbidden => return Err(error),
                 Err(error) => failure = error,

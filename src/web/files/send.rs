@@ -59,7 +59,7 @@ async fn upload_and_send(
     let stored =
         String::from_utf8_lossy(&stored.map_err(|error| unavailable(&error))?).into_owned();
     let Ok(FilesAnswer::File { link, .. }) = serde_json::from_str(&stored) else {
-        return Err(unavailable(&"the node has answered with something else"));
+        return Err(unavailable(&"the node sent an unexpected answer"));
     };
     let text = match text.as_deref().map(str::trim_end) {
         None | Some("") => link,

@@ -105,7 +105,7 @@ impl Issuer {
         let endpoint = |text: &str| {
             let url = Url::parse(text).ok().filter(is_secure);
             let url = url.filter(|url| may_be_plain || url.scheme() == "https");
-            url.ok_or_else(|| format!("the provider's endpoint {text} is no https URL"))
+            url.ok_or_else(|| format!("the provider's endpoint {text} is not an https URL"))
         };
         let logins = match &document.token_endpoint_auth_methods_supported {
             None => vec![ClientLogin::Basic],

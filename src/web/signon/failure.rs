@@ -59,7 +59,7 @@ impl Failure {
             is_of_account: true,
             code: ErrorCode::Forbidden,
             message: format!(
-                "{account} is not among those that may use this chat. Sign in again to choose another account, or ask an administrator."
+                "{account} is not allowed to use this chat. Sign in again to choose another account, or ask an administrator."
             ),
         }
     }

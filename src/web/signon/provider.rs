@@ -226,7 +226,7 @@ impl Provider {
             }
         }
         let failure = Failure::unavailable(format!(
-            "the provider refuses --oidc-client-id or the secret in --oidc-secret-file: {said}"
+            "the provider rejects --oidc-client-id or the secret in --oidc-secret-file: {said}"
         ));
         self.trouble.client_refused(&failure);
         Err(failure)
@@ -416,6 +416,6 @@ fn read_json<T: DeserializeOwned>(url: &Url, answer: &Response<Bytes>) -> Result
             true => text.split(" at line").next().unwrap_or_default(),
             false => "not the JSON of OpenID Connect",
         };
-        Failure::unavailable(format!("the answer of {url} is of no use: {what}"))
+        Failure::unavailable(format!("the answer of {url} is not valid: {what}"))
     })
 }

@@ -205,7 +205,7 @@ impl<'a> Visit<'a> {
         if self.caller.address_source == AddressSource::Proxy || self.app.proxies.trusts(address) {
             return Ok(());
         }
-        let reason = format!("the request has come from {address}, which is no --trusted-proxy");
+        let reason = format!("the request has come from {address}, which is not a --trusted-proxy");
         Err(Failure::untrusted(reason))
     }
 

@@ -134,7 +134,7 @@ async fn ending_everybodys_access_is_refused_while_the_secret_is_the_same() {
         json!({"control": "end_access", "dry_run": false}),
     )
     .await;
-    assert_says(&refused, "change it first");
+    assert_says(&refused, "rotate it first");
     connect(node.node.listen, json!({"token": ann.session["token"]})).await;
 }
 

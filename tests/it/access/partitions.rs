@@ -310,7 +310,7 @@ async fn a_new_end_date_lifts_no_ban_at_any_node() {
             set_end_date("cleo", 3600),
         )
         .await;
-        assert_says(&try_join(node, by_token(&cleo)).await, "removed you");
+        assert_says(&try_join(node, by_token(&cleo)).await, "banned you");
     }
 }
 

@@ -221,8 +221,8 @@ async fn a_ban_outlasts_an_unlink_or_an_erasure_and_a_new_secret() {
             sign_on(subject, 14, json!({"name": "again"})),
         )
     };
-    assert_says(&returns("una").await, "removed you");
-    assert_says(&returns("eric").await, "removed you");
+    assert_says(&returns("una").await, "banned you");
+    assert_says(&returns("eric").await, "banned you");
     assert!(returns("newcomer").await["token"].is_string());
 }
 

@@ -138,7 +138,7 @@ async fn bad_input_gets_an_error_and_changes_nothing() {
         ),
         (
             json!({"action": "set_role", "user": "bob", "role": "owner"}),
-            "own machine",
+            "node's machine",
         ),
     ] {
         let answer = attempt(&mut team.olga, &change, true).await;

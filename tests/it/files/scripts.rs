@@ -155,7 +155,7 @@ fn the_sender_of_a_video_with_a_location_is_warned() {
         &["--room", "ops", "--file", &video],
     );
     assert!(
-        sent.err.contains("a.mov may tell where it was recorded"),
+        sent.err.contains("a.mov may reveal where it was recorded"),
         "{}",
         sent.err
     );

@@ -256,3 +256,40 @@ async fn read_markers_move_between_irc_and_other_devices() {
     irc.line(&format!("MARKREAD #ops timestamp={}", times[2]))
         .await;
 }
+
+#[tokio::test]
+async fn the_pins_command_shows_pinned_messages_whole() {
+    let chat = Chat::start();
+    let mut bob = chat.member("bob").await;
+    bob.join("ops").await;
+    for text in ["runbook\nrestart the queue", "ann is on call"] {
+        let id = bob.say("ops", text).await["id"].clone();
+        let pin = json!({"type": "react", "room": "ops", "id": id, "emoji": "📌", "on": true});
+        accepted(&mut bob, pin).await;
+    }
+    bob.say("ops", "lunch?").await;
+
+    let mut alice = chat.irc_guest("alice", "", "#ops,#dev").await;
+    let lines = alice.ask("PRIVMSG *chat :pins #ops").await;
+    let ends = [
+        "#ops <bob> runbook",
+        ":  restart the queue",
+        "#ops <bob> ann is on call",
+    ];
+    assert_eq!(lines.len(), ends.len(), "{lines:#?}");
+    for (line, end) in lines.iter().zip(ends) {
+        assert!(line.ends_with(end), "{line}");
+    }
+    let lines = alice
+        .ask("PRIVMSG *chat :pins #dev\nPRIVMSG *chat :pins")
+        .await;
+    assert!(has(&lines, "No pinned messages in #dev") && has(&lines, "usage: pins"));
+}
+
+#[tokio::test]
+async fn a_search_error_names_no_field_of_the_protocol() {
+    let chat = Chat::start();
+    let mut alice = chat.irc_guest("alice", "", "#ops").await;
+    let lines = alice.ask("PRIVMSG *chat :search before:soon").await;
+    assert!(has(&lines, " :before: needs a date"), "{lines:#?}");
+}

@@ -70,6 +70,7 @@ async fn an_offline_colleague_is_found_and_invited_but_not_by_an_external_member
         "INVITE bob #design",
         "PRIVMSG *chat :who bob",
         "PRIVMSG *chat :history bob",
+        "PRIVMSG *chat :pins bob",
     ] {
         let real = cleo.ask(command).await.join("\n");
         let missing = cleo.ask(&command.replace("bob", "zed")).await.join("\n");

@@ -33,6 +33,7 @@ async fn for_a_stranger_a_private_room_does_not_exist() {
         "INVITE eve &leads",
         "KICK &leads carol",
         "PRIVMSG *chat :who &leads",
+        "PRIVMSG *chat :pins &leads",
         &format!("REDACT &leads {id}"),
     ] {
         let real = eve.ask(command).await.join("\n");

@@ -64,10 +64,7 @@ async fn the_sender_learns_that_the_recipient_cannot_get_in() {
     let _others = (ranked(&node, "max", "member").await, node.user("gus").await);
     at_shell(data(&node), json!({"type": "remove", "user": "max"})).await;
     at_shell(data(&node), close()).await;
-    for (room, why) in [
-        ("@max", "max was removed"),
-        ("@gus", "gus has had no access"),
-    ] {
+    for (room, why) in [("@max", "max is banned"), ("@gus", "gus has had no access")] {
         let refusal = cleo
             .request(json!({"type": "send", "room": room, "text": "hi"}))
             .await;
@@ -96,7 +93,7 @@ async fn a_removed_person_gets_no_code_and_no_rank() {
         json!({"type": "rank", "user": "max", "rank": "owner"}),
     ] {
         let refusal = at_shell(data(&node), request).await;
-        assert_eq!(refusal["message"], "max was removed from this chat");
+        assert_eq!(refusal["message"], "max is banned from this chat");
     }
     node.stop().await;
 }

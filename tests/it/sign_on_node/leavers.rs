@@ -87,7 +87,7 @@ async fn no_sign_on_and_no_unlink_lifts_a_ban_before_or_after_a_lapse() {
     accepted(&mut alice, json!({"type": "remove", "user": "carol"})).await;
     assert_says(
         &try_token(&node.node, &carol).await,
-        "an administrator has removed you",
+        "an administrator has banned you",
     );
     let anew = json!({"days": 1, "choice": {"name": "another"}});
     for subject in ["bob", "carol"] {
@@ -251,7 +251,7 @@ async fn sessions_are_warned_from_three_days_before_the_limit_until_the_next_sig
         .await;
     assert!(
         telnet
-            .read_until("-- your sign-on runs out on")
+            .read_until("-- your sign-on expires on")
             .await
             .ends_with(URL)
     );

@@ -41,7 +41,7 @@ async fn a_group_calls_who_was_in_it_then_also_outside_the_room_but_nobody_who_m
     let told = maya.next("uncalled").await;
     assert_eq!(
         told["words"][0]["text"],
-        "@oncall has called nobody: nobody in that group can read here"
+        "@oncall was not notified: nobody in that group can read this room"
     );
     let mentions = accepted(&mut bo, json!({"type": "mentions"})).await;
     assert_eq!(mentions["messages"], json!([]));
@@ -68,11 +68,11 @@ async fn the_sender_learns_which_words_call_nobody_and_whom_they_probably_meant(
     assert_eq!(
         Vec::from_iter(words.map(|word| word["text"].as_str().unwrap())),
         [
-            "@anm has called nobody: did you mean @ann?",
-            "@benjamn has called nobody: did you mean @benjamin?",
-            "@noor has called nobody: did you mean @noor.haddad?",
-            "@tom has called nobody: tom is no longer in this chat",
-            "@xyzzy has called nobody: no person or group has that name",
+            "nobody is named @anm. Did you mean @ann?",
+            "nobody is named @benjamn. Did you mean @benjamin?",
+            "nobody is named @noor. Did you mean @noor.haddad?",
+            "@tom was not notified: they are no longer in this chat",
+            "nobody is named @xyzzy",
         ]
     );
 }
@@ -99,10 +99,10 @@ async fn chat_send_names_a_mistyped_mention_but_tells_an_app_no_other_name() {
         notices
     };
     let to_person = notices(["--name", "ivo"]);
-    assert!(to_person.contains("@maja has called nobody: did you mean @maya?"));
+    assert!(to_person.contains("nobody is named @maja. Did you mean @maya?"));
     assert_eq!(
         notices(["--token-file", path_str(&token)]),
-        "chat send: @maja has called nobody\n"
+        "chat send: @maja notified nobody\n"
     );
 }
 

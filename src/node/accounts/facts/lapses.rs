@@ -112,7 +112,7 @@ impl Accounts {
     pub(super) fn sign_on_advice(&self, uid: &Uid, why: SignedOut) -> Option<String> {
         let place = || match self.sign_on_limit(uid).and_then(|limit| limit.url) {
             Some(url) => format!("at {url}"),
-            None => "in the chat's page".to_owned(),
+            None => "in the web app".to_owned(),
         };
         match why {
             SignedOut::Removed if self.has_lapsed(uid) => Some(format!(

@@ -27,7 +27,7 @@ pub(super) async fn make(
     rooms: Vec<RoomRef>,
     read: bool,
 ) -> Result<AccountOutcome, Refusal> {
-    actor.require_password("make apps")?;
+    actor.require_password("create apps")?;
     shared.check_facts_possible()?;
     if rooms.is_empty() {
         return Err(Refusal::field(
@@ -125,14 +125,14 @@ pub(super) async fn check_may_take_over(
         return Ok(());
     }
     Err(forbidden(format!(
-        "{name} has direct messages, which its new token would open: revoke it and choose another name, \
-         or type chat app replace on a node's machine"
+        "{name} has direct messages, which its new token could read: revoke it and choose another name, or \
+         run chat app replace on a node's machine"
     )))
 }
 
 async fn tell_of_replacement(shared: &Shared, actor: &Actor, maker: &Uid, app: &UserName, at: Ts) {
     let text = format!(
-        "An administrator has replaced your app `{app}`, so its former token and address have ended."
+        "An administrator has replaced your app `{app}`, so its old token and URL no longer work."
     );
     if actor.user.as_ref().is_none_or(|(own, _)| own != maker)
         && let Err(error) = shared
@@ -176,7 +176,7 @@ pub(in crate::dispatch) fn app_of_token(
         return Ok(None);
     };
     let code = TicketCode::parse(code).map_err(|_| {
-        let message = "that is no token of an app: copy all of it, or make a new one";
+        let message = "that is not an app token: copy all of it, or create a new one";
         Refusal::new(ErrorCode::BadToken, message)
     })?;
     let mut hashes = hashes_of(shared, &code).map(TokenId);
@@ -186,7 +186,7 @@ pub(in crate::dispatch) fn app_of_token(
         Some((uid.clone(), name))
     });
     found.map(Some).ok_or_else(|| {
-        let message = "this app's token was revoked or replaced: make a new one, or check that this is its chat";
+        let message = "this app's token was revoked or replaced: create a new one, or check that this is its chat";
         Refusal::new(ErrorCode::BadToken, message)
     })
 }
@@ -214,7 +214,9 @@ pub(super) fn find_app(
     }
     let maker = maker.and_then(|maker| find_user(shared, &UserRef::Uid(maker)).ok());
     let maker = maker.map_or_else(|| "somebody else".to_owned(), |(_, name)| name.to_string());
-    Err(forbidden(format!("{name} is an app of {maker}")))
+    Err(forbidden(format!(
+        "the app {name} belongs to {maker}: choose another name"
+    )))
 }
 
 /// Returns the room's internal name. For a private room, this differs from the name that its members see.

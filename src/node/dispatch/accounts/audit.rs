@@ -93,7 +93,7 @@ pub(in crate::dispatch) fn page(
 fn managed_room(shared: &Shared, actor: &Actor, room: &RoomRef) -> Result<RoomName, Refusal> {
     let managers_only = || {
         forbidden(format!(
-            "only the moderators of {room} see who decided what there"
+            "only the moderators of {room} can see its audit log"
         ))
     };
     let (uid, _) = actor.user.as_ref().ok_or_else(managers_only)?;

@@ -8,7 +8,7 @@ use chat_protocol::fact::{Author, Change, Rank};
 use chat_protocol::limits::{ABANDONED_DEVICE_SIGN_INS, DEVICE_IN_USE_US, DEVICES_MAX};
 use chat_protocol::requests::devices_answer;
 use chat_protocol::soft::DeviceRecord;
-use chat_protocol::{Refusal, Ts, Uid, answer};
+use chat_protocol::{ErrorCode, Refusal, Ts, Uid, answer};
 
 use super::moderation::end_access;
 use super::password::undo_until;
@@ -55,8 +55,8 @@ pub(in crate::dispatch) async fn make_room_for_device(
     }
     if staying >= DEVICES_MAX {
         return Err(forbidden(format!(
-            "you are signed in on {DEVICES_MAX} devices, which is the limit: sign out others on one of them, or ask an \
-             administrator for a code for a new password"
+            "you are signed in on {DEVICES_MAX} devices, which is the limit: sign out some of them, or ask an \
+             administrator for a password reset link"
         )));
     }
     Ok(sign_outs)
@@ -135,7 +135,12 @@ pub(super) async fn sign_out(
     let (shared, user) = (&context.shared, &context.user);
     let (uid, this) = (user.uid.clone(), user.sign_in().at);
     let by = Author::Self_ { uid: uid.clone() };
-    let unknown = || Refusal::field("device", "is none of your devices");
+    let unknown = || {
+        Refusal::new(
+            ErrorCode::BadFrame,
+            "you have no such device; it may be signed out already",
+        )
+    };
     let signed_in_at = match device {
         Some(device) => Ts(device.parse().map_err(|_| unknown())?),
         None => this,

@@ -34,7 +34,7 @@ pub(in crate::dispatch) async fn erase(
     actor.require_above(rank, name.as_str())?;
     if rank == Rank::Owner && !shared.accounts.look(|accounts| accounts.is_removed(&uid)) {
         return Err(forbidden(format!(
-            "{name} is an owner: end that first, with chat user role {name} member"
+            "{name} is an owner: change their role first, with chat user role {name} member"
         )));
     }
     shared.check_all_nodes_upgraded("erasing")?;

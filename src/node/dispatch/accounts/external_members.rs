@@ -110,8 +110,8 @@ pub(in crate::dispatch) async fn set(
     shared.check_external_possible().await?;
     if before.is_none() && add.is_empty() && !remove.is_empty() {
         return Err(forbidden(format!(
-            "{name} is a full member, and can read every open room. To make {name} an external member, add the rooms \
-             that they keep: chat user external {name} --add ROOM"
+            "{name} is a full member, and can read every public room. To make {name} an external member, add the \
+             rooms that they keep: chat user external {name} --add ROOM"
         )));
     }
     let held = Holdings::of(shared, actor, &uid);
@@ -197,7 +197,7 @@ async fn make_full_member(
 pub(in crate::dispatch) fn check_internal(shared: &Shared, uid: &Uid) -> Result<(), Refusal> {
     match shared.is_external(uid) {
         true => Err(forbidden(
-            "an external member cannot add or remove people: ask somebody of the team".to_owned(),
+            "an external member cannot add or remove people: ask a team member".to_owned(),
         )),
         false => Ok(()),
     }
@@ -243,18 +243,18 @@ pub(super) fn find_member(
     actor: &Actor,
     user: &UserRef,
 ) -> Result<(Uid, UserName, Option<External>), Refusal> {
-    actor.require(Rank::Administrator, "decide about external members")?;
+    actor.require(Rank::Administrator, "manage external members")?;
     let (uid, name) = find_person(shared, user)?;
     let (rank, external) = shared
         .accounts
         .look(|it| (it.rank(&uid), it.external(&uid).cloned()));
     match rank {
         Rank::Guest if external.is_none() => Err(forbidden(format!(
-            "{name} is no member: only people with an account can be external"
+            "{name} is not a member: only people with an account can be external"
         ))),
         Rank::Guest | Rank::Member => Ok((uid, name, external)),
         Rank::Administrator | Rank::Owner => Err(forbidden(format!(
-            "{name} has a rank, and has to give that up first"
+            "{name} is an administrator or an owner: change their role to member first"
         ))),
     }
 }
@@ -284,7 +284,7 @@ pub(super) async fn find_rooms(
     let mut rooms = Vec::new();
     for room in asked {
         let room = room_states::existing_room(shared, actor, room).await?;
-        room_states::author(shared, actor, &room, "choose the people of")?;
+        room_states::author(shared, actor, &room, "change the members of")?;
         if !rooms.contains(&room) {
             rooms.push(room);
         }

@@ -281,7 +281,7 @@ async fn forget_node(
     node: &str,
 ) -> Result<AccountOutcome, Refusal> {
     if actor.user.is_some() {
-        let message = "nodes are forgotten on a node's own machine, by chat machine forget NAME";
+        let message = "to forget a node, run chat machine forget NAME on a node's machine";
         return Err(forbidden(message.to_owned()));
     }
     match shared.forget_node(node).await {

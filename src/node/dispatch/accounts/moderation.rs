@@ -156,8 +156,7 @@ pub(super) async fn set_rank(
     let current = shared.accounts.look(|accounts| accounts.rank(&uid));
     if rank == Rank::Owner || current == Rank::Owner {
         if actor.user.is_some() {
-            let message =
-                "owners are made and unmade on a node's own machine, by chat user role NAME owner";
+            let message = "to appoint or remove an owner, run chat user role NAME owner (or member) on a node's machine";
             return Err(forbidden(message.to_owned()));
         }
     } else {
@@ -179,7 +178,7 @@ pub(super) async fn set_rank(
     }
     if current == Rank::Guest {
         return Err(forbidden(format!(
-            "{name} has to choose a password first, because ranks belong to people with one"
+            "{name} has to choose a password first, because a role needs one"
         )));
     }
     if current != rank {
@@ -201,7 +200,7 @@ pub(super) fn check_not_removed(
     name: &UserName,
 ) -> Result<(), Refusal> {
     match shared.accounts.look(|accounts| accounts.is_removed(uid)) {
-        true => Err(forbidden(format!("{name} was removed from this chat"))),
+        true => Err(forbidden(format!("{name} is banned from this chat"))),
         false => Ok(()),
     }
 }
@@ -213,7 +212,7 @@ pub(in crate::dispatch) async fn remove(
     on: bool,
     why: &str,
 ) -> Result<Banned, Refusal> {
-    actor.require(Rank::Administrator, "remove people")?;
+    actor.require(Rank::Administrator, "ban people")?;
     let (uid, name) = match on {
         true => find_person(shared, user)?,
         false => find_user(shared, user)?,

@@ -22,9 +22,9 @@ pub(super) async fn mute(
     why: &str,
 ) -> Result<AccountOutcome, Refusal> {
     if minutes > MUTE_MINUTES_MAX {
-        return Err(Refusal::field(
-            "minutes",
-            format!("is more than {MUTE_MINUTES_MAX}, a year"),
+        return Err(Refusal::new(
+            ErrorCode::BadFrame,
+            format!("you can silence somebody for {MUTE_MINUTES_MAX} minutes (a year) at most"),
         ));
     }
     let (uid, name) = match minutes {
@@ -39,11 +39,11 @@ pub(super) async fn mute(
         && !shared.may_see(&RoomKey::Room(private.clone()), &uid)
     {
         return Err(forbidden(format!(
-            "{name} is not in this private room: mute them from an open room, for the whole chat"
+            "{name} is not in this private room: to silence them in the whole chat, do it from a public room"
         )));
     }
     let by = moderator(shared, actor, room.as_ref(), &uid)
-        .ok_or_else(|| forbidden(format!("you cannot mute {name} here")))?;
+        .ok_or_else(|| forbidden(format!("you cannot silence {name} here")))?;
     let now = shared.now();
     let is_muted = |room| {
         let check = |accounts: &Accounts| accounts.is_muted_in(&uid, room, now);
@@ -51,7 +51,7 @@ pub(super) async fn mute(
     };
     if minutes == 0 && room.is_some() && !is_muted(room.as_ref()) && is_muted(None) {
         return Err(forbidden(format!(
-            "{name} is not muted in this room, but in the whole chat: an administrator ends that in an open room"
+            "{name} is silenced in the whole chat, not only in this room: an administrator can lift that from a public room"
         )));
     }
     shared.check_facts_possible()?;
@@ -79,7 +79,7 @@ pub(super) fn room_of(shared: &Shared, actor: &Actor, room: &RoomRef) -> Result<
         RoomKey::Room(name) => Ok(name),
         RoomKey::Direct(..) => Err(Refusal::new(
             ErrorCode::BadRoom,
-            "nobody is muted in a direct conversation: ignore them",
+            "you cannot silence somebody in a direct conversation: ignore them instead",
         )),
     }
 }

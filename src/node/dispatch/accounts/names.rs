@@ -31,7 +31,7 @@ pub(in crate::dispatch) async fn rename(
     if is_self {
         shared.check_not_muted(&uid, None)?;
     } else {
-        actor.require(Rank::Administrator, "give others another name")?;
+        actor.require(Rank::Administrator, "rename other people")?;
         actor.require_above(rank, current.as_str())?;
     }
     shared.check_name_free(&uid, &name)?;

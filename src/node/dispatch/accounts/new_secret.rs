@@ -57,15 +57,15 @@ pub(crate) async fn end_everybodys(
 
 async fn check_secret_has_ended(shared: &Shared) -> Result<(), Refusal> {
     if since_secret_changed(&shared.config.data).is_none_or(|ago| ago > AFTER_CHANGE) {
-        let message = "this node has seen no change of the secret in the last 7 days: change it first, with this version, because \
-                       whoever knows it can sign in as anybody";
+        let message = "this node has seen no rotation of the secret in the last 7 days: rotate it first, with this version, \
+                       because whoever knows it can sign in as anybody";
         return Err(forbidden(message.to_owned()));
     }
     let reports = shared.fresh_reports().await.into_iter();
     let mut reports = reports.chain([shared.own_report()]);
     match reports.find(|report| report.has_former_secret) {
         Some(report) => Err(forbidden(format!(
-            "the node {} still accepts the former secret: restart all nodes without --former-secret-file first",
+            "the node {} still accepts the old secret: restart all nodes without --former-secret-file first",
             report.node.name
         ))),
         None => Ok(()),

@@ -55,7 +55,7 @@ pub(in crate::dispatch) fn check_secure(session: &NodeSession) -> Result<(), Ref
 pub(in crate::dispatch) fn not_secure() -> Refusal {
     Refusal::new(
         ErrorCode::Forbidden,
-        "passwords, codes and tokens do not travel here, because others could read them on the way: use https",
+        "this connection is not encrypted, so others could read passwords, codes and tokens: use https",
     )
 }
 
@@ -260,8 +260,8 @@ impl RequestContext {
                 "your current password is needed too, because another device has replaced a lost one in the last 7 days"
             }
             Err(NotReplaced::Undone) => {
-                "your current password is needed too: it counts again since you have undone a new one; \
-                 if you have lost it, ask an administrator for a code"
+                "your current password is needed too: it is valid again because you undid a password change; if you \
+                 have lost it, ask an administrator for a code"
             }
         };
         Err(Refusal::new(ErrorCode::BadPassword, message))
@@ -319,8 +319,8 @@ impl RequestContext {
     fn member_session(&self) -> Result<Answer, RequestError> {
         let (shared, uid) = (&self.shared, &self.user.uid);
         let record = shared.people().names.record(uid).cloned();
-        let record =
-            record.ok_or_else(|| Refusal::new(ErrorCode::NoSuchUser, "the user is gone"))?;
+        let record = record
+            .ok_or_else(|| Refusal::new(ErrorCode::NoSuchUser, "this account no longer exists"))?;
         let re = self.re.clone();
         Ok(Answer::frame(ServerFrame::Session(server::Session {
             re,

@@ -25,7 +25,10 @@ pub(super) async fn set(
     if let Some(days) = days {
         let by = author(shared, actor, name.as_ref())?;
         if days > DAYS_MAX {
-            return Err(Refusal::field("days", format!("is more than {DAYS_MAX}")));
+            return Err(Refusal::new(
+                ErrorCode::BadFrame,
+                format!("the retention can be {DAYS_MAX} days at most"),
+            ));
         }
         if at_once && actor.user.is_some() {
             let message = "deleting begins at once only on a node's own machine, by chat room retention --now";
@@ -53,7 +56,7 @@ pub(super) async fn find_room(
     room: &RoomRef,
 ) -> Result<RoomName, Refusal> {
     if room.is_direct() {
-        let message = "direct conversations have the limit of the whole chat";
+        let message = "direct conversations use the retention of the whole chat";
         return Err(Refusal::new(ErrorCode::BadRoom, message));
     }
     let name = super::muting::room_of(shared, actor, room)?;

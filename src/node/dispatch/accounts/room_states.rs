@@ -28,7 +28,7 @@ pub(in crate::dispatch) async fn rename(
     if !private && name.starts_with(PRIVATE_PREFIX) {
         return Err(Refusal::new(
             ErrorCode::BadRoom,
-            format!("{asked} is open, and a new name does not make it private"),
+            format!("{asked} is public, and renaming does not make it private"),
         ));
     }
     let name = RoomName::parse(name.strip_prefix(['#', PRIVATE_PREFIX]).unwrap_or(name))?;
@@ -106,7 +106,7 @@ pub(super) async fn existing_room(
                 .look(|it| Vec::from_iter(it.rooms.named(name).cloned()));
             if named.len() > 1 {
                 return Err(forbidden(format!(
-                    "several private rooms are called {asked}: a moderator can do this in the chat"
+                    "several private rooms are named {asked}: a moderator can do this in the chat"
                 )));
             }
             RoomKey::Room(named.pop().ok_or_else(unknown)?)
@@ -130,7 +130,7 @@ pub(super) fn author(
     what: &str,
 ) -> Result<Author, Refusal> {
     let Some(uid) = actor.uid().filter(|_| shared.is_private(room)) else {
-        actor.require(Rank::Administrator, &format!("{what} an open room"))?;
+        actor.require(Rank::Administrator, &format!("{what} a public room"))?;
         return Ok(actor.author());
     };
     match shared
@@ -214,7 +214,7 @@ pub(super) async fn check_name_free(
 ) -> Result<(), Refusal> {
     if names >= NAMES_MAX {
         return Err(forbidden(format!(
-            "a room has {NAMES_MAX} names at most, with its former ones: take one of those"
+            "a room has {NAMES_MAX} names at most, including its old names: reuse one of them"
         )));
     }
     let is_taken = match (shared.is_private(room), actor.uid()) {

@@ -22,7 +22,7 @@ use crate::shared::Shared;
 pub(super) fn create(context: &RequestContext, room: RoomRef) -> Result<Handling, RequestError> {
     let RoomRef::Private(label) = room else {
         let message =
-            "a private room's name begins with &, such as &leads; joining makes an open one";
+            "a private room's name begins with &, such as &leads; to create a public room, join it";
         return Err(Refusal::new(ErrorCode::BadRoom, message).into());
     };
     Ok(context.run_alone(|context| async move {
@@ -122,7 +122,7 @@ async fn set_role(
         && (on || shared.member_since(&name, &uid).is_none())
     {
         return Err(forbidden(format!(
-            "{user_name} is an app: its maker chooses its rooms with /app, and it is in a private one only while its maker is"
+            "{user_name} is an app: its creator chooses its rooms with /app, and it stays in a private room only while its creator does"
         )));
     }
     let leaves = uid == *own && !on;
@@ -144,7 +144,7 @@ async fn set_role(
         };
         if !leaves && role(own) != RoomRole::Manager {
             return Err(forbidden(format!(
-                "only the moderators of {room} add people and take them away"
+                "only the moderators of {room} can add and remove people"
             )));
         }
         let known = accounts.rooms.label_of(&name, &uid).cloned();
@@ -156,12 +156,12 @@ async fn set_role(
         return match wanted {
             RoomRole::Manager => Ok(AccountOutcome::Done),
             RoomRole::None | RoomRole::Member => Err(forbidden(format!(
-                "{user_name} manages {room} too: only {user_name} can change that"
+                "{user_name} is a moderator of {room} too: only {user_name} can change that"
             ))),
         };
     }
     if is_removed && on {
-        return Err(forbidden(format!("{user_name} was removed from this chat")));
+        return Err(forbidden(format!("{user_name} is banned from this chat")));
     }
     if current != wanted {
         let change = Change::RoomRole {
@@ -191,7 +191,7 @@ fn private_room(shared: &Shared, room: &RoomRef, uid: &Uid) -> Result<RoomName, 
         RoomKey::Room(name) if shared.is_private(&name) => Ok(name),
         RoomKey::Room(_) => Err(Refusal::new(
             ErrorCode::BadRoom,
-            format!("{room} is open: everybody can join it"),
+            format!("{room} is public: everybody can join it"),
         )),
         RoomKey::Direct(..) => Err(Refusal::new(
             ErrorCode::BadRoom,
@@ -209,16 +209,16 @@ pub(super) async fn close(
     close: bool,
     keep: &[UserRef],
 ) -> Result<AccountOutcome, Refusal> {
-    actor.require(Rank::Administrator, "close rooms")?;
+    actor.require(Rank::Administrator, "make rooms private")?;
     let name = match room {
         RoomRef::Room(name) if name.as_str() == FIRST_ROOM => {
             return Err(forbidden(format!(
-                "{room} stays open: everybody enters it first"
+                "{room} must stay public: everybody enters it first"
             )));
         }
         RoomRef::Room(name) if !shared.is_private(&shared.log_name(name)) => &shared.log_name(name),
         _ => {
-            let message = format!("{room} is no open room");
+            let message = format!("{room} is not a public room");
             return Err(Refusal::new(ErrorCode::BadRoom, message));
         }
     };

@@ -68,7 +68,8 @@ fn open_rooms(shared: &Shared, rooms: Vec<RoomRef>) -> Result<Vec<RoomName>, Ref
     let mut names = Vec::new();
     for room in rooms {
         let RoomRef::Room(name) = room else {
-            let message = format!("new members can land only in open rooms, not in {room}");
+            let message =
+                format!("new members can join only public rooms automatically, not {room}");
             return Err(Refusal::new(ErrorCode::BadRoom, message));
         };
         let name = shared.log_name(&name);
@@ -159,8 +160,8 @@ pub async fn owner_link(shared: &Shared) -> Result<TicketInfo, Refusal> {
     shared.check_facts_possible()?;
     let _alone = shared.redeeming.lock().await;
     if shared.accounts.look(Accounts::has_owner) {
-        let message = "this chat has an owner: `chat user role NAME owner` makes another one, and `chat user reset-password NAME` \
-                       lets one choose a new password";
+        let message = "this chat has an owner: `chat user role NAME owner` appoints another one, and `chat user \
+                       reset-password NAME` lets one choose a new password";
         return Err(forbidden(message.to_owned()));
     }
     let (code, expires) = (random_code(CLICKED_CHARS)?, Ts(shared.now().0 + DAY_US));

@@ -80,7 +80,7 @@ pub(super) async fn make_with_terms(
             (purpose, i64::from(days) * DAY_US, uses, CLICKED_CHARS)
         }
         NewTicket::Password { user } => {
-            actor.require(Rank::Administrator, "let somebody choose a new password")?;
+            actor.require(Rank::Administrator, "reset passwords")?;
             let (uid, name) = find_user(shared, &user)?;
             if shared.accounts.look(|accounts| accounts.is_app(&uid)) {
                 let message = format!("{name} is an app, which has a token and no password");
@@ -184,7 +184,7 @@ pub(super) fn check_invitation_rooms(shared: &Shared, rooms: &[RoomName]) -> Res
     }
     match rooms.iter().find(|room| shared.is_private(room)) {
         Some(room) => Err(forbidden(format!(
-            "the room {} was closed: only its moderators add people",
+            "the room {} is private now: only its moderators can add people",
             shared.open_name(room)
         ))),
         None => Ok(()),
@@ -198,8 +198,12 @@ pub(super) async fn list(
     revoke: Option<String>,
 ) -> Result<AccountOutcome, Refusal> {
     if let Some(id) = revoke {
-        let (id, ticket) = revocable_ticket(shared, actor, &id)
-            .ok_or_else(|| Refusal::field("revoke", "is no code in the list"))?;
+        let (id, ticket) = revocable_ticket(shared, actor, &id).ok_or_else(|| {
+            Refusal::new(
+                ErrorCode::BadFrame,
+                "there is no such code or invitation to revoke",
+            )
+        })?;
         let change = Change::TicketRevoked { id };
         let own = actor.user.as_ref().map(|(uid, _)| uid.clone());
         let by = match own.filter(|own| ticket.by.as_ref() == Some(own)) {
@@ -458,7 +462,7 @@ fn first_rooms(shared: &Shared, invited: &[RoomName]) -> Vec<RoomRef> {
 fn needs_name(shared: &Shared) -> Refusal {
     let place = shared
         .public_url()
-        .map_or("in the chat's page".to_owned(), |page| format!("at {page}"));
+        .map_or("in the web app".to_owned(), |page| format!("at {page}"));
     let message = format!(
         "this is an invitation, which needs a name and a new password: open it {place} or in the terminal client, \
          and get a sign-in code there"
@@ -482,7 +486,7 @@ fn welcome(shared: &Shared, id: &TicketId, name: &UserName) -> Refusal {
 
 fn password_request(shared: &Shared, name: &UserName) -> String {
     let chars_min = shared.passwords.chars_min();
-    format!("choose a password for {name}, of {chars_min} characters at least")
+    format!("choose a password for {name}, with at least {chars_min} characters")
 }
 
 /// Returns the changes that give the user this password and reserve the name.
@@ -562,7 +566,7 @@ pub(super) fn random_code(chars: usize) -> Result<TicketCode, Refusal> {
 
 fn name_of(shared: &Shared, uid: &Uid) -> Result<UserName, Refusal> {
     let name = shared.people().name(uid).cloned();
-    name.ok_or_else(|| Refusal::new(ErrorCode::NoSuchUser, "the user is gone"))
+    name.ok_or_else(|| Refusal::new(ErrorCode::NoSuchUser, "this account no longer exists"))
 }
 
 /// Returns the id of a new user.

@@ -4,7 +4,7 @@ use chat_protocol::fact::extensions::ExtensionChange;
 use chat_protocol::fact::{Author, Change, TicketId, TicketPurpose};
 use chat_protocol::notify::TargetKind;
 use chat_protocol::requests::{EndedInvitations, WayIn};
-use chat_protocol::{Refusal, RoomKey, Uid, answer};
+use chat_protocol::{ErrorCode, Refusal, RoomKey, Uid, answer};
 
 use super::moderation::wait_for_confirmations;
 use super::tickets::{MINUTE_US, short_id};
@@ -57,8 +57,12 @@ pub(in crate::dispatch) async fn end(
             let found = before
                 .iter()
                 .find(|Entry(way, _)| way.id == id && way.can_end);
-            let found = found
-                .ok_or_else(|| Refusal::field("id", "is nothing of yours that can be ended"))?;
+            let found = found.ok_or_else(|| {
+                Refusal::new(
+                    ErrorCode::BadFrame,
+                    "you have no such session, key or token to revoke",
+                )
+            })?;
             found.1.clone()
         }
         None => all_endings(context)?,
@@ -92,7 +96,7 @@ fn all_endings(context: &RequestContext) -> Result<Vec<Change>, Refusal> {
             && now.0 - accounts.password_at(uid).0 > AFTER_PASSWORD_US
         {
             return Err(forbidden(
-                "choose a new password first, or whoever knows the present one can come back"
+                "choose a new password first, or whoever knows the current one can come back"
                     .to_owned(),
             ));
         }
@@ -102,7 +106,7 @@ fn all_endings(context: &RequestContext) -> Result<Vec<Change>, Refusal> {
 
 fn entries(context: &RequestContext) -> Result<Vec<Entry>, Refusal> {
     let (shared, uid, now) = (&context.shared, &context.user.uid, context.shared.now());
-    Actor::of(context).require_password("list what acts as them")?;
+    Actor::of(context).require_password("list their sessions, keys and tokens")?;
     let (mut entries, apps) = shared.accounts.look(|accounts| {
         let mut entries = credentials(accounts, uid);
         let own = accounts
@@ -212,8 +216,8 @@ pub(super) async fn tell_of_team_link(shared: &Shared, uid: &Uid, changes: &[Cha
             .then_some(id),
         _ => None,
     });
-    let text = "The team's link has ended, because you have made it, and have now signed out devices or changed your \
-                password. For a new one, type `/team invite`.";
+    let text = "The team link that you created was revoked, because you signed out devices or changed your password. \
+                For a new one, type `/team invite`.";
     if let Some(id) = ended
         && let Err(error) = shared.tell_member(uid, &id.0, text).await
     {

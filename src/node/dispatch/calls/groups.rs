@@ -79,7 +79,7 @@ fn check_new(shared: &Shared, name: &str, is_empty: bool, groups: usize) -> Resu
     {
         (
             ErrorCode::NameTaken,
-            format!("@{name} has a meaning already: choose another name for the group"),
+            format!("@{name} is already in use: choose another name for the group"),
         )
     } else if groups >= GROUPS_MAX {
         (

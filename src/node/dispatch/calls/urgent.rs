@@ -110,11 +110,11 @@ fn people_to_page(
     people.retain(|other| other != uid && shared.can_be_called(other, room));
     match people.len() {
         0 => Err(forbidden(
-            "an urgent message has to name somebody else who can read it, such as @ann, or a group that has such a member",
+            "an urgent message has to mention somebody else who can read it, such as @ann, or a group that has such a member",
         )),
         1..=PEOPLE_MAX => Ok(people),
         _ => Err(forbidden(&format!(
-            "an urgent message can name {PEOPLE_MAX} people at most"
+            "an urgent message can mention {PEOPLE_MAX} people at most"
         ))),
     }
 }
@@ -137,7 +137,7 @@ fn check_sender(accounts: &Accounts, uid: &Uid, clock: &NodeClock) -> Result<(),
         ))
     } else if maker.is_some_and(|maker| accounts.is_banned(maker)) {
         Err(forbidden(
-            "this app's maker is banned, so it cannot send urgent messages: make the app again",
+            "this app's creator is banned, so it cannot send urgent messages: create the app again",
         ))
     } else if recent.iter().filter(|it| it.id.uid() == *uid).count() >= limit {
         Err(forbidden(&format!(
@@ -175,9 +175,11 @@ pub(in crate::dispatch) async fn acknowledge(
             .collect();
     }
     if own.is_empty() {
-        return Err(
-            Refusal::new(ErrorCode::NoSuchMessage, "no urgent message waits for you").into(),
-        );
+        return Err(Refusal::new(
+            ErrorCode::NoSuchMessage,
+            "you have no urgent message to acknowledge",
+        )
+        .into());
     }
     let are_first = Vec::from_iter(own.iter().map(|it| stop_repeats(context, it)));
     let mut outcome = Ok(());

@@ -31,7 +31,8 @@ pub(super) fn bearer(request: &FileRequest) -> Result<Option<TokenUser>, Refusal
         return check_token(shared, &shared.tokens, token).map(Some);
     };
     if !request.is_secure() {
-        let message = "an app's token does not travel here, because others could read it on the way: use https";
+        let message =
+            "this connection is not encrypted, so others could read the app's token: use https";
         return Err(Refusal::new(ErrorCode::Forbidden, message));
     }
     let now = shared.now();
@@ -76,7 +77,9 @@ pub(super) fn check_may_send(shared: &Shared, uid: &Uid, room: &RoomRef) -> Resu
             return Err(no_direct_messages());
         }
         Err(refusal) if is_app && refusal.code == ErrorCode::NoSuchRoom => {
-            let message = format!("this app may not send to {room}; make it again for that room");
+            let message = format!(
+                "this app may not send to {room}; its creator can add the room with `chat app rooms`"
+            );
             return Err(Refusal::new(ErrorCode::Forbidden, message));
         }
         key => key?,

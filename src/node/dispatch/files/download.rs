@@ -172,7 +172,7 @@ pub(super) async fn open(shared: &Shared, key: &FileKey) -> Result<OpenFile, Ref
     let fetch = shared.stop.clone().run_until_cancelled_owned(fetch);
     let _ = shared.tasks.spawn_boxed(fetch).await;
     let file = shared.files.open(key).await.map_err(not_read)?;
-    let message = "this node lacks the file, and cannot get it from another one now";
+    let message = "this node does not have the file, and cannot get it from another node now; try again later";
     file.ok_or_else(|| Refusal {
         retry_after_ms: Some(MISSING_RETRY_MS),
         ..Refusal::new(ErrorCode::Unavailable, message)

@@ -42,7 +42,10 @@ pub(crate) async fn messages(
         .read(move |log| log.after(&key, after, HISTORY_MAX, &log.held()?));
     let mut page = page.await?;
     if !is_open(shared, &room) {
-        return Err(Refusal::new(ErrorCode::NoSuchRoom, "that is no open room"));
+        return Err(Refusal::new(
+            ErrorCode::NoSuchRoom,
+            "that is not a public room",
+        ));
     }
     let name = shared.open_name(&room).to_string();
     for message in &mut page.messages {

@@ -17,7 +17,8 @@ use super::access::{bearer, check_may_send, no_token};
 use super::{FileRequest, FileResponse, download, json_response, response};
 use crate::files::{Payer, Uploader};
 
-const LOCATION_WARNING: &str = "may tell where it was recorded: its location could not be removed";
+const LOCATION_WARNING: &str =
+    "may reveal where it was recorded: its location could not be removed";
 
 #[derive(Default)]
 struct UploadQuery {

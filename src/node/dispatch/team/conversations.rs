@@ -23,9 +23,9 @@ pub(in crate::dispatch) async fn open(
     let (shared, own) = (&context.shared, &context.user.uid);
     let too_many = || {
         let why = format!(
-            "has too many people: a conversation has {CONVERSATION_PEOPLE_MAX} at most, a private room more"
+            "a conversation can have {CONVERSATION_PEOPLE_MAX} people at most: create a private room instead"
         );
-        Refusal::field("users", why)
+        Refusal::new(ErrorCode::BadFrame, why)
     };
     let mut people = BTreeSet::from([own.clone()]);
     for user in users {

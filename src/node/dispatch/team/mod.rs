@@ -29,9 +29,9 @@ pub(super) fn find_recipient(shared: &Shared, user: &UserRef) -> Result<Uid, Ref
                 .is_err()
         };
         if accounts.is_app(&uid) {
-            Some("is an app, not a person: its maker chooses its rooms with /app")
+            Some("is an app, not a person: its creator chooses its rooms with /app")
         } else if accounts.is_banned(&uid) {
-            Some("was removed from this chat")
+            Some("is banned from this chat")
         } else {
             (accounts.is_guest(&uid) && is_shut_out()).then_some("has no account in this chat")
         }

@@ -25,7 +25,11 @@ pub(in crate::dispatch) async fn save(
 ) -> Result<answer::Done, RequestError> {
     let (shared, uid) = (Arc::clone(&context.shared), context.user.uid.clone());
     if remind_at.is_some_and(|at| !(0..=REMINDER_AHEAD_MAX_US).contains(&(at.0 - shared.now().0))) {
-        return Err(Refusal::field("remind_at", "must be in the next five years").into());
+        return Err(Refusal::new(
+            ErrorCode::BadFrame,
+            "a reminder must be in the next five years",
+        )
+        .into());
     }
     if remind_at.is_some() {
         super::settings::check_member(context, "reminders")?;

@@ -152,9 +152,9 @@ fn changed_pause(
     let (shared, uid) = (&context.shared, &context.user.uid);
     let minutes = minutes.filter(|minutes| *minutes > 0 || shared.paused_until(uid).is_some());
     if minutes > Some(PAUSE_MINUTES_MAX) {
-        return Err(Refusal::field(
-            "pause",
-            format!("is {PAUSE_MINUTES_MAX} minutes at most"),
+        return Err(Refusal::new(
+            ErrorCode::BadFrame,
+            format!("you can pause notifications for {PAUSE_MINUTES_MAX} minutes at most"),
         ));
     }
     let stored = shared.notifier.preferences.pause(uid);
@@ -198,9 +198,9 @@ fn check_quiet(text: &str) -> Result<String, Refusal> {
     match QuietHours::parse(text) {
         Some(hours) => Ok(hours.to_string()),
         None if text.is_empty() => Ok(String::new()),
-        None => Err(Refusal::field(
-            "quiet",
-            "is not two times such as 22:00-07:00",
+        None => Err(Refusal::new(
+            ErrorCode::BadFrame,
+            "quiet hours need two times, such as 22:00-07:00",
         )),
     }
 }
@@ -209,9 +209,9 @@ fn check_zone(name: &str) -> Result<String, Refusal> {
     let zone = TimeZone::get(name).ok();
     let name = zone.and_then(|zone| zone.iana_name().map(str::to_owned));
     name.ok_or_else(|| {
-        Refusal::field(
-            "zone",
-            "is no time zone that this node knows, such as Europe/Berlin",
+        Refusal::new(
+            ErrorCode::BadFrame,
+            "unknown time zone: use a name such as Europe/Berlin",
         )
     })
 }
@@ -240,7 +240,10 @@ fn ignored(
             }
         };
         if entry.uid == context.user.uid {
-            return Err(Refusal::field("ignore", "names yourself"));
+            return Err(Refusal::new(
+                ErrorCode::BadFrame,
+                "you cannot ignore yourself",
+            ));
         }
         if !list.iter().any(|listed| listed.uid == entry.uid) {
             list.push(entry);

@@ -23,7 +23,7 @@ const TOKEN_BYTES_MAX: usize = 256;
 /// How long the answer waits for a code or a test to be sent.
 const PERSON_WAIT: Duration = Duration::from_secs(15);
 
-const WHAT: &str = "notification targets";
+const WHAT: &str = "notification devices and addresses";
 
 pub(in crate::dispatch) async fn change(
     context: &RequestContext,
@@ -72,12 +72,15 @@ async fn add(
         .iter()
         .find(|(_, known)| known.address.as_str() == address.as_str());
     if change.code.is_some() {
-        let known = known.ok_or_else(|| Refusal::field("to", "is none of your addresses"))?;
+        let known = known.ok_or_else(|| {
+            Refusal::new(ErrorCode::BadFrame, "you have not added this mail address")
+        })?;
         return update(context, known.clone(), change).await;
     }
     if known.is_none() && all.len() >= TARGETS_MAX {
-        let message =
-            format!("you can have {TARGETS_MAX} notification targets at most; remove one first");
+        let message = format!(
+            "you can have {TARGETS_MAX} notification devices and addresses at most; remove one first"
+        );
         return Err(Refusal::new(ErrorCode::Forbidden, message));
     }
     let id = known.map_or_else(random_id, |(id, _)| Ok(id.clone()))?;
@@ -164,7 +167,9 @@ async fn checked_address(
     };
     let address = match kind {
         TargetKind::Mail => {
-            let to = check_mail_address(&needed("to", &change.to)?)?;
+            let to = check_mail_address(&needed("to", &change.to)?).map_err(|it| {
+                Refusal::new(it.code, "enter a mail address such as ann@example.org")
+            })?;
             let code = Some(format!("{:08}", random()? % 100_000_000));
             return Ok(TargetAddress::Mail { to, code });
         }
@@ -210,9 +215,9 @@ async fn checked_address(
 
 fn check_topic(url: String) -> Result<String, Refusal> {
     match url::Url::parse(&url).is_ok_and(|url| url.path() == "/") {
-        true => Err(Refusal::field(
-            "url",
-            "needs a topic, as in https://ntfy.example/TOPIC",
+        true => Err(Refusal::new(
+            ErrorCode::BadFrame,
+            "the URL needs a topic, as in https://ntfy.example/TOPIC",
         )),
         false => Ok(url),
     }
@@ -244,7 +249,10 @@ async fn update(
     {
         shared.notifier.count_try(uid)?;
         if given.trim() != awaited {
-            return Err(Refusal::field("code", "is not the one in the mail"));
+            return Err(Refusal::new(
+                ErrorCode::BadFrame,
+                "wrong code: enter the code from the mail",
+            ));
         }
         shared.notifier.forget_try(uid);
         target.added = shared.now();
@@ -276,7 +284,7 @@ async fn test(
     if tested.is_empty() && only.is_some() {
         return Err(Refusal::new(
             ErrorCode::Forbidden,
-            "give the code from the mail first",
+            "enter the code from the mail first",
         ));
     }
     if !tested.is_empty() {
@@ -315,7 +323,7 @@ fn check_offered(context: &RequestContext, kind: TargetKind) -> Result<(), Refus
     let message = match options.is_off {
         _ if options.offers(kind) => return Ok(()),
         true => "the operator has turned notifications from this node off",
-        false => "this node sends no mail, because the operator has named no mail server",
+        false => "this node sends no mail, because the operator has not set up a mail server",
     };
     Err(Refusal::new(ErrorCode::Forbidden, message))
 }
@@ -329,7 +337,12 @@ fn find(context: &RequestContext, id: &str) -> Result<(TargetId, Arc<Target>), R
     let found = targets(context)
         .into_iter()
         .find(|(known, _)| known.as_str() == id);
-    found.ok_or_else(|| Refusal::field("id", "is none of your targets"))
+    found.ok_or_else(|| {
+        Refusal::new(
+            ErrorCode::BadFrame,
+            "you have no such notification device or address",
+        )
+    })
 }
 
 fn random_id() -> Result<TargetId, Refusal> {

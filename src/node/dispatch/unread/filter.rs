@@ -6,7 +6,7 @@ use chat_markup::{Calls, group_words};
 use chat_protocol::accounts::UserRef;
 use chat_protocol::limits::{IGNORED_MAX, KEYWORD_CHARS_MAX, KEYWORDS_MAX};
 use chat_protocol::text::parse_line;
-use chat_protocol::{NameKey, Refusal, Ts, Uid, UserName, UserNameExt};
+use chat_protocol::{ErrorCode, NameKey, Refusal, Ts, Uid, UserName, UserNameExt};
 
 use crate::dispatch::RequestContext;
 use crate::shared::Shared;
@@ -163,9 +163,9 @@ pub(in crate::dispatch) fn check_keywords(words: Vec<String>) -> Result<Vec<Stri
             checked.push(word);
         }
         if checked.len() > KEYWORDS_MAX {
-            return Err(Refusal::field(
-                "words",
-                format!("has more than {KEYWORDS_MAX} keywords"),
+            return Err(Refusal::new(
+                ErrorCode::BadFrame,
+                format!("you can have {KEYWORDS_MAX} keywords at most"),
             ));
         }
     }
@@ -175,9 +175,9 @@ pub(in crate::dispatch) fn check_keywords(words: Vec<String>) -> Result<Vec<Stri
 pub(in crate::dispatch) fn check_ignored(users: Vec<UserRef>) -> Result<Vec<UserRef>, Refusal> {
     match users.len() <= IGNORED_MAX {
         true => Ok(users),
-        false => Err(Refusal::field(
-            "ignore",
-            format!("has more than {IGNORED_MAX} people"),
+        false => Err(Refusal::new(
+            ErrorCode::BadFrame,
+            format!("you can ignore {IGNORED_MAX} people at most"),
         )),
     }
 }

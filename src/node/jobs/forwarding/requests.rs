@@ -44,13 +44,14 @@ pub async fn create(
     }
     let (asked, room) = (room.clone(), shared.log_name(&room));
     if !shared.room_exists(&room).await? || shared.is_private(&room) {
-        let message = format!("there is no open room {asked}");
+        let message = format!("there is no public room {asked}");
         return Err(Refusal::new(ErrorCode::NoSuchRoom, message));
     }
     let earlier = find(shared, &name);
     if earlier.is_none() && shared.accounts.look(|accounts| accounts.forwards.len()) >= WEBHOOKS_MAX
     {
-        let message = format!("a chat has {WEBHOOKS_MAX} outgoing webhooks at most; end one first");
+        let message =
+            format!("a chat has {WEBHOOKS_MAX} outgoing webhooks at most; revoke one first");
         return Err(Refusal::new(ErrorCode::Forbidden, message));
     }
     let (id, since) = match earlier.filter(|earlier| earlier.room == room) {

@@ -71,7 +71,7 @@ fn of_sign_on(accounts: &Accounts, uid: &Uid, now: Ts) -> Option<Reminder> {
     };
     let place = limit
         .url
-        .map_or("in the chat's page".to_owned(), |url| format!("at {url}"));
+        .map_or("in the web app".to_owned(), |url| format!("at {url}"));
     Some(Reminder {
         topic: format!("sign-on {} {when}", limit.until.0),
         text: format!(

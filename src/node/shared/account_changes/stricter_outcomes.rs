@@ -44,9 +44,9 @@ impl Shared {
             StricterCause::VoidEntry(uid) => {
                 let name = self.named_user(uid).name;
                 format!(
-                    "`{name}` joined during a network partition, and the invitation has turned out \
-                     to be invalid. They are now an external member without open rooms. To let them \
-                     in, type `/external {name} add ROOM`, or `/external {name} off` for a full member."
+                    "`{name}` joined during a network partition, and the invitation has turned out to be invalid. They \
+                     are now an external member without public rooms. To let them in, type `/external {name} add ROOM`, \
+                     or `/external {name} off` for a full member."
                 )
             }
             StricterCause::VoidReset(uid) => {

@@ -128,7 +128,7 @@ impl Query {
 
     fn parse_as(text: &str, is_wide: bool) -> Result<Query, Refusal> {
         if text.chars().count() > QUERY_CHARS_MAX {
-            let wrong = format!("may have {QUERY_CHARS_MAX} characters");
+            let wrong = format!("a search can have {QUERY_CHARS_MAX} characters at most");
             return Err(Refusal::field("query", wrong));
         }
         let mut query = Query::default();
@@ -144,12 +144,14 @@ impl Query {
             }
             parts += 1;
             if parts > QUERY_TERMS_MAX {
-                let wrong = format!("may have {QUERY_TERMS_MAX} words, phrases and filters");
+                let wrong = format!(
+                    "a search can have {QUERY_TERMS_MAX} words, phrases and filters at most"
+                );
                 return Err(Refusal::field("query", wrong));
             }
         }
         if parts == 0 {
-            let wrong = "there is nothing to look for in it: type a word";
+            let wrong = "there is nothing to search for: type a word";
             return Err(Refusal::field("query", wrong));
         }
         Ok(query)
@@ -172,12 +174,12 @@ impl Query {
             Filter::Has => match value.to_lowercase().trim_end_matches('s') {
                 "link" => self.needs_links = true,
                 "file" | "attachment" => self.needs_files = true,
-                _ => return wrong("has:", "wants link or file"),
+                _ => return wrong("has:", "needs link or file, as in has:link"),
             },
             Filter::On => {
                 let Some(begin) = parse_time(value, true).filter(|_| value.parse::<Date>().is_ok())
                 else {
-                    return wrong("on:", "wants a day, as in 2026-11-01");
+                    return wrong("on:", "needs a date such as 2026-11-01");
                 };
                 let end = Ts(begin.0 + DAY_US);
                 self.after = self.after.max(Some(Ts(begin.0 - 1)));
@@ -187,7 +189,7 @@ impl Query {
                 let before = filter == Filter::Before;
                 let Some(moment) = parse_time(value, before) else {
                     let name = if before { "before:" } else { "after:" };
-                    return wrong(name, "wants a day, as in 2026-11-01");
+                    return wrong(name, "needs a date such as 2026-11-01");
                 };
                 if before {
                     self.before = Some(self.before.map_or(moment, |known| known.min(moment)));
@@ -269,7 +271,7 @@ fn parse_term(piece: &QueryPart, is_wide: bool) -> Result<Option<Term>, Refusal>
     let alone = last.chars().all(is_unspaced);
     if prefix && !alone && last.chars().count() < QUERY_PREFIX_CHARS_MIN {
         let wrong = format!(
-            "\"{last}*\" begins too many words: type {QUERY_PREFIX_CHARS_MIN} letters or more"
+            "\"{last}*\" matches too many words: type {QUERY_PREFIX_CHARS_MIN} letters or more"
         );
         return Err(Refusal::field("query", wrong));
     }

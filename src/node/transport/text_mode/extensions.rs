@@ -5,10 +5,10 @@ use chat_protocol::requests::{
     AnyRequest, ExtensionBody, ExtensionFrame, ExtensionRequest, UrgentAlert, UrgentMessage,
 };
 use chat_protocol::server::Results;
-use chat_protocol::{ClientFrame, MessageId, Nonce, Re, Refusal, ServerFrame, request};
+use chat_protocol::{ClientFrame, MessageId, Nonce, Re, Refusal, RoomRef, ServerFrame, request};
 
 use super::line_parts::{self, write_notice};
-use super::{AWAITED_RE, COMMAND_RE, TextMode};
+use super::{AWAITED_RE, COMMAND_RE, TextMode, render};
 
 /// The id of the request by which the session begins to hear of urgent messages.
 const WATCHING_RE: &str = "watching";
@@ -42,6 +42,11 @@ impl TextMode {
                 limit: None,
             },
         );
+    }
+
+    pub(super) fn pins(&mut self, room: RoomRef) {
+        self.awaited = Some(super::AwaitedRequest::Pins);
+        self.ask(AWAITED_RE, request::Pins { room, before: None });
     }
 
     /// Makes the message urgent that was just queued.
@@ -89,6 +94,9 @@ impl TextMode {
                     indexed: (!indexed).then_some(false),
                 };
                 return self.frame(&ServerFrame::Results(results), out);
+            }
+            ExtensionBody::Pins { messages, more, .. } => {
+                return render::pins(self, &messages, more, out);
             }
             ExtensionBody::RoomState(told) => return self.take_room_state(told, out),
             // The node repeats a limit whenever one of the user's devices connects.

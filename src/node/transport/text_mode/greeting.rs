@@ -14,8 +14,8 @@ pub const HINT: &str = "Type a name and press Enter to chat; /help says more";
 const INVITE_ONLY_HINT: &str = "Invite-only: type /code and a sign-in code, or /help";
 
 const GREETING: [&str; 2] = [
-    "This is chat. Type the name you want to be known by, and press Enter: you are then in the lobby,",
-    "and what you type is said there. /help lists the commands, /quit goes.",
+    "This is chat. Type your name and press Enter to join the lobby.",
+    "What you type next is sent there. /help lists the commands, /quit exits.",
 ];
 
 const INVITE_ONLY_GREETING: [&str; 2] = [

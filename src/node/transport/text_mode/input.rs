@@ -15,44 +15,48 @@ use super::{AwaitedRequest, FIRST_ROOM, HISTORY_MESSAGES, JOIN_MESSAGES, TextMod
 const COMMANDS: &[(&str, &str)] = &[
     (
         "/join ROOM",
-        "enter a room, or create a new one; /join @NAME to talk with one person",
+        "join a room, or create a new one; /join @NAME to talk with one person",
     ),
     (
         "/create &ROOM",
-        "create a private room; /add NAME lets somebody in, /expel NAME takes them out",
+        "create a private room; /add NAME adds somebody, /expel NAME removes them",
     ),
     ("/leave [ROOM]", "leave this room, or another"),
-    ("/remove [ROOM]", "remove a room that was made by mistake"),
+    ("/remove [ROOM]", "remove an empty room"),
     ("/rooms", "list all rooms"),
-    ("/who [ROOM]", "who is here, or in another room"),
-    ("/msg NAME TEXT", "say something to one person"),
+    (
+        "/who [ROOM]",
+        "list who is online in this room, or in another",
+    ),
+    ("/msg NAME TEXT", "send a direct message"),
     ("/me TEXT", "say what you are doing"),
     (
         "/urgent TEXT",
-        "notify those whom it names, such as @oncall, until one of them types /ack",
+        "notify the people it mentions, such as @oncall, until one of them types /ack",
     ),
-    ("/resolve", "end your last urgent message"),
+    ("/resolve", "resolve your last urgent message"),
     (
         "/group [NAME PERSON…]",
         "list the groups; administrators set one, or remove it with off",
     ),
     ("/topic [TEXT]", "show or set this room's topic"),
+    ("/pins", "show this room's pinned messages"),
     (
         "/history [N]",
-        "the newest messages again; /history more for older ones",
+        "show the newest messages; /history more for older ones",
     ),
     (
         "/search WORDS",
-        "the newest messages with these words, \"phrases\", dep*, from:NAME, room:ROOM, has:link, on:yesterday, before:2026-11-01",
+        "find messages by words, \"phrases\", dep*, from:NAME, room:ROOM, has:link, on:yesterday, before:2026-11-01",
     ),
     (
         "/code [CODE]",
-        "a code that signs you in on another device; or sign in here with one",
+        "get a sign-in code for another device, or sign in here with one",
     ),
-    ("/nick NAME", "take another name"),
-    ("/away, /back", "tell the others whether you are there"),
-    ("/help", "this"),
-    ("/quit", "go"),
+    ("/nick NAME", "change your name"),
+    ("/away, /back", "mark yourself as away, or as back"),
+    ("/help", "list these commands"),
+    ("/quit", "exit"),
 ];
 
 /// Why a typed line has no effect: the text of the notice for the person.
@@ -180,6 +184,8 @@ fn run_command(
         "ack" if mode.has_extensions => mode.acknowledge()?,
         "resolve" if mode.has_extensions => mode.resolve()?,
         "group" if mode.has_extensions => mode.group(rest)?,
+        "pins" if !rest.is_empty() => return Err(usage("pins")),
+        "pins" if mode.has_extensions => mode.pins(room_or_current(mode, "")?),
         "history" => history(mode, rest)?,
         "search" | "find" if rest.is_empty() => return Err(usage("search")),
         "search" | "find" => search(mode, rest),
@@ -235,7 +241,7 @@ fn create(mode: &mut TextMode, name: &str) -> Result<(), InputError> {
 /// Adds the user `name` to the current private room, or removes the user if `on` is false.
 fn set_member(mode: &mut TextMode, name: &str, on: bool) -> Result<(), InputError> {
     let Some(room @ RoomRef::Private(_)) = mode.current_room() else {
-        return Err("go to a private room first: /create &ROOM makes one".into());
+        return Err("go to a private room first: /create &ROOM creates one".into());
     };
     mode.send(ClientFrame::Account(AccountRequest::Member {
         room,

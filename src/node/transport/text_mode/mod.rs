@@ -123,6 +123,7 @@ enum AwaitedRequest {
     /// The list from which an external member's first room is chosen.
     FirstRoom,
     Search,
+    Pins,
     /// A block of history: the newest messages or, if `older` is true, those before the block that was shown last.
     History {
         older: bool,

@@ -50,7 +50,7 @@ pub(super) fn frame(mode: &mut TextMode, frame: &ServerFrame, out: &mut Vec<u8>)
         ServerFrame::History(history) => self::history(mode, history, out),
         ServerFrame::Results(results) => self::results(mode, results, out),
         ServerFrame::Gap(gap) => {
-            let text = "you have missed more than is shown here; /history has the newest";
+            let text = "some messages are missing here; /history shows the newest";
             room_notice(mode, &gap.room, text, out);
         }
         ServerFrame::Account(answer) => {
@@ -94,7 +94,7 @@ fn session_opened(mode: &mut TextMode, session: &Session, out: &mut Vec<u8>) {
     let team = mode.team.name.as_ref();
     let team = team.map_or(String::new(), |team| format!(" to {team}"));
     let welcome = format!(
-        "welcome{team}, {}; /help lists the commands, /quit goes",
+        "welcome{team}, {}; /help lists the commands, /quit exits",
         session.user
     );
     write_notice(out, &welcome);
@@ -154,8 +154,8 @@ fn lose_room(mode: &mut TextMode, room: &str, now: Option<&str>, out: &mut Vec<u
         return false;
     };
     let text = match room.starts_with('&') {
-        true => format!("{room} is called {now} now"),
-        false => format!("{room} is private now, and is called {now}"),
+        true => format!("{room} was renamed to {now}"),
+        false => format!("{room} is private now, and is named {now}"),
     };
     write_notice(out, &text);
     input::auto_join(mode, now, out);
@@ -170,10 +170,10 @@ fn request_done(mode: &mut TextMode, out: &mut Vec<u8>) {
             room
         }
         Some(AwaitedRequest::Away(true)) => {
-            return write_notice(out, "the others see that you are away");
+            return write_notice(out, "you are marked as away");
         }
         Some(AwaitedRequest::Away(false)) => {
-            return write_notice(out, "the others see that you are back");
+            return write_notice(out, "you are no longer marked as away");
         }
         _ => return,
     };
@@ -191,7 +191,7 @@ fn why_left(left: &UserLeft) -> String {
         "lost" => "went offline (connection lost)",
         "kicked" => "was kicked",
         "banned" => "was banned",
-        "flood" => "was disconnected (said too much at once)",
+        "flood" => "was disconnected (sent too many messages)",
         _ => "went offline",
     };
     format!("{} {how}", left.user)
@@ -369,7 +369,7 @@ fn message_block(
     out: &mut Vec<u8>,
 ) {
     let Some(first) = messages.first() else {
-        return write_notice(out, "nothing has been said yet");
+        return write_notice(out, "no messages yet");
     };
     mode.older_than = Some((room.to_owned(), first.ts));
     let older = if more {
@@ -415,6 +415,25 @@ fn results(mode: &mut TextMode, results: &Results, out: &mut Vec<u8>) {
         ),
     );
     for message in results.messages.iter().rev() {
+        self::message(mode, message, out);
+    }
+    write_notice(out, "end");
+}
+
+/// Shows pinned messages, which arrive with the newest first.
+pub(super) fn pins(mode: &mut TextMode, messages: &[Message], more: bool, out: &mut Vec<u8>) {
+    mode.awaited.take_if(|it| *it == AwaitedRequest::Pins);
+    if messages.is_empty() {
+        return write_notice(out, "no pinned messages");
+    }
+    let count = line_parts::count_noun(messages.len(), "pinned message");
+    let older = if more {
+        " (older pins are not shown)"
+    } else {
+        ""
+    };
+    write_notice(out, &format!("{count}{older}:"));
+    for message in messages.iter().rev() {
         self::message(mode, message, out);
     }
     write_notice(out, "end");
@@ -488,13 +507,16 @@ fn error(mode: &mut TextMode, error: &ErrorFrame, out: &mut Vec<u8>) {
         (ErrorCode::NotJoined, _) => write_notice(out, "no name was typed in time; connect again"),
         (ErrorCode::BadPassword, _) if asked == Some(AwaitedRequest::ClaimName) => {
             let why = format!(
-                "{}. Passwords are for chat-tui and the browser; here, /code and a code from another device of yours signs you in",
+                "{}. Telnet takes no passwords: get a sign-in code with /code on another device, and type /code CODE here",
                 error.message
             );
             name_claim::handle_failure(mode, &why, out);
         }
         _ if asked == Some(AwaitedRequest::ClaimName) => {
             name_claim::handle_failure(mode, &error.message, out)
+        }
+        _ if asked == Some(AwaitedRequest::Search) => {
+            write_notice(out, error.message.trim_start_matches("field \"query\": "))
         }
         _ if is_text => match mode.unanswered.pop_answered() {
             Some(start) => write_notice(out, &format!("not sent: {} (\"{start}\")", error.message)),

@@ -55,7 +55,7 @@ impl TextMode {
         let mut rooms = Vec::from_iter(rooms.iter().filter(|it| !it.room.starts_with('@')));
         rooms.sort_by_key(|it| (it.private, std::cmp::Reverse(it.last)));
         let Some(first) = rooms.first() else {
-            let text = "you are in no room yet: somebody of the team has to add you";
+            let text = "you are in no room yet: ask a team member to add you";
             return write_notice(out, text);
         };
         if rooms.len() > 1 {
@@ -82,7 +82,7 @@ impl TextMode {
         }
         let (room, archived) = (&told.room, &mut self.room_states.archived);
         if !told.archived && archived.remove(room) {
-            write_notice(out, &format!("{room} is in use again"));
+            write_notice(out, &format!("{room} is no longer archived"));
         } else if told.archived && self.rooms.contains_key(room) && archived.insert(room.clone()) {
             let text = format!("{room} is archived: you can read it, but not write");
             write_notice(out, &text);
@@ -111,7 +111,7 @@ impl TextMode {
                 to.clone_into(name);
             }
         }
-        write_notice(out, &format!("{from} is called {to} now"));
+        write_notice(out, &format!("{from} was renamed to {to}"));
         true
     }
 

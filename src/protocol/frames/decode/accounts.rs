@@ -85,7 +85,8 @@ fn room_request(kind: &str, flat: &RawFrame<'_>) -> Result<Option<AccountRequest
                 room: super::room(flat)?,
                 close: match optional("access", flat.access)? {
                     Some(Access::Open) => {
-                        let message = "a private room cannot be opened: create an open one";
+                        let message =
+                            "a private room cannot be made public: create a public room instead";
                         return Err(Refusal::new(ErrorCode::Forbidden, message));
                     }
                     access => access.is_some(),

@@ -133,7 +133,7 @@ pub(crate) async fn undo_claim(
     let (by_code, owner_name) = (owner == uid, shared.named_user(&owner).name);
     if by_code && shared.accounts.look(|it| it.rank(&uid)) == Rank::Owner {
         let message = format!(
-            "{owner_name} is an owner: end that first, with chat user role {owner_name} member"
+            "{owner_name} is an owner: change their role first, with chat user role {owner_name} member"
         );
         return Err(forbidden(message));
     }
@@ -349,9 +349,9 @@ pub(in crate::dispatch::accounts) fn find_imported(
     });
     let message = match found.len() {
         1 => return Ok(found.remove(0)),
-        0 => format!("no imported person is called {wanted}; chat import claim lists them"),
+        0 => format!("no imported person is named {wanted}; chat import claim lists them"),
         _ => format!(
-            "several imported people are called {wanted}: name one by the id that chat import claim lists"
+            "several imported people are named {wanted}: choose one by the id that chat import claim lists"
         ),
     };
     Err(Refusal::new(ErrorCode::NoSuchUser, message))

@@ -44,7 +44,7 @@ pub(in crate::dispatch) async fn at_sign_in(
     }
     exchange.ask(Some(new_setup(shared, name.as_str())?));
     Err(refused(
-        "this chat requires two-factor authentication: set it up in the page or the terminal client",
+        "this chat requires two-factor authentication: set it up in the web app or the terminal client",
     ))
 }
 
@@ -101,7 +101,7 @@ async fn spend(
         return Err(refused(match key {
             Some(_) => "that code is wrong; if the next one is too, check the clock of the phone",
             None => {
-                "the app's codes have ended with the chat's former secret: enter a recovery code, or ask the operator"
+                "your authenticator app's codes stopped working when the chat's secret was rotated: enter a recovery code, or ask the operator"
             }
         }));
     };

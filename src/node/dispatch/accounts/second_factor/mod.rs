@@ -28,8 +28,8 @@ use crate::shared::Shared;
 
 const FEATURE: &str = "two-factor authentication";
 
-const TURNED_ON_NOTICE: &str = "Two-factor authentication is on for your account now. If that was not you, type \
-    `/signout all`, and ask the operator to type `chat user reset-2fa` with your name.";
+const TURNED_ON_NOTICE: &str = "Two-factor authentication is on for your account now. If that was not you, type `/signout all`, and \
+    ask the operator to run `chat user reset-2fa` with your name.";
 
 pub(super) const TURNED_OFF_NOTICE: &str = "Two-factor authentication was turned off for your account. If that was not you, \
     type `/signout all`, and then `/2fa on`.";
@@ -189,7 +189,7 @@ pub(in crate::dispatch) async fn policy(
 async fn reset_factor(shared: &Shared, actor: &Actor, user: &UserRef) -> Result<(), Refusal> {
     if actor.user.is_some() {
         return Err(forbidden(format!(
-            "{FEATURE} is reset on a node's own machine, by chat user reset-2fa NAME"
+            "to reset {FEATURE}, run chat user reset-2fa NAME on a node's machine"
         )));
     }
     let (uid, name) = find_user(shared, user)?;

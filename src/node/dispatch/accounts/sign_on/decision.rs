@@ -157,8 +157,8 @@ fn link(accounts: &Accounts, request: &SignOn, claim: &Claim, now: Ts) -> Result
     if accounts.sign_on_link(uid, &request.issuer).is_some() {
         let name = accounts.name_of(uid);
         return Err(forbidden(format!(
-            "{name} already signs on as somebody else of this provider: the operator can end that with chat signon \
-             --unlink {name}"
+            "{name} already signs on as somebody else of this provider: the operator can disconnect them with \
+             chat signon --unlink {name}"
         )));
     }
     Ok(Decided {
@@ -190,6 +190,6 @@ fn new_rank(current: Rank, admin: Option<bool>) -> Option<Rank> {
 
 fn banned() -> Refusal {
     let message =
-        "an administrator has removed you from this chat, and signing on does not undo that";
+        "an administrator has banned you from this chat, and signing on does not undo that";
     forbidden(message.to_owned())
 }

@@ -125,7 +125,7 @@ pub(crate) async fn move_issuer(
     }
     if !(1..=super::FIELD_BYTES_MAX).contains(&to.len()) || to.contains(char::is_whitespace) {
         return Err(forbidden(format!(
-            "{to} is no issuer: copy it from --oidc-issuer"
+            "{to} is not an issuer: copy it from --oidc-issuer"
         )));
     }
     let _alone = shared.redeeming.lock().await;

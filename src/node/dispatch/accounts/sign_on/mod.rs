@@ -170,7 +170,8 @@ fn issue_token(shared: &Shared, request: &SignOn, uid: &Uid) -> Result<String, R
         };
         (accounts.get(uid).and_then(|it| it.name.clone()), sign_in)
     });
-    let name = name.ok_or_else(|| Refusal::new(ErrorCode::NoSuchUser, "the user is gone"))?;
+    let name =
+        name.ok_or_else(|| Refusal::new(ErrorCode::NoSuchUser, "this account no longer exists"))?;
     let known = shared.people().names.record(uid).cloned();
     let record = known.unwrap_or_else(|| UserRecord {
         uid: uid.clone(),

@@ -40,7 +40,7 @@ fn typing_a_name_signs_in_and_joins_the_lobby() {
     assert_eq!(
         person.screen(),
         [
-            "-- welcome, alice; /help lists the commands, /quit goes",
+            "-- welcome, alice; /help lists the commands, /quit exits",
             "-- you are in lobby: be kind",
             "-- 2 here: alice, bob (away)",
             "-- 1 message:",
@@ -112,7 +112,7 @@ fn a_line_after_an_invalid_name_is_neither_sent_nor_used_as_name() {
         ["-- not sent, as you have no name yet: \"finished\""]
     );
     script.end_pause();
-    assert!(script.screen()[0].starts_with("-- This is chat. Type the name"));
+    assert!(script.screen()[0].starts_with("-- This is chat. Type your name"));
     script.type_line("cron");
     assert_eq!(script.requested_name(), "cron");
 }
@@ -128,8 +128,11 @@ fn a_user_who_types_a_command_before_a_name_gets_two_lines_of_help() {
         let [.., one, two] = &screen[..] else {
             panic!("{screen:?}")
         };
-        assert!(one.starts_with("-- This is chat. Type the name"), "{first}");
-        assert!(two.ends_with("/help lists the commands, /quit goes."));
+        assert!(
+            one.starts_with("-- This is chat. Type your name"),
+            "{first}"
+        );
+        assert!(two.ends_with("/help lists the commands, /quit exits."));
         assert!(screen.len() <= 3, "{screen:?}");
     }
     let mut person = TestTerminal::new();
@@ -142,7 +145,7 @@ fn a_user_who_types_a_command_before_a_name_gets_two_lines_of_help() {
     person.type_line("/quit");
     assert_eq!(person.requests(), [ClientFrame::Quit]);
     person.type_line("/help");
-    assert_eq!(person.screen().len(), 22);
+    assert_eq!(person.screen().len(), 23);
 }
 
 #[test]

@@ -118,7 +118,7 @@ fn joins_leaves_and_renames_are_announced_in_plain_sentences() {
             "-- [ops] 2 joined, 1 left or went offline, 812 here",
             "-- 812 in ops: alice, bob (away) and 810 more",
             "-- you are alice-2 now: the name alice was somebody else's first",
-            "-- [ops] you have missed more than is shown here; /history has the newest",
+            "-- [ops] some messages are missing here; /history shows the newest",
         ]
     );
 }
@@ -222,7 +222,7 @@ fn a_refused_message_is_reported_with_the_reason_and_its_text() {
         [
             "-- not sent: too many requests; try again in 200 ms (\"hello\")",
             "-- not sent: too many requests; try again in 200 ms (\"a text that is longer than what…\")",
-            "-- not sent: the text has 4001 characters, 4000 at most",
+            "-- not sent: the text is too long: it has 4001 characters, and the limit is 4000",
             "-- not sent: the line is not UTF-8, and was skipped",
         ]
     );

@@ -21,7 +21,7 @@ fn a_former_name_leads_to_the_present_one_even_if_the_state_comes_first() {
     person.requests();
     person.hear_state("design", &["desgin"], true);
     person.receive(&room("desgin", "", vec![]));
-    assert!(person.text().contains("desgin is called design now"));
+    assert!(person.text().contains("desgin was renamed to design"));
     assert!(person.text().contains("design is archived"));
     assert!(
         matches!(&person.requests()[..], [ClientFrame::Join { room, .. }] if room.to_string() == "design")
