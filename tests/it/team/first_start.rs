@@ -204,11 +204,7 @@ async fn a_node_with_the_setting_that_joins_a_chat_makes_no_owner_and_closes_not
     guest.user_join(json!({"name": "guest"})).await;
     let data = space.path("n2");
     let codes = space.run("chat", &["codes", "--data", path_str(&data)]);
-    assert!(
-        codes
-            .assert_success()
-            .contains("not a code or an invitation")
-    );
+    assert!(codes.assert_success().contains("no code or invitation"));
 }
 
 #[tokio::test]
