@@ -25,7 +25,7 @@ const LAYERS: &[(&str, &str)] = &[
     ),
     (
         "tui",
-        "text layout input model tty rows conversation reading rooms threads writing files people notifications unread urgent personal dialogs admin commands view monitor controls update runtime",
+        "text layout input model tty rows conversation reading rooms threads writing files people notifications unread urgent personal dialogs offline admin commands view monitor controls update runtime",
     ),
     (
         "tui::input",
@@ -33,19 +33,19 @@ const LAYERS: &[(&str, &str)] = &[
     ),
     (
         "tui::model",
-        "ignored timeline draft unread directory device_settings room_details room quiet former_user event picker message_list files outcome held_back selection factor_prompt password_prompt reaction_picker search switcher monitor panel state unsent",
+        "ignored timeline offline_copy draft unread directory device_settings room_details room quiet former_user event picker message_list files outcome held_back selection factor_prompt password_prompt reaction_picker search switcher monitor panel state unsent",
     ),
     (
         "tui::rows",
-        "table_layout text_renderer call_rows file_rows timeline_view viewport scrolling screen",
+        "table_layout text_renderer list_rows quote_rows call_rows file_rows timeline_view viewport scrolling screen",
     ),
     (
         "tui::reading",
-        "visibility paging reader folding selection first_unread unread on_screen read_marker refresh attention navigation jump",
+        "visibility paging replies reader folding selection first_unread unread on_screen read_marker refresh attention navigation jump",
     ),
     (
         "tui::rooms",
-        "room_members membership room_states private_rooms unknown_user links list",
+        "room_members membership room_states private_rooms unknown_user links quotes list",
     ),
     ("tui::writing", "drafts editor outbox changes sending pins"),
     (
@@ -66,7 +66,7 @@ const LAYERS: &[(&str, &str)] = &[
     ),
     (
         "tui::controls",
-        "completion submit message_actions switcher_list actions selection switcher panel typing",
+        "help completion submit message_actions switcher_list actions selection switcher panel typing",
     ),
     (
         "tui::update",

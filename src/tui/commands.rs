@@ -6,7 +6,6 @@ use chat_protocol::typed_line::TypedLine;
 use self::support::{reject, split_word};
 pub use crate::deprecated_aliases::shared_type_names::commands::*;
 pub use crate::model::outcome::Outcome;
-use crate::model::state::Overlay;
 use crate::model::state::State;
 mod account_security;
 
@@ -41,47 +40,47 @@ pub const COMMANDS: &[SlashCommand] = &[
     command(&["join", "j"], "ROOM", "join a room, or create one with this name", rooms::join),
     command(&["leave", "part", "close"], "[ROOM]", "leave a room, or close a conversation", rooms::leave),
     command(&["rooms", "list"], "", "all rooms", rooms::rooms),
-    command(&["search", "find", "s", "lastlog"], "[WORDS]", "search all that you may read; from: in: has: on: before: after:", messages::search),
+    command(&["search", "find", "s", "lastlog"], "[WORDS]", "search messages; filters: from: in: has: on: before: after:", messages::search),
     command(&["mentions"], "", "mentions and replies in all rooms", reading::mentions),
-    command(&["next"], "", "next room with unread messages, mentions first", reading::next),
+    command(&["next"], "", "next unread room or thread, mentions first", reading::next),
     command(&["read"], "[ROOM]", "mark a room as read", reading::read),
     command(&["readall"], "", "mark all rooms as read", reading::read_all),
     command(&["unread"], "", "mark the newest message as unread", reading::unread),
     command(&["reply", "r"], "TEXT", "reply to the marked message, or to the newest of somebody else", messages::reply),
     command(&["thread"], "", "open the newest thread", reading::thread),
     command(&["threads"], "", "the threads that you follow", calls::threads),
-    command(&["follow"], "", "follow this thread: each reply calls you", calls::follow),
+    command(&["follow"], "", "follow this thread: each reply notifies you", calls::follow),
     command(&["unfollow"], "", "stop following this thread", calls::unfollow),
     command(&["replies"], "[fold|show]", "fold replies into their threads, or show them", reading::replies),
-    command(&["react"], "EMOJI", "react to the newest message, or take it back", messages::react),
-    command(&["edit", "e"], "[TEXT]", "change your last message", messages::edit),
+    command(&["react"], "EMOJI", "react to the newest message, or remove your reaction", messages::react),
+    command(&["edit", "e"], "[TEXT]", "edit your last message", messages::edit),
     command(&["delete"], "[NAME]", "delete your last message, or a person's", messages::delete),
     command(&["me"], "TEXT", "say what you are doing, in italics", messages::send_action),
-    command(&["urgent"], "TEXT", "notify those whom the text names with @ until one acknowledges it", calls::urgent),
+    command(&["urgent"], "TEXT", "notify the mentioned people repeatedly, until one acknowledges", calls::urgent),
     command(&["ack"], "", "acknowledge the urgent message that is shown", calls::acknowledge),
-    command(&["resolve"], "", "end your newest open urgent message", calls::resolve),
+    command(&["resolve"], "", "resolve your newest open urgent message", calls::resolve),
     command(&["file", "attach", "upload"], "PATH", "attach a file to your next message", messages::file),
     command(&["files"], "", "the files of this room", messages::files),
     command(&["forward"], "ROOM", "forward the newest message with its files to a room, or to @NAME", messages::forward),
     command(&["pin"], "", "pin the newest message", reading::pin),
     command(&["unpin"], "", "unpin the newest pinned message", reading::unpin),
     command(&["pins"], "", "pinned messages of this room", reading::pins),
-    command(&["save"], "", "save the newest message for later; again: forget it", later::save),
+    command(&["save"], "", "save the newest message for later, or unsave it", later::save),
     command(&["remind"], "WHEN", "be reminded of the newest message: 30m, 2h, 3d, tomorrow or 14:00", later::remind),
     command(&["saved"], "", "your saved messages and reminders", later::list),
     command(&["link"], "", "copy a link to the newest message", reading::link),
     command(&["open"], "[LINK]", "go to the message that a link leads to", reading::open),
     command(&["resend"], "", "send failed messages again", messages::resend),
-    command(&["discard"], "", "drop failed messages", messages::discard),
+    command(&["discard"], "", "discard failed messages", messages::discard),
     command(&["who", "names", "members"], "", "the members of this room, online or not", rooms::who),
     command(&["whois", "whowas"], "NAME", "a person's card: who they are, and when they last wrote", people::whois),
     command(&["invite"], "[NAME…|ROOM…]", "bring people into this room; with rooms or nothing: an invitation to the chat; add external [until DATE] for an outsider", rooms::invite),
     command(&["group"], "[NAME [PERSON…|off]]", "groups such as @oncall; for administrators: set one's people, or remove it", calls::group),
-    command(&["ignore"], "[NAME]", "hide a person's messages; again: show them", people::ignore),
+    command(&["ignore"], "[NAME]", "hide a person's messages, or show them again", people::ignore),
     command(&["topic"], "[TEXT]", "show or set the room's topic; - clears it", rooms::topic),
     command(&["create"], "&ROOM [NAME…]", "create a private room, which only you and these people see", private_rooms::create),
-    command(&["add"], "NAME…", "add people to this private room; they see all that was said", private_rooms::add),
-    command(&["expel", "kick"], "NAME", "take somebody out of this private room; your own name: leave for good", private_rooms::expel),
+    command(&["add"], "NAME…", "add people to this private room; they can read its history", private_rooms::add),
+    command(&["expel", "kick"], "NAME", "remove somebody, or yourself, from this private room", private_rooms::expel),
     command(&["manager", "moderator"], "NAME", "make a member a moderator of this private room", private_rooms::manager),
     command(&["room"], "rename NEW|archive|unarchive|archived", "rename or archive this room, bring it back, or list the archived rooms", room_states::room),
     command(&["remove"], "[ROOM]", "remove an empty room", rooms::remove),
@@ -90,39 +89,40 @@ pub const COMMANDS: &[SlashCommand] = &[
     command(&["fullname"], "[TEXT]", "show or set your full name; - clears it", profile::full_name),
     command(&["picture"], "[PATH|off]", "set or remove your profile picture", profile::picture),
     command(&["away"], "", "mark yourself away", settings::away),
-    command(&["back"], "", "you are here again", settings::back),
-    command(&["notify"], "[all|mentions|none]", "show notification settings and phones, or set this room's level; names on|off: your name without @ calls you; urgent on|off, alarms on|off: these notify in quiet hours", notifications::notify),
+    command(&["back"], "", "clear your away status", settings::back),
+    command(&["notify"], "[all|mentions|none]", "show notification settings and phones, or set this room's level; names on|off: your name without @ notifies you; urgent on|off, alarms on|off: these notify in quiet hours", notifications::notify),
     command(&["dnd"], "[1h|off]", "do not disturb: pause notifications on all your devices", notifications::do_not_disturb),
-    command(&["favourite", "star"], "[ROOM]", "keep a room at the top of the list; again: end that", settings::favourite),
+    command(&["favourite", "star"], "[ROOM]", "add a room to your favourites, or remove it", settings::favourite),
     command(&["number"], "1-9", "give this room a number, on this device", crate::rooms::list::set_number),
-    command(&["mute"], "[ROOM]", "count only mentions in a room, on all your devices; again: all of it", settings::mute),
+    command(&["mute"], "[ROOM]", "mute or unmute a room: only mentions count as unread", settings::mute),
     command(&["quiet"], "[HH:MM-HH:MM]", "hours without bell and notifications, or off", notifications::quiet),
-    command(&["plain"], "", "show texts as they were typed; again: formatted", settings::plain),
+    command(&["offline"], "[on|off]", "keep recent, pinned and saved messages on this device, for outages", settings::offline),
+    command(&["plain"], "", "turn Markdown formatting off or on", settings::plain),
     command(&["theme"], "[THEME]", "dark, light, or terminal: the terminal's own", settings::theme),
     command(&["password", "passwd"], "[undo]", "set a password, so that you have an account", settings::password),
     command(&["signin", "login"], "NAME", "sign in to your account", administration::sign_in),
     command(&["nick"], "NAME", "change your name", administration::nick),
     command(&["whoami"], "", "your name, your node and the connection", people::whoami),
     command(&["code"], "[CODE]", "a QR code that signs you in on another device; with a code, use it here", administration::code),
-    command(&["codes"], "[off ID]", "codes and invitations that are valid; off ends one", administration::codes),
+    command(&["codes"], "[off ID]", "list sign-in codes and invitations, or revoke one", administration::codes),
     command(&["devices"], "", "where you are signed in", account_security::devices),
-    command(&["signout"], "NUMBER|others|all", "end an entry of /devices, all other devices, or everything but this device", account_security::sign_out),
+    command(&["signout"], "NUMBER|others|all", "sign out one of /devices or all others; all also revokes your tokens", account_security::sign_out),
     command(&["2fa"], "[on|off]", "two-factor authentication; owners: /2fa required", account_security::second_factor),
-    command(&["former"], "", "be the guest again that you were before /code", administration::former),
-    command(&["app", "apps"], "[NAME ROOM…]", "list your apps, or create a token with which a script sends to these rooms; --read makes a bot, /app NAME off revokes it", administration::app),
+    command(&["former"], "", "switch back to the guest that you were before /code", administration::former),
+    command(&["app", "apps"], "[NAME ROOM…]", "list your apps, or create a token with which a script sends to these rooms; --read creates a bot, /app NAME off revokes it", administration::app),
     command(&["hook", "webhook"], "NAME", "a webhook: an address with which other tools post to this room", administration::hook),
     command(&["admin", "administration"], "[LIST]", "administration: people, invitations, rooms, groups, apps, audit log, team and status", crate::admin::open),
-    command(&["silence"], "NAME MINUTES [REASON]", "for moderators: let somebody only read; 0 ends it", private_rooms::silence),
+    command(&["silence"], "NAME MINUTES [REASON]", "for moderators: stop somebody from writing; 0 minutes undoes it", private_rooms::silence),
     command(&["private"], "[NAME…]", "for administrators: make this open room private for these people", private_rooms::private),
     command(&["team"], "[name|rooms|invite]", "for administrators: the team's name, first rooms and invitation link", administration::team),
     command(&["people"], "", "for administrators: everybody of the last 30 days", administration::people),
     command(&["rename"], "NAME NEWNAME keep|free", "for administrators: give somebody another name", room_states::rename),
     command(&["external"], "[NAME add|remove ROOM…]", "for administrators: list the external members, or change one; also NAME until DATE, NAME off", room_states::external),
     command(&["reset"], "NAME", "for administrators: a code with which somebody chooses a new password", administration::reset),
-    command(&["ban", "deactivate"], "NAME [REASON]", "for administrators: remove somebody from the chat", administration::ban),
-    command(&["unban"], "NAME", "for administrators: let somebody in again", administration::unban),
+    command(&["ban", "deactivate"], "NAME [REASON]", "for administrators: ban (deactivate) an account", administration::ban),
+    command(&["unban"], "NAME", "for administrators: lift a ban", administration::unban),
     command(&["erase"], "NAME", "for owners: remove somebody, and erase all that they wrote; asks first", administration::erase),
-    command(&["rank"], "NAME RANK", "for owners: make somebody administrator, or member again", administration::rank),
+    command(&["rank"], "NAME RANK", "for owners: set a person's role: administrator or member", administration::rank),
     command(&["access"], "[open|invite-only]", "for owners: let everybody in, or make the chat invite-only", administration::access),
     command(&["audit"], "[older]", "for administrators: the audit log", administration::audit),
     command(&["health"], "", "for administrators: alarms, nodes and bridges", administration::health),
@@ -156,7 +156,7 @@ pub(crate) const COMMAND_SECTIONS: &[(&str, &str)] = &[
 const FOREIGN_COMMANDS: &[(&[&str], &str)] = &[
     (&["unignore"], "/ignore NAME again shows them"),
     (&["op", "mode"], "rooms are open to everybody; /rank makes somebody an administrator"),
-    (&["clear"], "what was said stays in its room"),
+    (&["clear"], "a room's history cannot be cleared"),
     (&["set"], "settings are in ~/.config/chat/config.toml"),
     (&["window", "win", "buffer"], "/join ROOM goes to a room; /help lists the keys that do"),
     (&["connect", "server", "reconnect"], "a lost connection comes back by itself; chat-tui ADDR:PORT starts elsewhere"),
@@ -206,25 +206,8 @@ pub(crate) fn named_in(line: &str) -> Option<&'static SlashCommand> {
     }
 }
 
-/// Handles `/help`. With a word, lists only the commands that mention it.
-fn help(state: &mut State, word: &str) -> Outcome {
-    let room = state.room().map(|room| room.name.clone());
-    let Some(room) = room.filter(|_| !word.is_empty()) else {
-        state.overlay = Overlay::Help { row: 0 };
-        return Ok(Vec::new());
-    };
-    let word = word.trim_start_matches('/').to_lowercase();
-    let matches = |it: &&SlashCommand| it.names.contains(&word.as_str()) || it.help.contains(&word);
-    let found = Vec::from_iter(COMMANDS.iter().filter(matches));
-    if found.is_empty() {
-        return reject(format!(
-            "no command mentions {word}; /help lists all commands and keys"
-        ));
-    }
-    for command in found {
-        let usage = format!("/{} {}", command.names[0], command.arguments);
-        state.add_note(&room, format!("{}: {}", usage.trim_end(), command.help));
-    }
+fn help(state: &mut State, words: &str) -> Outcome {
+    state.open_help(words.trim_start_matches('/'));
     Ok(Vec::new())
 }
 

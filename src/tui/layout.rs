@@ -22,13 +22,16 @@ const ROOMS_FROM_COLUMNS: u16 = 90;
 /// the space for messages.
 const PEOPLE_FROM_COLUMNS: u16 = 100;
 
-/// The smallest width of the screen, in columns, at which a thread stands beside its room. Each then has 60 or more.
+/// The smallest width of the screen, in columns, at which a thread stands beside its room. Each then has 50 or more.
 const THREAD_BESIDE_FROM_COLUMNS: u16 = 140;
 
 /// The largest size of the switcher in columns and rows: wide enough for names and notes, with no more entries than a
 /// user can scan.
 const SWITCHER_COLUMNS_MAX: u16 = 90;
 const SWITCHER_ROWS_MAX: u16 = 24;
+
+/// The cells of a row in the room list beside its title: the number, a short count and the border.
+const ROOM_MARGIN_CELLS: u16 = 8;
 
 /// The parts of the screen. If a part has no space, it is empty.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
@@ -49,12 +52,14 @@ pub struct Regions {
 /// needs, and `status_rows` is the height of the status area. If `aside` is true, reserves a line above the composer
 /// for the message being replied to or edited.
 pub fn regions(size: (u16, u16), composer_rows: usize, aside: bool, status_rows: u16) -> Regions {
-    regions_with_files(size, composer_rows, aside, 0, status_rows)
+    regions_with_files(size, 0, composer_rows, aside, 0, status_rows)
 }
 
-/// Like [`regions`]. The region `aside` also gets `file_rows` for the composer's files.
+/// Like [`regions`]. The region `aside` also gets `file_rows` for the composer's files, and the room list grows
+/// for titles of `title_cells`.
 pub(crate) fn regions_with_files(
     size: (u16, u16),
+    title_cells: u16,
     composer_rows: usize,
     aside: bool,
     file_rows: u16,
@@ -73,7 +78,7 @@ pub(crate) fn regions_with_files(
     let heights = [1, messages, 1, aside, composer, status_rows];
     let [topic, messages, notice, aside, composer, status] = split_rows(screen, heights);
 
-    let (rooms_width, people_width) = sidebar_widths(screen.width);
+    let (rooms_width, people_width) = sidebar_widths(screen.width, title_cells);
     let beside = |x: u16, width: u16| Rect::new(x, 0, width, status.y);
     let between = |row: Rect| Rect {
         x: rooms_width,
@@ -94,9 +99,13 @@ pub(crate) fn regions_with_files(
 
 /// Returns the column at which a thread begins, if the screen has space for it beside its room. It takes the right half,
 /// and the place of the list of people.
-pub(crate) fn thread_column(size: (u16, u16)) -> Option<u16> {
-    let (rooms, _) = sidebar_widths(size.0);
-    (size.0 >= THREAD_BESIDE_FROM_COLUMNS).then(|| rooms + (size.0 - rooms) / 2)
+pub(crate) fn thread_column(size: (u16, u16), title_cells: u16) -> Option<u16> {
+    let (rooms, _) = sidebar_widths(size.0, title_cells);
+    has_thread_column(size).then(|| rooms + (size.0 - rooms) / 2)
+}
+
+pub(crate) fn has_thread_column(size: (u16, u16)) -> bool {
+    size.0 >= THREAD_BESIDE_FROM_COLUMNS
 }
 
 /// Splits an area into parts of these heights, from the top down. If there is too little space, the lowest parts shrink
@@ -208,7 +217,12 @@ fn framed(frame: Rect) -> PickerParts {
 
 /// Returns the width of the composer's text in columns, without the prompt.
 pub fn composer_width(size: (u16, u16)) -> usize {
-    let (rooms, people) = sidebar_widths(size.0);
+    composer_width_beside(size, 0)
+}
+
+/// Like [`composer_width`], beside a room list with titles of `title_cells`.
+pub(crate) fn composer_width_beside(size: (u16, u16), title_cells: u16) -> usize {
+    let (rooms, people) = sidebar_widths(size.0, title_cells);
     usize::from((size.0 - rooms - people).saturating_sub(PROMPT_CELLS))
 }
 
@@ -221,16 +235,21 @@ pub(crate) fn has_room_list(size: (u16, u16)) -> bool {
 }
 
 /// Returns the widths of the room list and of the list of people, in columns, borders included.
-fn sidebar_widths(columns: u16) -> (u16, u16) {
+fn sidebar_widths(columns: u16, title_cells: u16) -> (u16, u16) {
     let rooms = match columns {
         ..ROOMS_FROM_COLUMNS => 0,
         ROOMS_FROM_COLUMNS..100 => 15,
-        100.. => 20,
+        100.. => title_cells
+            .saturating_add(ROOM_MARGIN_CELLS)
+            .clamp(20, columns / 4),
     };
     let people = match columns {
         ..PEOPLE_FROM_COLUMNS => 0,
+        // Long names of rooms take their space from the people, not from the messages.
+        _ if rooms > 20 && columns - rooms < PEOPLE_FROM_COLUMNS => 0,
         PEOPLE_FROM_COLUMNS..120 => 14,
-        120.. => 20,
+        120..180 => 20,
+        180.. => 28,
     };
     (rooms, people)
 }

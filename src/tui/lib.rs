@@ -10,7 +10,7 @@
 //! | `model` | the state, the events, the effects and the data of each feature |
 //! | `tty`, `rows` | the terminal device; a timeline as rows of the screen |
 //! | `conversation` | which user a direct conversation belongs to |
-//! | `reading`, `rooms`, `threads`, `writing`, `files`, `people`, `notifications`, `unread`, `urgent`, `personal`, `dialogs` | the handlers, by topic |
+//! | `reading`, `rooms`, `threads`, `writing`, `files`, `people`, `notifications`, `unread`, `urgent`, `personal`, `dialogs`, `offline` | the handlers, by topic |
 //! | [`commands`] | the slash commands |
 //! | [`view`] | drawing |
 //! | [`monitor`] | the handlers of the monitoring pane |
@@ -35,6 +35,7 @@ pub mod layout;
 pub(crate) mod model;
 pub mod monitor;
 mod notifications;
+mod offline;
 mod people;
 mod personal;
 pub mod reading;

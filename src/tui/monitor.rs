@@ -7,6 +7,7 @@
 use std::time::Duration;
 
 use chat_client::Command;
+use chat_protocol::fact::Rank;
 use chat_protocol::server::ErrorFrame;
 use chat_protocol::stats::Stats;
 use chat_protocol::{ClientFrame, Ts, request};
@@ -39,7 +40,7 @@ const PAGE_ROWS: usize = 10;
 pub fn toggle(state: &mut State) -> Vec<Effect> {
     let may = state.me.as_ref().is_none_or(|me| me.admin);
     if !state.monitor.open && state.is_online() && !may {
-        state.show_flash(NOT_ADMIN_TEXT);
+        state.show_flash(match state.rank >= Rank::Administrator { true => "/health shows the servers' state; for the monitor, run chat-tui --monitor on a server, as the user who runs the node", false => NOT_ADMIN_TEXT, });
         return Vec::new();
     }
     state.monitor.open = !state.monitor.open;

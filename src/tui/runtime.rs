@@ -15,6 +15,7 @@ use futures_util::StreamExt;
 use jiff::Timestamp;
 use jiff::tz::TimeZone;
 use nix::sys::signal::Signal;
+use nix::unistd::Pid;
 use tokio::signal::unix::{SignalKind, signal};
 use tokio::sync::mpsc;
 use tokio::time::{Instant, MissedTickBehavior, interval, sleep_until};
@@ -48,13 +49,17 @@ mod desktop;
 mod drawing;
 mod editor;
 mod files;
+mod offline_file;
 mod persistence;
 mod saved_items;
 mod state_files;
+mod suspending;
 mod zone;
 
 pub use self::config::{Config, KeptFiles};
 pub use self::confinement::{Confinement, KeyEvent, KeyNotice};
+use self::offline_file::OfflineFile;
+pub use self::offline_file::{OFFLINE_FOLDER, prune_offline_copies};
 pub use self::zone::LocalZone;
 
 /// The interval between two clock ticks.
@@ -94,6 +99,8 @@ pub struct StartOptions {
     pub confinement: Confinement,
     pub keep_chat: Option<KeepChat>,
     pub keyring: Option<Box<dyn Keyring>>,
+    /// The command that runs `chat` in the user's shell, for the examples in an empty lobby.
+    pub chat_command: Option<String>,
 }
 
 /// Called once the client is connected, and again with each name of the team, to save how this chat is found.
@@ -114,6 +121,15 @@ pub async fn run_with(config: Config, options: StartOptions) -> Result<(), Termi
     )?;
     runtime.state.opens_own_rooms = options.opens_own_rooms;
     runtime.keep_chat = options.keep_chat;
+    runtime.state.shell.chat_command = options.chat_command;
+    crate::text::theme::set_256_colours(terminal::has_256_colours());
+    if !runtime.confinement.is_ssh() {
+        let (path, has_token) = (
+            runtime.config.kept.offline_copy(),
+            runtime.config.token.is_some(),
+        );
+        runtime.offline_file = Some(OfflineFile::open(path, has_token, &mut runtime.state));
+    }
     runtime.state.files.has_desktop = runtime.confinement.has_desktop();
     runtime.state.links.at_start = options.message;
     for room in runtime
@@ -134,6 +150,9 @@ pub async fn run_with(config: Config, options: StartOptions) -> Result<(), Termi
     // Restore the terminal first, because closing the connection may take a moment.
     drop(guard);
     let kept = runtime.save_all();
+    if let Some(file) = runtime.offline_file.take() {
+        file.close(&mut runtime.state).await;
+    }
     // An unfinished download removes its file when its task ends.
     runtime.files.tasks.shutdown().await;
     runtime.client.close().await;
@@ -169,6 +188,8 @@ struct Runtime {
     save_errors: BTreeMap<&'static str, String>,
     drafts: SavedItems<Draft>,
     files: FileWork,
+    /// `None` over SSH, where the offline copy stays in memory.
+    offline_file: Option<OfflineFile>,
     /// The settings as they are in their file.
     saved_settings: DeviceSettings,
     terminal_features: Speaks,
@@ -243,6 +264,7 @@ impl Runtime {
             editor: Editor::Closed,
             keep_chat: None,
             kept_team: None,
+            offline_file: None,
             zone,
             state,
             unsent,
@@ -283,6 +305,7 @@ impl Runtime {
         let mut terminate = signal(SignalKind::terminate())?;
         let mut hang_up = signal(SignalKind::hangup())?;
         let mut interrupt = signal(SignalKind::interrupt())?;
+        let mut stop = signal(SignalKind::from_raw(Signal::SIGTSTP as i32))?;
         let mut goes_on = signal(SignalKind::from_raw(Signal::SIGCONT as i32))?;
         self.draw()?;
         while !self.quit {
@@ -290,6 +313,7 @@ impl Runtime {
                 return Err(TerminalError::Panicked);
             }
             self.start_editor(guard, &keyboard)?;
+            self.suspend_if_wanted(guard, &keyboard)?;
             if self.needs_draw && self.drawn_at.elapsed() >= DRAW_INTERVAL {
                 self.draw()?;
             }
@@ -310,6 +334,9 @@ impl Runtime {
                     self.save_shown_room();
                     self.save_settings();
                     self.save_chat();
+                    if let Some(file) = &mut self.offline_file {
+                        self.needs_draw |= file.save_if_due(&mut self.state);
+                    }
                     if self.outbox_file_is_stale {
                         self.save_unsent(&self.state.unsent.clone());
                     }
@@ -324,6 +351,7 @@ impl Runtime {
                 _ = goes_on.recv() => if !self.editor.is_running() {
                     self.take_terminal_again(guard)?;
                 },
+                _ = stop.recv() => self.suspend(Pid::this(), guard, &keyboard)?,
                 _ = terminate.recv() => self.quit = true,
                 _ = hang_up.recv() => self.quit = true,
                 // The terminal sends the editor's Ctrl+C to the client too.
@@ -436,12 +464,12 @@ impl Runtime {
                 }
                 Effect::KeepIgnored(people) => {
                     let kept = (self.config.keep_ignored)(&people);
-                    self.report_save_error("the people who are ignored", kept);
+                    self.report_save_error("the list of ignored people", kept);
                 }
                 Effect::KeepFormerUser(guest) => {
                     let path = self.config.kept.former_user();
                     let kept = former_user::save(&path, guest.as_ref());
-                    self.report_save_error("the user that you were before", kept);
+                    self.report_save_error("your previous guest account", kept);
                 }
                 Effect::Bell => self.write_sequence("\x07"),
                 Effect::Notify(notice) => {

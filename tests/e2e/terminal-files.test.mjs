@@ -24,7 +24,7 @@ async function terminal(name, options = []) {
   const node = await start("chat-node", [...args, "--data", `${space.folder}/${name}`, "--secret-file", space.secret], space);
   nodes.push(node);
   const window = tmux.open([program("chat-tui"), "--name", name, "--node", node.ready.nodes[0].listen], { columns: 110 });
-  await window.shows("nobody has said anything yet");
+  await window.shows("Welcome.");
   return window;
 }
 

@@ -129,7 +129,7 @@ async fn searching_finds_an_old_message_and_enter_jumps_to_it() {
     alice.press(END);
     alice.wait_for_text("line 399.");
     alice.say("/search before:soon");
-    alice.wait_for_text("before: wants a day");
+    alice.wait_for_text("before: needs a date");
     node.stop().await;
 }
 

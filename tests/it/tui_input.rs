@@ -37,7 +37,7 @@ async fn a_user_who_left_all_rooms_is_told_how_to_join_a_room() {
     alice.say("/leave");
     alice.wait_for_text("> /join ROOM, F1 for help");
     alice.say("hello?");
-    alice.wait_for_text("there is no room to say this in");
+    alice.wait_for_text("no room is open");
     alice.wait_for_text("> hello?");
     alice.press("\x15");
     alice.say("/join tea");

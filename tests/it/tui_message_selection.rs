@@ -24,7 +24,7 @@ async fn a_message_is_answered_reacted_to_copied_edited_and_deleted_by_single_ke
     alice.press(SELECT_MESSAGE);
     alice.wait_for_text("r reply  + react  y copy");
     alice.press("r");
-    alice.wait_for_text("↱ bob: shall we; ä?");
+    alice.wait_for_text("reply in this thread");
     alice.say("we shall");
     let reply = bob
         .next_where("the reply", |f| f["text"] == "we shall")
@@ -124,6 +124,8 @@ async fn a_click_chooses_a_message() {
     alice.press(SELECT_MESSAGE);
     alice.wait_for_text("r reply");
     alice.press("r");
-    alice.wait_for_text("↱ bob: click me");
+    alice.wait_until("its thread", |screen| {
+        screen.contains("click me") && !screen.contains("not me")
+    });
     node.stop().await;
 }

@@ -254,15 +254,12 @@ async fn a_draft_that_cannot_be_saved_is_reported_when_the_client_quits() {
     let mut alice = Terminal::start(&home, "alice", &[node.node.listen], SCREEN);
     alice.wait_for_text("connected to n1");
     alice.press("half a sen");
-    alice.wait_for_text("what is being written cannot be kept");
+    alice.wait_for_text("cannot save drafts");
     alice.press(QUIT);
     assert!(!alice.wait_exit().success());
     assert!(alice.is_restored());
     let screen = alice.screen();
-    for part in [
-        "chat-tui: what is being written cannot be kept: /",
-        "File exists",
-    ] {
+    for part in ["chat-tui: cannot save drafts: /", "File exists"] {
         assert!(screen.contains(part), "{screen}");
     }
     node.stop().await;
@@ -282,7 +279,7 @@ async fn a_list_of_rooms_that_cannot_be_saved_is_reported_when_the_client_quits(
     assert!(!alice.wait_exit().success());
     let screen = alice.screen();
     assert!(
-        screen.contains("chat-tui: the list of rooms cannot be kept"),
+        screen.contains("chat-tui: cannot save the list of rooms"),
         "{screen}"
     );
     node.stop().await;

@@ -52,9 +52,14 @@ async fn after_a_break_the_client_shows_what_was_missed_and_opens_where_it_begin
         rooms.any(|it| it.trim_end().ends_with("#ops"))
     });
     ann.press(ALT_A);
-    ann.wait_for_text("only on arm");
+    ann.wait_for_text("↳ 1 new reply to ann: is the build red?");
     ann.wait_for_text("new ↓");
     ann.press(END);
+    ann.wait_for_text("line 39.");
+    ann.wait_for_text("!1 thread");
+    ann.press(ALT_A);
+    ann.wait_for_text("only on arm");
+    ann.press(ALT_T);
     ann.wait_until("nothing unread", |screen| {
         screen.contains("line 39.") && !screen.contains("!1")
     });

@@ -15,7 +15,7 @@ use clap::Args;
 
 use super::{Context, ExitError, output, prompt};
 use crate::cli::args::Person;
-use crate::cli::discovery::chats::names;
+use crate::cli::discovery::chats::{folders, names};
 use crate::cli::discovery::identity::SavedIdentity;
 use crate::cli::discovery::identity::token_user;
 use crate::cli::discovery::{known_nodes, node_choice};
@@ -83,6 +83,7 @@ pub(super) async fn sign_in(it: &Context, asked: Arguments) -> Result<(), ExitEr
         .store_token(&session.token)
         .map_err(|error| failure(format!("cannot save the sign-in: {error}")))?;
 
+    folders::prune_offline_copies(None);
     // A second connection shows that the saved sign-in works.
     let mut client = ScriptClient::connect(
         "chat",
@@ -279,6 +280,9 @@ pub(super) async fn sign_out(it: &Context) -> Result<(), ExitError> {
             ));
         }
     }
+    // The messages leave this device even if no server answers, or the token was revoked already.
+    let saved = SavedIdentity::find(person.name.clone(), &person.node);
+    folders::prune_offline_copies(saved.token.as_deref().map(token_user).as_deref());
     let mut client = ScriptClient::connect("chat", &person, SignIn::Member).await?;
     let (address, session) = client.session().await?;
     client
@@ -288,6 +292,7 @@ pub(super) async fn sign_out(it: &Context) -> Result<(), ExitError> {
         })
         .await?
         .map_err(refused)?;
+    folders::prune_offline_copies(Some(session.uid.as_str()));
     client.identity.remove_token().map_err(|error| {
         failure(format!(
             "signed out, but cannot delete the token's file: {error}"

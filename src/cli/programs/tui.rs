@@ -16,6 +16,7 @@ use crate::cli::discovery::chats::{folders, names};
 use crate::cli::discovery::identity::{SavedIdentity, login_name};
 use crate::cli::discovery::{local_nodes, node_choice};
 use crate::cli::process::exit_error::{ExitError, failure, usage_error};
+use crate::cli::process::how_to_run;
 use crate::cli::settings::dirs;
 
 /// Runs the program. `ticket` is the one-time sign-in code from a link on the command line, and `message` the message
@@ -61,6 +62,7 @@ pub(crate) async fn run(
         &search.cluster_nodes(),
         &earlier,
     );
+    folders::prune_offline_copies(None);
     let saved = tui_state::load(&folder, key.as_str(), name, &args.room);
     let keep_chat = names::keeper(&identity, &search.start_nodes, save_as)?;
     search.identity = Some(identity.clone());
@@ -91,6 +93,7 @@ pub(crate) async fn run(
         confinement: Confinement::None,
         keep_chat: Some(keep_chat),
         keyring: Some(Box::new(identity)),
+        chat_command: Some(how_to_run::chat_command()),
     };
     chat_tui::run_with(config, options).await.map_err(failure)
 }

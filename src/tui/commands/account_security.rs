@@ -37,7 +37,9 @@ fn show_ways_in(state: &mut State, ways: Vec<WayIn>) {
     let numbers = (state.devices.len() + 1..).zip(&numbered);
     let mut lines = Vec::from_iter(numbers.map(|(number, way)| format!("{number}  {}", line(way))));
     lines.extend(others.iter().map(|way| format!("-  {}", line(way))));
-    lines.push("/signout NUMBER ends one; /signout all ends everything but this device".to_owned());
+    lines.push(
+        "/signout NUMBER revokes one; /signout all revokes everything but this device".to_owned(),
+    );
     state.account.ways_in = numbered.into_iter().map(|way| way.id).collect();
     answers::show_lines(state, &lines);
 }
@@ -83,7 +85,7 @@ pub(super) fn sign_out(state: &mut State, arguments: &str) -> Outcome {
                 })
         }
         _ => reject(
-            "which device? /devices numbers them; /signout others signs out all but this one, and /signout all ends apps and links too",
+            "which device? /devices numbers them; /signout others signs out all but this one, and /signout all revokes apps and links too",
         ),
     }
 }

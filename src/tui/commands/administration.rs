@@ -55,7 +55,7 @@ pub(super) fn codes(state: &mut State, arguments: &str) -> Outcome {
     let revoke = match arguments.split_whitespace().collect::<Vec<_>>().as_slice() {
         [] => None,
         ["off", id] => Some((*id).to_owned()),
-        _ => return reject("/codes lists them; /codes off ID ends one"),
+        _ => return reject("/codes lists them; /codes off ID revokes one"),
     };
     ask(state, AccountRequest::Tickets { revoke })
 }
@@ -111,7 +111,7 @@ pub(super) fn rename(state: &mut State, arguments: &str) -> Outcome {
                 .ask_node(request)
                 .then(|state, _| state.show_flash("done"))
         }
-        _ => reject("does the former name stay theirs for 90 days? Add keep, or free"),
+        _ => reject("should the old name stay reserved for 90 days? Add keep, or free"),
     }
 }
 
@@ -328,7 +328,7 @@ pub(super) fn rank(state: &mut State, arguments: &str) -> Outcome {
     let rank = match rank.as_str() {
         "member" => Rank::Member,
         "admin" | "administrator" => Rank::Administrator,
-        _ => return reject("which rank? /rank NAME administrator, or member"),
+        _ => return reject("which role? /rank NAME administrator, or member"),
     };
     ask(state, AccountRequest::Rank { user, rank })
 }

@@ -81,7 +81,7 @@ fn show_groups(state: &mut State, name: &str) -> Outcome {
         .filter(|group| name.is_empty() || same_name(&group.name, name));
     let text = match (Vec::from_iter(groups.map(Group::line)), name) {
         (lines, "") if lines.is_empty() => {
-            "there are no groups: /group NAME PERSON… makes one".to_owned()
+            "there are no groups: /group NAME PERSON… creates one".to_owned()
         }
         (lines, _) if lines.is_empty() => {
             return reject(format!("there is no group @{name}: /group lists them"));

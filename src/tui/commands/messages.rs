@@ -83,6 +83,14 @@ pub(super) fn delete(state: &mut State, arguments: &str) -> Outcome {
 
 /// Returns the user's last message. Fails if the screen points at another one, because the user may mean either.
 fn last_own_unless_marked(state: &State) -> Result<MessageId, String> {
+    if let Some(timeline) = state.room().map(|room| &room.timeline)
+        && let Some(last) = timeline
+            .messages_newest_first()
+            .find(|it| state.can_edit(it) && !it.deleted)
+        && timeline.is_folded(&last.id)
+    {
+        return Err("your last message is in a thread: open the thread first".to_owned());
+    }
     let id = sending::last_own(state)?;
     if picked(state)?.is_some_and(|picked| picked != id) {
         let key = state.keys.first(Action::Select).unwrap_or_default();
@@ -97,7 +105,15 @@ fn last_own_unless_marked(state: &State) -> Result<MessageId, String> {
 /// second Enter. If several people have had this name, deletes only the messages of the person who wrote most recently.
 fn delete_all_of(state: &mut State, name: &str) -> Outcome {
     let name = name.trim_start_matches('@');
-    let messages: Vec<&Message> = sending::newest_first(state)?.collect();
+    let mut messages: Vec<&Message> = sending::newest_first(state)?.collect();
+    if let Some(timeline) = state.room().map(|room| &room.timeline) {
+        messages.extend(
+            timeline
+                .messages_newest_first()
+                .filter(|it| timeline.is_folded(&it.id)),
+        );
+        messages.sort_by_key(|message| std::cmp::Reverse(message.ts));
+    }
     let newest = messages
         .iter()
         .find(|message| same_name(&message.from, name));

@@ -65,7 +65,7 @@ fn change_members(state: &mut State, arguments: &str, on: bool, manager: bool) -
     let shown = state.room().and_then(|room| room.to_room_ref());
     let open = shown.filter(|room| of_externals && !room.is_direct());
     let Some(room) = shown_private_room(state).or(open) else {
-        return reject("go to a private room first; /create &ROOM makes one");
+        return reject("go to a private room first; /create &ROOM creates one");
     };
     if arguments.is_empty() {
         return reject("whose name?");
@@ -100,7 +100,7 @@ pub(super) fn silence(state: &mut State, arguments: &str) -> Outcome {
     let (user, rest) = parse_user(state, arguments)?;
     let (minutes, why) = split_word(&rest);
     let Ok(minutes) = minutes.parse() else {
-        return reject("for how many minutes? /silence NAME MINUTES REASON; 0 ends it");
+        return reject("for how many minutes? /silence NAME MINUTES REASON; 0 undoes it");
     };
     let request = AccountRequest::Mute {
         user,

@@ -9,9 +9,12 @@ use crate::dialogs::message_list;
 use crate::model::outcome::Outcome;
 use crate::model::selection::SelectedMessage;
 use crate::model::state::State;
-use crate::reading::{navigation, selection};
+use crate::reading::refresh;
+use crate::reading::selection;
 use crate::rooms::links;
-use crate::threads::{pane, summaries};
+use crate::text::message_links;
+use crate::threads::following;
+use crate::threads::pane;
 use crate::unread::marks;
 use crate::writing::{pins, sending};
 
@@ -22,7 +25,7 @@ pub(super) fn mentions(state: &mut State, _: &str) -> Outcome {
 }
 
 pub(super) fn next(state: &mut State, _: &str) -> Outcome {
-    Ok(navigation::show_next_unread(state))
+    Ok(following::show_next_unread(state))
 }
 
 pub(super) fn read(state: &mut State, arguments: &str) -> Outcome {
@@ -48,20 +51,20 @@ pub(super) fn thread(state: &mut State, _: &str) -> Outcome {
 }
 
 pub(super) fn replies(state: &mut State, arguments: &str) -> Outcome {
-    state.device.folds_replies = match arguments {
-        "" => state.device.folds_replies,
-        "fold" => true,
-        "show" => false,
-        _ => return reject("/replies fold, or /replies show"),
+    state.device.shows_replies = match arguments {
+        "" => state.device.shows_replies,
+        "fold" => false,
+        "show" => true,
+        _ => return reject("use /replies fold or /replies show"),
     };
-    for room in &mut state.rooms {
-        room.timeline.fold_replies(Default::default());
-        room.details.threads.is_current = false;
+    for at in 0..state.rooms.len() {
+        if state.device.shows_replies && state.rooms[at].timeline.folded.has_dropped {
+            refresh::reload(state, at);
+        }
     }
-    summaries::fold(state);
-    state.show_flash(match state.device.folds_replies {
-        true => "replies are folded, except those for you; /replies show ends that",
-        false => "replies are shown in the room; /replies fold hides them",
+    state.show_flash(match state.device.shows_replies {
+        false => "replies appear only in their threads; /replies show changes that",
+        true => "replies appear in the room too; /replies fold hides them",
     });
     Ok(Vec::new())
 }
@@ -92,13 +95,13 @@ pub(super) fn link(state: &mut State, _: &str) -> Outcome {
 
 /// Follows the typed link, or else the newest one that somebody has written here.
 pub(super) fn open(state: &mut State, arguments: &str) -> Outcome {
-    let link_in = |message: &Message| links::first_in(message.text.as_deref()?);
+    let link_in = |message: &Message| message_links::first_in(message.text.as_deref()?);
     let id = match arguments {
         "" => {
             let linking = target(state, |message| link_in(message).is_some())?;
             linking.and_then(|id| link_in(state.room()?.timeline.message(&id)?))
         }
-        typed => links::first_in(typed),
+        typed => message_links::first_in(typed),
     };
     links::open(
         state,
@@ -109,8 +112,11 @@ pub(super) fn open(state: &mut State, arguments: &str) -> Outcome {
 /// Returns the message that the user has selected, is answering, or has marked.
 pub(super) fn picked(state: &State) -> Result<Option<MessageId>, String> {
     match selection::chosen(state) {
+        Some(_) if selection::chosen_pointer(state).is_some() => {
+            Err("open the thread first".to_owned())
+        }
         Some(SelectedMessage::Post(post)) => Ok(Some(post.message.id.clone())),
-        Some(SelectedMessage::Pending(_)) => Err("no node has it yet".to_owned()),
+        Some(SelectedMessage::Pending(_)) => Err("this message is not sent yet".to_owned()),
         None => Ok(state
             .links
             .answered

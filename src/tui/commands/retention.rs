@@ -22,14 +22,18 @@ pub(super) fn retain(state: &mut State, arguments: &str) -> Outcome {
         _ => return reject(USAGE),
     };
     let Some(shown) = state.room() else {
-        return reject("there is no room");
+        return reject("no room is open: /join ROOM opens one");
     };
     let room = match (is_everywhere, shown.is_direct(), days) {
         (true, ..) | (false, true, None) => None,
         (false, true, Some(_)) => {
             return reject("direct conversations have the limit of the whole chat");
         }
-        (false, false, _) => Some(shown.to_room_ref().ok_or("there is no room")?),
+        (false, false, _) => Some(
+            shown
+                .to_room_ref()
+                .ok_or("no room is open: /join ROOM opens one")?,
+        ),
     };
     let asked = RoomRequest::Retention { days }.in_room(&shown.name);
     let now = false;

@@ -113,7 +113,7 @@ pub(super) fn message(state: &mut State, arguments: &str) -> Outcome {
         // yet.
         state.composer_mut().set_text(text);
         state.show_flash(format!(
-            "{name} is another person than before: Enter sends your text"
+            "{name} is now a different person: Enter sends your text"
         ));
     } else if !text.is_empty() {
         effects.extend(sending::send(state, text, None)?);
@@ -160,7 +160,7 @@ pub(super) fn invite(state: &mut State, arguments: &str) -> Outcome {
                     && state.has_current_node()
                     && !is_room(word) =>
             {
-                reject(format!("nobody is called {word}"))
+                reject(format!("nobody is named {word}"))
             }
             Some(_) | None => administration::invite(state, arguments),
         };
@@ -207,7 +207,9 @@ pub(super) fn who(state: &mut State, _: &str) -> Outcome {
 }
 
 pub(super) fn topic(state: &mut State, arguments: &str) -> Outcome {
-    let room = state.room().ok_or("there is no room")?;
+    let room = state
+        .room()
+        .ok_or("no room is open: /join ROOM opens one")?;
     if room.is_conversation() {
         return reject("a direct conversation has no topic");
     }
@@ -235,7 +237,7 @@ pub(super) fn find_open_room(state: &State, arguments: &str) -> Result<usize, St
     let name = arguments.trim_start_matches('#');
     if name.is_empty() {
         let shown = (state.active < state.rooms.len()).then_some(state.active);
-        return shown.ok_or_else(|| "there is no room".to_owned());
+        return shown.ok_or_else(|| "no room is open: /join ROOM opens one".to_owned());
     }
     let room = RoomName::parse(name).map(|room| room.to_string());
     let found = conversation::find_by_label(state, room.as_deref().unwrap_or(name));
@@ -245,5 +247,5 @@ pub(super) fn find_open_room(state: &State, arguments: &str) -> Result<usize, St
 /// Returns the `RoomRef` that identifies the shown room in requests to the node.
 fn shown_room(state: &State) -> Result<RoomRef, &'static str> {
     let room = state.room().and_then(|room| room.to_room_ref());
-    room.ok_or("there is no room")
+    room.ok_or("no room is open: /join ROOM opens one")
 }

@@ -9,6 +9,7 @@ use super::rooms::find_open_room;
 use super::support::reject;
 use crate::dialogs::password_prompt;
 use crate::model::event::Effect;
+use crate::model::offline_copy::Unsaved;
 use crate::model::outcome::Outcome;
 use crate::model::state::{PendingRequest, State};
 use crate::personal::preferences;
@@ -55,8 +56,8 @@ pub(super) fn mute(state: &mut State, arguments: &str) -> Outcome {
     }
     let (name, title, on) = (room.name.clone(), room.title(), !room.muted);
     state.show_flash(match on {
-        true => format!("only mentions count in {title}; /mute ends that"),
-        false => format!("everything counts in {title}"),
+        true => format!("muted {title}: only mentions count; /mute unmutes it"),
+        false => format!("unmuted {title}"),
     });
     Ok(preferences::set_muted(state, name, on))
 }
@@ -65,13 +66,43 @@ pub(super) fn favourite(state: &mut State, arguments: &str) -> Outcome {
     preferences::toggle_favourite(state, find_open_room(state, arguments)?)
 }
 
+pub(super) fn offline(state: &mut State, arguments: &str) -> Outcome {
+    let offline = &mut state.offline;
+    offline.is_turned_off = match arguments {
+        "" => offline.is_turned_off,
+        "on" => false,
+        "off" => true,
+        _ => return reject("use /offline on or /offline off"),
+    };
+    if !arguments.is_empty() {
+        offline.copy.mark(Unsaved::Urgent);
+    }
+    let text = if state.ssh.is_in_use {
+        "over SSH, the offline copy lasts only until you disconnect"
+    } else if offline.is_turned_off {
+        "no offline copy is stored on this device; /offline on stores one"
+    } else if offline.sync.is_unsupported {
+        "this server is too old for an offline copy"
+    } else if offline.copy.stamp.is_none() {
+        "there is no offline copy yet: it loads shortly after connecting"
+    } else if offline.may_persist {
+        "an offline copy is stored on this device; /offline off deletes it"
+    } else if state.me.as_ref().is_some_and(|me| !me.member) {
+        "a guest's offline copy is not stored; /password creates an account"
+    } else {
+        "the owner has turned off storing offline copies for this team"
+    };
+    state.show_flash(text);
+    Ok(Vec::new())
+}
+
 pub(super) fn plain(state: &mut State, _: &str) -> Outcome {
     state.plain = !state.plain;
     state.device.plain = state.plain && state.ssh.is_in_use;
     state.show_flash(if state.device.plain {
         "texts are shown as they were typed; a remembered key keeps that"
     } else if state.plain {
-        "texts are shown as they were typed; for good: plain = true under [tui] in config.toml"
+        "texts are shown as they were typed; to keep that, set plain = true under [tui] in config.toml"
     } else {
         "texts are formatted"
     });
@@ -90,7 +121,7 @@ pub(super) fn theme(state: &mut State, arguments: &str) -> Outcome {
         (true, _) if state.ssh.is_in_use => {
             format!("the theme is {ground}; a remembered key keeps it")
         }
-        (true, _) => format!("for good: theme = \"{ground}\" under [tui] in config.toml"),
+        (true, _) => format!("to keep it, set theme = \"{ground}\" under [tui] in config.toml"),
     });
     Ok(vec![Effect::Redraw])
 }

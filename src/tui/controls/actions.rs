@@ -10,11 +10,12 @@ use crate::input::composer::Purpose;
 use crate::input::keys::Action;
 use crate::model::event::Effect;
 use crate::model::room::TuiRoom;
-use crate::model::state::{Overlay, State};
+use crate::model::state::State;
 use crate::monitor;
 use crate::reading::{folding, jump, navigation, reader, selection};
 use crate::rooms::list;
 use crate::rows::screen;
+use crate::threads::following;
 use crate::urgent::alerts;
 use crate::writing::{editor, sending};
 
@@ -51,7 +52,9 @@ fn perform_feature(state: &mut State, action: FeatureAction) -> Vec<Effect> {
         FeatureAction::Threads => commands::run(state, "threads"),
         FeatureAction::Follow => message_actions::toggle_follow(state),
         FeatureAction::AcknowledgeShown => alerts::acknowledge(state, None),
-        FeatureAction::Acknowledge => commands::run(state, "ack").map(|_| selection::leave(state)),
+        FeatureAction::Acknowledge => {
+            commands::run(state, "ack").map(|effects| [effects, selection::leave(state)].concat())
+        }
         FeatureAction::SaveForLater => {
             commands::run(state, "save").map(|_| selection::leave(state))
         }
@@ -68,6 +71,10 @@ fn perform_feature(state: &mut State, action: FeatureAction) -> Vec<Effect> {
         FeatureAction::Bare => opening::show_bare(state),
         FeatureAction::Links => opening::list_room(state),
         FeatureAction::Editor => Ok(editor::begin(state)),
+        FeatureAction::Suspend => {
+            state.shell.wants_suspend = true;
+            Ok(Vec::new())
+        }
         FeatureAction::AltPrefix => {
             state.adds_alt = true;
             state.show_flash("the next key counts as pressed with Alt");
@@ -113,7 +120,7 @@ fn perform_released(state: &mut State, action: Action) -> Vec<Effect> {
         Action::Select => selection::begin(state),
         Action::PreviousRoom => return navigation::show_adjacent(state, -1),
         Action::NextRoom => return navigation::show_adjacent(state, 1),
-        Action::ActiveRoom => return navigation::show_next_unread(state),
+        Action::ActiveRoom => return following::show_next_unread(state),
         Action::LastRoom => return navigation::show_previous(state),
         Action::Room(number) => return list::show_numbered(state, number),
         Action::Monitor => return monitor::toggle(state),
@@ -121,7 +128,7 @@ fn perform_released(state: &mut State, action: Action) -> Vec<Effect> {
         // Other modules handle these actions, because their keys work only in the monitoring pane, in a list or while a
         // message is selected.
         Action::Pane(_) | Action::Choice(_) | Action::Deed(_) => {}
-        Action::Help => state.overlay = Overlay::Help { row: 0 },
+        Action::Help => state.open_help(""),
         Action::Redraw => return vec![Effect::Redraw],
         Action::Cancel if state.composer().purpose == Purpose::New => state.close_thread(),
         Action::Cancel => state.composer_mut().leave(),

@@ -51,7 +51,7 @@ pub(crate) fn offer_paths(state: &mut State, typed: &str, paths: &[String]) {
         .map(|name| candidate(name, ""))
         .collect();
     let Some(first) = words.first() else {
-        return state.show_flash("no file begins like that");
+        return state.show_flash("no matching file");
     };
     let chars = typed[name_start..].chars().count();
     state.composer_mut().replace_before(chars, &first.text);

@@ -16,7 +16,9 @@ use crate::model::timeline::{HistoryEdge, Post};
 use crate::reading::selection::{choose, chosen, leave, move_by, move_page};
 use crate::reading::{jump, reader};
 use crate::rooms::links;
+use crate::text::message_links;
 use crate::threads::following;
+use crate::threads::pane;
 use crate::writing::{outbox, pins, sending};
 
 /// Maximum number of bytes to copy: more than a message can have, and no more than terminals accept.
@@ -41,6 +43,7 @@ pub fn perform(state: &mut State, message_action: MessageAction) -> Outcome {
         MessageAction::PageDown => move_page(state, false),
         MessageAction::Leave => return Ok(leave(state)),
         MessageAction::RepliedTo => return go_to_replied(state),
+        MessageAction::Reply if state.shows_folded_room() => return reply_in_thread(state),
         MessageAction::Reply => return reply(state),
         MessageAction::React => {
             let id = stored_message(state)?.message.id.clone();
@@ -80,21 +83,36 @@ pub fn perform(state: &mut State, message_action: MessageAction) -> Outcome {
 fn go_to_replied(state: &mut State) -> Outcome {
     let post = stored_message(state)?;
     let answered = post.message.reply_to.clone();
-    let linked = post.message.text.as_deref().and_then(links::first_in);
+    let linked = post
+        .message
+        .text
+        .as_deref()
+        .and_then(message_links::first_in);
     if let (None, Some(id)) = (&answered, linked) {
         let mut effects = links::open(state, id)?;
         effects.extend(leave(state));
         return Ok(effects);
     }
-    let id = answered.ok_or("it is not a reply")?;
-    let room = state.room_mut().ok_or("there is no room")?;
-    if room.timeline.position(&id).is_some() {
+    let id = answered.ok_or("this message is not a reply")?;
+    let room = state
+        .room_mut()
+        .ok_or("no room is open: /join ROOM opens one")?;
+    if room.timeline.position(&id).is_some() && !room.timeline.is_folded(&id) {
         room.timeline.reveal(&id);
         choose(state, MessageTarget::Post(id));
         return Ok(Vec::new());
     }
     let name = room.name.clone();
     Ok(jump::to(state, &name, &id))
+}
+
+fn reply_in_thread(state: &mut State) -> Outcome {
+    let id = stored_message(state)?.message.id.clone();
+    let effects = pane::open(state, id.clone())?;
+    if let Some(pane) = state.thread.as_deref_mut().filter(|pane| pane.root != id) {
+        pane.room.composer.reply(id);
+    }
+    Ok(effects)
 }
 
 fn reply(state: &mut State) -> Outcome {
@@ -134,7 +152,7 @@ pub fn copied(state: &mut State, chars: usize, arrives: bool) {
         }
         (None, true) => format!("copied {chars} characters"),
         (None, false) => {
-            "this terminal lets no program copy: hold Shift and select with the mouse".to_owned()
+            "this terminal has no clipboard access: hold Shift and select with the mouse".to_owned()
         }
     };
     state.show_flash(text);
@@ -149,7 +167,7 @@ pub fn toggle_follow(state: &mut State) -> Outcome {
 /// Begins a line such as `/remind` as an answer to the selected message, which the command then takes.
 pub fn begin_command(state: &mut State, start: &str) -> Outcome {
     if !state.composer().is_idle() {
-        return Err("you have begun another text: send or clear it first".to_owned());
+        return Err("you have a draft here: send or clear it first".to_owned());
     }
     let effects = reply(state)?;
     state.composer_mut().insert(start);
@@ -180,7 +198,7 @@ fn edit(state: &mut State) -> Outcome {
         let (text, reply_to) = (own.text().to_owned(), own.reply_to().cloned());
         let nonce = failed_message(state)?;
         if !state.composer().is_idle() || state.attached().is_some() {
-            return Err("you have begun another text: send or clear it first".to_owned());
+            return Err("you have a draft here: send or clear it first".to_owned());
         }
         let mut effects = leave(state);
         outbox::remove(state, &nonce);
@@ -234,8 +252,8 @@ fn deletable_message(state: &State) -> Result<MessageId, String> {
 fn stored_message(state: &State) -> Result<&Post, String> {
     match chosen(state) {
         Some(SelectedMessage::Post(post)) if !post.message.deleted => Ok(post),
-        Some(SelectedMessage::Post(_)) | None => Err("it is deleted".to_owned()),
-        Some(SelectedMessage::Pending(_)) => Err("no node has it yet".to_owned()),
+        Some(SelectedMessage::Post(_)) | None => Err("this message was deleted".to_owned()),
+        Some(SelectedMessage::Pending(_)) => Err("this message is not sent yet".to_owned()),
     }
 }
 
@@ -254,6 +272,6 @@ fn failed_message(state: &State) -> Result<Nonce, String> {
     match chosen(state) {
         Some(SelectedMessage::Pending(own)) if own.failed.is_some() => Ok(own.nonce.clone()),
         Some(SelectedMessage::Pending(_)) => Err("this message is still being sent".to_owned()),
-        Some(SelectedMessage::Post(_)) | None => Err("it is stored".to_owned()),
+        Some(SelectedMessage::Post(_)) | None => Err("this message was sent already".to_owned()),
     }
 }

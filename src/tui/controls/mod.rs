@@ -3,6 +3,7 @@
 
 pub(super) mod actions;
 pub(super) mod completion;
+pub(super) mod help;
 pub(super) mod message_actions;
 pub(super) mod panel;
 pub mod selection;

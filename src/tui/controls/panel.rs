@@ -42,7 +42,7 @@ pub(crate) fn takes(state: &State, input: PanelInput<'_>) -> bool {
         Some(Panel::Messages(list)) => match list.kind {
             ListKind::Pins(_) if is_among(&[], &[F::Pin]) => true,
             ListKind::Saved if is_among(&[], &[F::SaveForLater]) => true,
-            _ => is_among(&[], &[F::Save, F::View, F::Open]),
+            _ => is_among(&[], &[F::Save, F::View, F::Open, F::Bare]),
         },
         Some(Panel::Card(_)) | None => false,
     }

@@ -8,10 +8,13 @@ pub use crate::deprecated_aliases::tui::selection::*;
 use crate::input::bindings::FeatureAction;
 use crate::input::bindings::KeyAction::{Feature, Released};
 use crate::input::keys::{Action, MessageAction, typed};
+use crate::input::keys::{HelpSection, ListAction};
 use crate::model::event::Effect;
 pub use crate::model::selection::{MessageTarget, SelectedMessage, Selection};
 use crate::model::state::State;
+use crate::reading::selection::chosen_pointer;
 pub use crate::reading::selection::{begin, chosen, click, follow, keep_visible, leave, rows};
+use crate::threads::pane;
 
 pub(crate) use crate::reading::selection::leave_marked;
 
@@ -20,6 +23,13 @@ const LEAVE: Action = Action::Deed(MessageAction::Leave);
 /// Handles a key while a message is selected.
 pub fn press(state: &mut State, key: &KeyEvent) -> Vec<Effect> {
     let action = state.keys.on_message(key);
+    if let Some(id) = chosen_pointer(state)
+        .filter(|_| opens_thread(state, key))
+        .cloned()
+    {
+        let outcome = pane::open(state, id);
+        return state.flash_if_failed(outcome);
+    }
     let Some(selection) = &mut state.selection else {
         return Vec::new();
     };
@@ -55,4 +65,18 @@ pub fn press(state: &mut State, key: &KeyEvent) -> Vec<Effect> {
         },
     };
     state.flash_if_failed(outcome)
+}
+
+/// On a pointer, Enter and all actions for a message open the thread, so that none acts on a reply that is not shown.
+fn opens_thread(state: &State, key: &KeyEvent) -> bool {
+    use MessageAction::{Down, First, Last, Leave, PageDown, PageUp, Up};
+    match state
+        .keys
+        .find_action(key, |topic| topic == HelpSection::Selecting)
+    {
+        _ if state.keys.choice(key) == Some(ListAction::Take) => true,
+        Some(Released(Action::Deed(Up | Down | PageUp | PageDown | First | Last | Leave)))
+        | None => false,
+        Some(_) => true,
+    }
 }

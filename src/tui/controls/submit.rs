@@ -1,6 +1,7 @@
 //! Enter in the composer: sends its text or runs its command.
 
 use chat_common::private_file::OnDisk;
+use chat_markup::signed_mentions;
 use chat_protocol::MessageId;
 use chat_protocol::password::Password;
 use chat_protocol::typed_line::TypedLine;
@@ -12,7 +13,11 @@ use crate::model::event::Effect;
 use crate::model::files::FileJob;
 use crate::model::outcome::Outcome;
 use crate::model::state::State;
+use crate::threads::pane;
 use crate::writing::sending;
+
+/// The client converts this many full-width mentions in a text, because each one parses the text again.
+const WIDE_MENTIONS_MAX: usize = 50;
 
 /// Handles Enter: sends the composer's text or runs its command. If that fails, the text stays in the composer and the
 /// user sees the reason.
@@ -46,10 +51,11 @@ pub fn submit(state: &mut State) -> Vec<Effect> {
     let previous = composer.take();
     // Clear the flash, because it refers to the previous input.
     state.flash = None;
+    let (line, queued) = (with_ascii_mentions(state, &text), state.unsent.len());
     let outcome = match purpose {
-        Purpose::New => send_or_run(state, &text, None),
-        Purpose::Reply(id) => send_or_run(state, &text, Some(id)),
-        Purpose::Edit(id) => edit(state, id, &text),
+        Purpose::New => send_or_run(state, &line, None),
+        Purpose::Reply(id) => send_or_run(state, &line, Some(id)),
+        Purpose::Edit(id) => edit(state, id, &line),
     };
     match outcome {
         Ok(mut effects) => {
@@ -66,6 +72,11 @@ pub fn submit(state: &mut State) -> Vec<Effect> {
             let text = previous.text();
             if !text.is_empty() && !commands::may_contain_password(&text) {
                 state.sent_lines.push(text);
+            }
+            // The room will not show a reply, so its thread opens.
+            let answered = state.unsent.get(queued).and_then(|own| own.reply_to());
+            if let Some(id) = answered.filter(|_| state.shows_folded_room()).cloned() {
+                effects.extend(pane::open(state, id).unwrap_or_default());
             }
             effects
         }
@@ -106,4 +117,22 @@ fn edit(state: &mut State, id: MessageId, text: &str) -> Outcome {
         return Err("you are editing a message: cancel the edit to run a command".to_owned());
     }
     sending::edit(state, id, text)
+}
+
+/// Replaces the full-width `＠` of East Asian keyboards by `@` before a known name, except in code and links.
+fn with_ascii_mentions(state: &State, typed: &str) -> String {
+    let mut text = typed.to_owned();
+    for (at, sign) in typed.rmatch_indices('＠').take(WIDE_MENTIONS_MAX) {
+        let rest = &text[at + sign.len()..];
+        let mention = format!("@{}", rest.split('@').next().unwrap_or_default());
+        let changed = format!("{}@{rest}", &text[..at]);
+        if state
+            .room()
+            .is_some_and(|room| state.calls_somebody(room, &mention))
+            && signed_mentions(&changed).len() > signed_mentions(&text).len()
+        {
+            text = changed;
+        }
+    }
+    text
 }

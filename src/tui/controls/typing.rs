@@ -18,10 +18,13 @@ pub(crate) fn make_way(state: &mut State, input: PanelInput<'_>) -> Vec<Effect> 
         PanelInput::Key(_) | PanelInput::Wheel(_) | PanelInput::Click(_) => return Vec::new(),
     };
     let had_dialog = state.has_dialog();
-    // The monitoring pane has no composer, and a letter that closes its help must not also quit it.
-    if matches!(state.overlay, Overlay::Help { .. } | Overlay::Link(_))
-        && (is_slash || !state.monitor.open)
-    {
+    // Letters search the help. The monitoring pane has no composer, and a letter that closes a dialog must not quit it.
+    let closes = match (&state.overlay, input) {
+        (Overlay::Help { .. }, PanelInput::Key(key)) => typed(key) == Some('/'),
+        (Overlay::Help { .. } | Overlay::Link(_), _) => is_slash || !state.monitor.open,
+        _ => false,
+    };
+    if closes {
         state.overlay = Overlay::None;
     }
     if matches!(state.overlay, Overlay::None)

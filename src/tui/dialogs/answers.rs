@@ -95,7 +95,7 @@ fn show_account_answer(state: &mut State, answer: &AccountAnswer) {
         if let Some(me) = state.me.as_ref().filter(|me| me.member && is_looked_up) {
             let name = &me.name;
             lines = vec![format!(
-                "you are signed in as {name}, and need no invitation; /code with it once more makes a second account"
+                "you are signed in as {name}, and need no invitation; /code with it once more creates a second account"
             )];
         }
     }

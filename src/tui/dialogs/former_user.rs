@@ -167,7 +167,7 @@ pub fn sign_in_again(state: &mut State) -> Result<Vec<Effect>, String> {
     let guest = state.former.saved.clone();
     let guest = guest.filter(|guest| guest.left_at.is_within(KEPT_US, state.now));
     let FormerUser { name, token, .. } =
-        guest.ok_or("you were nobody else here in the last 30 days")?;
+        guest.ok_or("you have not used another guest name here in the last 30 days")?;
     state.former.returning = Some(name.clone());
     Ok(vec![Effect::Net(Command::SignInAgain { name, token })])
 }

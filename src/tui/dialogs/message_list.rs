@@ -3,6 +3,7 @@
 use chat_protocol::requests::{Page, Paged};
 use chat_protocol::server::{Message, MessageUpdate};
 use chat_protocol::{Ts, request};
+use ratatui::layout::Position;
 
 use crate::files::{opening, reading};
 use crate::input::bindings::{FeatureAction, KeyAction};
@@ -12,11 +13,12 @@ use crate::model::event::Effect;
 use crate::model::message_list::{ListKind, MessageList};
 use crate::model::outcome::Outcome;
 use crate::model::panel::{Panel, PanelInput};
-use crate::model::picker::{Picker, PickerAction};
+use crate::model::picker::Picker;
 use crate::model::state::State;
 use crate::people::notify;
 use crate::personal::saved;
 use crate::rooms::links;
+use crate::rows::list_rows;
 use crate::writing::pins;
 
 pub fn open_mentions(state: &mut State) -> Outcome {
@@ -25,12 +27,18 @@ pub fn open_mentions(state: &mut State) -> Outcome {
 
 pub fn open_pins(state: &mut State) -> Outcome {
     let room = state.room().and_then(|room| room.to_room_ref());
-    open(state, ListKind::Pins(room.ok_or("there is no room")?))
+    open(
+        state,
+        ListKind::Pins(room.ok_or("no room is open: /join ROOM opens one")?),
+    )
 }
 
 pub fn open_files(state: &mut State) -> Outcome {
     let room = state.room().and_then(|room| room.to_room_ref());
-    open(state, ListKind::Files(room.ok_or("there is no room")?))
+    open(
+        state,
+        ListKind::Files(room.ok_or("no room is open: /join ROOM opens one")?),
+    )
 }
 
 pub fn open_saved(state: &mut State) -> Outcome {
@@ -39,19 +47,62 @@ pub fn open_saved(state: &mut State) -> Outcome {
 }
 
 fn open(state: &mut State, kind: ListKind) -> Outcome {
-    request(state, kind.clone(), None)?;
-    let list = MessageList {
+    let copy = copied(state, &kind).filter(|_| !state.has_node());
+    if copy.is_none() {
+        request(state, kind.clone(), None)?;
+    }
+    let mut list = MessageList {
         kind,
         list: Picker::default(),
         unread: Default::default(),
         reminders: Default::default(),
         next: None,
-        is_loading: true,
+        is_loading: copy.is_none(),
+        is_copy: copy.is_some(),
         is_incomplete: false,
         failure: None,
     };
+    list.list.set_items(copy.unwrap_or_default());
     state.panel = Some(Panel::Messages(Box::new(list)));
     Ok(Vec::new())
+}
+
+/// Returns the list as the offline copy has it.
+fn copied(state: &State, kind: &ListKind) -> Option<Vec<Message>> {
+    state.offline.copy.stamp.as_ref()?;
+    match kind {
+        ListKind::Pins(_) => Some(state.copy_of(state.room()?)?.pins().cloned().collect()),
+        ListKind::Saved => Some(state.offline.copy.saved()),
+        ListKind::Mentions | ListKind::Files(_) => None,
+    }
+}
+
+/// Updates an open list that comes from the offline copy. The user keeps their place unless that message is gone.
+pub fn refresh_copied(state: &mut State) {
+    let Some(kind) = shown(state)
+        .filter(|list| list.is_copy)
+        .map(|list| list.kind.clone())
+    else {
+        return;
+    };
+    let (messages, is_current) = (
+        copied(state, &kind).unwrap_or_default(),
+        state.has_node() && state.offline.sync.is_current,
+    );
+    let Some(list) = shown(state) else { return };
+    let at = list.list.chosen().and_then(|chosen| {
+        messages
+            .iter()
+            .position(|it| it.id == chosen.id && it.text == chosen.text)
+    });
+    list.list.set_items(messages);
+    (list.list.at, list.is_copy) = (at.unwrap_or(0), !is_current);
+    if let Some(text) = state
+        .panel
+        .take_if(|panel| at.is_none() && matches!(panel, Panel::Text(..)))
+    {
+        state.panel = text.below();
+    }
 }
 
 fn request(state: &mut State, kind: ListKind, before: Option<Ts>) -> Outcome {
@@ -102,9 +153,16 @@ fn load<R: Paged<Answer: Page<Position = Ts> + 'static>>(
     messages_of: fn(&mut MessageList, R::Answer) -> Vec<Message>,
 ) -> Outcome {
     let same = kind.clone();
-    let asking = state
-        .ask_node(request)
-        .on_failure(move |state, it| failed(state, &same, before, it.why));
+    let asking = state.ask_node(request).on_failure(move |state, it| {
+        let copy = copied(state, &same).filter(|_| it.is_passing() && before.is_none());
+        match (copy, waiting(state, &same, before)) {
+            (Some(messages), Some(list)) => {
+                list.list.set_items(messages);
+                (list.is_loading, list.is_copy) = (false, true);
+            }
+            _ => failed(state, &same, before, it.why),
+        }
+    });
     asking.then(move |state, page| {
         if let Some(list) = waiting(state, &kind, before) {
             // A node whose pages do not advance must not keep the client asking.
@@ -176,6 +234,7 @@ pub fn handle(state: &mut State, input: PanelInput<'_>) -> Vec<Effect> {
             }
             (Some(ListAction::PageUp), _) => move_by(state, -page),
             (Some(ListAction::PageDown), _) => move_by(state, page),
+            (_, Some(KeyAction::Feature(FeatureAction::Bare))) => show_text(state),
             (_, Some(KeyAction::Feature(FeatureAction::Pin))) => return unpin(state),
             (_, Some(KeyAction::Feature(FeatureAction::SaveForLater))) => return forget(state),
             (_, Some(KeyAction::Feature(FeatureAction::Save))) => {
@@ -196,14 +255,7 @@ pub fn handle(state: &mut State, input: PanelInput<'_>) -> Vec<Effect> {
             _ => {}
         },
         PanelInput::Wheel(by) => move_by(state, by),
-        PanelInput::Click(at) => {
-            let (parts, rows) = (layout::search(state.size), layout::result_rows(state.size));
-            match shown(state).map(|list| list.list.click(at, &parts, rows)) {
-                Some(PickerAction::Accept) => return accept(state),
-                Some(PickerAction::Close) => state.panel = None,
-                _ => {}
-            }
-        }
+        PanelInput::Click(at) => return click(state, at),
         PanelInput::Paste(_) => {}
     }
     Vec::new()
@@ -224,7 +276,34 @@ fn move_by(state: &mut State, by: isize) {
     }
 }
 
+fn click(state: &mut State, at: Position) -> Vec<Effect> {
+    let parts = layout::search(state.size);
+    state.panel.take_if(|_| !parts.frame.contains(at));
+    if let Some(Panel::Messages(list)) = &state.panel
+        && parts.list.contains(at)
+        && let Some(&entry) = list_rows::lay_out(state, list)
+            .entries
+            .get(usize::from(at.y - parts.list.y))
+        && let Some(list) = shown(state)
+    {
+        list.list.at = entry;
+        return accept(state);
+    }
+    Vec::new()
+}
+
+fn show_text(state: &mut State) {
+    if let Some(message) = shown(state).and_then(|list| list.list.chosen().cloned()) {
+        opening::show_text(state, message.from, &message.text.unwrap_or_default());
+    }
+}
+
 fn accept(state: &mut State) -> Vec<Effect> {
+    // The copy lacks the messages around an old one.
+    if shown(state).is_some_and(|list| list.is_copy) {
+        show_text(state);
+        return Vec::new();
+    }
     let Some(message) = shown(state).and_then(|list| list.list.chosen().cloned()) else {
         return Vec::new();
     };

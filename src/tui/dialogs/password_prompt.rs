@@ -17,7 +17,7 @@ use crate::model::password_prompt::{PasswordPrompt, PasswordPurpose};
 use crate::model::state::{Overlay, PendingRequest, State};
 
 const NOT_SECURE: &str = "others could read a password on the way to this node; \
-    choose it on the node's own machine or on the page, if that is https";
+    choose it on the node's own machine or in the web app over https";
 
 /// Asks for a password after a node has refused a user name. Returns false if no password can resolve the refusal; the
 /// caller must then ask for another name.
@@ -68,11 +68,11 @@ pub fn ask_after_refusal(state: &mut State, name: &UserName, error: &ErrorFrame)
         }
         _ if ticket.is_none() => {
             format!(
-                "{}. This is for the password of {name}; Ctrl+C is for another name. A code works too: /code CODE",
+                "{}. Type the password of {name}, or /code CODE. Ctrl+C changes the name.",
                 error.message
             )
         }
-        _ => format!("{}. Ctrl+C is for another name.", error.message),
+        _ => format!("{}. Ctrl+C changes the name.", error.message),
     };
     let mut prompt = PasswordPrompt::new(purpose, why);
     prompt.is_ready = is_ready;
@@ -111,7 +111,7 @@ pub(crate) fn secure_account(state: &mut State, has_password: bool) {
     }
     if let Overlay::Password(prompt) = &mut state.overlay {
         prompt.why = format!(
-            "This ends your other devices, apps, webhooks and links, and takes a new password. {}",
+            "This signs out your other devices, revokes your apps, webhooks and links, and sets a new password. {}",
             prompt.why
         );
     }
@@ -315,7 +315,7 @@ fn submit(state: &mut State) -> Vec<Effect> {
         PasswordPurpose::Current => {
             let old = Some(password);
             let why =
-                "The new password. It signs out your other devices, and ends your invitations.";
+                "The new password. It signs out your other devices, and revokes your invitations.";
             *prompt = PasswordPrompt::new(PasswordPurpose::New { old }, why);
             Vec::new()
         }
@@ -342,7 +342,7 @@ fn is_confirmed(prompt: &mut PasswordPrompt, password: &Password) -> bool {
     }
     let why = match prompt.first.take() {
         Some(first) if first == *password => return true,
-        Some(_) => "The two differ. Choose the password again; Tab shows it.",
+        Some(_) => "The passwords do not match. Try again; Tab shows it.",
         None => {
             prompt.first = Some(password.clone());
             "Type it once more, to rule out a typo."

@@ -137,7 +137,7 @@ fn request_page(state: &mut State, before: Option<Ts>) -> Vec<Effect> {
     let search = &mut state.search;
     search.request_id = search.request_id.wrapping_add(1);
     if !online {
-        let why = "there is no connection at the moment: search again when it is back";
+        let why = "not connected: search again when the connection is back";
         search.phase = Phase::Failed(why.to_owned());
         return Vec::new();
     }

@@ -1,19 +1,17 @@
 //! The panel that lists the threads that the user follows.
 
 use chat_protocol::requests::ThreadState;
-use chat_protocol::{RoomRef, Ts, request};
+use chat_protocol::{Ts, request};
 
 use crate::input::bindings::{FeatureAction, KeyAction};
 use crate::input::keys::{Action, ListAction, MessageAction};
+use crate::layout;
 use crate::model::event::Effect;
 use crate::model::outcome::Outcome;
 use crate::model::panel::{Panel, PanelInput, ThreadList};
 use crate::model::picker::PickerAction;
 use crate::model::state::State;
-use crate::reading::navigation;
-use crate::rooms::membership;
 use crate::threads::{following, pane};
-use crate::{conversation, layout};
 
 pub fn open(state: &mut State) -> Outcome {
     state.check_has_calls()?;
@@ -135,16 +133,6 @@ fn accept(state: &mut State) -> Vec<Effect> {
     let Some(thread) = chosen(state) else {
         return Vec::new();
     };
-    let mut effects = match RoomRef::parse(&thread.room) {
-        Ok(room) if room.is_direct() => {
-            let at = conversation::open(state, &thread.room, None);
-            navigation::show_room(state, at)
-        }
-        Ok(room) => membership::enter(state, &room),
-        Err(_) => return Vec::new(),
-    };
     (state.panel, state.monitor.open) = (None, false);
-    let outcome = pane::open_once_entered(state, thread.id);
-    effects.extend(state.flash_if_failed(outcome));
-    effects
+    pane::open_in(state, &thread.room, thread.id)
 }

@@ -131,7 +131,7 @@ fn check_takes_files(state: &State) -> Result<(), &'static str> {
     if !state.requests.are_sent {
         Err("this program cannot send files")
     } else if state.room().is_none() {
-        Err("there is no room for a file: /join ROOM enters one")
+        Err("no room is open: /join ROOM opens one")
     } else if matches!(state.composer().purpose, Purpose::Edit(_)) {
         Err("an edit cannot add files: send them in a new message")
     } else {

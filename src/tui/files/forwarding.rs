@@ -18,7 +18,7 @@ pub(crate) fn check(state: &State, message: &Message) -> Result<(), &'static str
     ) {
         (false, _) => Err("this message was deleted"),
         (true, false) if !can_copy => {
-            Err("files cannot be forwarded here; the page and chat-tui can do it")
+            Err("files cannot be forwarded here; use the web app or chat-tui")
         }
         (true, _) => Ok(()),
     }
@@ -32,7 +32,7 @@ pub(crate) fn put_into_composer(state: &mut State, message: &Message) {
     let draft = state.composer().text();
     let text = file_lines::join(&draft, [&*forwarded_text(&message.from, words)]);
     if matches!(state.composer().purpose, Purpose::Edit(_)) {
-        return state.flash_error("not forwarded: end your edit here first");
+        return state.flash_error("not forwarded: finish or cancel your edit first");
     } else if attached + files.len() > MESSAGE_FILES_MAX {
         let why = format!("not forwarded: a message has {MESSAGE_FILES_MAX} files at most");
         return state.flash_error(why);

@@ -42,7 +42,9 @@ pub(crate) fn open_chosen(state: &mut State) -> Outcome {
     let message = match (&state.panel, chosen(state)) {
         (Some(Panel::Messages(shown)), _) => shown.list.chosen(),
         (_, Some(SelectedMessage::Post(post))) => Some(&post.message),
-        (_, Some(SelectedMessage::Pending(_))) => return Err("no node has it yet".to_owned()),
+        (_, Some(SelectedMessage::Pending(_))) => {
+            return Err("this message is not sent yet".to_owned());
+        }
         (_, None) => None,
     };
     match &message.map_or(Vec::new(), openables)[..] {
@@ -54,7 +56,9 @@ pub(crate) fn open_chosen(state: &mut State) -> Outcome {
 
 /// Lists the links and files of the loaded messages, the newest first.
 pub(crate) fn list_room(state: &mut State) -> Outcome {
-    let room = state.room().ok_or("there is no room")?;
+    let room = state
+        .room()
+        .ok_or("no room is open: /join ROOM opens one")?;
     let messages = room.timeline.messages_newest_first();
     let messages = messages.filter(|message| !state.ignored.contains(&message.from));
     let mut seen = HashSet::new();
@@ -149,7 +153,7 @@ pub(crate) fn show_bare(state: &mut State) -> Outcome {
     Ok(Vec::new())
 }
 
-fn show_text(state: &mut State, title: String, text: &str) {
+pub(crate) fn show_text(state: &mut State, title: String, text: &str) {
     let mut view = Box::<TextView>::default();
     view.title = title;
     view.set_text(text);

@@ -41,7 +41,7 @@ pub(super) fn chosen_files(state: &State) -> Result<Vec<FileLink>, &'static str>
         (Some(Panel::Text(view, _)), _) => Vec::from_iter(view.file.clone()),
         (Some(Panel::Messages(shown)), _) => shown.list.chosen().map_or(Vec::new(), files_of),
         (None, Some(SelectedMessage::Post(post))) => files_of(&post.message),
-        (None, Some(SelectedMessage::Pending(_))) => return Err("no node has it yet"),
+        (None, Some(SelectedMessage::Pending(_))) => return Err("this message is not sent yet"),
         (None, None)
         | (
             Some(

@@ -9,8 +9,8 @@ use serde::{Deserialize, Serialize};
 #[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(default)]
 pub(crate) struct DeviceSettings {
-    /// Whether replies appear only in their threads.
-    pub folds_replies: bool,
+    /// Whether the user wants replies in the room too. Version 0.4.0 saved `folds_replies` even without a choice.
+    pub shows_replies: bool,
     /// The keywords of `/notify words`. For a member, they are a copy of those on the node.
     pub words: Vec<String>,
     /// The ids of ignored people, with their last known names.
@@ -46,8 +46,8 @@ pub(crate) struct DeviceSettings {
 #[serde(rename_all = "snake_case")]
 pub(crate) enum RoomSection {
     Favourites,
-    Rooms,
     Conversations,
+    Rooms,
 }
 
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]

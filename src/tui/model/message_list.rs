@@ -18,6 +18,8 @@ pub(crate) struct MessageList {
     /// The time before which older messages may follow.
     pub next: Option<Ts>,
     pub is_loading: bool,
+    /// Whether the messages come from the offline copy.
+    pub is_copy: bool,
     /// Whether the node is still building its index, so that the list may lack messages.
     pub is_incomplete: bool,
     /// Why the last request has failed.

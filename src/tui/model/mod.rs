@@ -11,6 +11,7 @@ pub(crate) mod held_back;
 pub(crate) mod ignored;
 pub(crate) mod message_list;
 pub(crate) mod monitor;
+pub(crate) mod offline_copy;
 pub(crate) mod outcome;
 pub(crate) mod panel;
 pub(crate) mod password_prompt;

@@ -1,6 +1,6 @@
 //! What the client knows of a room beside its messages. It asks the node for these only while the room is shown.
 
-use std::collections::HashMap;
+use std::collections::{HashMap, HashSet};
 
 use chat_protocol::requests::{NamedUser, ThreadSummary};
 use chat_protocol::{MessageId, Ts};
@@ -19,19 +19,25 @@ pub(crate) struct RoomDetails {
     pub has_more_pins: bool,
     pub has_pins: bool,
     pub threads: Threads,
+    /// The loaded messages up to this time come from the offline copy, and go when a node answers again.
+    pub copied_until: Option<Ts>,
 }
 
 /// The threads of the loaded messages.
 #[derive(Clone, Debug, Default)]
 pub(crate) struct Threads {
     pub summaries: HashMap<MessageId, ThreadSummary>,
-    /// The first message of each reply's thread.
+    /// The first message of each reply's thread, as the node has named it: the reply itself if the node knows none.
     pub roots: HashMap<MessageId, MessageId>,
     /// The messages whose threads the client has to ask for, the most urgent last.
     pub due: Vec<MessageId>,
     /// False if the client has to ask for all loaded messages.
     pub is_current: bool,
-    /// The thread to open as soon as the client has joined.
+    /// The replies that have mentioned the user since the room was opened.
+    pub live_mentions: HashSet<MessageId>,
+    /// For each thread that the user has opened since then, the time of its newest message.
+    pub seen: HashMap<MessageId, Ts>,
+    /// The message whose thread opens as soon as the client has joined.
     pub opens_after_join: Option<MessageId>,
 }
 

@@ -5,12 +5,10 @@
 use std::collections::{BTreeSet, HashMap};
 use std::sync::Arc;
 
-use chat_protocol::OriginExt;
 use chat_protocol::accounts::TicketCode;
 use chat_protocol::fact::Rank;
-use chat_protocol::names::PRIVATE_PREFIX;
 use chat_protocol::password::Password;
-use chat_protocol::server::{Message, UserInfo};
+use chat_protocol::server::UserInfo;
 use chat_protocol::{ClientFrame, MessageId, Ts, TsExt, Uid, UserName};
 use jiff::tz::TimeZone;
 
@@ -51,9 +49,12 @@ mod links;
 mod me;
 mod nonces;
 pub(crate) mod notifications;
+pub(crate) mod offline;
+mod permissions;
 pub(crate) mod personal;
 mod requests;
 pub(crate) mod room_list;
+mod shell;
 pub(crate) mod thread_panes;
 
 use self::flash::Flash;
@@ -228,6 +229,10 @@ pub struct State {
     pub(crate) calls: calls::CallState,
     pub(crate) personal: personal::Personal,
     pub(crate) files: Files,
+    pub(crate) offline: offline::Offline,
+    pub(crate) shell: shell::Shell,
+    /// The words that the user searches for in the help.
+    pub(crate) help_query: String,
     /// For each direct conversation that the user has closed, the time of its newest message. The user's own messages
     /// reopen the conversation only if they are newer, because a node may still echo older ones. Any message from the
     /// other person reopens it.
@@ -420,6 +425,9 @@ impl State {
             calls: Default::default(),
             personal: Default::default(),
             files: Files::default(),
+            offline: Default::default(),
+            shell: Default::default(),
+            help_query: String::new(),
             closed_conversations: HashMap::new(),
             read_and_closed: Vec::new(),
             read_sent: None,
@@ -507,18 +515,12 @@ impl State {
 
     /// Returns an error for the user if there is no connection.
     pub(crate) fn check_online(&self) -> Result<(), &'static str> {
-        let why = "there is no connection at the moment";
+        let why = "not connected: try again later";
         self.is_online().then_some(()).ok_or(why)
     }
 
     pub fn is_me(&self, uid: &Uid) -> bool {
         self.me.as_ref().is_some_and(|me| me.uid == *uid)
-    }
-
-    /// Returns whether the user can edit the message. Messages from the user's earlier guest account are shown as the
-    /// user's own, but nodes let only that guest account edit them. Those of a claimed person are the user's to edit.
-    pub fn can_edit(&self, message: &Message) -> bool {
-        self.is_me(&message.id.uid()) || (self.is_me(&message.uid) && message.origin.is_of_import())
     }
 
     /// Formats a timestamp in local time.
@@ -558,14 +560,9 @@ impl State {
         Effect::KeepRooms(rooms.filter_map(TuiRoom::to_room_ref).collect())
     }
 
-    /// Returns whether the user may try to delete others' messages in the shown room. Nodes allow this to
-    /// administrators in public rooms, and to managers in private ones. The client's list of managers may be out of
-    /// date, so in a private room it lets every member try.
-    pub fn may_moderate(&self) -> bool {
-        let room = self.room();
-        let is_private =
-            room.is_some_and(|room| room.name.starts_with(PRIVATE_PREFIX) && room.group.is_none());
-        is_private || self.rank >= Rank::Administrator
+    pub(crate) fn open_help(&mut self, query: &str) {
+        query.clone_into(&mut self.help_query);
+        self.overlay = Overlay::Help { row: 0 };
     }
 
     /// Prompts for a name, with `suggested` filled in.

@@ -13,6 +13,7 @@ use self::live_buffer::LiveBuffer;
 use super::ignored::IgnoredUsers;
 pub use crate::deprecated_aliases::tui::timeline::*;
 
+pub(crate) mod folded;
 mod live_buffer;
 mod notices;
 mod pages;
@@ -135,8 +136,7 @@ pub struct Timeline {
     ignored: IgnoredUsers,
     /// The number of ignored messages dropped since the user last scrolled or opened the room.
     skipped: usize,
-    /// The replies that appear only in their threads.
-    folded_replies: HashSet<MessageId>,
+    pub(crate) folded: folded::FoldedReplies,
     /// Whether ignored messages were dropped. If the user stops ignoring their authors, the client must load these
     /// messages again.
     has_dropped_ignored: bool,
@@ -181,13 +181,8 @@ impl Timeline {
     }
 
     fn shows(&self, item: &Item) -> bool {
-        let is_folded = |post: &Post| self.folded_replies.contains(&post.message.id);
+        let is_folded = |post: &Post| self.folded.hidden.contains(&post.message.id);
         item.is_shown() && !item.post().is_some_and(is_folded)
-    }
-
-    /// Hides these replies, and shows all others.
-    pub(crate) fn fold_replies(&mut self, replies: HashSet<MessageId>) {
-        self.folded_replies = replies;
     }
 
     pub fn message(&self, id: &MessageId) -> Option<&Message> {
@@ -217,6 +212,7 @@ impl Timeline {
     pub fn ignore(&mut self, ignored: &IgnoredUsers) -> bool {
         let is_whole = !self.has_dropped_ignored || self.ignored.is_subset(ignored);
         self.ignored.clone_from(ignored);
+        self.folded.inputs = None;
         for post in self.posts_mut() {
             post.ignored = ignored.hides(&post.message.uid, &post.message.from);
         }
@@ -258,9 +254,9 @@ impl Timeline {
         self.skipped += gone;
     }
 
-    /// Shows a message even if it is folded or its author is ignored, because the user has jumped to it.
+    /// Shows a message even if its author is ignored, because the user has jumped to it.
     pub fn reveal(&mut self, id: &MessageId) {
-        self.folded_replies.remove(id);
+        self.folded.inputs = None;
         if let Some(post) = self.post_mut(id) {
             post.ignored = false;
         }
@@ -317,6 +313,7 @@ impl Timeline {
         let dropped = self.positions.extract_if(|_, place| place.ts < before);
         let dropped: HashSet<MessageId> = dropped.map(|(id, _)| id).collect();
         if !dropped.is_empty() {
+            self.folded.inputs = None;
             self.older = HistoryEdge::from_has_more(false);
         }
         dropped
@@ -326,6 +323,7 @@ impl Timeline {
     /// `reader` is `None`, drops the oldest items.
     pub fn trim(&mut self, reader: Option<&ItemPosition>) {
         self.drop_ignored();
+        self.drop_hidden_replies();
         let surplus = self.items.len().saturating_sub(WINDOW_ITEMS_MAX);
         if surplus == 0 {
             return;

@@ -54,13 +54,17 @@ fn hand_over(state: &mut State, settings: &NotifySettings) {
 
 /// Sets the level of the shown room.
 pub fn set_level(state: &mut State, level: NotifyLevel) -> Outcome {
-    let room = state.room().ok_or("there is no room")?;
+    let room = state
+        .room()
+        .ok_or("no room is open: /join ROOM opens one")?;
     let (name, title, is_default) = (
         room.name.clone(),
         room.title(),
         level == default_level(room),
     );
-    let room = room.to_room_ref().ok_or("there is no room")?;
+    let room = room
+        .to_room_ref()
+        .ok_or("no room is open: /join ROOM opens one")?;
     let is_sent = send(state, state.has_current_node(), level_change(room, level))?;
     state.device.has_unsent_levels |= !is_sent;
     match is_default {
@@ -115,14 +119,14 @@ pub fn pause_text(state: &State) -> String {
     };
     let is_today = state.format_time(until, "%F") == state.format_time(state.now, "%F");
     let until = state.format_time(until, if is_today { "%H:%M" } else { "%-d %B, %H:%M" });
-    format!("do not disturb until {until}; /dnd off ends it")
+    format!("do not disturb until {until}; /dnd off turns it off")
 }
 
 pub fn quiet_text(state: &State) -> String {
     let zone = state.notifications.quiet_zone.as_ref().and_then(zone_name);
     let zone = zone.map_or(String::new(), |zone| format!(" ({zone})"));
     match state.quiet {
-        Some(hours) => format!("quiet hours: {hours}{zone}; /quiet off ends them"),
+        Some(hours) => format!("quiet hours: {hours}{zone}; /quiet off removes them"),
         None => "you have no quiet hours; /quiet 22:00-07:00 sets them".to_owned(),
     }
 }

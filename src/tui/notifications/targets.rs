@@ -86,7 +86,7 @@ pub fn test(state: &mut State) -> Outcome {
     };
     let effects = ask(state, change, move |answer| {
         let lines = answer.tests.iter().flatten().map(|test| {
-            let title = titles.get(&test.id).map_or("a new target", String::as_str);
+            let title = titles.get(&test.id).map_or("a new device", String::as_str);
             let result = if test.ok { "sent" } else { "failed" };
             format!("{title}: {result} ({})", test.answer)
         });
@@ -128,7 +128,7 @@ pub fn lines(state: &State) -> Vec<String> {
         lines.push("/notify test tries them, /notify off NUMBER removes one".to_owned());
     }
     let ways = state.notifications.kinds.iter().map(|kind| match kind {
-        TargetKind::Web => "the page in its browser",
+        TargetKind::Web => "the web app in its browser",
         TargetKind::Ntfy => "/notify ntfy URL",
         TargetKind::Mail => "/notify mail ADDRESS",
     });

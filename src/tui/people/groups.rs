@@ -33,7 +33,9 @@ pub fn open(state: &mut State, names: &str, text: &str) -> Outcome {
 
 /// Begins a conversation with the people of the shown one and those in `names`, who must not read what was said.
 pub fn open_with_more(state: &mut State, names: &str) -> Outcome {
-    let room = state.room().ok_or("there is no room")?;
+    let room = state
+        .room()
+        .ok_or("no room is open: /join ROOM opens one")?;
     let group = room
         .group
         .iter()

@@ -26,7 +26,7 @@ pub fn apply(state: &mut State, mut team: TeamInfo) {
     }
     if team.exposed && !known.exposed {
         notes.push(match state.rank {
-            Rank::Owner => format!("{OPEN_WARNING} /access invite-only ends that."),
+            Rank::Owner => format!("{OPEN_WARNING} To close it, type /access invite-only."),
             _ => format!("{OPEN_WARNING} An owner can make it invite-only."),
         });
     }

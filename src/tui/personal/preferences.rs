@@ -78,11 +78,14 @@ pub fn toggle_favourite(state: &mut State, at: usize) -> Outcome {
     let room = &state.rooms[at];
     let on = !state.device.favourites.contains(&room.name);
     let text = match on {
-        true => format!("{} is a favourite; /favourite ends that", room.title()),
+        true => format!("{} is a favourite; /favourite removes it", room.title()),
         false => format!("{} is not a favourite any more", room.title()),
     };
     let change = request::Preferences {
-        room: Some(room.to_room_ref().ok_or("there is no room")?),
+        room: Some(
+            room.to_room_ref()
+                .ok_or("no room is open: /join ROOM opens one")?,
+        ),
         favourite: Some(on),
         ..Default::default()
     };
@@ -144,8 +147,8 @@ pub fn lines(state: &State) -> Vec<String> {
 
 fn bare_names_text(on: bool) -> &'static str {
     match on {
-        true => "your name calls you, also without @",
-        false => "within a sentence, your name calls you only with @",
+        true => "your name notifies you, also without @",
+        false => "within a sentence, your name notifies you only with @",
     }
 }
 

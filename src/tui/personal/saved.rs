@@ -29,7 +29,7 @@ pub fn forget(state: &mut State, id: MessageId) -> Outcome {
         id,
         false,
         None,
-        "it is not saved any more".to_owned(),
+        "removed from your saved messages".to_owned(),
     )
 }
 

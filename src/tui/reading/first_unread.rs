@@ -3,6 +3,7 @@
 use chat_protocol::MessageId;
 use chat_protocol::server::{History, Message};
 
+use super::replies;
 use super::{paging, reader, visibility};
 use crate::model::event::Effect;
 use crate::model::room::{ScrollPosition, TuiRoom};
@@ -85,6 +86,7 @@ fn open_at(state: &mut State, place: Option<ItemPosition>, stays: bool) -> Vec<E
     match (place, room.count.oldest()) {
         (Some(place), _) => {
             room.first_unread = Some(place.clone());
+            replies::fold(state);
             if !stays {
                 reader::scroll_to(state, &place);
             }

@@ -5,6 +5,7 @@ use chat_protocol::MessageId;
 use chat_protocol::server::History;
 
 use super::reader;
+use super::replies;
 use super::selection;
 use super::{first_unread, navigation, on_screen, paging};
 use crate::conversation;
@@ -30,7 +31,7 @@ pub fn to(state: &mut State, room: &str, id: &MessageId) -> Vec<Effect> {
     }
     match request_page(state, at, id) {
         Some(asks) => effects.push(asks),
-        None => state.show_flash("there is no connection to fetch this message over"),
+        None => state.show_flash("cannot load this message without a connection"),
     }
     effects
 }
@@ -82,7 +83,13 @@ fn show_if_loaded(state: &mut State, at: usize, id: &MessageId) -> bool {
     let Some(place) = state.rooms[at].timeline.position(id).cloned() else {
         return false;
     };
+    state.close_thread();
     state.rooms[at].timeline.reveal(id);
+    replies::fold(state);
+    if state.rooms[at].timeline.is_folded(id) {
+        state.rooms[at].details.threads.opens_after_join = Some(id.clone());
+        state.selection = None;
+    }
     // If a message is selected, move the selection to the target of the jump.
     if state.selection.is_some() {
         selection::choose(state, MessageTarget::Post(id.clone()));

@@ -10,6 +10,7 @@ pub(super) mod paging;
 pub(super) mod read_marker;
 pub(super) mod reader;
 pub(super) mod refresh;
+pub(super) mod replies;
 pub(crate) mod selection;
 pub(super) mod unread;
 pub(super) mod visibility;

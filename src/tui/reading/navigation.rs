@@ -22,6 +22,9 @@ pub fn show_room(state: &mut State, at: usize) -> Vec<Effect> {
         left.first_unread = None;
         left.jump_after_join = None;
         left.details.threads.opens_after_join = None;
+        left.details.threads.live_mentions.clear();
+        left.details.threads.seen.clear();
+        left.timeline.folded.inputs = None;
         left.count.opening = Opening::Due;
         left.count.read_up_to = None;
         // The room opens at its first unread message again.
@@ -32,6 +35,8 @@ pub fn show_room(state: &mut State, at: usize) -> Vec<Effect> {
         reader::forget_found(left);
         left.typing_sent = None;
         state.shown_before = Some(left.name.clone());
+        // No frame tells of a deletion in a room that the client has not joined.
+        state.links.quoted.clear();
     }
     state.active = at;
     reader::stop_seeking(state);
@@ -81,9 +86,7 @@ pub fn show_next_unread(state: &mut State) -> Vec<Effect> {
         Some(at) => show_room(state, *at),
         None => {
             let is_unread = state.room().is_some_and(|room| room.unread > 0);
-            state.show_flash(if !state.calls.unread_threads.is_empty() {
-                "no other room is unread, but a thread is: /threads"
-            } else if is_unread {
+            state.show_flash(if is_unread {
                 "nothing is unread in other rooms"
             } else {
                 "nothing is unread"

@@ -23,7 +23,7 @@ pub fn follow_up(state: &mut State) {
 
 /// Tells the node up to which message the screen shows the room or the thread, if that is further than before.
 pub fn report(state: &mut State) {
-    if !state.has_calls() || !state.is_online() || !visibility::is_watching(state) {
+    if !state.has_calls() || !state.has_node() || !visibility::is_watching(state) {
         return;
     }
     match state.thread.is_some() {
@@ -80,7 +80,7 @@ fn read_room(state: &mut State) {
     }
     room.count.read_up_to = Some(*bottom);
     if let Some(room) = room.to_room_ref() {
-        let (id, folded) = (id.clone(), state.device.folds_replies.then_some(true));
+        let (id, folded) = (id.clone(), state.shows_folded_room().then_some(true));
         read_part(state, request::ReadUpTo { room, id, folded });
     }
 }
@@ -89,7 +89,12 @@ fn read_thread(state: &mut State) {
     let is_behind = state
         .room()
         .is_some_and(|room| room.count.read_up_to < room.timeline.newest_ts());
-    if !is_behind {
+    if !is_behind
+        || state
+            .thread
+            .as_ref()
+            .is_some_and(|pane| pane.reload_at.is_some() || pane.room.holes)
+    {
         return;
     }
     let last = look(state).pop();

@@ -26,7 +26,7 @@ fn drop_window(state: &mut State) {
 
 /// Requests the next page of history if the user is near the oldest or the newest loaded message.
 pub fn prefetch(state: &mut State) -> Vec<Effect> {
-    if !state.is_online() {
+    if !state.has_node() {
         return Vec::new();
     }
     drop_window(state);

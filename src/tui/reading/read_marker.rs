@@ -1,6 +1,7 @@
 //! The read marker: how far the user has read a room. The client moves the marker when the user sees new messages, and
 //! sends it to the node.
 
+use chat_protocol::VersionVector;
 use chat_protocol::retired::RetiredEntry;
 use chat_protocol::server::Message;
 use chat_protocol::{ClientFrame, request};
@@ -90,12 +91,27 @@ pub fn send_marker(state: &mut State, at: usize) -> Option<Effect> {
     let frame = marker_frame(room)?;
     (room.read_lost, room.count.was_read_since_asked) = (false, true);
     let name = room.name.clone();
-    if state.device.folds_replies && state.calls.support != Support::No && state.requests.are_sent {
+    if reads_folded(state, &state.rooms[at]) {
         send_folded(state, at);
         return None;
     }
     state.recount_threads_in(Some(&name));
     Some(state.send_request(RoomRequest::Read.in_room(name), frame))
+}
+
+fn reads_folded(state: &State, room: &TuiRoom) -> bool {
+    state.folds_replies_in(room) && state.calls.support != Support::No
+}
+
+/// Returns whether the user has read more of the room than the node's marker says.
+pub(crate) fn is_ahead_of(state: &State, room: &TuiRoom, stored: &VersionVector) -> bool {
+    if !reads_folded(state, room) {
+        return !stored.includes(&room.read);
+    }
+    // `read_up_to` covers only messages, and the client's own marker covers all events.
+    let mut messages = room.timeline.messages_newest_first();
+    let last = messages.find(|message| room.read.covers(&message.origin, message.seq));
+    last.is_some_and(|last| !stored.covers(&last.origin, last.seq))
 }
 
 /// Reads up to the newest message that the marker covers. The hidden replies stay unread in followed threads.

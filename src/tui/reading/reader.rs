@@ -93,12 +93,14 @@ pub fn pin(state: &mut State) -> Option<ScrollPosition> {
 
 /// Scrolls to a message to which the user has jumped, with some rows above it for context, and marks the message.
 pub fn show_found(state: &mut State, id: &MessageId, place: &ItemPosition) {
-    let at = state.active;
-    put_at_top(&mut state.rooms[at], place);
+    let Some(room) = state.room_mut() else { return };
+    put_at_top(room, place);
     let above = isize::try_from(message_rows(state) / 3).unwrap_or(0);
     scroll(state, -above);
     // Set the mark last, because scrolling to the newest message clears it, and the code above may scroll that far.
-    mark(&mut state.rooms[at], id.clone());
+    if let Some(room) = state.room_mut() {
+        mark(room, id.clone());
+    }
 }
 
 pub(crate) fn mark(room: &mut TuiRoom, id: MessageId) {

@@ -12,6 +12,8 @@ use chat_protocol::{ClientFrame, HistoryRange, Ts};
 use crate::model::event::Effect;
 use crate::model::room::{Membership, Refresh, TuiRoom};
 use crate::model::state::{RoomRequest, State};
+use crate::model::timeline::HistoryEdge;
+use crate::model::unread::Opening;
 
 /// Makes the client request the loaded messages of all rooms again. They came from the previous node, whose edits and
 /// reactions may differ from those of the current node.
@@ -90,4 +92,15 @@ pub fn page_refused(room: &mut TuiRoom) {
 fn messages_before(room: &TuiRoom, before: Ts) -> usize {
     let messages = room.timeline.messages_newest_first();
     messages.filter(|message| message.ts < before).count()
+}
+
+/// Drops the loaded messages of a room, because some are missing among them. They load again when the room is shown.
+pub(crate) fn reload(state: &mut State, at: usize) {
+    let room = &mut state.rooms[at];
+    room.timeline.reset(HistoryEdge::More, HistoryEdge::End);
+    room.to_newest();
+    room.details.mark_stale();
+    (room.count.opening, room.details.copied_until) = (Opening::Due, None);
+    let name = room.name.clone();
+    state.drop_page_requests(&name);
 }

@@ -6,6 +6,7 @@
 use chat_protocol::{MessageId, Ts};
 
 use super::reader;
+use super::replies;
 use crate::model::event::Effect;
 use crate::model::room::ScrollPosition;
 use crate::model::selection::{MessageTarget, SelectedMessage, Selection};
@@ -27,14 +28,18 @@ pub fn begin(state: &mut State) {
     let marked = marked(state).map(MessageTarget::Post);
     let Some(target) = marked.or_else(|| visible.find(|target| is_selectable(state, target)))
     else {
-        return state.show_flash("there is no message in sight");
+        return state.show_flash("there is no message to select");
     };
     choose(state, target);
 }
 
 /// Returns the message that a jump or a click has marked with `▸`, while it is on the screen.
 pub(crate) fn marked(state: &State) -> Option<MessageId> {
-    let id = state.room()?.found.clone()?;
+    let room = state.room()?;
+    let id = room
+        .found
+        .clone()
+        .filter(|id| !room.timeline.is_folded(id))?;
     let target = MessageTarget::Post(id.clone());
     (is_selectable(state, &target) && rows(state).contains(&Some(target))).then_some(id)
 }
@@ -98,6 +103,19 @@ pub fn keep_visible(state: &mut State, frequent: bool) {
     {
         selection.target = MessageTarget::Post(MessageId::new(&me, nonce));
     }
+    // A pointer moves to each new reply of its thread.
+    if let (MessageTarget::Post(id), Some(room)) = (&mut selection.target, state.room())
+        && room.timeline.folded.hidden.contains(id)
+    {
+        let root = replies::root_of(room, id);
+        let pointer = room
+            .timeline
+            .folded
+            .pointers
+            .iter()
+            .find(|(_, pointer)| pointer.root == root);
+        (*id, selection.deleting) = (pointer.map_or(&root, |(reply, _)| reply).clone(), false);
+    }
     if find_selected(state, &selection.target).is_none() {
         return;
     }
@@ -122,6 +140,14 @@ pub fn keep_visible(state: &mut State, frequent: bool) {
 /// Returns the selected message in the shown room.
 pub fn chosen(state: &State) -> Option<SelectedMessage<'_>> {
     find_selected(state, &state.selection.as_ref()?.target)
+}
+
+/// Returns the folded reply that the selected line stands for, if that line points to a thread.
+pub(crate) fn chosen_pointer(state: &State) -> Option<&MessageId> {
+    match &state.selection.as_ref()?.target {
+        MessageTarget::Post(id) if state.room()?.timeline.is_folded(id) => Some(id),
+        _ => None,
+    }
 }
 
 /// Selects the nearest visible message if scrolling has moved the selected one out of view.

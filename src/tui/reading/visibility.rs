@@ -14,7 +14,8 @@ pub fn is_reading(state: &State, at: usize) -> bool {
             room.position == ScrollPosition::Newest
                 && room.count.opening == Opening::Done
                 && !room.count.is_marked
-                && (state.is_online() || room.unread_not_loaded() == 0)
+                && room.details.copied_until.is_none()
+                && (state.has_node() || room.unread_not_loaded() == 0)
                 && !(room.count.has_jumped && room.found.is_some())
         })
 }
@@ -28,7 +29,7 @@ pub fn is_looking(state: &State, at: usize) -> bool {
 pub(crate) fn is_beside_thread(state: &State, at: usize) -> bool {
     let room = state.rooms.get(at).filter(|_| state.active == at);
     state.thread.is_some()
-        && layout::thread_column(state.size).is_some()
+        && layout::has_thread_column(state.size)
         && is_watching(state)
         && room.is_some_and(|room| room.timeline.newer == HistoryEdge::End)
 }

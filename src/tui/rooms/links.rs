@@ -1,6 +1,6 @@
 //! Links to messages: copying one, and going to the message that one leads to.
 
-use chat_protocol::message_link::{link_to, message_of};
+use chat_protocol::message_link::link_to;
 use chat_protocol::{ErrorCode, MessageId, RoomRef, request};
 
 use super::membership;
@@ -21,14 +21,6 @@ fn copy_located(state: &mut State, id: &MessageId, url: Option<String>) -> Vec<E
     let link = sanitize_text(&url.unwrap_or_else(|| link_to(None, id)), false);
     state.links.copied = Some(link.clone());
     vec![Effect::Copy(link)]
-}
-
-/// Returns the message that the first link in a text leads to.
-pub fn first_in(text: &str) -> Option<MessageId> {
-    let words = text.split_whitespace();
-    words
-        .map(|word| word.trim_end_matches(['.', ',', ';', ':', '!', '?', ')', '>', '"']))
-        .find_map(message_of)
 }
 
 /// Asks the node in which room a message is, to go there.

@@ -1,5 +1,7 @@
 //! The rows of the list of rooms, the keys that shorten it, and the rooms' numbers.
 
+use std::ops::Range;
+
 use super::membership;
 use crate::layout;
 use crate::model::device_settings::RoomSection;
@@ -8,6 +10,9 @@ use crate::model::outcome::Outcome;
 use crate::model::state::State;
 use crate::model::state::room_list::ROOM_NUMBERS;
 use crate::reading::navigation;
+
+/// A list of this many rooms has headings even if it fits the screen.
+const HEADINGS_FROM_ROOMS: usize = 20;
 
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub(crate) enum ListRow {
@@ -22,7 +27,7 @@ pub(crate) enum ListRow {
 pub(crate) fn rows(state: &State, height: u16) -> Vec<ListRow> {
     let order = state.ordered_rooms();
     let section = |at: &usize| state.section_of(&state.rooms[*at]);
-    let has_headings = order.len() >= usize::from(height)
+    let has_headings = order.len() >= usize::from(height).min(HEADINGS_FROM_ROOMS)
         || order
             .iter()
             .map(section)
@@ -37,7 +42,7 @@ pub(crate) fn rows(state: &State, height: u16) -> Vec<ListRow> {
     rows
 }
 
-/// Returns the index of the topmost row. The list scrolls so that the shown room is visible, with a row below it.
+/// Returns by how many rows the list scrolls, so that the shown room is visible, with a row below it.
 pub(crate) fn first_in_sight(state: &State, rows: &[ListRow], height: u16) -> usize {
     let is_shown = |row: &ListRow| matches!(row, ListRow::Room { at } if *at == state.active);
     let shown = rows.iter().position(is_shown).unwrap_or(0);
@@ -46,9 +51,23 @@ pub(crate) fn first_in_sight(state: &State, rows: &[ListRow], height: u16) -> us
         .min(shown)
 }
 
+/// Returns the rows that scrolling hides. Favourites and conversations stay in sight, in up to half of the list.
+pub(crate) fn scrolled_out(state: &State, rows: &[ListRow], height: u16) -> Range<usize> {
+    let heading = rows
+        .iter()
+        .position(|row| *row == ListRow::Heading(RoomSection::Rooms));
+    let fixed = heading
+        .map_or(0, |at| at + 1)
+        .min(usize::from(height.saturating_sub(3) / 2));
+    fixed..fixed + first_in_sight(state, rows, height)
+}
+
 /// Folds the section of the shown room, or unfolds it.
 pub(crate) fn toggle_shown_section(state: &mut State) -> Outcome {
-    let room = state.rooms.get(state.active).ok_or("there is no room")?;
+    let room = state
+        .rooms
+        .get(state.active)
+        .ok_or("no room is open: /join ROOM opens one")?;
     if !layout::has_room_list(state.size) {
         return Err("this window is too narrow for the list of rooms".to_owned());
     }
@@ -96,7 +115,10 @@ pub(crate) fn set_number(state: &mut State, typed: &str) -> Outcome {
         .ok()
         .filter(|number| ROOM_NUMBERS.contains(number));
     let number = number.ok_or("which number? /number 1 to /number 9")?;
-    let room = state.rooms.get(state.active).ok_or("there is no room")?;
+    let room = state
+        .rooms
+        .get(state.active)
+        .ok_or("no room is open: /join ROOM opens one")?;
     let (title, own) = (room.title(), state.number_of(state.active));
     let numbers = &mut state.device.room_numbers;
     let other = numbers.insert(number, room.name.clone());

@@ -131,7 +131,7 @@ pub fn check_closable(state: &State, at: usize) -> Result<(), String> {
     let lost = match messages {
         0 if !waiting.is_empty() => "a change here is not sent yet, and would be lost".to_owned(),
         0 if !failed.is_empty() => {
-            "what was refused here would be lost: /resend or /discard it first".to_owned()
+            "failed messages here would be lost: /resend or /discard them first".to_owned()
         }
         0 => return Ok(()),
         1 => "a message here is not sent yet, and would be lost".to_owned(),

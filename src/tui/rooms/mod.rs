@@ -4,6 +4,7 @@ pub(super) mod links;
 pub(super) mod list;
 pub(super) mod membership;
 pub(super) mod private_rooms;
+pub(super) mod quotes;
 pub(super) mod room_members;
 pub(super) mod room_states;
 pub(super) mod unknown_user;

@@ -16,6 +16,10 @@ pub(super) fn urgency(state: &State, id: &MessageId, cells: usize) -> Vec<Line<'
     let theme = state.theme;
     let (text, style) = match (urgent.state, &urgent.acknowledged_by) {
         (_, Some(user)) => (format!("acknowledged by {}", user.name), theme.good()),
+        (Urgency::Open, None) if state.is_acknowledging(id) => (
+            "your acknowledgement is not sent yet".to_owned(),
+            theme.warning(),
+        ),
         (Urgency::Open, None) => {
             let names = Vec::from_iter(urgent.people.iter().map(|person| person.name.as_str()));
             (format!("waiting for {}", names.join(", ")), theme.wrong())

@@ -2,6 +2,8 @@
 
 mod call_rows;
 pub(super) mod file_rows;
+pub(super) mod list_rows;
+mod quote_rows;
 pub(super) mod screen;
 pub(super) mod scrolling;
 mod table_layout;

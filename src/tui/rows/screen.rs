@@ -4,8 +4,11 @@ use ratatui::layout::Rect;
 
 use super::timeline_view::TimelineView;
 use crate::input::composer::Purpose;
-use crate::layout::{PROMPT_CELLS, Regions, composer_width, regions_with_files, thread_column};
+use crate::layout::{
+    PROMPT_CELLS, Regions, composer_width_beside, regions_with_files, thread_column,
+};
 use crate::model::state::{State, flash};
+use crate::text::sanitize::width;
 
 /// Returns how many rows Page Up and Page Down scroll: one less than the screen shows, so that one row stays visible
 /// for orientation.
@@ -20,14 +23,16 @@ pub fn message_rows(state: &State) -> usize {
 
 pub fn screen_regions(state: &State) -> Regions {
     let composer = state.composer();
-    let thread = thread_column(state.size).filter(|_| state.thread.is_some());
+    let titles = title_cells(state);
+    let thread = thread_column(state.size, titles).filter(|_| state.thread.is_some());
     let rows = composer.row_count(match thread {
         Some(x) => usize::from(state.size.0 - x - PROMPT_CELLS),
-        None => composer_width(state.size),
+        None => composer_width_beside(state.size, titles),
     });
     let aside = composer.purpose != Purpose::New;
     let mut regions = regions_with_files(
         state.size,
+        titles,
         rows,
         aside,
         state.file_rows(),
@@ -52,9 +57,25 @@ pub fn screen_regions(state: &State) -> Regions {
     regions
 }
 
+/// Returns the width of the longest title. Folded rooms count too, so that the list keeps its width. A group's title
+/// lists its people, and may be cut.
+fn title_cells(state: &State) -> u16 {
+    let rooms = state.rooms.iter().filter(|room| room.group.is_none());
+    let longest = rooms
+        .map(|room| {
+            if room.name.is_ascii() {
+                room.name.len()
+            } else {
+                width(&room.name)
+            }
+        })
+        .max();
+    u16::try_from(longest.unwrap_or(0) + 1).unwrap_or(u16::MAX)
+}
+
 /// Returns the area of the room whose thread stands beside it: a heading, the messages, and a border on the right.
 pub(crate) fn room_beside_thread(state: &State) -> Option<Rect> {
-    let end = thread_column(state.size).filter(|_| state.thread.is_some())?;
+    let end = thread_column(state.size, title_cells(state)).filter(|_| state.thread.is_some())?;
     let rooms = screen_regions(state).rooms;
     Some(Rect::new(
         rooms.right(),

@@ -9,6 +9,7 @@ use ratatui::layout::Rect;
 use ratatui::style::Style;
 use ratatui::text::{Line, Span};
 
+use super::quote_rows;
 use super::text_renderer::TextRenderer;
 use super::{call_rows, file_rows};
 use crate::input::bindings::{FeatureAction, KeyAction};
@@ -90,18 +91,39 @@ impl<'a> TimelineView<'a> {
         }
         // The first unread message itself may be folded.
         let is_first_unread = |first: &ItemPosition| {
-            first <= place && before.map_or(first == place, |(above, _)| above < first)
+            first <= place
+                && before.map_or(
+                    self.room.timeline.oldest_ts() <= Some(first.ts),
+                    |(above, _)| above < first,
+                )
         };
         if self.room.first_unread.as_ref().is_some_and(is_first_unread) {
             rows.push(self.separator("new", self.theme.accent()));
         }
         match context.item {
             Item::Post(post) => {
+                let timeline = &self.room.timeline;
+                let is_whole = |item: &&Item| {
+                    item.post()
+                        .is_none_or(|it| !timeline.is_folded(&it.message.id))
+                };
+                let above = before.map(|(_, above)| above).filter(is_whole);
                 let continued = !topmost
                     && rows.is_empty()
-                    && before.is_some_and(|(_, above)| is_continuation(above, &post.message));
+                    && above.is_some_and(|above| is_continuation(above, &post.message));
                 let first = rows.len();
-                self.push_post(post, before.map(|(_, above)| above), continued, &mut rows);
+                if let Some(pointer) = timeline.pointer(&post.message.id) {
+                    let line = quote_rows::pointer(
+                        self.state,
+                        self.room,
+                        pointer,
+                        place.ts,
+                        self.text_cells(),
+                    );
+                    self.push_body(Some(place.ts), None, vec![line], false, &mut rows);
+                } else {
+                    self.push_post(post, above, continued, &mut rows);
+                }
                 if let Some(MessageTarget::Post(id)) = self.selected()
                     && *id == post.message.id
                 {
@@ -126,7 +148,9 @@ impl<'a> TimelineView<'a> {
     pub fn outbox_messages(&self) -> impl Iterator<Item = &OutboxEntry> {
         let thread = self.state.thread.as_deref();
         let thread = thread.filter(|_| !self.is_beside_thread());
+        let hides_replies = self.is_beside_thread() && self.state.folds_replies_in(self.room);
         unsent::messages_in_view(self.state, &self.room.name, thread)
+            .filter(move |own| !hides_replies || own.reply_to().is_none() || own.failed.is_some())
     }
 
     /// Renders a message that no node has acknowledged.
@@ -204,25 +228,15 @@ impl<'a> TimelineView<'a> {
 
     /// Renders the quote of the message that a reply refers to, as a row above the text.
     fn quote(&self, answered: Option<&MessageId>) -> Vec<Line<'static>> {
-        let Some(answered) = answered else {
-            return Vec::new();
-        };
-        let quote = match self.room.timeline.post(answered) {
-            Some(Post {
-                message: m,
-                ignored,
-                ..
-            }) if !ignored => {
-                let text = file_lines::with_names(m)
-                    .map(|text| self.state.memo.plain_text(after_leading_quote(&text)));
-                let text = text.unwrap_or_else(|| "deleted".to_owned());
-                let words: Vec<&str> = text.split_whitespace().collect();
-                format!("↱ {}: {}", m.from, words.join(" "))
-            }
-            Some(_) | None => "↱ an earlier message".to_owned(),
-        };
-        let quote = truncate(&quote, self.cells.saturating_sub(self.indent()));
-        vec![Line::from(Span::styled(quote, self.theme.quiet()))]
+        let chosen = answered.filter(|id| !self.is_own_root(id));
+        Vec::from_iter(
+            chosen.map(|id| quote_rows::answered(self.state, self.room, id, self.text_cells())),
+        )
+    }
+
+    /// Returns whether this view shows the thread that begins with this message.
+    fn is_own_root(&self, id: &MessageId) -> bool {
+        self.begins_open_thread(id) && !self.is_beside_thread()
     }
 
     fn push_post(
@@ -235,7 +249,10 @@ impl<'a> TimelineView<'a> {
         let theme = self.theme;
         let message = &post.message;
         let mentioned = self.state.me.as_ref();
-        let mentioned = mentioned.filter(|_| self.state.is_addressed_by(message, true));
+        let mentioned = mentioned.filter(|_| match &message.reply_to {
+            Some(id) if self.is_own_root(id) => self.state.is_named_in(message, true),
+            _ => self.state.is_addressed_by(message, true),
+        });
         let text_style = if mentioned.is_some() {
             theme.accent()
         } else {
@@ -255,12 +272,11 @@ impl<'a> TimelineView<'a> {
             1 => tail.push((" ✓", theme.quiet())),
             2.. => tail.push((" ✓✓", theme.quiet())),
         }
-        // A reply to the message above needs no quotation, nor does one to the first message of the open thread.
+        // A reply to the message above needs no quotation.
         let is_obvious = |id: &&MessageId| {
-            let follows = above
+            above
                 .and_then(Item::post)
-                .is_some_and(|above| above.message.id == **id);
-            follows || (self.begins_open_thread(id) && !self.is_beside_thread())
+                .is_some_and(|above| above.message.id == **id)
         };
         let mut text = self.quote(message.reply_to.as_ref().filter(|id| !is_obvious(id)));
         let (words, files) = match message.text.as_deref() {
@@ -286,6 +302,12 @@ impl<'a> TimelineView<'a> {
                 take(&mut tail),
             ));
         }
+        text.extend(quote_rows::linked(
+            self.state,
+            self.room,
+            words,
+            self.text_cells(),
+        ));
         let writer = (!continued).then_some((message.from.as_str(), &message.uid));
         let found = self.room.found.as_ref() == Some(&message.id)
             || (self.is_beside_thread() && self.begins_open_thread(&message.id));
@@ -413,7 +435,7 @@ impl<'a> TimelineView<'a> {
     ) {
         // The sign `▸` marks the message that the user has jumped to.
         let (sign, time_style) = if found {
-            ("▸", self.theme.accent())
+            ("▸", self.theme.strong())
         } else {
             (" ", self.theme.quiet())
         };
@@ -541,16 +563,6 @@ fn is_me_action(message: &Message) -> bool {
 fn prepend_spans(mut head: Vec<Span<'static>>, row: Line<'static>) -> Line<'static> {
     head.extend(row.spans);
     Line::from(head)
-}
-
-/// Returns the text without its leading block quote, because the quoted words are not the author's. If there is nothing
-/// but a quote, returns the whole text.
-fn after_leading_quote(text: &str) -> &str {
-    let mut rest = text;
-    while rest.trim_start().starts_with('>') {
-        rest = rest.split_once('\n').map_or("", |(_, rest)| rest);
-    }
-    if rest.trim().is_empty() { text } else { rest }
 }
 
 #[cfg(test)]

@@ -55,6 +55,10 @@ impl KeptFiles {
         self.beside_drafts("attachments")
     }
 
+    pub(crate) fn offline_copy(&self) -> PathBuf {
+        self.beside_drafts(super::OFFLINE_FOLDER)
+    }
+
     fn beside_drafts(&self, folder: &str) -> PathBuf {
         let name = self.drafts.file_name().unwrap_or_default();
         let drafts = self.drafts.parent().unwrap_or(&self.drafts);

@@ -17,9 +17,9 @@ use crate::model::files::{FileEvent, FileJob};
 use crate::tty::graphics::{ImageSetting, ImageSupport};
 use crate::tty::terminal::Speaks;
 
-const NO_ATTACHING: &str = "attaching files is off over SSH; the page and chat-tui can do it";
-const NO_PICTURE: &str = "setting a picture is off over SSH; the page and chat-tui can do it";
-const NO_SAVING: &str = "saving files is off over SSH; the page and chat-tui can do it";
+const NO_ATTACHING: &str = "attaching files is off over SSH; use the web app or chat-tui";
+const NO_PICTURE: &str = "setting a picture is off over SSH; use the web app or chat-tui";
+const NO_SAVING: &str = "saving files is off over SSH; use the web app or chat-tui";
 const NO_BROWSER: &str = "SSH opens no browser";
 const NO_EDITOR: &str =
     "an editor is off over SSH, as it would run on the server; chat-tui can do it";

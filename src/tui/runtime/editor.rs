@@ -74,11 +74,7 @@ impl Runtime {
         keyboard: &Keyboard,
     ) -> io::Result<()> {
         self.take_edited(status);
-        self.take_terminal_again(guard)?;
-        keyboard.take_again();
-        self.state.title.clear();
-        self.handle_event(TuiEvent::Focus(true));
-        Ok(())
+        self.resume(guard, keyboard)
     }
 
     /// Ends the editor when the client ends. The text that it has saved becomes a draft. The draft also says where the

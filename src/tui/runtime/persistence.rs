@@ -19,7 +19,7 @@ impl Runtime {
         self.outbox_file_is_stale = false;
         let kept = self.unsent.save(unsent);
         let kept = with_path(&self.config.kept.unsent, kept);
-        self.report_save_error("what is not sent", kept);
+        self.report_save_error("unsent messages", kept);
     }
 
     /// Saves the name of the shown room for the next start, if it has changed.
@@ -52,7 +52,7 @@ impl Runtime {
     pub(super) fn report_save_error(&mut self, what: &'static str, kept: io::Result<()>) {
         self.save_errors.remove(what);
         if let Err(error) = kept {
-            let word = format!("{what} cannot be kept: {error}");
+            let word = format!("cannot save {what}: {error}");
             self.state.flash_news(word.clone());
             self.save_errors.insert(what, word);
         }
@@ -64,7 +64,7 @@ impl Runtime {
         let drafts = drafts::collect(&mut self.state);
         let kept = self.drafts.save_shared(drafts, on_disk);
         let kept = with_path(&self.config.kept.drafts, kept);
-        self.report_save_error("what is being written", kept);
+        self.report_save_error("drafts", kept);
     }
 
     /// Saves the settings of this device, if they have changed.

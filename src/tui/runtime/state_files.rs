@@ -202,7 +202,7 @@ fn replace_file(path: &Path, content: &str, on_disk: OnDisk) -> io::Result<()> {
 }
 
 /// Returns the path of a related file, `NAME~kind`. It cannot clash with an item file, whose name never contains `~`.
-fn sibling_path(path: &Path, kind: &str) -> PathBuf {
+pub(super) fn sibling_path(path: &Path, kind: &str) -> PathBuf {
     let name = path.file_name().unwrap_or_default().to_string_lossy();
     path.with_file_name(format!("{name}~{kind}"))
 }
@@ -216,13 +216,13 @@ fn line_count(count: usize) -> String {
 
 /// An exclusive lock that keeps other clients from using the file until the lock is dropped. On a system without file
 /// locks, the lock does nothing.
-struct Lock {
+pub(super) struct Lock {
     _folder: Option<File>,
 }
 
 impl Lock {
     /// Locks the folder of the file, and creates the folder if necessary.
-    fn acquire(path: &Path) -> io::Result<Lock> {
+    pub(super) fn acquire(path: &Path) -> io::Result<Lock> {
         let folder = path.parent().unwrap_or(path);
         private_file::create_private_dir(folder)?;
         let folder = File::open(folder).ok();

@@ -286,7 +286,7 @@ fn without_a_room_commands_work_but_a_message_is_refused_and_kept() {
     let screen = alice.screen();
     assert!(screen.contains("> hello"), "{screen}");
     assert!(
-        screen.contains("there is no room to say this in: /join ROOM enters one"),
+        screen.contains("no room is open: /join ROOM opens one"),
         "{screen}"
     );
     // Even with no room open, the user can clear the input line, undo, browse the input history and complete with Tab.
@@ -331,10 +331,7 @@ fn without_a_room_commands_work_but_a_message_is_refused_and_kept() {
         alice.submit(line);
         let screen = alice.screen();
         let said = screen.lines().last().unwrap_or_default();
-        assert!(
-            said.contains("there is no") || said.contains("nobody"),
-            "{line}: {said}"
-        );
+        assert!(said.contains("no room is open"), "{line}: {said}");
         alice.ctrl('u');
     }
     alice.ctrl('c');

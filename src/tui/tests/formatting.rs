@@ -74,7 +74,7 @@ fn markdown_is_shown_with_text_attributes_and_code_with_colours() {
             .contains(Modifier::CROSSED_OUT)
     );
     assert_eq!(cell_style(&alice, "make check").0, Color::LightBlue);
-    assert_eq!(cell_style(&alice, "fn main").0, Color::Magenta);
+    assert_eq!(cell_style(&alice, "fn main").0, Color::LightBlue);
     assert_eq!(cell_style(&alice, "\"a long").0, Color::Green);
     assert!(
         cell_style(&alice, "the docs")

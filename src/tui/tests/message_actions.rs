@@ -284,7 +284,7 @@ fn editing_a_failed_message_does_not_replace_another_edit() {
     has_row_starting(&alice, "lost");
     keys(&mut alice, "e");
     assert!(
-        alice.screen().contains("you have begun another text"),
+        alice.screen().contains("you have a draft here"),
         "{}",
         alice.screen()
     );

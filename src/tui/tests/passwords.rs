@@ -353,7 +353,11 @@ fn a_code_takes_the_conversations_of_a_guest_along_and_the_guest_can_come_back()
     phone.online("n1");
     assert!(phone.take_effects().contains(&Effect::KeepFormerUser(None)));
     phone.submit("/former");
-    assert!(phone.screen().contains("nobody else"), "{}", phone.screen());
+    assert!(
+        phone.screen().contains("another guest name"),
+        "{}",
+        phone.screen()
+    );
 
     use_code(&mut phone, &format!("/code {code} apart"));
     assert_eq!(sent_account_requests(&mut phone), []);

@@ -143,11 +143,11 @@ fn the_help_window_lists_all_commands_and_keys() {
     }
     let end = alice.screen();
     assert!(
-        end.contains("Your messages") && end.contains("Ctrl+Q"),
+        end.contains("Signs and mentions") && end.contains("Ctrl+Q"),
         "{end}"
     );
     alice.press(KeyCode::Esc);
-    assert!(!alice.screen().contains("Your messages"));
+    assert!(!alice.screen().contains("Signs and mentions"));
 }
 
 #[test]

@@ -274,7 +274,7 @@ fn search_errors_are_shown_in_plain_words() {
     );
     alice.press(KeyCode::Enter);
     assert!(
-        alice.screen().contains("there is no connection"),
+        alice.screen().contains("not connected"),
         "{}",
         alice.screen()
     );

@@ -154,7 +154,7 @@ fn an_empty_room_has_nothing_to_choose() {
     let mut alice = TestClient::in_lobby(80, 24, Vec::new());
     select(&mut alice);
     assert!(alice.state.selection.is_none());
-    assert!(alice.screen().contains("there is no message in sight"));
+    assert!(alice.screen().contains("there is no message to select"));
 }
 
 #[test]

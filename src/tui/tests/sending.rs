@@ -155,7 +155,7 @@ fn a_refused_message_is_not_resent_automatically_after_a_restart() {
     assert!(next.screen().contains("not here"), "{}", next.screen());
     next.submit("/leave");
     assert!(
-        next.screen().contains("/discard it first"),
+        next.screen().contains("/discard them first"),
         "{}",
         next.screen()
     );
@@ -332,7 +332,7 @@ fn a_refused_change_says_what_was_refused() {
         nonce: nonce.clone(),
         error: refusal(ErrorCode::Forbidden, "not yours"),
     });
-    assert!(alice.screen().contains("deleting was refused: not yours"));
+    assert!(alice.screen().contains("deleting was rejected: not yours"));
 }
 
 #[test]

@@ -104,7 +104,7 @@ fn messages_in_the_status_line_are_complete_while_the_connection_is_lost() {
     alice.submit("/who");
     assert_eq!(
         status_line(&alice),
-        " ○ connection lost · alice · 1 waiting · there is no connection at the moment"
+        " ○ connection lost · alice · 1 waiting · not connected: try again later"
     );
     alice.ctrl('u');
     alice.submit("/quiet all day");

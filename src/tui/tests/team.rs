@@ -3,11 +3,13 @@
 mod catching_up;
 mod commands_table;
 mod failed_requests;
+mod folded_replies;
 mod following;
 mod for_later;
 mod groups;
 mod idle;
 mod notifications;
+mod offline;
 mod people;
 mod reading_on;
 mod room_list;
@@ -83,7 +85,7 @@ impl Alice {
             "room_members",
             json!({"type": "room_members", "room": "lobby", "members": people}),
         );
-        alice.take_effects();
+        alice.has_sent_read();
         alice
     }
 
@@ -178,6 +180,7 @@ impl Alice {
     fn has_sent_read(&mut self) -> bool {
         self.request_id(|frame| matches!(frame, ClientFrame::Read { .. }))
             .is_some()
+            | self.request("read_up_to").is_some()
     }
 
     fn counts(&mut self, room: &str) -> (u32, u32) {

@@ -196,7 +196,7 @@ fn a_refused_edit_is_reported_even_while_reading_older_messages() {
     });
     let screen = alice.screen();
     assert!(
-        screen.contains("the edit was refused: not yours"),
+        screen.contains("the edit was rejected: not yours"),
         "{screen}"
     );
 }

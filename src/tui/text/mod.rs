@@ -6,6 +6,7 @@ pub(super) mod file_lines;
 pub(super) mod fuzzy;
 pub(crate) mod hyperlinks;
 pub(crate) mod markup;
+pub(crate) mod message_links;
 pub mod sanitize;
 pub(super) mod search_highlight;
 pub(crate) mod search_prefixes;

@@ -1,6 +1,7 @@
-//! Colour themes: the terminal's sixteen colours, or none at all.
+//! Colour themes: the terminal's sixteen colours, or none at all. Only names use further colours.
 
 use std::fmt;
+use std::sync::atomic::{AtomicBool, Ordering};
 
 use chat_protocol::Uid;
 use ratatui::buffer::Buffer;
@@ -8,8 +9,15 @@ use ratatui::style::{Color, Modifier, Style};
 
 use super::markup::TokenKind;
 
-/// The number of colours for names.
-const NAME_COLOURS: usize = 7;
+/// The colours for names among 256: mid-tones that are readable on black and on white, and unlike any accent.
+const MUTED_NAMES: [u8; 7] = [30, 31, 64, 65, 67, 100, 130];
+
+static HAS_256_COLOURS: AtomicBool = AtomicBool::new(false);
+
+/// Says whether the terminal has 256 colours. [`Theme`] is public, and cannot get a field for that.
+pub(crate) fn set_256_colours(on: bool) {
+    HAS_256_COLOURS.store(on, Ordering::Relaxed);
+}
 
 /// The background for which the client chooses its colours.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
@@ -48,8 +56,8 @@ struct Palette {
     string: Color,
     number: Color,
     kind: Color,
-    /// The colours for users' names.
-    names: [Color; NAME_COLOURS],
+    /// The colours for users' names, which must not look like a mention or an error.
+    names: &'static [Color],
 }
 
 const DARK: Palette = Palette {
@@ -64,14 +72,13 @@ const DARK: Palette = Palette {
     string: Color::LightGreen,
     number: Color::LightCyan,
     kind: Color::Yellow,
-    names: [
+    names: &[
         Color::Cyan,
         Color::Green,
-        Color::Yellow,
-        Color::LightRed,
+        Color::LightBlue,
         Color::LightGreen,
         Color::LightMagenta,
-        Color::LightBlue,
+        Color::LightCyan,
     ],
 };
 
@@ -87,15 +94,7 @@ const LIGHT: Palette = Palette {
     string: Color::Green,
     number: Color::Blue,
     kind: Color::Cyan,
-    names: [
-        Color::Red,
-        Color::Green,
-        Color::Blue,
-        Color::Magenta,
-        Color::Cyan,
-        Color::LightBlue,
-        Color::LightRed,
-    ],
+    names: &[Color::Green, Color::Magenta, Color::Cyan, Color::Black],
 };
 
 /// The palette for an unknown background. It omits yellow, bright green and bright cyan, which are unreadable on white,
@@ -108,19 +107,11 @@ const TERMINAL: Palette = Palette {
     error: Color::Red,
     link: None,
     code: Color::LightBlue,
-    keyword: Color::Magenta,
+    keyword: Color::LightBlue,
     string: Color::Green,
-    number: Color::LightBlue,
+    number: Color::Cyan,
     kind: Color::Cyan,
-    names: [
-        Color::Red,
-        Color::Green,
-        Color::Magenta,
-        Color::Cyan,
-        Color::LightBlue,
-        Color::LightRed,
-        Color::LightMagenta,
-    ],
+    names: &[Color::Green, Color::Cyan, Color::LightBlue],
 };
 
 impl Ground {
@@ -215,9 +206,18 @@ impl Theme {
         self.bold(self.palette().error)
     }
 
-    /// The style of what should stand out: mentions and unread messages.
+    /// The style of things that need the user: mentions, direct messages and followed threads.
     pub fn accent(self) -> Style {
         self.bold(self.palette().accent)
+    }
+
+    /// The style of an unread count with this many mentions or direct messages.
+    pub(crate) fn count(self, personal: u32) -> Style {
+        if personal > 0 {
+            self.accent()
+        } else {
+            self.quiet()
+        }
     }
 
     fn bold(self, colour: Color) -> Style {
@@ -266,17 +266,20 @@ impl Theme {
     /// Returns the colour of a user's name. The colour is derived from the user id, so it is stable across rooms and
     /// restarts.
     pub fn name(self, uid: &Uid) -> Style {
-        self.paint(self.palette().names[name_colour(uid)])
+        let (names, hash) = (self.palette().names, name_hash(uid));
+        self.paint(match HAS_256_COLOURS.load(Ordering::Relaxed) {
+            true => Color::Indexed(MUTED_NAMES[hash % MUTED_NAMES.len()]),
+            false => names[hash % names.len()],
+        })
     }
 }
 
-/// Returns the index of a user's colour, which is the same in every room.
-fn name_colour(uid: &Uid) -> usize {
+fn name_hash(uid: &Uid) -> usize {
     // The hash function is FNV-1a.
     let hash = uid.as_str().bytes().fold(0x811c_9dc5_u32, |hash, byte| {
         (hash ^ u32::from(byte)).wrapping_mul(0x0100_0193)
     });
-    hash as usize % NAME_COLOURS
+    hash as usize
 }
 
 #[cfg(test)]

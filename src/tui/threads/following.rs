@@ -4,11 +4,13 @@ use chat_protocol::notify::NotifyLevel;
 use chat_protocol::server::Message;
 use chat_protocol::{MessageId, request};
 
+use super::pane;
 use crate::model::event::Effect;
 use crate::model::outcome::Outcome;
 use crate::model::panel::Panel;
 use crate::model::state::State;
 use crate::model::state::asking::Topic;
+use crate::reading::navigation;
 use crate::reading::{attention, visibility};
 
 /// Begins or stops following the thread of a message.
@@ -16,8 +18,8 @@ pub fn follow(state: &mut State, id: MessageId, on: bool) -> Outcome {
     let asking = state.ask_node(request::FollowThread { id, on });
     asking.then(|state, thread| {
         state.show_flash(match thread.following {
-            true => "you follow this thread: each reply calls you",
-            false => "you do not follow this thread any more",
+            true => "you follow this thread: each reply notifies you",
+            false => "you no longer follow this thread",
         });
         state.apply_thread_state(&thread);
         if let Some(Panel::Threads(open)) = &mut state.panel
@@ -75,5 +77,27 @@ pub fn called(state: &mut State, root: &MessageId, message: &Message) -> Vec<Eff
     match has_rung || state.level_of(&state.rooms[at]) == NotifyLevel::None {
         true => Vec::new(),
         false => attention::ring(state, at, message),
+    }
+}
+
+/// Goes to the next thing to read: mentions and direct messages, then followed threads, then other rooms.
+pub fn show_next_unread(state: &mut State) -> Vec<Effect> {
+    let mut rooms = state.rooms.iter().enumerate();
+    let has_mention = rooms.any(|(at, room)| at != state.active && room.personal_unread() > 0);
+    let open = state.thread.as_ref().map(|pane| &pane.root);
+    let thread = state
+        .calls
+        .unread_threads
+        .iter()
+        .find(|thread| Some(&thread.id) != open);
+    match thread.filter(|_| !has_mention && state.has_node()).cloned() {
+        Some(thread) => pane::open_in(state, &thread.room, thread.id),
+        None if open.is_some()
+            && !has_mention
+            && state.rooms[state.active].attention_count() > 0 =>
+        {
+            navigation::show_room(state, state.active)
+        }
+        None => navigation::show_next_unread(state),
     }
 }

@@ -3,21 +3,36 @@
 use chat_protocol::server::{Message, MessageUpdate};
 use chat_protocol::{MessageId, RoomRef, Ts, request};
 
+use crate::conversation;
 use crate::model::event::Effect;
 use crate::model::outcome::Outcome;
 use crate::model::room::{Membership, TuiRoom};
 use crate::model::state::State;
 use crate::model::state::thread_panes::ThreadPane;
 use crate::model::timeline::HistoryEdge;
+use crate::reading::{navigation, replies};
 use crate::reading::{reader, selection};
+use crate::rooms::membership;
+
+/// After a failure, the client requests the thread again after this many microseconds.
+const RETRY_US: i64 = 2_000_000;
 
 /// Opens the thread to which a message of the shown room belongs.
 pub fn open(state: &mut State, id: MessageId) -> Outcome {
     if state.thread.is_some() {
         return Err("this thread is open already".to_owned());
     }
-    let room = state.room().ok_or("there is no room")?;
-    let root = room.details.threads.roots.get(&id).cloned().unwrap_or(id);
+    let room = state
+        .room()
+        .ok_or("no room is open: /join ROOM opens one")?;
+    let root = replies::root_of(room, &id);
+    let pointer = room
+        .timeline
+        .folded
+        .pointers
+        .values()
+        .find(|pointer| pointer.root == root);
+    let first_new = pointer.and_then(|pointer| pointer.first_new.clone());
     let mut shown = TuiRoom::new(&room.name);
     (shown.with, shown.called) = (room.with.clone(), room.called.clone());
     (shown.group, shown.members) = (room.group.clone(), room.members.clone());
@@ -27,34 +42,117 @@ pub fn open(state: &mut State, id: MessageId) -> Outcome {
     shown
         .timeline
         .reset(HistoryEdge::Requested, HistoryEdge::End);
-    let reference = room.to_room_ref().ok_or("there is no room")?;
-    request_page(state, reference, root.clone(), None)?;
+
     let effects = selection::leave(state);
     state.thread = Some(Box::new(ThreadPane {
         root,
         room: shown,
         is_followed: None,
+        jump_to: None,
+        first_new,
+        reload_at: Some(state.now),
     }));
     restore_draft(state);
+    refresh_copied(state);
+    load_if_due(state);
     Ok(effects)
 }
 
-/// Like [`open`], in a room that the client may still have to join.
-pub fn open_once_entered(state: &mut State, id: MessageId) -> Outcome {
-    let room = state.room_mut().ok_or("there is no room")?;
-    if room.is_entered() {
-        return open(state, id);
-    }
-    room.details.threads.opens_after_join = Some(id);
-    Ok(Vec::new())
+/// Like [`open`], in any room. The room's other messages stay unread.
+pub fn open_in(state: &mut State, room: &str, id: MessageId) -> Vec<Effect> {
+    let effects = match RoomRef::parse(room) {
+        Ok(reference) if reference.is_direct() => {
+            let at = conversation::open(state, room, None);
+            navigation::show_room(state, at)
+        }
+        Ok(reference) => membership::enter(state, &reference),
+        Err(_) => return Vec::new(),
+    };
+    state.rooms[state.active].details.threads.opens_after_join = Some(id);
+    effects
 }
 
-/// Opens the thread that has waited for its room. The client calls this after each event.
-pub fn open_waiting(state: &mut State) -> Vec<Effect> {
-    let room = state.room_mut().filter(|room| room.is_entered());
-    let waiting = room.and_then(|room| room.details.threads.opens_after_join.take());
-    let outcome = waiting.map_or(Ok(Vec::new()), |id| open(state, id));
+/// Opens the thread that has waited for its room, and loads the open one. The client calls this after each event.
+pub fn follow_up(state: &mut State) -> Vec<Effect> {
+    load_if_due(state);
+    if let Some(pane) = &state.thread
+        && let (Some(newest), Some(room)) = (
+            pane.room.timeline.newest_ts(),
+            state.rooms.get_mut(state.active),
+        )
+    {
+        room.details.threads.seen.insert(pane.root.clone(), newest);
+    }
+    let has_node = state.has_node();
+    let room = state
+        .room_mut()
+        .filter(|room| room.is_entered() || !has_node);
+    let Some(id) = room.and_then(|room| room.details.threads.opens_after_join.take()) else {
+        return Vec::new();
+    };
+    let outcome = open(state, id.clone());
+    if let Some(pane) = state.thread.as_deref_mut().filter(|pane| pane.root != id) {
+        pane.jump_to = Some(id);
+        show_start(state);
+    }
     state.flash_if_failed(outcome)
+}
+
+/// Without a node, fills a thread that has not loaded with the messages that the room and the offline copy have.
+pub fn refresh_copied(state: &mut State) {
+    let pane = state
+        .thread
+        .as_deref()
+        .filter(|pane| pane.reload_at.is_some() && !state.has_node());
+    let (Some(pane), Some(room)) = (pane, state.rooms.get(state.active)) else {
+        return;
+    };
+    let copied = state
+        .copy_of(room)
+        .into_iter()
+        .flat_map(|copy| &copy.messages);
+    let known = Vec::from_iter(copied.chain(room.timeline.messages_newest_first()));
+    let replies = replies::by_thread(room, known.iter().copied())
+        .remove(&pane.root)
+        .unwrap_or_default();
+    let messages = Vec::from_iter(
+        known
+            .into_iter()
+            .filter(|message| message.id == pane.root)
+            .chain(replies)
+            .cloned(),
+    );
+    let Some(shown) = state.room_mut() else {
+        return;
+    };
+    shown.timeline.reset(HistoryEdge::End, HistoryEdge::End);
+    for message in messages {
+        shown.timeline.insert(message);
+    }
+}
+
+fn load_if_due(state: &mut State) {
+    let can_ask = state.has_node()
+        && state
+            .rooms
+            .get(state.active)
+            .is_some_and(TuiRoom::is_entered);
+    let Some(pane) = state.thread.as_deref_mut().filter(|_| can_ask) else {
+        return;
+    };
+    if pane.reload_at.take_if(|at| *at <= state.now).is_some()
+        && let Some(room) = pane.room.to_room_ref()
+    {
+        pane.room
+            .timeline
+            .reset(HistoryEdge::Requested, HistoryEdge::End);
+        pane.room.holes = true;
+        let root = pane.root.clone();
+        if let Err(why) = request_page(state, room, root, None) {
+            state.close_thread();
+            state.show_flash(why);
+        }
+    }
 }
 
 fn restore_draft(state: &mut State) {
@@ -86,7 +184,13 @@ fn request_page(state: &mut State, room: RoomRef, id: MessageId, after: Option<T
     state
         .ask_node(request::Thread { room, id, after })
         .on_failure(move |state, failure| {
-            if state.thread.as_ref().is_some_and(|pane| pane.root == root) {
+            let Some(pane) = state.thread.as_deref_mut().filter(|pane| pane.root == root) else {
+                return;
+            };
+            // The pane stays, so that a reply which the user is typing does not continue in the room.
+            if failure.is_passing() {
+                pane.reload_at = Some(Ts(state.now.0 + RETRY_US));
+            } else {
                 state.close_thread();
                 state.flash_news(failure.why);
             }
@@ -110,7 +214,7 @@ fn apply_page(
         return;
     };
     let after = messages.last().map(|message| message.ts).filter(|_| more);
-    pane.root = root.clone();
+    (pane.root, pane.room.holes) = (root.clone(), after.is_some());
     pane.room.timeline.older = HistoryEdge::End;
     for message in messages {
         pane.room.timeline.insert(message);
@@ -119,18 +223,31 @@ fn apply_page(
         let _ = request_page(state, room, root, after);
     }
     restore_draft(state);
-    show_first_unread(state);
+    if after.is_none() {
+        show_start(state);
+    }
 }
 
-/// Scrolls to the first unread reply, once that has loaded.
-fn show_first_unread(state: &mut State) {
+/// Scrolls to the reply to which the user has jumped, or else to the first unread one.
+fn show_start(state: &mut State) {
     state.personal.screen_checked_at = None;
+    if let Some(pane) = state.thread.as_deref_mut()
+        && let Some(id) = pane.jump_to.clone()
+        && let Some(place) = pane.room.timeline.position(&id).cloned()
+    {
+        pane.jump_to = None;
+        pane.room.timeline.reveal(&id);
+        return reader::show_found(state, &id, &place);
+    }
     let pane = state
         .thread
         .as_deref()
         .filter(|pane| pane.room.first_unread.is_none());
     let place = pane.and_then(|pane| {
-        let first = state.unread_thread(&pane.root)?.first_unread.as_ref()?;
+        let unread = state
+            .unread_thread(&pane.root)
+            .and_then(|thread| thread.first_unread.as_ref());
+        let first = unread.or(pane.first_new.as_ref())?;
         pane.room.timeline.position(first).cloned()
     });
     if let (Some(place), Some(room)) = (place, state.room_mut()) {

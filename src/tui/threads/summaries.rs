@@ -1,4 +1,4 @@
-//! Keeps the summaries of the shown room's threads current, and folds replies out of the room.
+//! Keeps the summaries of the shown room's threads current.
 
 use std::collections::{BTreeMap, HashSet};
 
@@ -6,17 +6,12 @@ use chat_protocol::requests::ThreadSummary;
 use chat_protocol::server::Message;
 use chat_protocol::{MessageId, request};
 
-use crate::model::selection::MessageTarget;
 use crate::model::state::State;
 use crate::model::state::asking::Topic;
 use crate::model::timeline::WINDOW_ITEMS_MAX;
-use crate::reading::reader;
 
 /// The number of messages in one request, which then stays well below the longest line that a node accepts.
 const ASKED_MAX: usize = 100;
-
-/// Maximum number of replies to fold. They stay loaded, and must leave enough of the window for messages that are shown.
-const FOLDED_MAX: usize = WINDOW_ITEMS_MAX * 2 / 5;
 
 /// Notes messages whose threads may have changed. For a room that is not shown, the client asks later.
 pub fn mark_due(state: &mut State, at: usize, ids: impl IntoIterator<Item = MessageId>) {
@@ -31,6 +26,13 @@ pub fn mark_due(state: &mut State, at: usize, ids: impl IntoIterator<Item = Mess
 
 pub fn message_arrived(state: &mut State, at: usize, message: &Message) {
     if message.reply_to.is_some() {
+        if at == state.active && state.is_named_in(message, true) {
+            state.rooms[at]
+                .details
+                .threads
+                .live_mentions
+                .insert(message.id.clone());
+        }
         mark_due(state, at, [message.id.clone()]);
     }
 }
@@ -52,7 +54,7 @@ pub fn message_deleted(state: &mut State, at: usize, id: &MessageId) {
 
 /// Requests the summaries that are due in the shown room. The client calls this after each event.
 pub fn request(state: &mut State) {
-    let can_ask = state.is_online() && state.has_current_node() && !state.is_asking(Topic::Threads);
+    let can_ask = state.has_node() && state.has_current_node() && !state.is_asking(Topic::Threads);
     let room = state.rooms.get_mut(state.active);
     let Some(room) = room.filter(|room| can_ask && room.is_entered()) else {
         return;
@@ -90,6 +92,12 @@ fn apply(
     let (timeline, threads) = (&room.timeline, &mut room.details.threads);
     for id in ids {
         threads.summaries.remove(id);
+        if timeline
+            .message(id)
+            .is_some_and(|message| message.reply_to.is_some())
+        {
+            threads.roots.insert(id.clone(), id.clone());
+        }
     }
     threads.summaries.extend(
         summaries
@@ -101,41 +109,13 @@ fn apply(
             .into_iter()
             .filter_map(|(id, root)| Some((MessageId::parse(&id).ok()?, root))),
     );
-    threads
-        .summaries
-        .retain(|id, summary| summary.replies > 0 && timeline.post(id).is_some());
     threads.roots.retain(|id, _| timeline.post(id).is_some());
-    if state.device.folds_replies {
-        fold(state);
-    }
-}
-
-/// Folds or unfolds the shown room's replies, as the setting says. A reply stays in the room if it calls the user, or if
-/// the first message, which leads to it, is not there.
-pub fn fold(state: &mut State) {
-    let Some(room) = state.rooms.get(state.active) else {
-        return;
-    };
-    let selected = state.selection.as_ref().map(|selection| &selection.target);
-    let is_folded = |message: &&Message| {
-        let root = room.details.threads.roots.get(&message.id);
-        state.device.folds_replies
-            && root
-                .and_then(|root| room.timeline.post(root))
-                .is_some_and(|root| !root.ignored)
-            && room.found.as_ref() != Some(&message.id)
-            && !matches!(selected, Some(MessageTarget::Post(id)) if *id == message.id)
-            && !state.is_addressed_by(message, true)
-    };
-    let folded = room
-        .timeline
-        .messages_newest_first()
-        .filter(is_folded)
-        .take(FOLDED_MAX);
-    let folded: HashSet<MessageId> = folded.map(|message| message.id.clone()).collect();
-    let found = room.found.clone();
-    state.rooms[state.active].timeline.fold_replies(folded);
-    if state.selection.is_none() && found.is_none() {
-        reader::snap_to_newest(state);
-    }
+    threads
+        .live_mentions
+        .retain(|id| timeline.post(id).is_some());
+    let with_replies: HashSet<&MessageId> = threads.roots.values().collect();
+    threads.summaries.retain(|id, summary| {
+        summary.replies > 0 && (timeline.post(id).is_some() || with_replies.contains(id))
+    });
+    room.timeline.folded.inputs = None;
 }

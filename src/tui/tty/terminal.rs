@@ -48,7 +48,7 @@ pub enum TerminalError {
     #[error("this needs a terminal; for scripts there are chat send and chat tail")]
     NotATerminal,
     /// A thread of the program has panicked. The panic hook has already printed the reason.
-    #[error("this is a fault of the program; what could not be sent is kept")]
+    #[error("the program has crashed; your unsent messages are saved")]
     Panicked,
     /// Unsent messages, drafts or something else could not be saved for the next start. The text says what, and why.
     #[error("{0}")]
@@ -60,6 +60,22 @@ pub enum TerminalError {
 /// Returns whether both standard input and standard output are a terminal.
 pub fn is_here() -> bool {
     io::stdin().is_terminal() && io::stdout().is_terminal()
+}
+
+/// Returns whether the terminal says that it has more than the sixteen basic colours.
+pub(crate) fn has_256_colours() -> bool {
+    let term = std::env::var("TERM").unwrap_or_default();
+    std::env::var("COLORTERM").is_ok_and(|it| it == "truecolor" || it == "24bit")
+        || [
+            "256color",
+            "direct",
+            "kitty",
+            "ghostty",
+            "alacritty",
+            "foot",
+        ]
+        .iter()
+        .any(|name| term.contains(name))
 }
 
 pub type Screen = Terminal<AlignedBackend<BufWriter<Ours>>>;

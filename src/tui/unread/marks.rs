@@ -13,7 +13,7 @@ use crate::rooms::membership;
 /// Makes a message of the shown room and all later ones unread.
 pub fn mark_unread(state: &mut State, id: MessageId) -> Outcome {
     let shown = state.room().and_then(|room| room.to_room_ref());
-    let room = shown.ok_or("there is no room")?;
+    let room = shown.ok_or("no room is open: /join ROOM opens one")?;
     mark(
         state,
         request::MarkUnread {

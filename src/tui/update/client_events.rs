@@ -4,7 +4,7 @@
 use std::sync::Arc;
 
 use chat_client::ClientEvent;
-use chat_protocol::accounts::AccountAnswer;
+use chat_protocol::accounts::{Access, AccountAnswer};
 use chat_protocol::error::ErrorCode;
 use chat_protocol::requests::AnyFrame;
 use chat_protocol::server::{ErrorFrame, Role, Room, ServerFrame, Session};
@@ -19,8 +19,10 @@ use crate::model::event::Effect;
 use crate::model::room::Membership;
 use crate::model::state::{ConnectionState, Me, Overlay, PendingRequest, RoomRequest, State};
 use crate::model::timeline::HistoryEdge;
+use crate::offline::sync;
 use crate::people::notify;
 use crate::reading::{navigation, read_marker, refresh, unread};
+use crate::rooms::quotes;
 use crate::rooms::{membership, private_rooms};
 use crate::text::sanitize::sanitize_text;
 use crate::unread::counts;
@@ -28,6 +30,7 @@ use crate::writing::{changes, outbox, sending};
 use crate::{commands, monitor};
 
 pub fn handle(state: &mut State, event: ClientEvent) -> Vec<Effect> {
+    sync::observe(state, &event);
     if state.is_for_left_room(&event) {
         return Vec::new();
     }
@@ -39,7 +42,10 @@ pub fn handle(state: &mut State, event: ClientEvent) -> Vec<Effect> {
                 attempt,
             };
         }
-        ClientEvent::Online { session, .. } => return connected(state, *session),
+        ClientEvent::Online { session, address } => {
+            state.shell.address = address;
+            return connected(state, *session);
+        }
         ClientEvent::NameRefused { name, error } => return name_refused(state, &name, error),
         ClientEvent::Offline { reason, retry_in } => {
             monitor::attempt_failed(state, retry_in);
@@ -304,6 +310,7 @@ fn account_answer(state: &mut State, answer: &AccountAnswer) -> Vec<Effect> {
         }
         AccountAnswer::Joined { room } => return private_rooms::joined_elsewhere(state, room),
         AccountAnswer::Expelled { room, now } => {
+            quotes::forget(state, |message| message.room == *room);
             return private_rooms::expelled(state, room, now.as_deref());
         }
         AccountAnswer::Retention { .. } => {
@@ -381,7 +388,10 @@ fn handle_frame(state: &mut State, frame: ServerFrame) -> Vec<Effect> {
             (None, Some(_)) => {}
             (asked, _) => return responses::error(state, asked, error),
         },
-        ServerFrame::Connect(connect) => state.is_secure = connect.secure,
+        ServerFrame::Connect(connect) => {
+            (state.is_secure, state.shell.is_chat_open) =
+                (connect.secure, connect.access == Access::Open)
+        }
         ServerFrame::Session(session) if session.re.is_none() => return moved(state, session.node),
         ServerFrame::Session(session) => {
             if state.take_request(session.re.as_ref()) == Some(PendingRequest::Password) {

@@ -14,7 +14,9 @@ use crate::model::state::asking::Pending;
 use crate::model::state::{Overlay, PendingRequest, State};
 use crate::model::timeline::HistoryEdge;
 use crate::notifications::settings;
+use crate::offline::sync;
 use crate::people::{directory, members, notify, team};
+use crate::reading::refresh;
 use crate::rooms::room_states;
 use crate::unread::counts;
 
@@ -38,6 +40,7 @@ pub(super) fn handle_frame(state: &mut State, frame: ExtensionFrame) -> Vec<Effe
 /// Handles a frame that answers no request.
 fn notice(state: &mut State, body: ExtensionBody) -> Vec<Effect> {
     use ExtensionBody as Body;
+    sync::observe_notice(state, &body);
     match body {
         Body::Fitness { state: fitness } => state.server_notice = fitness_notice(fitness),
         Body::Expired { room, before } => retention::drop_expired(state, room.as_deref(), before),
@@ -45,6 +48,14 @@ fn notice(state: &mut State, body: ExtensionBody) -> Vec<Effect> {
         Body::UnreadChanged { room } => {
             state.recount_threads_in(room.as_deref());
             counts::changed(state, room);
+        }
+        Body::HistoryChanged {} => {
+            (0..state.rooms.len()).for_each(|at| refresh::reload(state, at));
+            if let Some(pane) = &mut state.thread {
+                pane.reload_at = Some(state.now);
+            }
+            state.links.quoted.clear();
+            counts::changed(state, None);
         }
         Body::Mentioned { message } => counts::mentioned(state, *message),
         // The switcher asks anew whenever it opens.
@@ -89,7 +100,7 @@ fn remind_of_sign_on(state: &mut State, body: &ExtensionBody, is_due: bool) {
     if !is_due {
         if reminded.take().is_some() {
             state.account.sign_on_reminder = None;
-            state.flash_news("your sign-on no longer runs out soon");
+            state.flash_news("your sign-on is renewed");
         }
     } else if reminded.is_none_or(|at| now.0 - at.0 >= SIGN_ON_REMINDER_US) {
         *reminded = Some(now);

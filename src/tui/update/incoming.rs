@@ -12,6 +12,7 @@ use crate::model::room::{Membership, Refresh, TuiRoom};
 use crate::model::state::{PendingRequest, State};
 use crate::model::timeline::{HistoryEdge, InsertResult};
 use crate::reading::{attention, read_marker, reader, refresh, unread, visibility};
+use crate::rooms::quotes;
 use crate::rooms::room_members;
 use crate::threads::{pane, summaries};
 use crate::writing::{outbox, pins, sending};
@@ -30,7 +31,8 @@ pub(super) fn room_entered(state: &mut State, frame: RoomFrame) -> Vec<Effect> {
     room.people.replace(frame.users, frame.total);
     // This client's read marker may be ahead of the node's: the user may have read messages while offline, or the
     // previously connected node may have failed to replicate the marker.
-    let untold = room.read_lost || !frame.read.includes(&room.read);
+    let untold = room.read_lost || read_marker::is_ahead_of(state, &state.rooms[at], &frame.read);
+    let room = &mut state.rooms[at];
     room.read.merge(&frame.read);
     room.holes = !room.fresh && frame.more;
     let is_new = room.fresh && frame.created && !frame.private && frame.room != FIRST_ROOM;
@@ -200,6 +202,7 @@ fn is_for_me(state: &State, at: usize, message: &Message, is_live: bool) -> bool
 }
 
 pub(super) fn message_update(state: &mut State, update: &MessageUpdate) {
+    quotes::message_changed(state, update);
     if let Some(at) = conversation::room_of_update(state, update) {
         let room = &mut state.rooms[at];
         room.mark_received(&update.origin, update.seq);

@@ -25,9 +25,9 @@ use crossterm::event::KeyCode;
 use crossterm::event::{KeyEvent, KeyEventKind, KeyModifiers};
 
 use super::controls::actions::{interrupt_twice, perform};
+use super::controls::help;
 use super::input::keys::{Action, ListAction, typed};
 use super::model::event::{Effect, TuiEvent};
-use super::view::help;
 use crate::commands;
 use crate::controls::typing;
 use crate::controls::{completion, message_actions, panel, selection, switcher};
@@ -40,10 +40,12 @@ use crate::model::files::FileEvent;
 use crate::model::panel::PanelInput;
 use crate::model::state::{ConnectionState, Destination, Overlay, PendingRequest, State, flash};
 use crate::notifications::seen;
+use crate::offline::{showing, sync};
 use crate::people::{members, on_demand};
+use crate::reading::replies;
 use crate::reading::{attention, first_unread, on_screen, paging, read_marker, reader, refresh};
+use crate::rooms::quotes;
 use crate::rooms::{links, membership};
-use crate::rows::screen;
 use crate::threads::{pane, summaries};
 use crate::unread::{counts, marks};
 use crate::writing::{pins, sending};
@@ -170,13 +172,17 @@ fn follow_up(state: &mut State, is_frequent: bool, effects: &mut Vec<Effect>) {
     effects.extend(switcher::accept_waiting(state));
     effects.extend(membership::join_due(state));
     effects.extend(crate::rooms::room_states::close_archived(state));
+    sync::follow_up(state);
+    showing::follow_up(state);
+    replies::fold(state);
     effects.extend(links::follow_waiting(state));
-    effects.extend(pane::open_waiting(state));
+    effects.extend(pane::follow_up(state));
     effects.extend(uploading::follow_up(state));
     opening::follow_up(state);
     selection::keep_visible(state, is_frequent);
     effects.extend(paging::prefetch(state));
     effects.extend(first_unread::open_room(state));
+    replies::fold(state);
     effects.extend(refresh::request_page(state));
     on_screen::follow_up(state);
     effects.extend(read_marker::mark_read(state));
@@ -186,6 +192,7 @@ fn follow_up(state: &mut State, is_frequent: bool, effects: &mut Vec<Effect>) {
     counts::request(state);
     summaries::request(state);
     pins::request(state);
+    quotes::request(state);
     effects.extend(monitor::update_subscription(state));
     effects.extend(conversation::follow_up(state));
     state.number_rooms();
@@ -261,7 +268,7 @@ fn press(state: &mut State, key: &KeyEvent) -> Vec<Effect> {
         state.to_confirm = None;
     }
     match &state.overlay {
-        Overlay::Help { .. } => press_in_help(state, action),
+        Overlay::Help { .. } => help::press(state, key),
         Overlay::LostRoom { .. } => press_at_lost_room(state, action),
         Overlay::Link(_) => press_at_link(state, action),
         Overlay::Name { .. } => press_in_name(state, key, action),
@@ -351,23 +358,6 @@ fn is_writing(state: &State, action: Option<KeyAction>) -> bool {
     let edits = |action: Action| action != Action::Send && action.is_writing();
     let writes = action.is_none_or(|action| action.released().is_some_and(edits));
     writes && !state.has_dialog() && state.selection.is_none() && !state.monitor.open
-}
-
-fn press_in_help(state: &mut State, action: Option<Action>) -> Vec<Effect> {
-    let page = screen::page_rows(state).unsigned_abs();
-    let last = help::last_row(state);
-    let Overlay::Help { row } = &mut state.overlay else {
-        return Vec::new();
-    };
-    match action {
-        Some(Action::PageDown) => *row = (*row + page).min(last),
-        Some(Action::PageUp) => *row = row.saturating_sub(page),
-        Some(Action::Down | Action::ScrollDown) => *row = (*row + 1).min(last),
-        Some(Action::Up | Action::ScrollUp) => *row = row.saturating_sub(1),
-        Some(Action::Quit) => return vec![Effect::Quit],
-        Some(_) | None => state.overlay = Overlay::None,
-    }
-    Vec::new()
 }
 
 fn press_at_lost_room(state: &mut State, action: Option<Action>) -> Vec<Effect> {
@@ -525,5 +515,6 @@ pub fn changes_with_time(state: &State) -> bool {
     flash::is_timed(state)
         || state.monitor.open
         || writers
+        || state.offline.is_shown
         || matches!(state.link, ConnectionState::Offline { .. })
 }

@@ -112,10 +112,10 @@ fn click_target(state: &mut State, mouse: &MouseEvent, at: Cell) -> Vec<Effect> 
     let parts = screen::screen_regions(state);
     if parts.rooms.contains(at) {
         let row = usize::from(mouse.row - parts.rooms.y);
-        let rows = list::rows(state, parts.rooms.height);
-        let first = list::first_in_sight(state, &rows, parts.rooms.height);
+        let mut rows = list::rows(state, parts.rooms.height);
+        rows.drain(list::scrolled_out(state, &rows, parts.rooms.height));
         // The first row of the room list has the team's name.
-        match row.checked_sub(1).and_then(|row| rows.get(first + row)) {
+        match row.checked_sub(1).and_then(|row| rows.get(row)) {
             Some(ListRow::Room { at, .. }) => return navigation::show_room(state, *at),
             Some(ListRow::Heading(section)) => list::toggle_section(state, *section),
             None => {}
@@ -190,6 +190,7 @@ fn thread_at(
     let Some(MessageTarget::Post(id)) = rows.get(row)? else {
         return None;
     };
-    let has_replies = room?.details.threads.summaries.contains_key(id);
+    let has_replies =
+        room?.details.threads.summaries.contains_key(id) || room?.timeline.is_folded(id);
     (has_replies && rows.get(row + 1) != rows.get(row)).then(|| id.clone())
 }

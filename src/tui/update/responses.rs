@@ -15,6 +15,7 @@ use crate::model::state::{ConnectionState, Destination, PendingRequest, RoomRequ
 use crate::model::timeline::HistoryEdge;
 use crate::model::unread::{CountSource, Opening};
 use crate::people::members;
+use crate::reading::replies;
 use crate::reading::{jump, reader, refresh, selection, unread};
 use crate::rooms::{membership, private_rooms, unknown_user};
 use crate::text::sanitize::sanitize_text;
@@ -76,6 +77,7 @@ pub fn history_page(
     }
     let top_item = room.top_item().cloned();
     room.timeline.trim(top_item.as_ref());
+    replies::fold(state);
     reader::keep_top_row(state, top);
     if reader::is_seeking(state, at, &Destination::NewestMessage) {
         reader::stop_seeking(state);

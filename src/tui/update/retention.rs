@@ -7,6 +7,7 @@ use chat_protocol::accounts::AccountAnswer;
 use crate::dialogs::answers::account_lines;
 use crate::model::state::{PendingRequest, RoomRequest, State};
 use crate::reading::unread;
+use crate::rooms::quotes;
 use crate::text::sanitize::sanitize_text;
 
 /// Handles a `retention` frame. Ignores all other frames.
@@ -59,6 +60,9 @@ fn limit_changed(state: &mut State, room: &str, days: u32, text: String) {
 
 /// Drops the messages that were written before this time: in the room `name`, or everywhere.
 pub(super) fn drop_expired(state: &mut State, name: Option<&str>, before: Ts) {
+    quotes::forget(state, |it| {
+        it.ts < before && name.is_none_or(|name| it.room == name)
+    });
     let rooms = state.rooms_and_thread();
     for room in rooms.filter(|room| name.is_none_or(|name| room.name == name)) {
         if !room.timeline.drop_before(before).is_empty() {

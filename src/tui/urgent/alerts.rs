@@ -1,12 +1,15 @@
 //! Keeps the states of urgent messages, alerts the user whom one names, and ends one.
 
+use chat_protocol::requests::{ACKNOWLEDGED, URGENT_SIGN};
 use chat_protocol::requests::{Urgency, UrgentAlert, UrgentMessage};
 use chat_protocol::{MessageId, request};
 
 use crate::model::event::Effect;
+use crate::model::event::OutboxChange;
 use crate::model::outcome::Outcome;
 use crate::model::state::State;
 use crate::reading::attention;
+use crate::writing::outbox;
 
 /// The client keeps this many urgent messages. The oldest that is over goes first.
 const KEPT_MAX: usize = 500;
@@ -67,17 +70,47 @@ pub fn acknowledge(state: &mut State, id: Option<MessageId>) -> Outcome {
     let waiting = state
         .awaiting_me()
         .find(|urgent| id.as_ref().is_none_or(|id| urgent.id == *id));
-    let urgent = waiting.ok_or(match id {
-        Some(_) => "this message does not wait for you",
-        None => "no urgent message waits for you",
-    })?;
-    let id = Some(urgent.id.clone());
+    // A client that has started without a server knows an urgent message only by its sign.
+    let copied = id
+        .as_ref()
+        .filter(|id| state.me.is_none() && !state.is_acknowledging(id))
+        .and_then(|id| state.offline.copy.message(id));
+    let copied = copied.filter(|message| message.reactions.contains_key(URGENT_SIGN));
+    let (room, id) = match (waiting, copied, id) {
+        (Some(urgent), ..) => (urgent.room.clone(), urgent.id.clone()),
+        (_, Some(message), _) => (message.room.clone(), message.id.clone()),
+        (.., Some(_)) => return Err("this message does not wait for you".to_owned()),
+        (.., None) => return Err("no urgent message waits for you".to_owned()),
+    };
+    if !state.has_node() {
+        return Ok(acknowledge_later(state, room, id));
+    }
+    // Unlike the reaction, this request stops the repeats even at a node that cannot store.
     state
-        .ask_node(request::Acknowledge { id })
+        .ask_node(request::Acknowledge {
+            id: Some(id.clone()),
+        })
+        .on_failure(|state, failure| match failure.is_passing() {
+            true => Ok(acknowledge_later(state, room, id)),
+            false => Err(failure.why),
+        })
         .then(|state, it| {
             state.show_flash("acknowledged");
             apply(state, it.messages)
         })
+}
+
+fn acknowledge_later(state: &mut State, room: String, id: MessageId) -> Vec<Effect> {
+    state.flash_news("your acknowledgement will be sent when a server answers");
+    outbox::submit_change_in(
+        state,
+        room,
+        OutboxChange::React {
+            id,
+            emoji: ACKNOWLEDGED.to_owned(),
+            on: true,
+        },
+    )
 }
 
 /// Ends this urgent message of the user, or else the newest that is open.

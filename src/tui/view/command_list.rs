@@ -67,7 +67,7 @@ pub fn draw(state: &State, messages: Rect, buffer: &mut Buffer) {
             LABEL_CELLS,
         );
         Line::from(vec![
-            Span::styled(format!("{label} "), state.theme.accent()),
+            Span::styled(format!("{label} "), state.theme.inline_code()),
             Span::raw(truncate(command.help, cells)),
         ])
     });

@@ -79,8 +79,8 @@ pub fn draw_context(state: &State, area: Rect, buffer: &mut Buffer) {
     let theme = state.theme;
     let (sign, id, leave) = match &room.composer.purpose {
         Purpose::New => return,
-        Purpose::Reply(id) => ("↱ ", id, "sends it as a new message"),
-        Purpose::Edit(id) => ("✎ ", id, "leaves it as it was"),
+        Purpose::Reply(id) => ("↱ ", id, "cancels the reply"),
+        Purpose::Edit(id) => ("✎ ", id, "cancels the edit"),
     };
     let cells = usize::from(area.width).saturating_sub(width(sign));
     let key = state.keys.first(Action::Cancel);

@@ -12,6 +12,7 @@ use super::{calls, people, status};
 use crate::input::bindings::{FeatureAction, KeyAction};
 use crate::input::keys::Action;
 use crate::model::room::TuiRoom;
+use crate::model::room::total_attention;
 use crate::model::state::State;
 use crate::rows::screen::screen_regions;
 use crate::text::sanitize::{truncate, width};
@@ -39,7 +40,7 @@ pub fn draw(state: &State, area: Rect, buffer: &mut Buffer) {
     let cells = usize::from(area.width);
     let aside = match unread_rooms(state, cells / 2) {
         unread if unread.is_empty() => Span::styled(details(state, room, cells), theme.quiet()),
-        unread => Span::styled(unread, theme.accent()),
+        unread => Span::styled(unread, theme.count(total_attention(&state.rooms).1)),
     };
     let cells = cells.saturating_sub(width(&aside.content) + 1);
     Line::from(aside).right_aligned().render(area, buffer);
@@ -115,7 +116,11 @@ fn details(state: &State, room: &TuiRoom, cells: usize) -> String {
     let more = if room.details.has_more_pins { "+" } else { "" };
     let pins = (pins > 0).then(|| format!("{pins}{more} pinned{key}"));
     let has_list = screen_regions(state).people.width > 0;
-    let lacks_list = is_wide && !has_list && !room.is_direct() && state.thread.is_none();
+    let lacks_list = is_wide
+        && !has_list
+        && !room.is_direct()
+        && state.thread.is_none()
+        && !state.offline.is_shown;
     let parts: Vec<String> = pins
         .into_iter()
         .chain(lacks_list.then(|| people::count(state, room)))

@@ -3,20 +3,20 @@
 use ratatui::buffer::Buffer;
 use ratatui::layout::{Constraint, Rect};
 use ratatui::text::{Line, Span};
-use ratatui::widgets::Block;
 
+use super::drawing::BORDER;
 use super::drawing::{draw_lines, draw_panel};
 use crate::commands::{COMMAND_SECTIONS, COMMANDS};
-use crate::input::bindings::{FeatureAction, KeyAction};
 use crate::input::key::Key;
 use crate::input::keys::{Action, HelpSection};
 use crate::model::state::State;
+use crate::text::sanitize::truncate;
 use crate::text::sanitize::{pad, width};
 use crate::text::theme::Theme;
 use crate::text::wrap::wrap;
 
 /// The columns that the help takes at most: on a usual screen, and on one that is wider than the second number.
-const COLUMNS: u16 = 76;
+const COLUMNS: u16 = 80;
 const WIDE_COLUMNS: u16 = 120;
 
 /// The column with keys or commands takes the help's width divided by this number.
@@ -25,22 +25,76 @@ const CELLS_PER_LABEL_CELL: usize = 3;
 /// The minimum width in cells at which a description is shown beside its key or command instead of below.
 const BESIDE_FROM_CELLS: usize = 60;
 
-/// The keys that a new user needs first.
-const FIRST_KEYS: [KeyAction; 6] = [
-    KeyAction::Released(Action::Switcher),
-    KeyAction::Released(Action::ActiveRoom),
-    KeyAction::Feature(FeatureAction::Mentions),
-    KeyAction::Released(Action::Select),
-    KeyAction::Feature(FeatureAction::AltPrefix),
-    KeyAction::Released(Action::Quit),
+/// The minimum width in cells at which the essentials stand in two columns.
+const TWO_COLUMNS_FROM_CELLS: usize = 70;
+/// The width in cells of a key or command among the essentials.
+const ESSENTIAL_CELLS: usize = 13;
+
+/// The first screen. Each entry has the name of a key binding, or else a text to type.
+#[rustfmt::skip]
+const ESSENTIALS: [(&str, &[(&str, &str)]); 4] = [
+    ("Move around", &[
+        ("switcher", "find a room or person"), ("active-room", "next unread"), ("show-mentions", "your mentions"),
+        ("show-threads", "your threads"), ("show-pins", "pinned messages"), ("search", "search messages"), ("page-up", "older messages"),
+    ]),
+    ("Write", &[
+        ("send", "send"), ("new-line", "new line"), ("complete", "complete a name"), ("edit-last", "edit your last message"),
+        ("/msg NAME", "direct message"), ("/join ROOM", "join or create a room"), ("/file PATH", "attach a file"),
+    ]),
+    ("Act on a message", &[
+        ("select", "select one, and then:"), ("message-reply", "reply"), ("message-thread", "open its thread"),
+        ("message-react", "react"), ("message-pin", "pin"), ("message-later", "save for later"),
+    ]),
+    ("More", &[
+        ("/", "list the commands"), ("/notify", "notifications"), ("acknowledge-urgent", "acknowledge an alert"),
+        ("alt-prefix", "use in place of Alt"), ("cancel", "close or cancel"), ("quit", "quit"),
+    ]),
 ];
+
+/// Explanations of what the screen shows.
+#[rustfmt::skip]
+const SIGNS: &[(&str, &str)] = &[
+    ("!2 5", "five unread messages, two of them mentions or direct messages"),
+    ("✎", "the room has a draft"),
+    ("↳ 3 replies", "a thread: click it, or select the message"),
+    ("… sending", "not stored yet; the client keeps trying"),
+    ("✓   ✓✓", "stored on one node, on two or more"),
+    ("✗ not sent", "rejected; /resend tries again"),
+    ("(came late)", "reached your node after newer messages"),
+    ("@NAME", "a mention: notifies a person"),
+    ("@GROUP", "notifies its people; /group lists the groups"),
+    ("@here, @room", "notify the room's online members, or all members"),
+];
+
+/// A key, a command or a sign.
+struct Entry {
+    section: &'static str,
+    label: String,
+    help: &'static str,
+    /// A key's name in the settings.
+    name: &'static str,
+    /// A command's names, which the search finds too.
+    aliases: &'static [&'static str],
+}
 
 /// Returns how many rows the help can be scrolled down.
 pub fn last_row(state: &State) -> usize {
-    let (width, height) = state.size;
-    let inner = Block::bordered().inner(area(Rect::new(0, 0, width, height)));
-    let lines = text(state, usize::from(inner.width)).len();
-    lines.saturating_sub(usize::from(inner.height))
+    let cells = area(Rect::new(0, 0, state.size.0, state.size.1))
+        .width
+        .saturating_sub(BORDER);
+    text(state, usize::from(cells))
+        .len()
+        .saturating_sub(page_rows(state))
+}
+
+/// Returns the number of rows below the search line.
+pub(crate) fn page_rows(state: &State) -> usize {
+    usize::from(
+        area(Rect::new(0, 0, state.size.0, state.size.1))
+            .height
+            .saturating_sub(BORDER + 1),
+    )
+    .max(1)
 }
 
 fn area(screen: Rect) -> Rect {
@@ -66,102 +120,151 @@ pub fn draw(state: &State, row: usize, screen: Rect, buffer: &mut Buffer) {
     let title = format!(" help{on}{off} ");
     let inner = draw_panel(&title, state.theme.quiet(), area, buffer);
     let lines = text(state, usize::from(inner.width));
-    let last = lines.len().saturating_sub(usize::from(inner.height));
-    draw_lines(lines.into_iter().skip(row.min(last)), inner, buffer);
+    let last = lines.len().saturating_sub(page_rows(state));
+    let search = match state.help_query.as_str() {
+        _ if state.monitor.open => Line::default(),
+        "" => Line::styled("Type to search all keys and commands", state.theme.quiet()),
+        query => Line::styled(
+            truncate(&format!("Search: {query}▏"), usize::from(inner.width)),
+            state.theme.strong(),
+        ),
+    };
+    draw_lines(
+        std::iter::once(search).chain(lines.into_iter().skip(row.min(last))),
+        inner,
+        buffer,
+    );
 }
 
+/// Returns the essentials followed by everything, or else the entries that have all words of the search.
 pub(crate) fn text(state: &State, cells: usize) -> Vec<Line<'static>> {
-    let theme = state.theme;
-    let heading = |title: &str| wrap(&[(title, theme.strong())], cells);
-    let entry = |label: &str, help: &str| entry(theme, label, (help, ""), cells);
-    let keys = |topic: HelpSection| {
-        [
-            heading(topic.title()),
-            bindings(state, topic, cells),
-            vec![Line::default()],
-        ]
-        .concat()
-    };
+    let (theme, query) = (state.theme, state.help_query.trim().to_lowercase());
+    let mut found = entries(state);
+    found.retain(|it| {
+        let text = [&it.label, it.help, it.name, &it.aliases.join(" ")]
+            .join(" ")
+            .to_lowercase();
+        query.split_whitespace().all(|word| text.contains(word))
+    });
     let mut lines = Vec::new();
     if state.monitor.open {
-        // The monitoring pane is open, so its keys come first.
-        lines.extend(keys(HelpSection::Monitoring));
-    }
-    lines.extend(heading("To begin with"));
-    for action in FIRST_KEYS {
-        let mut bindings = state.keys.all_labelled();
-        let found = bindings.find(|(binding, label)| binding.action == action && !label.is_empty());
-        lines.extend(
-            found
-                .into_iter()
-                .flat_map(|(binding, label)| entry(&label, binding.help)),
+        found.sort_by_key(|it| it.section != HelpSection::Monitoring.title());
+    } else if query.is_empty() {
+        lines = essentials(state, cells);
+    } else if found.is_empty() {
+        return wrap(
+            &[(
+                "\nNo key or command matches. To write a message, close the help first.",
+                theme.plain(),
+            )],
+            cells,
         );
     }
-    for command in COMMANDS {
-        if let Some((_, title)) = COMMAND_SECTIONS
-            .iter()
-            .find(|(first, _)| *first == command.names[0])
-        {
-            lines.push(Line::default());
-            lines.extend(heading(title));
-        }
-        let label = format!("/{} {}", command.names[0], command.arguments);
-        lines.extend(entry(&label, command.help));
+    for section in found.chunk_by(|one, next| one.section == next.section) {
+        lines.push(Line::default());
+        lines.extend(wrap(&[(section[0].section, theme.strong())], cells));
+        lines.extend(
+            section
+                .iter()
+                .flat_map(|it| entry(theme, &it.label, (it.help, it.name), cells)),
+        );
     }
-    lines.push(Line::default());
-    lines.extend(heading(
-        "Keys, each with its name for [tui.keys] in the settings",
-    ));
-    lines.push(Line::default());
-    for topic in HelpSection::ALL {
-        if topic != HelpSection::Monitoring || !state.monitor.open {
-            lines.extend(keys(topic));
-        }
-    }
-    lines.extend(heading("Your messages"));
-    lines.extend(entry(
-        "… sending",
-        "no node has it yet; it is sent again by itself",
-    ));
-    lines.extend(entry("✓   ✓✓", "stored on one node, on two or more"));
-    let again = match state.keys.first(Action::Resend) {
-        Some(key) => format!("refused; {key} sends it again"),
-        None => "refused; /resend sends it again".to_owned(),
+    lines
+}
+
+fn essentials(state: &State, cells: usize) -> Vec<Line<'static>> {
+    let (theme, columns) = (
+        state.theme,
+        if cells < TWO_COLUMNS_FROM_CELLS { 1 } else { 2 },
+    );
+    let cell = |(name, help): (&str, &str)| {
+        let binding = state
+            .keys
+            .all_keys()
+            .find(|(binding, _)| binding.name == name);
+        let label = binding.map_or(name.to_owned(), |(_, keys)| {
+            keys.first().map_or("no key".to_owned(), Key::label)
+        });
+        [
+            Span::styled(
+                pad(&format!(" {label}"), ESSENTIAL_CELLS),
+                theme.inline_code(),
+            ),
+            Span::raw(pad(help, (cells / columns).saturating_sub(ESSENTIAL_CELLS))),
+        ]
     };
-    lines.extend(entry("✗ not sent", &again));
+    let mut lines = Vec::new();
+    for groups in ESSENTIALS.chunks(columns) {
+        lines.push(Line::default());
+        lines.push(
+            groups
+                .iter()
+                .map(|(title, _)| Span::styled(pad(title, cells / columns), theme.strong()))
+                .collect(),
+        );
+        for row in 0..groups[0].1.len() {
+            lines.push(
+                groups
+                    .iter()
+                    .filter_map(|(_, entries)| entries.get(row).copied())
+                    .flat_map(cell)
+                    .collect(),
+            );
+        }
+    }
     lines.push(Line::default());
-    lines.extend(heading("Mentions"));
-    lines.extend(entry("@NAME", "notifies a person, as a reply does"));
-    lines.extend(entry(
-        "@GROUP",
-        "notifies its people; /group lists the groups",
-    ));
-    lines.extend(entry(
-        "@here, @room",
-        "notify those who are online here, or all members",
-    ));
-    lines.push(Line::default());
-    lines.extend(heading("Others' messages"));
-    lines.extend(entry(
-        "(came late)",
-        "reached your node after newer ones, and stands before them",
+    lines.extend(wrap(
+        &[(
+            "Below: all commands, and all keys with their names for [tui.keys]",
+            theme.quiet(),
+        )],
+        cells,
     ));
     lines
 }
 
-/// Returns all bindings of a section, each with all of its keys.
-fn bindings(state: &State, topic: HelpSection, cells: usize) -> Vec<Line<'static>> {
-    let bindings = state.keys.all_keys();
-    let entries = bindings
-        .filter(|(binding, _)| binding.topic == topic)
-        .flat_map(|(binding, keys)| {
+fn entries(state: &State) -> Vec<Entry> {
+    let (mut entries, mut section) = (Vec::new(), "");
+    for command in COMMANDS {
+        let begun = COMMAND_SECTIONS
+            .iter()
+            .find(|(first, _)| *first == command.names[0]);
+        section = begun.map_or(section, |(_, title)| title);
+        entries.push(Entry {
+            section,
+            label: format!("/{} {}", command.names[0], command.arguments),
+            help: command.help,
+            name: "",
+            aliases: command.names,
+        });
+    }
+    for topic in HelpSection::ALL {
+        for (binding, keys) in state
+            .keys
+            .all_keys()
+            .filter(|(binding, _)| binding.topic == topic)
+        {
             let label = match keys {
                 [] => "no key".to_owned(),
                 keys => Vec::from_iter(keys.iter().map(Key::label)).join(", "),
             };
-            entry(state.theme, &label, (binding.help, binding.name), cells)
-        });
-    entries.collect()
+            entries.push(Entry {
+                section: topic.title(),
+                label,
+                help: binding.help,
+                name: binding.name,
+                aliases: &[],
+            });
+        }
+    }
+    entries.extend(SIGNS.iter().map(|&(label, help)| Entry {
+        section: "Signs and mentions",
+        label: label.to_owned(),
+        help,
+        name: "",
+        aliases: &[],
+    }));
+    entries
 }
 
 /// Returns a key or command (`label`) with its description and its name in the settings. They stand beside the label, or
@@ -190,7 +293,7 @@ fn entry(
     let mut lines = Vec::new();
     let mut beside = label;
     if cells < BESIDE_FROM_CELLS || width(label) > label_cells {
-        lines = wrap(&[(label, theme.accent())], cells.saturating_sub(1));
+        lines = wrap(&[(label, theme.inline_code())], cells.saturating_sub(1));
         for line in &mut lines {
             line.spans.insert(0, Span::raw(" "));
         }
@@ -198,7 +301,8 @@ fn entry(
     }
     for mut line in wrap(&pieces, cells.saturating_sub(label_cells + 2)) {
         let label = format!(" {} ", pad(std::mem::take(&mut beside), label_cells));
-        line.spans.insert(0, Span::styled(label, theme.accent()));
+        line.spans
+            .insert(0, Span::styled(label, theme.inline_code()));
         lines.push(line);
     }
     lines

@@ -15,6 +15,7 @@ use crate::layout;
 use crate::model::message_list::{ListKind, MessageList};
 use crate::model::state::State;
 use crate::rows::file_rows::{self, FILE_SIGN};
+use crate::rows::list_rows::{self, ListRows};
 use crate::text::file_lines;
 use crate::text::sanitize::{pad, truncate, width};
 use crate::text::wrap::wrap;
@@ -46,10 +47,18 @@ pub fn draw(state: &State, shown: &MessageList, buffer: &mut Buffer) {
                 [FeatureAction::Save, FeatureAction::View].map(|it| key_of(state, it));
             format!(" · {save} saves · {view} shows")
         }
-        ListKind::Saved => format!(" · {} forgets", key_of(state, FeatureAction::SaveForLater)),
+        ListKind::Saved => format!(" · {} unsaves", key_of(state, FeatureAction::SaveForLater)),
         ListKind::Mentions | ListKind::Pins(_) => String::new(),
     };
-    let goes = key_hint(state, Action::Choice(ListAction::Take), "goes there");
+    let goes = key_hint(
+        state,
+        Action::Choice(ListAction::Take),
+        if shown.is_copy {
+            "shows it"
+        } else {
+            "goes there"
+        },
+    );
     let closes = key_hint(state, Action::Choice(ListAction::Leave), "closes");
     draw_panel(
         &format!(" {name}{goes}{unpins}{takes}{closes} "),
@@ -64,28 +73,31 @@ pub fn draw(state: &State, shown: &MessageList, buffer: &mut Buffer) {
         theme.quiet()
     };
     let summary = super::files::saving(state).unwrap_or_else(|| summary(state, shown));
-    let summary = truncate(&format!("  {summary}"), cells);
+    let age = state
+        .copy_label()
+        .filter(|_| shown.is_copy)
+        .map_or(String::new(), |label| label + " · ");
+    let summary = truncate(&format!("  {age}{summary}"), cells);
     draw_lines(
         [Line::from(Span::styled(summary, style))],
         parts.input,
         buffer,
     );
-    let count = layout::visible_results(state.size);
-    let in_sight = shown
-        .list
-        .found
-        .iter()
-        .enumerate()
-        .skip(shown.list.visible_start(count))
-        .take(count);
-    let rows = in_sight.flat_map(|(at, message)| {
+    let ListRows {
+        mut entries,
+        mut whole,
+    } = list_rows::lay_out(state, shown);
+    entries.dedup();
+    let rows = entries.into_iter().flat_map(|at| {
+        let message = &shown.list.found[at];
         let label = match shown.reminders.get(&message.id) {
             Some(at) => state.format_time(*at, " reminder %a %-d %b %H:%M ·"),
             None if shown.unread.contains(&message.id) => " new".to_owned(),
             None => String::new(),
         };
         let heading = heading(state, message, label, at == shown.list.at, cells);
-        std::iter::once(heading).chain(text(state, message, cells))
+        let whole = whole.take_if(|_| at == shown.list.at);
+        std::iter::once(heading).chain(whole.unwrap_or_else(|| text(state, message, cells)))
     });
     draw_lines(rows, parts.list, buffer);
 }

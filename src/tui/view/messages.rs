@@ -21,6 +21,8 @@ use crate::text::sanitize::{truncate, width};
 use crate::text::theme::Theme;
 use crate::text::unread_label::unread_label;
 
+mod welcome;
+
 /// Maximum number of typing users whose names are shown. If there are more, only their number is shown.
 const TYPING_NAMES_MAX: usize = 3;
 
@@ -36,7 +38,9 @@ pub fn draw(state: &State, area: Rect, buffer: &mut Buffer) {
         return draw_empty(&way, state, area, buffer);
     };
     let rows = sheet.visible_rows();
-    if rows.iter().all(Row::is_blank) {
+    let height = rows.iter().take_while(|row| row.is_blank()).count() as u16;
+    let has_welcome = welcome::draw(state, room, Rect { height, ..area }, buffer);
+    if !has_welcome && rows.iter().all(Row::is_blank) {
         return draw_empty(empty_reason(state, room), state, area, buffer);
     }
     draw_lines(rows.into_iter().map(|row| row.line), area, buffer);
@@ -114,8 +118,12 @@ fn standing_notice(state: &State) -> Option<String> {
         .room()
         .filter(|_| !state.is_online())
         .map(TuiRoom::unread_not_loaded);
-    if let Some(count @ 1..) = not_loaded {
-        return Some(format!("{count} more unread when connected"));
+    let unread = not_loaded
+        .filter(|count| *count > 0)
+        .map(|count| format!("{count} more unread when connected"));
+    let age = state.offline.is_shown.then(|| state.copy_label()).flatten();
+    if age.is_some() || unread.is_some() {
+        return Some(Vec::from_iter(age.into_iter().chain(unread)).join(" · "));
     }
     if state.composer().is_idle()
         && selection::marked(state).is_some()
@@ -163,11 +171,23 @@ pub fn draw_notice(state: &State, area: Rect, buffer: &mut Buffer) {
             let standing = standing_notice(state).filter(|_| names.is_empty());
             let text = saving.or(standing).unwrap_or_else(|| typing_text(&names));
             let writers = truncate(&text, left);
-            Line::from(Span::styled(writers, theme.quiet()))
+            let style = if state.offline.is_shown {
+                theme.strong()
+            } else {
+                theme.quiet()
+            };
+            Line::from(Span::styled(writers, style))
         }
     };
     draw_lines([words], area, buffer);
-    let below = Line::from(Span::styled(below, theme.accent()));
+    let below = Line::from(Span::styled(
+        below,
+        if room.is_some_and(|room| room.personal_unread() > 0) {
+            theme.accent()
+        } else {
+            theme.strong()
+        },
+    ));
     below.right_aligned().render(area, buffer);
 }
 

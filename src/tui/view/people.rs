@@ -33,6 +33,11 @@ pub fn draw(state: &State, area: Rect, buffer: &mut Buffer) {
     };
     let cells = usize::from(inner.width);
     let heading = truncate(&format!(" {}", count(state, room)), cells);
+    let heading = if state.offline.is_shown {
+        " offline".to_owned()
+    } else {
+        heading
+    };
     let heading = Line::from(Span::styled(heading, state.theme.quiet()));
     let people = members::listed(state, room);
     let rows_left = usize::from(inner.height).saturating_sub(1);
@@ -79,14 +84,21 @@ fn row(state: &State, person: &Listed<'_>, cells: usize) -> Line<'static> {
         _ if is_busy && person.presence != PersonPresence::Offline => {
             ("⊖", theme.warning(), theme.quiet())
         }
-        PersonPresence::Online => ("●", theme.good(), theme.name(person.uid)),
+        PersonPresence::Online => ("●", theme.good(), theme.plain()),
         PersonPresence::Away => ("◐", theme.quiet(), theme.quiet()),
         PersonPresence::Offline | PersonPresence::Removed => ("○", theme.quiet(), theme.quiet()),
     };
     let name = truncate(person.name, cells.saturating_sub(3));
     let beside = match person.presence {
         PersonPresence::Away if !is_busy => "away".to_owned(),
-        _ => state.beside_name(person.uid),
+        _ if is_busy || state.directory.is_external(person.uid) => state.beside_name(person.uid),
+        // The full name would only repeat the name. The person's card has it.
+        _ => state
+            .directory
+            .people
+            .get(person.uid)
+            .and_then(|it| it.status.clone())
+            .unwrap_or_default(),
     };
     let left = cells.saturating_sub(4 + width(&name));
     let beside = if left >= BESIDE_CELLS_MIN {

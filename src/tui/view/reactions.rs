@@ -45,7 +45,7 @@ fn row(
     let count = match (offer.count, offer.mine) {
         (0, _) => String::new(),
         (count, false) => format!(" {count}"),
-        (_, true) => " takes yours back".to_owned(),
+        (_, true) => " removes yours".to_owned(),
     };
     let name = if offer.name.is_empty() {
         String::new()
@@ -62,6 +62,6 @@ fn row(
         Span::styled(number, theme.quiet()),
         Span::styled(emoji, style),
         Span::styled(pad(&name, cells.saturating_sub(used)), style),
-        Span::styled(truncate(&count, cells), style.patch(theme.accent())),
+        Span::styled(truncate(&count, cells), style.patch(theme.strong())),
     ])
 }

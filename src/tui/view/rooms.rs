@@ -41,22 +41,26 @@ pub fn draw(state: &State, area: Rect, buffer: &mut Buffer) {
         ),
         None => Span::styled(" rooms", state.theme.quiet()),
     });
-    let all = list::rows(state, area.height);
-    let first = list::first_in_sight(state, &all, area.height);
+    let mut all = list::rows(state, area.height);
+    let hidden = list::scrolled_out(state, &all, area.height);
+    // The sign for the rooms above stands beside their heading, if that is in sight.
+    let has_heading = all[..hidden.start].last() == Some(&ListRow::Heading(RoomSection::Rooms));
+    let above_y = inner.y + if has_heading { hidden.start as u16 } else { 0 };
+    let above = Vec::from_iter(all.drain(hidden));
     let cells = usize::from(inner.width);
-    let in_sight = all.iter().skip(first).take(usize::from(inner.height));
+    let in_sight = all.iter().take(usize::from(inner.height));
     let rows = in_sight.map(|listed| match *listed {
         ListRow::Heading(section) => section_heading(state, section, cells),
         ListRow::Room { at } => row(state, at, cells),
     });
     draw_lines(std::iter::once(heading).chain(rows), inner, buffer);
-    let last = first + usize::from(inner.height).saturating_sub(1);
+    let last = usize::from(inner.height).saturating_sub(1);
     // The sign for the rooms below covers the count of the last visible one.
     let below = all
         .get(last.saturating_sub(1)..)
         .filter(|_| all.len() > last);
     for (rooms, sign, y) in [
-        (all.get(..first), "↑", inner.y),
+        (Some(&above[..]), "↑", above_y),
         (below, "↓", inner.bottom().saturating_sub(1)),
     ] {
         if let Some(word) = rooms.and_then(|rooms| hidden_unread(state, rooms, sign)) {
@@ -65,14 +69,14 @@ pub fn draw(state: &State, area: Rect, buffer: &mut Buffer) {
                 height: 1,
                 ..inner
             };
-            let word = Line::from(Span::styled(word, state.theme.accent()));
+
             word.right_aligned().render(area, buffer);
         }
     }
 }
 
 /// Returns the unread counts of rooms that are above or below the visible part of the list.
-fn hidden_unread(state: &State, rows: &[ListRow], sign: &str) -> Option<String> {
+fn hidden_unread(state: &State, rows: &[ListRow], sign: &str) -> Option<Line<'static>> {
     let rooms = rows.iter().filter_map(|row| match row {
         ListRow::Room { at, .. } => Some(&state.rooms[*at]),
         ListRow::Heading(_) => None,
@@ -80,7 +84,16 @@ fn hidden_unread(state: &State, rows: &[ListRow], sign: &str) -> Option<String> 
     let unread = rooms.clone().map(TuiRoom::attention_count).sum();
     let urgent = rooms.map(TuiRoom::personal_unread).sum();
     let counts = unread_label(unread, urgent, false);
-    (!counts.is_empty()).then(|| format!(" {sign} {counts}"))
+    (!counts.is_empty()).then(|| {
+        let mut line = Line::from(count_spans(state, &counts));
+        line.spans
+            .insert(0, Span::styled(format!(" {sign} "), state.theme.quiet()));
+        // The sign must not inherit the style of the row that it covers.
+        for span in &mut line.spans {
+            span.style = Style::reset().patch(span.style);
+        }
+        line
+    })
 }
 
 /// Returns a section's name, with the unread messages of the rooms that it hides.
@@ -104,7 +117,7 @@ fn section_heading(state: &State, section: RoomSection, cells: usize) -> Line<'s
     );
     Line::from(vec![
         Span::styled(name, state.theme.quiet()),
-        Span::styled(unread, state.theme.accent()),
+        Span::styled(unread, state.theme.quiet()),
     ])
 }
 
@@ -143,12 +156,25 @@ fn row(state: &State, at: usize, cells: usize) -> Line<'static> {
     let name = pad(&title, name_cells);
     let style = title_style(state, at);
     let gap = cells.saturating_sub(2 + width(&name) + tail_cells);
-    Line::from(vec![
+    let head = vec![
         Span::styled(format!("{number} "), theme.quiet()),
         Span::styled(name, style),
         Span::raw(" ".repeat(gap)),
-        Span::styled(tail, theme.accent()),
-    ])
+    ];
+    Line::from([head, count_spans(state, &tail)].concat())
+}
+
+/// Styles a label such as `!2 5`: the mentions get the accent, and the rest is dim.
+fn count_spans(state: &State, label: &str) -> Vec<Span<'static>> {
+    let words = label.split_inclusive([' ', '✎']);
+    words
+        .map(|word| {
+            Span::styled(
+                word.to_owned(),
+                state.theme.count(word.starts_with('!').into()),
+            )
+        })
+        .collect()
 }
 
 fn has_hidden_draft(state: &State, at: usize) -> bool {
@@ -202,22 +228,9 @@ pub fn tabs(state: &State, cells: usize) -> Vec<(Option<usize>, Line<'static>)> 
         fitting.push((place, at, line));
     }
     let others = &rooms[fitting.len()..];
-    let has_unread = others
-        .iter()
-        .any(|(_, at)| state.rooms[*at].attention_count() > 0);
-    let style = if has_unread {
-        state.theme.accent()
-    } else {
-        state.theme.quiet()
-    };
     let others = (!others.is_empty()).then(|| {
-        (
-            None,
-            Line::from(Span::styled(
-                format!(" +{}{} ", others.len(), calls_among(state, others)),
-                style,
-            )),
-        )
+        let label = format!(" +{}{} ", others.len(), calls_among(state, others));
+        (None, Line::from(count_spans(state, &label)))
     });
     fitting.sort_by_key(|(place, ..)| *place);
     fitting
@@ -255,12 +268,12 @@ fn tab(state: &State, at: usize) -> Line<'static> {
     } else {
         format!(" {tail} ")
     };
-    Line::from(vec![
+    let head = vec![
         Span::styled(number, theme.quiet()),
         Span::styled(
             truncate(&room.title(), TAB_TITLE_CELLS),
             title_style(state, at),
         ),
-        Span::styled(tail, theme.accent()),
-    ])
+    ];
+    Line::from([head, count_spans(state, &tail)].concat())
 }

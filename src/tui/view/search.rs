@@ -22,7 +22,7 @@ use crate::text::wrap::wrap;
 const EXAMPLES: [(&str, &str); 9] = [
     ("disk full", "both words"),
     ("\"disk full\"", "one phrase"),
-    ("deploy*", "words that begin so"),
+    ("deploy*", "words with this prefix"),
     ("from:alice", "who wrote it; from:me"),
     ("in:ops", "where; in:@bob"),
     ("has:link", "with a link; has:file"),
@@ -61,7 +61,7 @@ pub fn draw(state: &State, buffer: &mut Buffer) -> Option<Position> {
 fn result_count(state: &State) -> String {
     let search = &state.search;
     let partial = if search.partial {
-        "; the node still reads its log, search again soon"
+        "; the index is not complete, search again soon"
     } else {
         ""
     };
@@ -107,7 +107,7 @@ fn result_lines(state: &State, area: Rect) -> Vec<Line<'static>> {
         Phase::Asked => sentence("searching …", theme.quiet()),
         Phase::Failed(why) => sentence(why, theme.warning()),
         Phase::Done if search.partial => sentence(
-            "nothing was found yet: the node still reads its log for searching",
+            "nothing was found yet: the search index is still being built",
             theme.quiet(),
         ),
         Phase::Done if search.by_prefix => sentence(
@@ -120,7 +120,7 @@ fn result_lines(state: &State, area: Rect) -> Vec<Line<'static>> {
                 let typed = crate::text::sanitize::pad(typed, EXAMPLE_CELLS.min(cells));
                 let finds = truncate(finds, cells.saturating_sub(EXAMPLE_CELLS));
                 Line::from(vec![
-                    Span::styled(typed, theme.accent()),
+                    Span::styled(typed, theme.inline_code()),
                     Span::styled(finds, theme.quiet()),
                 ])
             };

@@ -6,12 +6,14 @@ use ratatui::text::{Line, Span};
 use crate::files::opening::openables;
 use crate::files::reading::files_of;
 use crate::input::bindings::{FeatureAction, KeyAction};
+use crate::input::keys::ListAction;
 use crate::input::keys::{Action, MessageAction};
 use crate::model::event::OutboxEntry;
 use crate::model::selection::SelectedMessage;
 use crate::model::state::State;
 use crate::model::timeline::Post;
 use crate::reading::selection::chosen;
+use crate::reading::selection::chosen_pointer;
 use crate::rows::screen::screen_regions;
 use crate::text::file_lines::with_names;
 use crate::text::sanitize::{sanitize_text, truncate, width};
@@ -24,6 +26,7 @@ const LEAVE_LABEL: &str = "back";
 pub fn detail(state: &State, cells: usize) -> Line<'static> {
     let theme = state.theme;
     let (parts, style) = match chosen(state) {
+        Some(_) if chosen_pointer(state).is_some() => return Line::default(),
         Some(SelectedMessage::Post(post)) => (post_details(state, post), theme.strong()),
         Some(SelectedMessage::Pending(own)) => match own.failed {
             None => (unsent_details(state, own), theme.warning()),
@@ -95,7 +98,7 @@ fn unsent_details(state: &State, own: &OutboxEntry) -> Vec<String> {
         None => vec![
             "yours".to_owned(),
             "no node has it yet".to_owned(),
-            "sent again by itself".to_owned(),
+            "retrying".to_owned(),
             written,
         ],
         Some(reason) => vec![format!("not sent: {reason}"), written],
@@ -160,6 +163,10 @@ pub fn more_keys(state: &State, cells: usize) -> Line<'static> {
 type Hint = (String, &'static str);
 
 fn hints(state: &State) -> Vec<Hint> {
+    if chosen_pointer(state).is_some() {
+        let key = state.keys.first(Action::Choice(ListAction::Take));
+        return Vec::from_iter(key.map(|key| (key, "open thread")));
+    }
     let key = |message_action| state.keys.first(Action::Deed(message_action));
     let released = available_actions(state)
         .into_iter()
@@ -245,7 +252,7 @@ fn split_hints(hints: Vec<Hint>, mut cells: usize) -> (Vec<Hint>, Vec<Hint>, usi
 fn hint_line(state: &State, hints: Vec<Hint>) -> Line<'static> {
     let spans = hints.into_iter().flat_map(|(key, words)| {
         [
-            Span::styled(key, state.theme.accent()),
+            Span::styled(key, state.theme.strong()),
             Span::raw(format!(" {words}  ")),
         ]
     });

@@ -90,7 +90,7 @@ fn lines(state: &State, area: Rect) -> Vec<Line<'static>> {
     let room = usize::from(area.width).saturating_sub(SIGN_CELLS);
     let word = state.flash.as_ref();
     if let Some(rows) = flash::rows(state) {
-        let style = word.map_or(style, |_| theme.accent());
+        let style = word.map_or(style, |_| theme.strong());
         let name = flash::name_before(state);
         let indented = std::iter::repeat(vec![Span::raw(" ".repeat(SIGN_CELLS + width(&name)))]);
         let room = room.saturating_sub(width(&name));
@@ -121,7 +121,7 @@ fn lines(state: &State, area: Rect) -> Vec<Line<'static>> {
     if failed > 0 {
         news.push(Span::styled(format!("{failed} failed"), theme.wrong()));
     }
-    let word = word.map(|flash| Span::styled(sanitize_text(&flash.text, false), theme.accent()));
+    let word = word.map(|flash| Span::styled(sanitize_text(&flash.text, false), theme.strong()));
     let words = words.into_iter();
     let words = words.map(|words| Span::styled(sanitize_text(&words, false), style));
     let parts = fit_parts(words.collect(), name, news, word, room);

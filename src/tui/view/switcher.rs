@@ -74,11 +74,7 @@ fn row(state: &State, entry: &SwitcherEntry, chosen: bool, cells: usize) -> Line
     }
     if !tail.is_empty() {
         let gap = cells.saturating_sub(2 + used + width(tail) + 1);
-        let tail_style = if count.is_empty() {
-            theme.quiet()
-        } else {
-            theme.accent()
-        };
+        let tail_style = theme.count(entry.urgent);
         spans.push(Span::styled(" ".repeat(gap), on(theme.plain())));
         spans.push(Span::styled(truncate(tail, cells), on(tail_style)));
         spans.push(Span::styled(" ", on(theme.plain())));

@@ -53,7 +53,7 @@ pub fn refused(state: &mut State, nonce: &Nonce, error: &ErrorFrame) -> Vec<Effe
     if matches!(&change, OutboxChange::Delete { id } if gone(id)) {
         return vec![state.save_outbox()];
     }
-    let text = format!("{} was refused: {}", change.name(), error.message);
+    let text = format!("{} was rejected: {}", change.name(), error.message);
     let now = state.now;
     match state.find(&room) {
         Some(room) if room.timeline.newer == HistoryEdge::End => {

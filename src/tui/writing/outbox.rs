@@ -70,7 +70,9 @@ pub(crate) fn submit_as(
     nonce: Nonce,
     what: OutboxContent,
 ) -> Result<Vec<Effect>, String> {
-    let room = state.room().ok_or("there is no room")?;
+    let room = state
+        .room()
+        .ok_or("no room is open: /join ROOM opens one")?;
     if state.shows_archived_room()
         && !matches!(
             what,
@@ -79,7 +81,7 @@ pub(crate) fn submit_as(
             }
         )
     {
-        return Err(format!("{} is archived: nobody writes here", room.title()));
+        return Err(format!("{} is archived and read-only", room.title()));
     }
     let mut own = OutboxEntry {
         uid: state.me.as_ref().map(|me| me.uid.clone()),
@@ -94,6 +96,28 @@ pub(crate) fn submit_as(
     state.unsent.push(own);
     let effects = write.into_iter().chain([state.save_outbox()]).collect();
     Ok(hold_until_first_session(state, effects))
+}
+
+/// Submits a change in any room, and joins that room if necessary.
+pub(crate) fn submit_change_in(
+    state: &mut State,
+    room: String,
+    change: OutboxChange,
+) -> Vec<Effect> {
+    let mut own = OutboxEntry {
+        uid: state.me.as_ref().map(|me| me.uid.clone()),
+        with: state.find(&room).and_then(|room| room.with.clone()),
+        room,
+        nonce: state.nonces.next(state.now),
+        ts: state.now,
+        failed: None,
+        what: OutboxContent::Change { change },
+    };
+    let write = own.send_effect(&mut state.files, state.now);
+    state.unsent.push(own);
+    let mut effects = membership::open_outbox_rooms(state);
+    effects.extend(write.into_iter().chain([state.save_outbox()]));
+    hold_until_first_session(state, effects)
 }
 
 /// Sends the messages whose files have all been uploaded by now.
@@ -146,7 +170,7 @@ pub fn resend(state: &mut State, wanted: impl Fn(&OutboxEntry) -> bool) -> Vec<E
         }
     }
     if effects.is_empty() {
-        state.show_flash("nothing has failed here");
+        state.show_flash("there are no failed messages here");
         return effects;
     }
     effects.push(state.save_outbox());
@@ -163,7 +187,7 @@ pub fn discard(state: &mut State, dropped: impl Fn(&OutboxEntry) -> bool) -> Vec
     state.unsent.retain(stays);
     let count = before - state.unsent.len();
     if count == 0 {
-        state.show_flash("nothing has failed here");
+        state.show_flash("there are no failed messages here");
         return Vec::new();
     }
     state.show_flash(format!("{count} dropped"));

@@ -59,15 +59,15 @@ pub(crate) fn send_parts(
         .map(Text::as_str)
         .collect::<Vec<_>>()
         .join("\n");
-    let in_thread = state.thread.as_deref().map(|pane| {
-        let mut messages = pane.room.timeline.messages_newest_first();
-        let last = messages.find(|message| !message.deleted && !state.is_me(&message.uid));
-        last.map_or(&pane.root, |message| &message.id).clone()
-    });
+    let in_thread = state.thread.as_deref().map(|pane| pane.root.clone());
+    // All parts of a long reply belong into its thread.
+    let in_thread = in_thread.or_else(|| reply_to.clone().filter(|_| state.shows_folded_room()));
     let Some(room) = state.rooms.get_mut(state.active) else {
-        return Err("there is no room to say this in: /join ROOM enters one".to_owned());
+        return Err("no room is open: /join ROOM opens one".to_owned());
     };
-    (room.first_unread, room.count.is_marked) = (None, false);
+    if in_thread.is_none() {
+        (room.first_unread, room.count.is_marked) = (None, false);
+    }
     room.typing_sent = None;
     let mut effects = reader::to_newest(state);
     let mut reply_to = reply_to;
@@ -151,7 +151,9 @@ fn room_message<'a>(state: &'a State, id: &MessageId) -> Option<&'a Message> {
 /// # Errors
 /// If the newest messages are not loaded.
 pub fn newest_first(state: &State) -> Result<impl Iterator<Item = &Message>, String> {
-    let room = state.room().ok_or("there is no room")?;
+    let room = state
+        .room()
+        .ok_or("no room is open: /join ROOM opens one")?;
     if room.is_loading() {
         let title = room.title();
         return Err(format!("the messages of {title} are not loaded yet"));
@@ -164,7 +166,8 @@ pub fn newest_first(state: &State) -> Result<impl Iterator<Item = &Message>, Str
         ));
     }
     let items = room.timeline.iter().rev();
-    Ok(items.filter_map(|(_, item)| Some(&item.post()?.message)))
+    let messages = items.filter_map(|(_, item)| Some(&item.post()?.message));
+    Ok(messages.filter(|message| !room.timeline.is_folded(&message.id)))
 }
 
 /// Checks that a node has acknowledged all of the user's messages in the shown room. Until then, the user cannot edit,

@@ -8,9 +8,12 @@ use std::path::{Path, PathBuf};
 
 use chat_client::keyring::Server;
 use chat_common::{private_file, text_file};
+use chat_tui::runtime::OFFLINE_FOLDER;
 
 use super::lock_folder;
 use super::{KnownChat, KnownChats, add_new, has};
+use crate::cli::discovery::identity::token_files;
+use crate::cli::settings::dirs;
 
 const FIRST_FOLDER: &str = ".";
 
@@ -24,7 +27,7 @@ const LISTS: [&str; 6] = [
     "muted",
 ];
 
-const OTHER_KINDS: [&str; 3] = ["former", "quiet", "settings"];
+const OTHER_KINDS: [&str; 4] = ["former", "quiet", "settings", OFFLINE_FOLDER];
 
 /// Returns the folder of the chat that has these addresses, of which an earlier one counts more. `server` has answered at
 /// the first. `earlier` are the addresses of the chat whose files a version up to 0.3.0 has most likely left.
@@ -51,6 +54,25 @@ pub(crate) fn find(
     match folder.as_str() {
         FIRST_FOLDER => state.to_owned(),
         folder => state.join(folder),
+    }
+}
+
+/// Deletes the offline copies of all chats that have expired or have no saved token, and those of the user with the id
+/// `signed_out`.
+pub(crate) fn prune_offline_copies(signed_out: Option<&str>) {
+    let Ok(state) = dirs::state_dir() else { return };
+    let mut users = Vec::from_iter(
+        token_files::all(&state, |_| true)
+            .iter()
+            .map(|file| token_files::token_user(&file.token)),
+    );
+    users.retain(|user| Some(user.as_str()) != signed_out);
+    let others = std::fs::read_dir(state.join("chats"))
+        .into_iter()
+        .flatten()
+        .flatten();
+    for folder in others.map(|entry| entry.path()).chain([state]) {
+        chat_tui::runtime::prune_offline_copies(&folder, |uid| users.contains(&uid.to_string()));
     }
 }
 
@@ -113,7 +135,7 @@ fn with_folder(
     at
 }
 
-/// Moves the files to another folder of the same chat. If both have a file that is no list, both stay.
+/// Moves the files to another folder of the same chat. If both have a file that is neither a list nor an offline copy, both stay.
 fn move_files(from: &Path, to: &Path) -> io::Result<()> {
     for kind in LISTS
         .into_iter()
@@ -127,6 +149,8 @@ fn move_files(from: &Path, to: &Path) -> io::Result<()> {
             let target = to.join(file.file_name());
             if !target.exists() {
                 std::fs::rename(file.path(), target)?;
+            } else if kind == OFFLINE_FOLDER {
+                std::fs::remove_file(file.path())?;
             } else if LISTS.contains(&kind) {
                 let (there, moved) = (text_file::read(&target)?, text_file::read(&file.path())?);
                 let mut lines = Vec::from_iter(there.lines());

@@ -55,6 +55,13 @@ pub(crate) fn with_advice(cluster: &Cluster) -> Vec<health::Alarm> {
         alarm.with_fix("systemctl status chat-node     # on its machine")
     }));
     all.extend(cluster.health().alarms.iter().cloned());
+    // Forgetting a node needs a running one, and is no remedy for an outage of all.
+    if cluster.outage_at.is_some() || cluster.nodes_up().next().is_none() {
+        for alarm in &mut all {
+            alarm.fix = Vec::from_iter(alarm.fix.lines().filter(|line| !line.contains("forget")))
+                .join("\n");
+        }
+    }
     let silent = cluster
         .nodes
         .values()

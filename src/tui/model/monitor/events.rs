@@ -118,7 +118,7 @@ impl ClusterEventKind {
             ClusterEventKind::Alarm(alarm) => format!("alarm: {alarm}"),
             ClusterEventKind::Over(alarm) => format!("over: {alarm}"),
             ClusterEventKind::Moved { from } => {
-                format!("gives the figures now, instead of {from}")
+                format!("reports the statistics now, instead of {from}")
             }
         }
     }

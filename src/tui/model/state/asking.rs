@@ -15,7 +15,8 @@ use crate::model::event::Effect;
 use crate::model::outcome::Outcome;
 
 pub(crate) const CONNECTION_LOST: &str = "the connection was lost before the answer came";
-pub(crate) const NODE_TOO_OLD: &str = "this node is too old for that: it has to be upgraded";
+pub(crate) const NODE_TOO_OLD: &str =
+    "this node is too old for that: ask the operator to upgrade it";
 
 /// The requests on their way to the node and back.
 #[derive(Clone, Debug, Default)]
@@ -45,6 +46,8 @@ pub(crate) enum Topic {
     Urgency,
     Monitor,
     AdminList,
+    OfflineCopy,
+    LinkedMessage,
 }
 
 /// Why a request has no answer.

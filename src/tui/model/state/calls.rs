@@ -1,11 +1,13 @@
 //! Whom messages call: the user's names and groups, followed threads, and urgent messages.
 
 use chat_markup::{Calls, fold_name, group_words, signed_names};
+use chat_protocol::requests::ACKNOWLEDGED;
 use chat_protocol::requests::{Group, ThreadState, UrgentAlert, UrgentMessage};
 use chat_protocol::server::Message;
 use chat_protocol::{MessageId, Ts, Uid};
 
 use super::State;
+use crate::model::event::{OutboxChange, OutboxContent};
 use crate::model::room::TuiRoom;
 
 #[derive(Clone, Debug, Default)]
@@ -89,7 +91,7 @@ impl State {
         self.is_named_in(message, was_online) || (!self.has_calls() && self.is_answered_by(message))
     }
 
-    fn is_named_in(&self, message: &Message, was_online: bool) -> bool {
+    pub(crate) fn is_named_in(&self, message: &Message, was_online: bool) -> bool {
         let text = message
             .text
             .as_deref()
@@ -183,6 +185,17 @@ impl State {
         // The node does not know whom a guest ignores.
         urgent.alert_for(|uid| self.is_me(uid)) != UrgentAlert::None
             && !self.ignored.hides(&urgent.id.uid(), &urgent.from)
+            && !self.is_acknowledging(&urgent.id)
+    }
+
+    /// Returns whether the user's acknowledgement of this message waits in the outbox.
+    pub(crate) fn is_acknowledging(&self, message: &MessageId) -> bool {
+        self.unsent.iter().any(|own| match &own.what {
+            OutboxContent::Change {
+                change: OutboxChange::React { id, emoji, on },
+            } => *on && id == message && emoji == ACKNOWLEDGED,
+            _ => false,
+        })
     }
 
     /// Returns the urgent messages that wait for the user, the oldest first.

@@ -1,7 +1,12 @@
 //! Links to messages that the client has not finished with, and the hyperlinks on the screen.
 
-use chat_protocol::MessageId;
+use std::collections::HashMap;
 
+use chat_protocol::MessageId;
+use chat_protocol::server::Message;
+
+use super::State;
+use crate::model::room::TuiRoom;
 use crate::text::hyperlinks::Hyperlinks;
 
 #[derive(Clone, Debug, Default)]
@@ -13,4 +18,28 @@ pub(crate) struct PendingLinks {
     /// While a command runs: the message that the user was answering when typing it.
     pub answered: Option<MessageId>,
     pub on_screen: Hyperlinks,
+    /// The messages that the client has requested in order to quote them; `None` without an answer.
+    pub quoted: HashMap<MessageId, Option<Message>>,
+}
+
+impl State {
+    /// Finds a message that `room` quotes, unless its author is ignored.
+    pub(crate) fn quoted_message<'a>(
+        &'a self,
+        room: &'a TuiRoom,
+        id: &MessageId,
+    ) -> Option<&'a Message> {
+        if let Some(post) = room.timeline.post(id) {
+            return (!post.ignored).then_some(&post.message);
+        }
+        let requested = self.links.quoted.get(id).and_then(Option::as_ref);
+        let copied = || {
+            self.offline
+                .is_shown
+                .then(|| self.offline.copy.message(id))?
+        };
+        requested
+            .or_else(copied)
+            .filter(|message| !self.ignored.hides(&message.uid, &message.from))
+    }
 }

@@ -19,7 +19,7 @@ impl State {
     }
 
     /// Gives the free numbers to the rooms that have none, from the top down. A room keeps its number until the user
-    /// leaves it. Only the shown room takes the number of one that is not open, such as a conversation of an earlier run.
+    /// leaves it. The shown room also takes the number of one that is not open, such as a conversation of an earlier run.
     pub(crate) fn number_rooms(&mut self) {
         let free = |state: &State| {
             let numbers = &state.device.room_numbers;
@@ -36,6 +36,7 @@ impl State {
                 }
             }
         }
+        self.number_favourites();
         let is_shown_without =
             self.active < self.rooms.len() && self.number_of(self.active).is_none();
         if is_shown_without && self.shown_before.is_some() {
@@ -55,6 +56,25 @@ impl State {
         }
     }
 
+    /// A favourite without a number takes the highest one from a room that is neither a favourite nor shown.
+    fn number_favourites(&mut self) {
+        let (favourites, numbers) = (&self.device.favourites, &mut self.device.room_numbers);
+        let shown = self.rooms.get(self.active).map(|room| &room.name);
+        for room in self
+            .rooms
+            .iter()
+            .filter(|room| favourites.contains(&room.name))
+        {
+            if !numbers.values().any(|name| *name == room.name)
+                && let Some(name) = numbers
+                    .values_mut()
+                    .rfind(|name| !favourites.contains(*name) && Some(&**name) != shown)
+            {
+                name.clone_from(&room.name);
+            }
+        }
+    }
+
     /// Moves a number to a room's new name, unless that has one.
     pub(crate) fn move_room_number(&mut self, from: &str, to: &str) {
         let numbers = &mut self.device.room_numbers;
@@ -66,8 +86,8 @@ impl State {
         }
     }
 
-    /// Returns the indexes of all rooms in the order of the list, which is that of the page: the favourites, the rooms
-    /// by name, then the conversations.
+    /// Returns the indexes of all rooms in the order of the list, which is that of the page: the favourites, the
+    /// conversations and the rooms, each by name.
     pub(crate) fn ordered_rooms(&self) -> Vec<usize> {
         let mut order: Vec<usize> = (0..self.rooms.len()).collect();
         order.sort_by_cached_key(|at| {

@@ -1,9 +1,10 @@
 //! The pane that shows one thread in place of its room, or beside it.
 
-use chat_protocol::MessageId;
+use chat_protocol::{MessageId, Ts};
 
 use super::State;
 use crate::model::room::TuiRoom;
+use crate::model::unread::CountSource;
 
 /// A thread, with its own messages, scroll position and composer. They are held as a room with the name of the thread's
 /// room. While the pane is open, [`State::room`] returns that one, so scrolling, selecting and writing work as anywhere.
@@ -14,9 +15,26 @@ pub(crate) struct ThreadPane {
     pub room: TuiRoom,
     /// Whether the user follows the thread, once the node has said so.
     pub is_followed: Option<bool>,
+    /// The reply to which the user has jumped, until it has loaded.
+    pub jump_to: Option<MessageId>,
+    /// The first reply that the room has announced as new.
+    pub first_new: Option<MessageId>,
+    /// The messages are outdated or from the offline copy, and the client requests the thread from this time on.
+    pub reload_at: Option<Ts>,
 }
 
 impl State {
+    /// Returns whether the replies of this room appear only in their threads.
+    pub(crate) fn folds_replies_in(&self, room: &TuiRoom) -> bool {
+        let has_threads = self.requests.are_sent && self.counting.source != CountSource::RoomList;
+        has_threads && !self.device.shows_replies && !room.is_conversation()
+    }
+
+    /// Returns whether a reply to a message on the screen belongs into a thread that is not open.
+    pub(crate) fn shows_folded_room(&self) -> bool {
+        self.thread.is_none() && self.room().is_some_and(|room| self.folds_replies_in(room))
+    }
+
     /// Returns to the room. A draft in the pane waits until the user opens the thread again.
     pub(crate) fn close_thread(&mut self) {
         let Some(pane) = self.thread.take() else {

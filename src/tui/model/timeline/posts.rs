@@ -45,6 +45,7 @@ impl Timeline {
 
     /// Inserts a message at its position. If it is loaded already, merges the two copies.
     pub fn insert(&mut self, message: Message) -> InsertResult {
+        self.folded.inputs = None;
         let place = position_of(&message);
         let Some(held_at) = self.positions.get(&message.id).cloned() else {
             self.positions.insert(message.id.clone(), place.clone());
@@ -91,6 +92,7 @@ impl Timeline {
     pub(super) fn update(&mut self, update: &MessageUpdate) {
         if let Some(post) = self.post_mut(&update.id) {
             post.message.apply(update);
+            self.folded.inputs = None;
         }
     }
 }

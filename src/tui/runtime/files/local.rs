@@ -58,11 +58,13 @@ pub(super) fn describe(typed: &str) -> Result<Attachment, String> {
         let path = std::path::absolute(expand_home(typed))?;
         let about = fs::metadata(&path)?;
         if about.is_dir() {
-            return Err(io::Error::other("that is a folder: pack it first"));
+            return Err(io::Error::other("that is a folder: zip it first"));
         }
         // Opening a pipe would wait for ever, and the files in /proc claim to be empty.
         if !about.is_file() || (File::open(&path)?.read(&mut [0])? > 0 && about.len() == 0) {
-            return Err(io::Error::other("that is no ordinary file: copy it first"));
+            return Err(io::Error::other(
+                "that is not a regular file: copy it first",
+            ));
         }
         let name = path.file_name().unwrap_or_default().to_string_lossy();
         Ok(Attachment::new(&name, as_text(&path)?, about.len()))
@@ -183,7 +185,7 @@ mod tests {
         for (typed, why) in [
             (path("plans"), "a folder"),
             (path("none"), "there is no file"),
-            ("/dev/null".to_owned(), "no ordinary file"),
+            ("/dev/null".to_owned(), "not a regular file"),
         ] {
             assert!(describe(&typed).unwrap_err().contains(why), "{typed}");
         }

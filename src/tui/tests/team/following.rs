@@ -150,3 +150,10 @@ fn one_key_follows_the_thread_of_the_selected_message() {
     assert_eq!(alice.answer("follow_thread", thread(true, 0))["on"], true);
     alice.sees("you follow this thread");
 }
+
+#[test]
+fn next_unread_opens_a_followed_thread() {
+    let mut alice = with_unread_reply();
+    alice.alt(KeyCode::Char('a'));
+    assert_eq!(alice.request("thread").unwrap()["id"], json!(question().id));
+}

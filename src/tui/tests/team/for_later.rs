@@ -93,7 +93,7 @@ fn a_note_to_oneself_stays_in_one_conversation_and_is_not_unread() {
     let nonce = alice.pending_messages(1)[0].nonce.clone();
     alice.acknowledge_in("@alice", &nonce, 1);
     alice.receive_message(in_room("@alice", message(2, "alice", "and tea")));
-    assert_eq!(alice.listed(), ["#lobby", "@alice"]);
+    assert_eq!(alice.listed(), ["@alice", "#lobby"]);
     assert_eq!(alice.counts("@alice"), (0, 0));
     alice.sees("and tea");
 }

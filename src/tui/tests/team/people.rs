@@ -137,7 +137,7 @@ fn a_conversation_of_three_is_shown_by_its_people() {
         alice.answer("conversation", answer)["users"],
         json!(["lena", "ivo"])
     );
-    assert_eq!(alice.listed(), ["#lobby", "ivo, lena"]);
+    assert_eq!(alice.listed(), ["ivo, lena", "#lobby"]);
     assert_eq!(alice.pending_messages(1)[0].text(), "hi both");
     alice.does_not_see("&ivo");
 

@@ -76,3 +76,15 @@ fn the_rooms_that_only_this_device_had_muted_move_to_the_node_once() {
     assert!(!alice.state.rooms[0].muted);
     assert_eq!(alice.request("preferences"), None);
 }
+
+#[test]
+fn in_a_long_list_conversations_stay_in_sight_and_a_favourite_gets_a_number() {
+    let names = Vec::from_iter((10..50).map(|n| format!("infra-kubernetes-{n}")));
+    let mut alice = Alice::connected(&Vec::from_iter(names.iter().map(String::as_str)));
+    alice.receive_message(in_room("@bob", message(1, "bob", "hi")));
+    alice.state.device.favourites.insert(names[20].clone());
+    alice.submit("/join infra-kubernetes-49");
+    alice.sees("@bob");
+    alice.sees("9 #infra-kubernetes-30");
+    alice.sees("#infra-kubernetes-48");
+}

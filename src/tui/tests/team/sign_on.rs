@@ -10,9 +10,9 @@ fn the_reminder_shows_its_link_once_however_often_other_devices_connect() {
         alice.hear(json!({"type": "sign_on_due", "until": until, "url": url}));
     }
     alice.sees(url);
-    assert_eq!(alice.screen().matches("your sign-on runs out").count(), 1);
+    assert_eq!(alice.screen().matches("sign on again").count(), 1);
     alice.hear(json!({"type": "sign_on_due"}));
-    alice.sees("your sign-on no longer runs out soon");
+    alice.sees("your sign-on is renewed");
 }
 
 #[test]
@@ -23,5 +23,5 @@ fn a_reminder_at_the_start_waits_for_the_room() {
     alice.joined("lobby", Vec::new(), false);
     alice.wait(1);
     assert_eq!(alice.state.account.sign_on_reminder, None);
-    alice.sees("your sign-on runs out");
+    alice.sees("sign on again");
 }

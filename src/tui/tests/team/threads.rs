@@ -49,18 +49,21 @@ fn the_first_message_counts_its_replies_as_they_come_and_go() {
 }
 
 #[test]
-fn the_pane_shows_the_thread_alone_and_replies_to_its_last_message() {
+fn the_pane_shows_the_thread_alone_and_replies_to_its_first_message() {
     let mut alice = with_thread();
     open_thread(&mut alice);
     alice.receive_message(message(4, "ivo", "pizza?"));
     let last = reply(&answer(), message(5, "bob", "since when?"));
-    alice.receive_message(last.clone());
+    alice.receive_message(last);
     alice.sees("since when?");
     alice.does_not_see("lunch?");
     alice.does_not_see("pizza?");
 
     alice.submit("since noon");
-    assert_eq!(alice.pending_messages(0)[0].reply_to(), Some(&last.id));
+    assert_eq!(
+        alice.pending_messages(0)[0].reply_to(),
+        Some(&question().id)
+    );
 }
 
 #[test]
@@ -101,20 +104,6 @@ fn room_and_thread_keep_their_own_drafts() {
     assert_eq!(crate::writing::drafts::collect(&mut alice.state).len(), 2);
     open_thread(&mut alice);
     alice.sees("> for the thread");
-}
-
-#[test]
-fn folding_hides_replies_but_not_those_that_call_the_user() {
-    let mut alice = with_thread();
-    alice.submit("/replies fold");
-    alice.does_not_see("only the replica");
-    let call = reply(&question(), message(4, "lena", "@alice can you look"));
-    alice.receive_message(call.clone());
-    alice.answer("threads", json!({"type": "threads", "room": "lobby", "threads": [], "roots": {call.id.as_str(): question().id}}));
-    alice.sees("can you look");
-
-    alice.submit("/replies show");
-    alice.sees("only the replica");
 }
 
 #[test]

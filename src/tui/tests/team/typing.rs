@@ -31,8 +31,8 @@ const SCENES: &[Scene] = &[
     ("a click", true, |alice| click(alice, "helm")),
     ("a click after a selection", true, |alice| { on_message(alice, "d"); click(alice, "helm") }),
     ("a click on the heading", true, |alice| { on_message(alice, ""); click(alice, "#lobby") }),
-    ("the help", true, |alice| alice.press(KeyCode::F(1))),
-    ("the help over a selection", true, |alice| { on_message(alice, ""); alice.press(KeyCode::F(1)) }),
+    ("the help", false, |alice| alice.press(KeyCode::F(1))),
+    ("the help over a selection", false, |alice| { on_message(alice, ""); alice.press(KeyCode::F(1)) }),
     ("a closed text", true, |alice| on_message(alice, "Vq")),
     ("closed reactions", true, |alice| { on_message(alice, "+"); alice.press(KeyCode::Esc) }),
     ("a card", true, |alice| on_message(alice, "w")),
@@ -298,5 +298,11 @@ fn a_look_into_a_room_without_a_connection_reads_nothing_that_was_not_shown() {
 fn help_with_a_word_lists_the_commands_that_mention_it() {
     let mut alice = owner();
     alice.submit("/help pinned");
-    alice.sees("/pins: pinned messages");
+    alice.sees("/pins");
+    alice.sees("Alt+P");
+    alice.does_not_see("/join");
+    alice.ctrl('u');
+    alice.submit("suspend");
+    alice.sees("Alt+Q");
+    assert!(alice.sent_writes().is_empty());
 }

@@ -133,6 +133,6 @@ fn the_message_after_a_refused_one_is_made_urgent_at_once() {
 fn an_urgent_text_that_names_nobody_stays_in_the_composer() {
     let mut alice = Alice::with_calls(Vec::new());
     alice.submit("/urgent the shop is down");
-    alice.sees("whom shall it alert?");
+    alice.sees("must mention a person");
     assert!(alice.sent_writes().is_empty());
 }

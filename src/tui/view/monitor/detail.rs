@@ -141,7 +141,7 @@ impl DetailLines {
         );
         self.figure("waiting", &queues);
         let replays = format!(
-            "{} times fell behind, {} gaps told",
+            "{} times fell behind, {} gaps reported",
             format::count(f.replays),
             format::count(f.gaps)
         );
@@ -242,7 +242,7 @@ impl DetailLines {
             );
         }
         let words = format!(
-            "{state} · {} there and back · {} behind · clock {} · {} queued · {} · {}",
+            "{state} · {} round trip · {} behind · clock {} · {} queued · {} · {}",
             format::micros(peer.rtt_us),
             format::count(peer.lag_events),
             format::signed_micros(peer.clock_offset_us),
@@ -268,7 +268,7 @@ impl DetailLines {
                 Some(..=0) => "its https certificate has expired".to_owned(),
                 Some(s) => {
                     let lasting = format::duration(s.unsigned_abs());
-                    format!("its https certificate is good for {lasting}")
+                    format!("its https certificate is valid for {lasting}")
                 }
             };
             let words = format!("{} · {certificate}", bridge.address);

@@ -109,7 +109,7 @@ fn missing_reason(state: &State) -> Option<String> {
         let back = back.unwrap_or_default();
         return Some(format!(" {node}: {NOT_ADMIN_TEXT}. {back}"));
     }
-    Some(" waiting for the nodes' figures …".to_owned())
+    Some(" waiting for the nodes' statistics …".to_owned())
 }
 
 /// Draws the machines, and below them as much as fits.

@@ -65,7 +65,7 @@ pub fn draw_header(state: &State, alarms: &[Alarm], area: Rect, buffer: &mut Buf
     if unread > 0 {
         spans.push(Span::styled(
             format!(" · {unread} unread in the chat"),
-            theme.accent(),
+            theme.strong(),
         ));
     }
     draw_lines([fit_parts(spans, area.width)], area, buffer);

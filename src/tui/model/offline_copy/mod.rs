@@ -1,0 +1,257 @@
+//! The offline copy: the pinned, saved and newest messages of the user's rooms, for reading without a server.
+
+use std::cmp::Reverse;
+use std::collections::BTreeMap;
+use std::sync::Arc;
+
+use chat_protocol::requests::offline_copy::{
+    CopyPage, CopyScope, EXPIRY_DAYS, NEWEST_MAX, PINS_MAX,
+};
+use chat_protocol::requests::{NamedUser, PIN};
+use chat_protocol::server::{Message, MessageUpdate};
+use chat_protocol::{MessageId, Ts, Uid, VersionVector};
+use serde::{Deserialize, Serialize};
+
+use super::timeline::position_of;
+
+pub(crate) const DAY_US: i64 = 86_400_000_000;
+
+/// A clone shares the rooms, so that another thread can write it to the disk.
+#[derive(Clone, Debug, Default, Serialize, Deserialize)]
+pub(crate) struct OfflineCopy {
+    /// `None` if there is no copy.
+    #[serde(skip)]
+    pub stamp: Option<Stamp>,
+    pub since: Option<VersionVector>,
+    pub rooms: BTreeMap<String, Arc<RoomCopy>>,
+    #[serde(skip)]
+    pub unsaved: Unsaved,
+}
+
+/// The user of a copy, and the last time at which it was up to date.
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+pub(crate) struct Stamp {
+    pub uid: Uid,
+    pub contact: Ts,
+}
+
+/// The most pressing change that the disk lacks.
+#[derive(Clone, Copy, Debug, Default, PartialEq, Eq, PartialOrd, Ord)]
+pub(crate) enum Unsaved {
+    #[default]
+    Nothing,
+    Contact,
+    Messages,
+    /// A text must leave the disk, the pins have changed, or an outage has begun.
+    Urgent,
+}
+
+#[derive(Clone, Debug, Serialize, Deserialize)]
+pub(crate) struct RoomCopy {
+    pub scope: CopyScope,
+    /// The oldest comes first.
+    pub messages: Vec<Message>,
+    pub heading: RoomHeading,
+}
+
+/// The fields of a `TuiRoom` that a client cannot know if it starts without a server.
+#[derive(Clone, Debug, Default, PartialEq, Serialize, Deserialize)]
+pub(crate) struct RoomHeading {
+    pub topic: String,
+    pub with: Option<Uid>,
+    pub group: Option<Vec<NamedUser>>,
+}
+
+impl Stamp {
+    pub fn has_expired(&self, now: Ts) -> bool {
+        now.0.saturating_sub(self.contact.0) >= i64::from(EXPIRY_DAYS) * DAY_US
+    }
+}
+
+impl OfflineCopy {
+    pub fn mark(&mut self, change: Unsaved) {
+        self.unsaved = self.unsaved.max(change);
+    }
+
+    pub fn clear(&mut self) {
+        *self = OfflineCopy {
+            unsaved: Unsaved::Urgent,
+            ..OfflineCopy::default()
+        };
+    }
+
+    /// Applies the joined pages of an answer.
+    pub fn apply(&mut self, answer: CopyPage) {
+        self.rooms
+            .retain(|name, _| answer.rooms.iter().any(|entry| entry.room == *name));
+        for entry in answer.rooms {
+            if let Some(scope) = entry.reset {
+                let heading = self
+                    .rooms
+                    .get(&entry.room)
+                    .map(|old| old.heading.clone())
+                    .unwrap_or_default();
+                self.rooms.insert(
+                    entry.room.clone(),
+                    Arc::new(RoomCopy {
+                        scope,
+                        messages: Vec::new(),
+                        heading,
+                    }),
+                );
+            }
+            if let Some(room) = self.rooms.get_mut(&entry.room).map(Arc::make_mut) {
+                entry
+                    .messages
+                    .into_iter()
+                    .for_each(|message| room.put(message));
+                room.trim();
+            }
+        }
+        self.since = Some(answer.since);
+        self.mark(Unsaved::Urgent);
+    }
+
+    /// Adds a live message. If the copy has it already, that version may have later edits, and stays.
+    pub fn add(&mut self, message: &Message) {
+        if let Some(room) = self
+            .rooms
+            .get_mut(&message.room)
+            .filter(|room| room.index_of(&message.id).is_none())
+        {
+            let room = Arc::make_mut(room);
+            room.put(message.clone());
+            room.trim();
+            self.mark(Unsaved::Messages);
+        }
+    }
+
+    /// Returns false if the copy lacks the message.
+    pub fn update(&mut self, update: &MessageUpdate) -> bool {
+        // A conversation may be here under a previous name of the other person.
+        let may_hold = |name: &str| {
+            name == update.room || (name.starts_with('@') && update.room.starts_with('@'))
+        };
+        let mut change = Unsaved::Nothing;
+        for (_, room) in self.rooms.iter_mut().filter(|(name, _)| may_hold(name)) {
+            let Some(at) = room.index_of(&update.id) else {
+                continue;
+            };
+            let room = Arc::make_mut(room);
+            let was_pinned = is_pinned(&room.messages[at]);
+            room.messages[at].apply(update);
+            let is_urgent = update.deleted
+                || update.text.is_some()
+                || was_pinned != is_pinned(&room.messages[at]);
+            change = if is_urgent {
+                Unsaved::Urgent
+            } else {
+                Unsaved::Messages
+            };
+            room.trim();
+        }
+        self.mark(change);
+        change != Unsaved::Nothing
+    }
+
+    pub fn drop_room(&mut self, name: &str) {
+        if self.rooms.remove(name).is_some() {
+            self.mark(Unsaved::Urgent);
+        }
+    }
+
+    /// Drops each room's messages before the time that `limit` gives for it. Returns whether there were any.
+    pub fn drop_before(&mut self, limit: impl Fn(&str, &RoomCopy) -> Option<Ts>) -> bool {
+        let mut has_dropped = false;
+        for (name, room) in &mut self.rooms {
+            let limit = limit(name, room);
+            let count = room
+                .messages
+                .partition_point(|message| Some(message.ts) < limit);
+            if count > 0 {
+                Arc::make_mut(room).messages.drain(..count);
+                (self.unsaved, has_dropped) = (Unsaved::Urgent, true);
+            }
+        }
+        has_dropped
+    }
+
+    /// Enforces the rooms' retention and the copy's own expiry. Returns whether that has removed anything.
+    pub fn expire(&mut self, now: Ts) -> bool {
+        if self
+            .stamp
+            .as_ref()
+            .is_some_and(|stamp| stamp.has_expired(now))
+        {
+            self.clear();
+            return true;
+        }
+        self.drop_before(|_, room| {
+            let days = room.scope.retention.filter(|days| *days > 0)?;
+            Some(Ts(now.0.saturating_sub(DAY_US.saturating_mul(days.into()))))
+        })
+    }
+
+    pub fn message(&self, id: &MessageId) -> Option<&Message> {
+        self.rooms
+            .values()
+            .find_map(|room| room.messages.get(room.index_of(id)?))
+    }
+
+    /// Returns the saved messages, the last saved first.
+    pub fn saved(&self) -> Vec<Message> {
+        let mut marks = Vec::from_iter(self.rooms.values().flat_map(|room| &room.scope.saved));
+        marks.sort_by_key(|mark| Reverse(mark.saved_at));
+        marks
+            .iter()
+            .filter_map(|mark| self.message(&mark.id).cloned())
+            .collect()
+    }
+}
+
+impl RoomCopy {
+    /// Returns the end of the room's history, which has no gaps.
+    pub fn newest(&self) -> &[Message] {
+        &self.messages[self
+            .messages
+            .partition_point(|message| message.ts < self.scope.from)..]
+    }
+
+    /// Returns the pinned messages, the newest first.
+    pub fn pins(&self) -> impl Iterator<Item = &Message> {
+        self.messages
+            .iter()
+            .rev()
+            .filter(|message| is_pinned(message))
+    }
+
+    fn index_of(&self, id: &MessageId) -> Option<usize> {
+        self.messages.iter().position(|message| message.id == *id)
+    }
+
+    fn put(&mut self, message: Message) {
+        self.messages.retain(|known| known.id != message.id);
+        let place = position_of(&message);
+        let at = self
+            .messages
+            .partition_point(|known| position_of(known) < place);
+        self.messages.insert(at, message);
+    }
+
+    fn trim(&mut self) {
+        self.messages.retain(|message| !message.deleted);
+        if self.newest().len() > NEWEST_MAX {
+            self.scope.from = self.messages[self.messages.len() - NEWEST_MAX].ts;
+        }
+        let oldest_pin = self.pins().nth(PINS_MAX - 1).map(|message| message.ts);
+        self.messages.retain(|message| {
+            message.ts >= self.scope.from
+                || (is_pinned(message) && Some(message.ts) >= oldest_pin)
+                || self.scope.saved.iter().any(|mark| mark.id == message.id)
+        });
+    }
+}
+
+fn is_pinned(message: &Message) -> bool {
+    message.reactions.contains_key(PIN)
+}

@@ -1,0 +1,76 @@
+//! The offline copy with the state of its synchronization, and whether the screen shows it.
+
+use std::collections::BTreeSet;
+
+use chat_protocol::Ts;
+use chat_protocol::server::{Message, MessageUpdate};
+
+use super::State;
+use crate::model::offline_copy::{OfflineCopy, RoomCopy};
+use crate::model::room::TuiRoom;
+
+#[derive(Clone, Debug, Default)]
+pub(crate) struct Offline {
+    pub copy: OfflineCopy,
+    pub sync: CopySync,
+    /// Whether the node allows the copy on a disk.
+    pub may_persist: bool,
+    /// Whether the user has typed `/offline off` on this device.
+    pub is_turned_off: bool,
+    /// Whether the client is connected to a bridge that reaches no node.
+    pub bridge_lacks_node: bool,
+    /// Since when no node answers.
+    pub lost_at: Option<Ts>,
+    pub is_shown: bool,
+    /// When the client last looked for expired messages and changed rooms.
+    pub checked_at: Option<Ts>,
+}
+
+/// The synchronization within one session.
+#[derive(Clone, Debug, Default)]
+pub(crate) struct CopySync {
+    pub due_at: Option<Ts>,
+    /// Whether the copy has missed nothing, so that live messages continue it without a gap.
+    pub is_current: bool,
+    pub is_unsupported: bool,
+    /// The open rooms at the last request.
+    pub rooms: BTreeSet<String>,
+    /// The changes since the pending request, which its answer may lack. `None` makes the client discard that answer.
+    pub overlapped: Option<Vec<CopyChange>>,
+}
+
+#[derive(Clone, Debug)]
+pub(crate) enum CopyChange {
+    Message(Box<Message>),
+    Update(Box<MessageUpdate>),
+    Expired { room: Option<String>, before: Ts },
+    RoomLost(String),
+}
+
+impl State {
+    /// Returns whether requests reach a node.
+    pub(crate) fn has_node(&self) -> bool {
+        self.is_online() && !self.offline.bridge_lacks_node
+    }
+
+    pub(crate) fn copy_of(&self, room: &TuiRoom) -> Option<&RoomCopy> {
+        let copy = self.offline.copy.rooms.get(&room.name)?;
+        let people = copy.heading.with.as_ref().zip(room.with.as_ref());
+        people.is_none_or(|(then, now)| then == now).then_some(copy)
+    }
+
+    /// Returns a label such as `offline copy from 09:41 (3 h ago)`, if there is a copy.
+    pub(crate) fn copy_label(&self) -> Option<String> {
+        let contact = self.offline.copy.stamp.as_ref()?.contact;
+        let (form, age) = match self.now.0.saturating_sub(contact.0) / 60_000_000 {
+            ..1 => ("%H:%M", "just now".to_owned()),
+            minutes @ 1..60 => ("%H:%M", format!("{minutes} min ago")),
+            minutes @ 60..2880 => ("%a %H:%M", format!("{} h ago", minutes / 60)),
+            minutes => ("%-d %b", format!("{} days ago", minutes / 1440)),
+        };
+        Some(format!(
+            "offline copy from {} ({age})",
+            self.format_time(contact, form)
+        ))
+    }
+}

@@ -1,0 +1,5 @@
+//! Reading without a server. `sync` keeps the offline copy current, and `showing` puts it on the screen during an outage.
+//! The runtime saves it (`runtime::offline_file`).
+
+pub(crate) mod showing;
+pub(crate) mod sync;

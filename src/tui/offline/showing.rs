@@ -1,0 +1,136 @@
+//! Lends the offline copy's messages to the rooms while no node answers.
+//!
+//! Invariant: copied messages stand only before all messages that a node has sent, and leave before the next page
+//! loads. So they cause neither a gap nor an outdated text. A room that shows them moves no read marker.
+
+use std::cmp::Reverse;
+use std::sync::Arc;
+
+use chat_protocol::Ts;
+
+use crate::conversation::{self, OtherUser};
+use crate::dialogs::message_list;
+use crate::model::offline_copy::Unsaved;
+use crate::model::room::JoinPlan;
+use crate::model::state::{ConnectionState, State};
+use crate::model::timeline::HistoryEdge;
+use crate::model::unread::Opening;
+use crate::threads::pane;
+
+/// The copy appears after this many microseconds without a node, so that a usual start or failover does not flicker.
+const SHOWN_AFTER_US: i64 = 1_000_000;
+/// The number of recent conversations that a client lists if it starts without a server.
+const CONVERSATIONS_MAX: usize = 10;
+
+/// The client calls this after each event.
+pub(crate) fn follow_up(state: &mut State) {
+    if state.has_node() {
+        if state.offline.lost_at.take().is_some() {
+            withdraw(state);
+        }
+        return;
+    }
+    let offline = &mut state.offline;
+    let lost_at = *offline.lost_at.get_or_insert(state.now);
+    if offline.copy.stamp.is_none()
+        || lost_at.is_within(SHOWN_AFTER_US, state.now)
+        || state.link == ConnectionState::NeedsName
+    {
+        return;
+    }
+    if !std::mem::replace(&mut offline.is_shown, true) {
+        if offline.copy.unsaved != Unsaved::Nothing {
+            offline.copy.mark(Unsaved::Urgent);
+        }
+        if state.me.is_none() {
+            open_conversations(state);
+        }
+        pane::refresh_copied(state);
+    }
+    fill_shown_room(state);
+}
+
+/// Takes all copied messages off the screen, because a node answers again or the copy has lost some.
+pub(super) fn withdraw(state: &mut State) {
+    state.offline.is_shown = false;
+    for at in 0..state.rooms.len() {
+        let room = &mut state.rooms[at];
+        let Some(until) = room.details.copied_until.take() else {
+            continue;
+        };
+        room.timeline.drop_before(Ts(until.0.saturating_add(1)));
+        room.timeline.older = HistoryEdge::More;
+        room.to_newest();
+        room.details.mark_stale();
+        (room.first_unread, room.count.opening) = (None, Opening::Due);
+        let name = room.name.clone();
+        state.drop_page_requests(&name);
+    }
+    pane::refresh_copied(state);
+    message_list::refresh_copied(state);
+}
+
+fn fill_shown_room(state: &mut State) {
+    let Some(room) = state
+        .rooms
+        .get(state.active)
+        .filter(|room| room.details.copied_until.is_none())
+    else {
+        return;
+    };
+    let Some(copy) = state.copy_of(room) else {
+        return;
+    };
+    let newest = copy.newest();
+    let missing = match room.timeline.oldest_ts() {
+        _ if room.timeline.older == HistoryEdge::End => &[],
+        None => newest,
+        // Without a common message, there could be a gap between the copy and the loaded messages.
+        Some(oldest)
+            if !state.offline.sync.is_current
+                && newest.last().is_none_or(|last| last.ts < oldest) =>
+        {
+            &[]
+        }
+        Some(oldest) => &newest[..newest.partition_point(|message| message.ts < oldest)],
+    };
+    let (missing, topic) = (missing.to_vec(), copy.heading.topic.clone());
+    let pins = copy.pins().map(|message| message.id.clone()).collect();
+    let room = &mut state.rooms[state.active];
+    room.details.pins = pins;
+    if room.fresh {
+        room.topic = topic;
+    }
+    for message in missing {
+        room.details.copied_until = Some(message.ts);
+        room.timeline.insert(message);
+    }
+}
+
+/// Lists the recent conversations, which otherwise only a node names.
+fn open_conversations(state: &mut State) {
+    let rooms = state.offline.copy.rooms.iter();
+    let conversations =
+        rooms.filter(|(name, copy)| name.starts_with('@') || copy.heading.group.is_some());
+    let mut recent = Vec::from_iter(conversations.filter_map(|(name, copy)| {
+        Some((copy.messages.last()?.ts, name.clone(), Arc::clone(copy)))
+    }));
+    recent.sort_by_key(|(last, ..)| Reverse(*last));
+    for (_, name, copy) in recent.into_iter().take(CONVERSATIONS_MAX) {
+        if state.index_of(&name).is_some() || state.ignored.contains(name.trim_start_matches('@')) {
+            continue;
+        }
+        if let Some(people) = &copy.heading.group {
+            state.directory.groups.insert(name.clone(), people.clone());
+            let at = state.open(&name);
+            state.rooms[at].join_plan = JoinPlan::Soon;
+        } else {
+            let other = copy
+                .heading
+                .with
+                .clone()
+                .map(|uid| OtherUser { uid, name: None });
+            conversation::open(state, &name, other.as_ref());
+        }
+    }
+}

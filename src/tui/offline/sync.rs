@@ -1,0 +1,301 @@
+//! Keeps the offline copy current: by one request after each interruption, and by live frames in between.
+
+use std::cmp::Reverse;
+use std::collections::BTreeSet;
+use std::sync::Arc;
+
+use chat_client::ClientEvent;
+use chat_protocol::accounts::AccountAnswer;
+use chat_protocol::health::Fitness;
+use chat_protocol::requests::offline_copy::{CopyPage, ROOMS_MAX};
+use chat_protocol::requests::{ExtensionBody, PIN};
+use chat_protocol::{ServerFrame, Ts, Uid, request};
+
+use super::showing;
+use crate::dialogs::message_list;
+use crate::model::offline_copy::{DAY_US, RoomHeading, Stamp, Unsaved};
+use crate::model::room::{JoinPlan, TuiRoom};
+use crate::model::state::State;
+use crate::model::state::asking::{Failure, Topic};
+use crate::model::state::offline::{CopyChange, CopySync};
+use crate::model::unread::CountSource;
+
+/// A request waits this many microseconds, so that the screen loads first and several reasons share one request.
+const DELAY_US: i64 = 2_000_000;
+const RETRY_US: i64 = 15_000_000;
+const CHECK_INTERVAL_US: i64 = 1_000_000;
+/// After a pause of this many microseconds between two checks, the machine has slept, and the connection may be dead.
+const ASLEEP_US: i64 = 20_000_000;
+/// If more changes overlap a request, the client repeats the request.
+const OVERLAPPED_MAX: usize = 10_000;
+
+/// Sees each event of the network client before its handler does.
+pub(crate) fn observe(state: &mut State, event: &ClientEvent) {
+    match event {
+        ClientEvent::Connecting { .. } => state.offline.bridge_lacks_node = false,
+        ClientEvent::Online { session, .. } => session_started(state, &session.uid),
+        // The network client replaces a revoked token by the bare name, so any refusal can mean a sign-out.
+        ClientEvent::NameRefused { error, .. } if !error.code.is_passing() => forget(state),
+        ClientEvent::Closed { .. } => forget(state),
+        ClientEvent::JoinRefused { room, .. } => {
+            change(state, CopyChange::RoomLost(room.to_string()))
+        }
+        ClientEvent::Frame(frame) => match &**frame {
+            ServerFrame::NewMessage(it) => change(state, CopyChange::Message(Box::new(it.clone()))),
+            ServerFrame::MessageUpdate(it) => {
+                change(state, CopyChange::Update(Box::new(it.clone())))
+            }
+            ServerFrame::Account(AccountAnswer::Expelled { room, .. }) => {
+                change(state, CopyChange::RoomLost(room.clone()))
+            }
+            ServerFrame::Session(session) => session_started(state, &session.uid),
+            ServerFrame::Gap(_) => interrupt(state),
+            ServerFrame::Room(_) | ServerFrame::Account(AccountAnswer::Retention { .. }) => {
+                schedule(state, DELAY_US)
+            }
+            _ => {}
+        },
+        _ => {}
+    }
+}
+
+/// Like [`observe`], for a notice that came after version 0.2.0.
+pub(crate) fn observe_notice(state: &mut State, body: &ExtensionBody) {
+    match body {
+        ExtensionBody::Fitness { state: fitness } => {
+            let lacks_node = *fitness == Fitness::NoNode;
+            if std::mem::replace(&mut state.offline.bridge_lacks_node, lacks_node) {
+                interrupt(state);
+            }
+        }
+        ExtensionBody::Expired { room, before } => change(
+            state,
+            CopyChange::Expired {
+                room: room.clone(),
+                before: *before,
+            },
+        ),
+        ExtensionBody::SavedChanged {}
+        | ExtensionBody::OfflineCopyChanged {}
+        | ExtensionBody::HistoryChanged {} => schedule(state, DELAY_US),
+        _ => {}
+    }
+}
+
+/// The client calls this after each event.
+pub(crate) fn follow_up(state: &mut State) {
+    let now = state.now;
+    if !state
+        .offline
+        .checked_at
+        .is_some_and(|at| at.is_within(CHECK_INTERVAL_US, now))
+    {
+        state.offline.checked_at = Some(now);
+        check(state);
+    }
+    let sync = &state.offline.sync;
+    let is_due = sync.due_at.is_some_and(|at| at <= now)
+        && !sync.is_unsupported
+        && !state.monitor.is_whole_program;
+    if is_due
+        && state.has_node()
+        && state.has_current_node()
+        && !state.is_asking(Topic::OfflineCopy)
+    {
+        ask(state);
+    }
+}
+
+fn check(state: &mut State) {
+    if state.offline.copy.expire(state.now) {
+        showing::withdraw(state);
+    }
+    if !state.has_node() {
+        return;
+    }
+    // A node of version 0.2.0 cannot say which texts were deleted.
+    if state.counting.source == CountSource::RoomList && state.offline.copy.stamp.is_some() {
+        forget(state);
+    }
+    let offline = &mut state.offline;
+    let Some(stamp) = offline
+        .copy
+        .stamp
+        .as_mut()
+        .filter(|_| offline.sync.is_current)
+    else {
+        return;
+    };
+    if !stamp.contact.is_within(ASLEEP_US, state.now) {
+        return interrupt(state);
+    }
+    stamp.contact = state.now;
+    offline.copy.mark(Unsaved::Contact);
+    copy_headings(state);
+    if open_rooms(state) != state.offline.sync.rooms {
+        schedule(state, DELAY_US);
+    }
+}
+
+fn session_started(state: &mut State, uid: &Uid) {
+    if state
+        .offline
+        .copy
+        .stamp
+        .as_ref()
+        .is_some_and(|stamp| stamp.uid != *uid)
+    {
+        forget(state);
+    }
+    state.offline.bridge_lacks_node = false;
+    state.links.quoted.clear();
+    interrupt(state);
+}
+
+/// Notes that the client may have missed events.
+fn interrupt(state: &mut State) {
+    state.offline.sync = CopySync::default();
+    schedule(state, DELAY_US);
+}
+
+fn schedule(state: &mut State, after_us: i64) {
+    let (at, due_at) = (Ts(state.now.0 + after_us), &mut state.offline.sync.due_at);
+    *due_at = Some(due_at.map_or(at, |earlier| earlier.min(at)));
+}
+
+fn forget(state: &mut State) {
+    state.offline.copy.clear();
+    state.offline.sync = CopySync::default();
+    state.links.quoted.clear();
+    showing::withdraw(state);
+}
+
+fn change(state: &mut State, change: CopyChange) {
+    let copy = &mut state.offline.copy;
+    match &change {
+        CopyChange::Message(message) if state.offline.sync.is_current => copy.add(message),
+        CopyChange::Message(_) => {}
+        CopyChange::Update(update) => {
+            if !copy.update(update)
+                && update
+                    .reactions
+                    .as_ref()
+                    .is_some_and(|all| all.contains_key(PIN))
+            {
+                schedule(state, DELAY_US);
+            }
+        }
+        CopyChange::Expired { room, before } => {
+            copy.drop_before(|name, _| {
+                room.as_ref()
+                    .is_none_or(|room| room == name)
+                    .then_some(*before)
+            });
+        }
+        CopyChange::RoomLost(room) => copy.drop_room(room),
+    }
+    let overlapped = &mut state.offline.sync.overlapped;
+    match overlapped {
+        Some(changes) if changes.len() < OVERLAPPED_MAX => changes.push(change),
+        _ => *overlapped = None,
+    }
+}
+
+fn open_rooms(state: &State) -> BTreeSet<String> {
+    let is_own = |room: &&TuiRoom| room.join_plan != JoinPlan::WhenShown;
+    state
+        .rooms
+        .iter()
+        .filter(is_own)
+        .map(|room| room.name.clone())
+        .collect()
+}
+
+fn ask(state: &mut State) {
+    let (open, copy) = (open_rooms(state), &state.offline.copy);
+    // A restart closes the conversations, and `--room` opens only some rooms. Their copies stay.
+    let stays =
+        |name: &String| !open.contains(name) && (name.starts_with('@') || !state.opens_own_rooms);
+    let mut closed = Vec::from_iter(copy.rooms.iter().filter(|(name, _)| stays(name)));
+    closed.sort_by_key(|(_, room)| Reverse(room.messages.last().map(|message| message.ts)));
+    let mut rooms = Vec::from_iter(
+        open.iter()
+            .chain(closed.into_iter().map(|(name, _)| name))
+            .cloned(),
+    );
+    rooms.sort_by_key(|name| !state.device.favourites.contains(name));
+    rooms.truncate(ROOMS_MAX);
+    let have = Some(
+        copy.rooms
+            .values()
+            .map(|room| room.scope.key.clone())
+            .collect(),
+    );
+    let request = request::OfflineCopy {
+        rooms,
+        have,
+        since: copy.since.clone(),
+        after: None,
+    };
+    let sync = &mut state.offline.sync;
+    (sync.due_at, sync.rooms, sync.overlapped) = (None, open, Some(Vec::new()));
+    let _ = state
+        .ask_node(request)
+        .about(Topic::OfflineCopy)
+        .on_failure(|state, failure| failed(state, &failure))
+        .then_all_pages(apply);
+}
+
+fn failed(state: &mut State, failure: &Failure) {
+    state.offline.sync.overlapped = None;
+    // A copy that the node will not check may hold deleted texts.
+    if !failure.is_passing() {
+        forget(state);
+    }
+    state.offline.sync.is_unsupported = failure.is_too_old();
+    schedule(
+        state,
+        if failure.is_passing() {
+            RETRY_US
+        } else {
+            DAY_US
+        },
+    );
+}
+
+fn apply(state: &mut State, answer: CopyPage) {
+    let (Some(overlapped), Some(me)) = (state.offline.sync.overlapped.take(), &state.me) else {
+        return schedule(state, DELAY_US);
+    };
+    let offline = &mut state.offline;
+    (offline.may_persist, offline.sync.is_current) = (answer.persist, true);
+    offline.copy.stamp = Some(Stamp {
+        uid: me.uid.clone(),
+        contact: state.now,
+    });
+    offline.copy.apply(answer);
+    overlapped.into_iter().for_each(|it| change(state, it));
+    state.offline.copy.expire(state.now);
+    copy_headings(state);
+    message_list::refresh_copied(state);
+    schedule(state, DAY_US);
+}
+
+fn copy_headings(state: &mut State) {
+    for room in state.rooms.iter().filter(|room| room.is_entered()) {
+        let heading = RoomHeading {
+            topic: room.topic.clone(),
+            with: room.with.clone(),
+            group: room.group.clone(),
+        };
+        if let Some(copy) = state
+            .offline
+            .copy
+            .rooms
+            .get_mut(&room.name)
+            .filter(|copy| copy.heading != heading)
+        {
+            Arc::make_mut(copy).heading = heading;
+        }
+    }
+}

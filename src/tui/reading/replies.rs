@@ -1,0 +1,178 @@
+//! Folds the shown room's replies into their threads.
+//!
+//! The node counts replies as unread messages of the room. So that a count always leads to something visible, a thread
+//! gets one pointer line, in the place of its last reply, unless its first message is among the new ones anyway.
+
+use std::collections::HashMap;
+
+use chat_protocol::MessageId;
+use chat_protocol::health::ALARMS_APP_UID;
+use chat_protocol::requests::{NamedUser, ThreadSummary, URGENT_SIGN};
+use chat_protocol::server::Message;
+
+use crate::model::room::TuiRoom;
+use crate::model::state::State;
+use crate::model::timeline::folded::{FoldInputs, FoldedReplies, ThreadPointer};
+use crate::model::timeline::{HistoryEdge, position_of};
+
+/// A summary names this many people, as the node's does.
+const PEOPLE_MAX: usize = 5;
+
+/// Folds again if anything has changed. The client calls this after each event, and before it scrolls to a new page.
+pub(crate) fn fold(state: &mut State) {
+    let Some(room) = state.rooms.get(state.active) else {
+        return;
+    };
+    let inputs = FoldInputs {
+        is_on: state.folds_replies_in(room),
+        first_unread: room.first_unread.clone(),
+        urgent_messages: state.calls.urgent.len(),
+        groups: state.calls.groups.len(),
+    };
+    if room.timeline.folded.inputs.as_ref() == Some(&inputs) {
+        return;
+    }
+    let threads = if inputs.is_on {
+        by_thread(room, room.timeline.messages_newest_first())
+    } else {
+        HashMap::new()
+    };
+    let mut folded = FoldedReplies {
+        inputs: Some(inputs),
+        has_dropped: room.timeline.folded.has_dropped,
+        ..FoldedReplies::default()
+    };
+    let mut summaries = Vec::new();
+    for (root, mut replies) in threads {
+        summaries.extend(missing_summary(room, root, &replies));
+        replies.retain(|reply| !is_always_shown(state, reply));
+        folded
+            .hidden
+            .extend(replies.iter().map(|reply| reply.id.clone()));
+        replies.retain(|reply| !reply.deleted && !state.ignored.hides(&reply.uid, &reply.from));
+        if let Some((last, pointer)) = replies.last().zip(pointer(state, room, root, &replies)) {
+            folded.hidden.remove(&last.id);
+            folded.pointers.insert(last.id.clone(), pointer);
+        }
+    }
+    let room = &mut state.rooms[state.active];
+    room.timeline.folded = folded;
+    room.details
+        .threads
+        .summaries
+        .extend(summaries.into_iter().map(|it| (it.id.clone(), it)));
+    if room.timeline.newer == HistoryEdge::End
+        && room
+            .top_item()
+            .is_some_and(|top| room.timeline.from(top).next().is_none())
+    {
+        room.to_newest();
+    }
+}
+
+/// Groups the replies among `messages` by their thread's first message, the oldest first. Until the node has named that
+/// message, the oldest known ancestor stands for it.
+pub(crate) fn by_thread<'a>(
+    room: &'a TuiRoom,
+    messages: impl Iterator<Item = &'a Message>,
+) -> HashMap<&'a MessageId, Vec<&'a Message>> {
+    let mut replies = Vec::from_iter(messages.filter(|message| message.reply_to.is_some()));
+    replies.sort_by_key(|reply| reply.ts);
+    let (mut roots, mut threads) = (HashMap::new(), HashMap::<_, Vec<_>>::new());
+    for reply in replies {
+        let by_parent = reply
+            .reply_to
+            .as_ref()
+            .map(|parent| roots.get(parent).copied().unwrap_or(parent));
+        if let Some(root) = room
+            .details
+            .threads
+            .roots
+            .get(&reply.id)
+            .or(by_parent)
+            .filter(|root| **root != reply.id)
+        {
+            roots.insert(&reply.id, root);
+            threads.entry(root).or_default().push(reply);
+        }
+    }
+    threads
+}
+
+/// Returns the first message of the thread to which a message belongs, as far as the client knows.
+pub(crate) fn root_of(room: &TuiRoom, id: &MessageId) -> MessageId {
+    let mut threads = by_thread(room, room.timeline.messages_newest_first()).into_iter();
+    let found = threads.find(|(_, replies)| replies.iter().any(|reply| reply.id == *id));
+    found.map_or(id, |(root, _)| root).clone()
+}
+
+fn is_always_shown(state: &State, reply: &Message) -> bool {
+    reply.uid.as_str() == ALARMS_APP_UID
+        || reply.reactions.contains_key(URGENT_SIGN)
+        || state.urgent_message(&reply.id).is_some()
+}
+
+fn pointer(
+    state: &State,
+    room: &TuiRoom,
+    root: &MessageId,
+    replies: &[&Message],
+) -> Option<ThreadPointer> {
+    let is_unread = |message: &Message| {
+        room.first_unread
+            .as_ref()
+            .is_some_and(|line| position_of(message) >= *line)
+    };
+    let from = replies.iter().position(|reply| {
+        is_unread(reply) || room.details.threads.live_mentions.contains(&reply.id)
+    });
+    let new = Vec::from_iter(
+        replies[from.unwrap_or(replies.len())..]
+            .iter()
+            .filter(|reply| !state.is_me(&reply.uid)),
+    );
+    let mentions_me = new.iter().any(|reply| state.is_named_in(reply, true));
+    let first = room.timeline.post(root).filter(|post| !post.ignored);
+    let is_needed =
+        mentions_me || first.is_none_or(|first| !new.is_empty() && !is_unread(&first.message));
+    is_needed.then(|| ThreadPointer {
+        root: root.clone(),
+        new_replies: new.len() as u32,
+        first_new: new.first().map(|reply| reply.id.clone()),
+        mentions_me,
+    })
+}
+
+/// Summarizes the loaded replies if the node has not counted them yet, for example in an outage.
+fn missing_summary(
+    room: &TuiRoom,
+    root: &MessageId,
+    replies: &[&Message],
+) -> Option<ThreadSummary> {
+    let replies = Vec::from_iter(replies.iter().filter(|reply| !reply.deleted));
+    let (count, last) = (replies.len() as u32, replies.last()?.ts);
+    if room
+        .details
+        .threads
+        .summaries
+        .get(root)
+        .is_some_and(|known| known.replies >= count)
+    {
+        return None;
+    }
+    let mut people: Vec<NamedUser> = Vec::new();
+    for reply in replies {
+        if people.len() < PEOPLE_MAX && people.iter().all(|person| person.uid != reply.uid) {
+            people.push(NamedUser {
+                name: reply.from.clone(),
+                uid: reply.uid.clone(),
+            });
+        }
+    }
+    Some(ThreadSummary {
+        id: root.clone(),
+        replies: count,
+        people,
+        last,
+    })
+}

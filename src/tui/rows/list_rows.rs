@@ -1,0 +1,67 @@
+//! Lays out a list of messages. Among pinned and saved messages, the selected one is shown whole.
+
+use ratatui::text::{Line, Span};
+
+use super::text_renderer::TextRenderer;
+use crate::input::bindings::{FeatureAction, KeyAction};
+use crate::layout;
+use crate::model::message_list::{ListKind, MessageList};
+use crate::model::state::State;
+use crate::text::file_lines;
+
+pub(crate) struct ListRows {
+    /// For each row from the top down, the index of its message.
+    pub entries: Vec<usize>,
+    /// The text of the selected message, if it is shown whole.
+    pub whole: Option<Vec<Line<'static>>>,
+}
+
+pub(crate) fn lay_out(state: &State, shown: &MessageList) -> ListRows {
+    let (list, usual) = (&shown.list, layout::result_rows(state.size));
+    let height = usize::from(layout::search(state.size).list.height);
+    let whole = whole_text(state, shown);
+    let chosen = whole.as_ref().map_or(usual, |text| text.len() + 1);
+    let count = 1 + height.saturating_sub(chosen) / usual;
+    let in_sight = (list.visible_start(count)..list.found.len()).take(count);
+    let entries = in_sight
+        .flat_map(|at| std::iter::repeat_n(at, if at == list.at { chosen } else { usual }))
+        .collect();
+    ListRows { entries, whole }
+}
+
+fn whole_text(state: &State, shown: &MessageList) -> Option<Vec<Line<'static>>> {
+    let message = shown
+        .list
+        .chosen()
+        .filter(|_| matches!(shown.kind, ListKind::Pins(_) | ListKind::Saved))?;
+    let (theme, area) = (state.theme, layout::search(state.size).list);
+    let renderer = TextRenderer {
+        theme,
+        base: theme.plain(),
+        me: None,
+        is_room: &|_| false,
+        calls_somebody: &|_| true,
+        links: &state.links.on_screen,
+        cells: usize::from(area.width).saturating_sub(3).max(2),
+    };
+    let mut rows = renderer.rows(
+        &state.memo.blocks(&file_lines::with_names(message)?),
+        None,
+        &[],
+    );
+    if rows.len() >= usize::from(area.height) {
+        let key = state
+            .keys
+            .first_key(KeyAction::Feature(FeatureAction::Bare));
+        let hint = key.map_or("…".to_owned(), |key| {
+            format!("… {key} shows the whole text")
+        });
+        rows.truncate(usize::from(area.height).saturating_sub(2));
+        rows.push(Line::from(Span::styled(hint, theme.strong())));
+    }
+    for row in &mut rows {
+        row.spans.insert(0, Span::raw("  "));
+    }
+    rows.push(Line::default());
+    Some(rows)
+}

@@ -1,0 +1,61 @@
+//! Gives the terminal back to the shell until `fg`.
+
+use std::io;
+
+use chat_common::private_file::OnDisk;
+use nix::sys::signal::{Signal, kill};
+use nix::unistd::{Pid, getpgrp, getsid};
+
+use super::Runtime;
+use crate::model::event::TuiEvent;
+use crate::tty::keyboard::Keyboard;
+use crate::tty::terminal::Guard;
+
+impl Runtime {
+    /// Handles the key. Like a terminal's Ctrl+Z, it also stops a script that has started the client.
+    pub(super) fn suspend_if_wanted(
+        &mut self,
+        guard: &Guard,
+        keyboard: &Keyboard,
+    ) -> io::Result<()> {
+        match std::mem::take(&mut self.state.shell.wants_suspend) {
+            true => self.suspend(Pid::from_raw(0), guard, keyboard),
+            false => Ok(()),
+        }
+    }
+
+    /// Stops `target`, which includes this process, and returns when it continues.
+    pub(super) fn suspend(
+        &mut self,
+        target: Pid,
+        guard: &Guard,
+        keyboard: &Keyboard,
+    ) -> io::Result<()> {
+        // A shell with job control gives each job its own process group. Without one, nobody could resume the client.
+        if self.confinement.is_ssh() || getsid(None) == Ok(getpgrp()) {
+            self.state
+                .show_flash("cannot suspend: there is no shell to return to");
+            self.needs_draw = true;
+            return Ok(());
+        }
+        // The editor restores the terminal itself.
+        if self.editor.is_running() {
+            return Ok(kill(target, Signal::SIGSTOP)?);
+        }
+        self.handle_event(TuiEvent::Focus(false));
+        self.save_drafts(OnDisk::Now);
+        keyboard.lend()?;
+        guard.lend()?;
+        kill(target, Signal::SIGSTOP)?;
+        self.resume(guard, keyboard)
+    }
+
+    /// Takes the terminal and the keyboard back from the shell or an editor.
+    pub(super) fn resume(&mut self, guard: &Guard, keyboard: &Keyboard) -> io::Result<()> {
+        self.take_terminal_again(guard)?;
+        keyboard.take_again();
+        self.state.title.clear();
+        self.handle_event(TuiEvent::Focus(true));
+        Ok(())
+    }
+}

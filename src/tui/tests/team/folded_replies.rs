@@ -1,0 +1,141 @@
+//! Tests that replies stay in their threads, and that none which matters is missed.
+
+use super::*;
+
+fn question() -> Message {
+    message(1, "bob", "who has the key?")
+}
+
+fn answer(n: u64, text: &str) -> Message {
+    reply(&question(), message(n, "lena", text))
+}
+
+fn load_thread(alice: &mut Alice, replies: &[Message]) {
+    let messages = [&[question()], replies].concat();
+    alice.answer("thread", json!({"type": "thread", "room": "lobby", "id": question().id, "messages": messages, "more": false}));
+}
+
+#[test]
+fn a_reply_is_folded_before_the_node_names_its_thread_unless_the_setting_says_otherwise() {
+    let mut alice = Alice::with_calls(vec![question()]);
+    alice.receive_message(answer(2, "in the vault"));
+    alice.sees("↳ 1 reply · lena");
+    alice.does_not_see("vault");
+    alice.submit("/replies show");
+    alice.sees("vault");
+}
+
+#[test]
+fn unread_replies_to_an_old_message_get_one_line_that_opens_the_thread() {
+    let mut alice = Alice::with_calls(vec![question(), message(2, "ivo", "lunch?")]);
+    alice.looks_away();
+    let replies = [answer(3, "in the vault"), answer(4, "top shelf")];
+    for reply in &replies {
+        alice.receive_message(reply.clone());
+    }
+    alice.sees("↳ 2 new replies to bob: who has the key?");
+    alice.alt(KeyCode::Char('m'));
+    alice.press(KeyCode::Enter);
+    load_thread(&mut alice, &replies);
+    alice.sees("top shelf");
+    alice.does_not_see("↱");
+}
+
+#[test]
+fn a_live_mention_is_pointed_to_and_urgent_replies_and_alarms_are_shown_whole() {
+    let mut alice = Alice::with_calls(vec![question()]);
+    alice.receive_message(answer(2, "@oncall do you?"));
+    alice.sees("↳ 1 new reply (mentions you) to bob");
+    alice.does_not_see("do you?");
+    alice.hear(update(
+        &answer(2, ""),
+        9,
+        "reactions",
+        json!({"🚨": ["lena"]}),
+    ));
+    alice.sees("do you?");
+    alice.receive_message(Message {
+        uid: chat_protocol::Uid::parse("alarms").unwrap(),
+        ..answer(10, "Nobody has acknowledged")
+    });
+    alice.sees("Nobody has acknowledged");
+}
+
+#[test]
+fn a_reply_without_a_first_message_is_shown_once_the_node_says_so() {
+    let mut alice = Alice::with_calls(vec![answer(2, "in the vault")]);
+    alice.sees("↳ 1 reply to an earlier message");
+    alice.answer(
+        "threads",
+        json!({"type": "threads", "room": "lobby", "threads": [], "roots": {}}),
+    );
+    alice.sees("in the vault");
+}
+
+#[test]
+fn a_reply_by_command_opens_its_thread_and_is_not_skipped_by_delete() {
+    let mut alice = Alice::with_calls(vec![message(0, "alice", "keep this"), question()]);
+    alice.submit("/reply I do");
+    alice.sees("thread in #lobby");
+    alice.sees("I do");
+    let nonce = alice.pending_messages(0)[0].nonce.clone();
+    alice.acknowledge(&nonce, 2);
+    alice.press(KeyCode::Esc);
+    alice.submit("/delete");
+    alice.sees("your last message is in a thread");
+}
+
+#[test]
+fn a_link_to_a_reply_opens_a_long_thread_at_that_reply() {
+    let replies = Vec::from_iter((2..1002).map(|n| answer(n, &format!("reply {n}."))));
+    let mut alice = Alice::with_calls([&[question()], &replies[..]].concat());
+    alice.sees("↳ 1000 replies");
+    alice.submit(&format!("/open #message={}", replies[500].id.as_str()));
+    alice.answer(
+        "locate",
+        json!({"type": "located", "room": "lobby", "id": replies[500].id}),
+    );
+    load_thread(&mut alice, &replies);
+    alice.sees("reply 502.");
+    alice.sees("▸");
+}
+
+#[test]
+fn a_thread_longer_than_the_window_does_not_push_the_room_out() {
+    let mut alice = Alice::with_calls(
+        [question()]
+            .into_iter()
+            .chain((2..1990).map(|n| answer(n, "more")))
+            .collect(),
+    );
+    (1990..2020).for_each(|n| alice.receive_message(answer(n, "more")));
+    alice.sees("bob │ who has the key?");
+}
+
+#[test]
+fn a_linked_message_is_quoted_until_it_is_deleted() {
+    let linked = in_room("ops", question());
+    let mut alice = Alice::with_calls(vec![message(
+        2,
+        "ivo",
+        &format!("see #message={}", linked.id.as_str()),
+    )]);
+    alice.answer(
+        "linked_message",
+        json!({"type": "linked_message", "message": linked}),
+    );
+    alice.sees("▎ bob in #ops");
+    alice.sees("▎ who has the key?");
+    alice.hear(update(&linked, 9, "deleted", json!(true)));
+    alice.does_not_see("the key");
+}
+
+#[test]
+fn a_full_width_sign_mentions_a_known_person_except_in_code() {
+    let mut alice = Alice::with_calls(Vec::new());
+    alice.submit("＠bobさん ＠home `＠bob`");
+    assert_eq!(
+        alice.pending_messages(0)[0].text(),
+        "@bobさん ＠home `＠bob`"
+    );
+}

@@ -1,0 +1,145 @@
+//! Tests the offline copy: how it stays current, and what the screen shows without a server.
+
+use super::*;
+use crate::model::event::TuiEvent;
+use crate::model::offline_copy::DAY_US;
+
+fn runbook() -> Message {
+    let reactions = [("📌".to_owned(), vec!["bob".to_owned()])].into();
+    Message {
+        reactions,
+        ..message(1, "bob", "Runbook\n1. stop\n2. look\n3. promote db2")
+    }
+}
+
+fn recent() -> Message {
+    message(5, "bob", "all is calm")
+}
+
+fn send_copy(alice: &mut Alice, retention: Option<u32>) {
+    let scope = json!({"key": "k", "from": recent().ts, "saved": [{"id": recent().id, "saved_at": 1}], "retention": retention});
+    let room = json!({"room": "lobby", "reset": scope, "messages": [runbook(), recent()]});
+    alice.answer(
+        "offline_copy",
+        json!({"type": "offline_copy", "persist": true, "rooms": [room], "since": {"n1-a": 6}}),
+    );
+}
+
+fn with_copy(retention: Option<u32>) -> Alice {
+    let mut alice = Alice::with_calls(vec![recent()]);
+    alice.wait(2);
+    send_copy(&mut alice, retention);
+    alice
+}
+
+/// Returns a client that starts with the copy of `before`, and finds no server.
+fn restarted(before: &Alice) -> Alice {
+    let mut client = TestClient::new(80, 24);
+    client.has_released_node = false;
+    client.state.offline.copy = before.state.offline.copy.clone();
+    client.offline();
+    client.wait(2);
+    Alice {
+        client,
+        requests: Vec::new(),
+    }
+}
+
+#[test]
+fn without_a_server_the_room_its_threads_pins_and_saved_messages_are_readable() {
+    let mut before = with_copy(None);
+    before.receive_message(reply(&recent(), message(6, "ivo", "too calm")));
+    let mut alice = restarted(&before);
+    alice.wait(180);
+    alice.sees("all is calm");
+    alice.sees("offline copy from 09:00 (3 min ago)");
+    alice.does_not_see("Runbook");
+    alice.alt(KeyCode::Char('p'));
+    alice.sees("  3. promote db2");
+    alice.submit("/saved");
+    alice.sees("1 saved");
+    alice.submit("/thread");
+    alice.sees("too calm");
+    assert!(alice.state.rooms[0].read.is_empty());
+}
+
+#[test]
+fn after_the_outage_the_copy_leaves_the_screen_and_only_changes_are_requested() {
+    let mut alice = restarted(&with_copy(None));
+    alice.alt(KeyCode::Char('p'));
+    alice.online("n1");
+    alice.joined("lobby", Vec::new(), false);
+    alice.counted(json!([]), 9);
+    alice.wait(2);
+    let deleted = Message {
+        deleted: true,
+        text: None,
+        ..runbook()
+    };
+    let asked = alice.answer("offline_copy", json!({"type": "offline_copy", "persist": true, "rooms": [{"room": "lobby", "messages": [deleted]}], "since": {}}));
+    assert_eq!(
+        (&asked["have"], &asked["since"]),
+        (&json!(["k"]), &json!({"n1-a": 6}))
+    );
+    alice.does_not_see("Runbook");
+    alice.press(KeyCode::Esc);
+    alice.does_not_see("all is calm");
+}
+
+#[test]
+fn a_deletion_that_overlaps_the_request_is_not_undone_by_the_answer() {
+    let mut alice = Alice::with_calls(Vec::new());
+    alice.wait(2);
+    alice.hear(update(&runbook(), 9, "deleted", json!(true)));
+    send_copy(&mut alice, None);
+    assert_eq!(alice.state.offline.copy.rooms["lobby"].messages, [recent()]);
+}
+
+#[test]
+fn new_messages_push_out_old_ones_but_not_pinned_or_saved_ones() {
+    let mut alice = with_copy(None);
+    (6..57).for_each(|n| alice.receive_message(message(n, "bob", "more")));
+    let room = &alice.state.offline.copy.rooms["lobby"];
+    assert_eq!((room.newest().len(), room.messages.len()), (50, 52));
+}
+
+#[test]
+fn retention_and_expiry_apply_without_a_server() {
+    for (retention, days, stays) in [
+        (Some(7), 6, true),
+        (Some(7), 8, false),
+        (None, 29, true),
+        (None, 30, false),
+    ] {
+        let mut alice = restarted(&with_copy(retention));
+        let later = chat_protocol::Ts(alice.state.now.0 + days * DAY_US);
+        alice.handle_event(TuiEvent::Tick(later));
+        assert_eq!(alice.screen().contains("all is calm"), stays, "{days} days");
+    }
+}
+
+#[test]
+fn a_lost_room_another_user_or_an_old_node_removes_the_copy() {
+    let causes: [fn(&mut Alice); 3] = [
+        |alice| alice.hear(json!({"type": "expelled", "room": "lobby"})),
+        |alice| alice.online_as("bob", "n1"),
+        |alice| {
+            alice.hear(json!({"type": "saved_changed"}));
+            alice.wait(2);
+            alice.refuse("offline_copy", "unknown_type", "unknown");
+        },
+    ];
+    for cause in causes {
+        let mut alice = with_copy(None);
+        cause(&mut alice);
+        assert!(alice.state.offline.copy.rooms.is_empty());
+    }
+}
+
+#[test]
+fn an_import_makes_the_room_load_again() {
+    let mut alice = with_copy(None);
+    alice.take_effects();
+    alice.hear(json!({"type": "history_changed"}));
+    assert_eq!(alice.history_requests().len(), 1);
+}
