@@ -170,7 +170,7 @@ fn a_room_marked_as_unread_stays_so_until_the_user_comes_back() {
         alice.answer("mark_unread", json!({"type": "done"}))["id"],
         json!(said.id)
     );
-    alice.take_effects();
+    assert!(alice.has_sent_read());
     alice.hear(json!({"type": "unread_changed", "room": "lobby"}));
     alice.counted(json!([entry("lobby", 1, 0, Some(&said))]), 2);
     alice.wait(5);
