@@ -58,12 +58,17 @@ impl Started<'_> {
         let is_open = |node: &Node| node.shared().accounts.look(Accounts::access).is_open();
         let script = match nodes.iter().all(is_open) {
             true => format!("df -h | {chat} send{option} --room ops -"),
-            false => format!("{chat} app NAME --room ops     # makes a token for {chat} send"),
+            false => {
+                format!("{chat} app create NAME --room ops     # prints a token for {chat} send")
+            }
         };
         text += &row("scripts", &script);
         let peers = nodes.iter().filter_map(|node| Some(node.peer?.to_string()));
         let peers = Vec::from_iter(peers).join(", ");
-        text += &row("peer ports", &format!("{peers}, for links between nodes"));
+        text += &row(
+            "peer ports",
+            &format!("{peers}, for connections between nodes"),
+        );
         text += "\nCtrl-C stops it; all messages are kept.\n";
         text
     }

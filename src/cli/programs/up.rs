@@ -9,6 +9,7 @@ use super::start_text::Started;
 use super::{node, tls};
 use crate::cli::args::{FileOptions, Up};
 use crate::cli::process::exit_error::ExitError;
+use crate::cli::process::how_to_run::chat_command;
 use crate::cli::process::port_check::{self, PortRequest};
 use crate::cli::process::ready_notice::{ReadyNotifier, ServingInfo};
 use crate::cli::process::stop_signal;
@@ -56,8 +57,11 @@ pub(crate) async fn run(
     let nodes = node::start_nodes(configs, &[], features, &newer.source).await?;
     let addresses = nodes.iter().map(|node| node.listen.to_string()).collect();
     let is_public = has_bridge && setup.is_public();
-    if is_public {
-        nodes.iter().for_each(|node| node.shared().set_reachable());
+    for node in &nodes {
+        match is_public {
+            true => node.shared().set_reachable(),
+            false => node.shared().set_trial_command(chat_command()),
+        }
     }
     let (public_url, has_https) = (setup.reached.public_url.clone(), setup.tls.is_some());
     let bridge = match has_bridge {

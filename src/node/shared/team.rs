@@ -7,7 +7,7 @@ use chat_common::dial::is_loopback;
 use chat_protocol::accounts::Access;
 use chat_protocol::fact::extensions::ExtensionChange;
 use chat_protocol::fact::{Author, Change, Fact, Rank};
-use chat_protocol::requests::{ExtensionBody, TeamInfo};
+use chat_protocol::requests::{ExtensionBody, TeamInfo, Trial};
 use chat_protocol::{AccessExt, ChangeExt, ErrorCode, PublicUrlExt, Refusal, RoomName, Uid};
 use tokio::time::timeout;
 
@@ -24,6 +24,7 @@ pub(crate) struct TeamSetup {
     name: OnceLock<String>,
     /// True once the node knows of a way in from other machines that its addresses do not show.
     is_reachable: AtomicBool,
+    trial_command: OnceLock<String>,
 }
 
 impl Shared {
@@ -117,7 +118,17 @@ impl Shared {
             welcome: rank == Some(Rank::Owner) && self.accounts.look(is_due),
             exposed: rank >= Some(Rank::Administrator) && self.is_exposed(),
             url: self.public_url().map(|url| url.to_string()),
+            trial: rank.and_then(|_| self.trial()),
         }
+    }
+
+    fn trial(&self) -> Option<Trial> {
+        let command = self.team.trial_command.get()?.clone();
+        let is_trial = self.accounts.look(|it| it.access().is_open()) && !self.is_reachable();
+        is_trial.then(|| Trial {
+            command,
+            node: self.listen.to_string(),
+        })
     }
 
     fn is_reachable(&self) -> bool {
@@ -236,6 +247,9 @@ pub trait SharedTeam {
     /// Records that other machines can reach the chat.
     fn set_reachable(&self);
 
+    /// Records the command that runs `chat`, for the first steps that the lobby of a trial shows.
+    fn set_trial_command(&self, command: String);
+
     /// Returns whether the chat is open, and other machines can reach it.
     fn is_exposed(&self) -> bool;
 }
@@ -244,6 +258,10 @@ impl SharedTeam for Shared {
     fn team_name(&self) -> Option<String> {
         self.accounts
             .look(|accounts| accounts.team.name().map(str::to_owned))
+    }
+
+    fn set_trial_command(&self, command: String) {
+        self.team.trial_command.get_or_init(|| command);
     }
 
     fn set_reachable(&self) {

@@ -29,6 +29,19 @@ pub struct TeamInfo {
     /// The public address of the page, if a bridge has one.
     #[serde(skip_serializing_if = "Option::is_none", default)]
     pub url: Option<String>,
+    /// Present while `chat up` runs an open chat that only its own machine can reach.
+    #[serde(skip_serializing_if = "Option::is_none", default)]
+    pub trial: Option<Trial>,
+}
+
+/// Says how to join a trial from a shell.
+#[derive(Clone, Debug, PartialEq, Serialize, Deserialize)]
+#[cfg_attr(test, derive(ts_rs::TS))]
+pub struct Trial {
+    /// Runs the program `chat`, in the folder in which the trial was started.
+    pub command: String,
+    /// This node's address for clients.
+    pub node: String,
 }
 
 /// The invitation for the whole team. All fields are absent if there is none.

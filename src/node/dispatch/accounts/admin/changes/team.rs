@@ -2,8 +2,8 @@
 
 use chat_protocol::Refusal;
 use chat_protocol::accounts::{Access, UserRef};
-use chat_protocol::fact::extensions::ExtensionChange;
 use chat_protocol::fact::Rank;
+use chat_protocol::fact::extensions::ExtensionChange;
 use chat_protocol::{AccessExt, FIRST_ROOM, RoomRef};
 
 use super::{
