@@ -13,6 +13,7 @@ const MACHINE_LAYERS = [
   "messages",
   "rooms",
   "threads",
+  "offline",
   "session",
   "panels",
   "commands",
@@ -64,7 +65,6 @@ const EXEMPT = {
   "typescript/no-this-alias": ["src/view/messages/list/virtualList.test.ts"],
   "unicorn/no-new-array": [
     "src/view/messages/list/prefixSums.test.ts",
-    "src/view/messages/list/virtualList.ts",
   ],
   "unicorn/no-useless-spread": [
     "../tests/e2e/navigation.test.mjs",

@@ -2,21 +2,17 @@
 
 import assert from "node:assert/strict";
 import { execFileSync } from "node:child_process";
-import { createRequire } from "node:module";
 import { after, before, test } from "node:test";
 
+import { assert_accessible } from "./support/axe.mjs";
 import { press } from "./support/administration.mjs";
 import { FULL_CHROMIUM, join_as, launch, say, say_and_wait } from "./support/browser.mjs";
-import { account, in_settings, new_private_room, type_room } from "./support/page-checks.mjs";
+import { account, in_settings, message_action, new_private_room, type_room } from "./support/page-checks.mjs";
 import { program, root, start, until, workspace } from "./support/programs.mjs";
 import { each_security_view } from "./support/second-factor.mjs";
 import { DESKTOP, each_team_view, team_at_work, TOUCH_PHONE } from "./support/team.mjs";
 import { each_welcome_view, new_team } from "./support/welcome.mjs";
 
-const { source: AXE_SOURCE } = createRequire(`${root}/web/package.json`)("axe-core");
-
-/** The WCAG 2.2 rules up to AA that a program can check. */
-const RULES = ["wcag2a", "wcag2aa", "wcag21a", "wcag21aa", "wcag22a", "wcag22aa", "best-practice"];
 const PHONE = { viewport: { width: 360, height: 740 }, hasTouch: true };
 
 let space, browser, node, web, url;
@@ -40,26 +36,6 @@ after(async () => {
 
 const article = (page, text) => page.locator("article", { hasText: text });
 
-/** Checks all `RULES` in the light theme, and only colour contrast in the dark theme. */
-async function assert_accessible(page, where) {
-  // Loading axe takes longer than most checks, so each page loads it once.
-  if (await page.evaluate(() => !globalThis.axe)) await page.evaluate(AXE_SOURCE);
-  for (const colorScheme of ["light", "dark"]) {
-    await page.emulateMedia({ colorScheme, reducedMotion: "reduce" });
-    await page.waitForFunction((theme) => document.documentElement.dataset.theme === theme, colorScheme);
-    // The dark theme differs only in its colours, so it needs only the check of their contrast.
-    const runOnly = colorScheme === "light" ? { type: "tag", values: RULES } : { type: "rule", values: ["color-contrast"] };
-    const { violations, passed } = await page.evaluate(async (runOnly) => {
-      // `resultTypes` spares axe from describing every element that passes.
-      const { violations, passes } = await globalThis.axe.run(document, { runOnly, resultTypes: ["violations"] });
-      return { violations, passed: passes.length };
-    }, runOnly);
-    assert.ok(passed > 0, `${where}, ${colorScheme}: no rule has applied`);
-    const told = violations.map(({ id, help, nodes }) => `${id}: ${help}\n  ${nodes.map((n) => `${n.html.slice(0, 200)} ${n.failureSummary}`).join("\n  ")}`);
-    assert.deepEqual(told, [], `${where}, ${colorScheme}`);
-  }
-}
-
 test("every part of the page meets the accessibility rules, in light and dark", { timeout: 180_000 }, async () => {
   const context = await browser.newContext({ viewport: { width: 1200, height: 800 } });
   const entry = await context.newPage();
@@ -78,7 +54,6 @@ test("every part of the page meets the accessibility rules, in light and dark", 
   await say(ben, "so I do");
   await article(ann, "so I do").hover();
   await ann.getByRole("button", { name: /^React with/ }).first().click();
-  await ann.getByRole("button", { name: "Reply" }).click();
   await say(ann, "an answer");
   await article(ben, "an answer").waitFor();
   await ben.getByRole("textbox", { name: "Message" }).fill("half written");
@@ -86,7 +61,7 @@ test("every part of the page meets the accessibility rules, in light and dark", 
   await article(ann, "hello @ben").hover();
   await assert_accessible(ann, "the chat");
   await article(ann, "an answer").hover();
-  await ann.getByRole("button", { name: "Delete", exact: true }).click();
+  await message_action(ann, "Delete");
   await assert_accessible(ann, "a question whether to delete");
   await ann.keyboard.press("Escape");
   await ann.getByRole("button", { name: "More for this room" }).click();
@@ -261,7 +236,7 @@ test("the dialogs of private rooms meet the accessibility rules", { timeout: 180
   await row.waitFor();
   await assert_accessible(owner, "the members of a room");
   await row.getByRole("button", { name: "More for gil" }).click();
-  await owner.getByRole("menuitem", { name: "Take out" }).click();
+  await owner.getByRole("menuitem", { name: "Remove from" }).click();
   await assert_accessible(owner, "taking somebody out");
   await owner.keyboard.press("Escape");
 
@@ -316,8 +291,9 @@ test("the keyboard focus is never lost, and reduced motion stops all animations"
   await kept("sending");
   await article(kim, "to be deleted").and(kim.locator('[data-status="sent"]')).waitFor();
   await kim.getByRole("textbox", { name: "Message" }).press("Shift+Tab");
-  await kim.getByRole("button", { name: "Delete", exact: true }).press("Enter");
-  await kim.getByRole("button", { name: "Delete for good" }).press("Enter");
+  await kim.getByRole("button", { name: "More actions" }).press("Enter");
+  await kim.getByRole("menuitem", { name: "Delete" }).press("Enter");
+  await kim.getByRole("button", { name: "Delete permanently" }).press("Enter");
   await kim.getByText("This message was deleted.").waitFor();
   await kept("deleting");
   await type_room(kim, "elsewhere");

@@ -80,5 +80,5 @@ test("the page works below a path and requests nothing outside of it", async () 
   assert.equal(await worker_is_active(bob), url);
   await context.setOffline(true);
   await bob.reload();
-  await bob.getByText("No connection. What you write is kept").waitFor();
+  await bob.getByText("No connection.").waitFor();
 });

@@ -5,7 +5,7 @@ import { connect } from "node:net";
 import { after, before, test } from "node:test";
 
 import { join_as, launch, messages, show_all, say } from "./support/browser.mjs";
-import { enter, in_settings } from "./support/page-checks.mjs";
+import { enter, in_settings, message_action } from "./support/page-checks.mjs";
 import { lasting_address, start, until, workspace } from "./support/programs.mjs";
 
 let space, browser, node, web, url;
@@ -108,7 +108,7 @@ test("users see each other's edits, reactions, replies, deletions and typing", a
   await ann.getByRole("list", { name: "People" }).getByText("ben").waitFor();
   await ben.getByRole("textbox", { name: "Message" }).pressSequentially("first li");
   await ann.getByTestId("typing").getByText("ben is typing").waitFor();
-  assert.equal(await ben.getByTestId("char-count").innerText(), "8/4000");
+  assert.equal(await ben.getByTestId("char-count").innerText(), "8");
   await say(ben, "first line\nsecond line");
   await article(ann, "second line").waitFor();
   await article(ben, "second line").and(ben.locator('[data-status="sent"]')).waitFor();
@@ -119,14 +119,15 @@ test("users see each other's edits, reactions, replies, deletions and typing", a
   await ben.keyboard.press("Enter");
   await article(ann, "better line").getByText("(edited)").waitFor();
   await article(ann, "better line").hover();
-  await ann.getByRole("button", { name: "React with heart" }).click();
-  await article(ben, "better line").getByRole("button", { name: "❤️ 1" }).waitFor();
+  await ann.getByRole("button", { name: "React with thumbs up" }).click();
+  await article(ben, "better line").getByRole("button", { name: "👍 1" }).waitFor();
   await ann.getByRole("button", { name: "Reply" }).click();
-  await say(ann, "well said");
-  await article(ben, "well said").getByTitle("A reply to the message above").waitFor();
+  await ann.getByRole("textbox", { name: "Reply in the thread" }).pressSequentially("well said\n");
+  await ann.getByRole("button", { name: "Close thread" }).click();
+  await ben.getByRole("button", { name: "1 reply" }).waitFor();
   await article(ben, "better line").first().hover();
-  await ben.getByRole("button", { name: "Delete", exact: true }).click();
-  await ben.getByRole("button", { name: "Delete for good" }).click();
+  await message_action(ben, "Delete");
+  await ben.getByRole("button", { name: "Delete permanently" }).click();
   await ann.getByText("This message was deleted.").waitFor();
   await ann.getByRole("button", { name: "Set a topic" }).click();
   await ann.getByRole("textbox", { name: "Topic" }).fill("all is well");

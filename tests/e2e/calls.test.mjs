@@ -16,6 +16,7 @@ test("a followed thread keeps its unread mark until it is opened, and can be lef
   const team = await empty_team(t);
   const [maya, ivo, lena] = [await team.member("maya"), await team.member("ivo"), await team.member("lena")];
   const page = await team.sign_in("maya");
+  await in_settings(page, () => page.getByLabel("Fold replies").uncheck());
   const question = await maya.send("Release on Thursday?");
   const answer = await ivo.send("fine by me", { reply_to: question.id });
   await article(page, "fine by me").getByTitle("A reply to the message above").waitFor();
@@ -44,7 +45,7 @@ test("a mention of nobody is not marked, and a group from the dialog calls its p
   const page = await team.sign_in("maya");
   await say(page, "@noor please look");
   const message = article(page, "please look");
-  await message.getByRole("alert").getByText("has called nobody").waitFor();
+  await message.getByRole("alert").getByText("nobody is named").waitFor();
   assert.equal(await message.locator(".bg-accent-soft").count(), 0);
   await message.getByRole("button", { name: "Change to @noor.haddad" }).click();
   await message.locator(".bg-accent-soft").waitFor();

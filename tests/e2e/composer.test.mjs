@@ -5,7 +5,7 @@ import assert from "node:assert/strict";
 import { after, before, test } from "node:test";
 
 import { join_as, messages, say, show_all } from "./support/browser.mjs";
-import { enter, is } from "./support/page-checks.mjs";
+import { enter, is, message_action } from "./support/page-checks.mjs";
 import { until } from "./support/programs.mjs";
 import { article, composer, has_focus, stage } from "./support/stack.mjs";
 
@@ -187,6 +187,8 @@ test("Enter on an on-screen keyboard begins a line, and buttons are large enough
   await page.getByRole("button", { name: "Send" }).tap();
   const row = article(page, "one").and(page.locator('[data-status="sent"]'));
   await row.waitFor();
+  // The mouse that has clicked "Join" would close the toolbar when the rows move under it.
+  await page.mouse.move(0, 0);
   await row.tap();
   const bar = row.getByRole("toolbar");
   await bar.waitFor();
@@ -203,7 +205,7 @@ test("Enter on an on-screen keyboard begins a line, and buttons are large enough
     assert.ok(x >= 0 && x + width <= 320, `the bar is from ${x} to ${x + width}`);
   };
   await within();
-  await bar.getByRole("button", { name: "Delete", exact: true }).tap();
+  await message_action(bar, "Delete", "tap");
   await bar.getByRole("button", { name: "Keep" }).waitFor();
   await within();
   assert.equal(await page.evaluate(() => document.documentElement.scrollWidth), 320);
@@ -254,7 +256,7 @@ test("the character count warns near the limit; longer texts go as several messa
   const box = composer(page);
   const count = page.getByTestId("char-count");
   await box.fill("x".repeat(3500));
-  assert.equal(await count.innerText(), "3500/4000");
+  assert.equal(await count.innerText(), "3500");
   const plain = await count.evaluate((one) => getComputedStyle(one).color);
   await box.fill("x".repeat(3700));
   assert.notEqual(await count.evaluate((one) => getComputedStyle(one).color), plain);

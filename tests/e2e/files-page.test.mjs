@@ -180,11 +180,11 @@ test("scripts and broken images become plain files, and the page says so", async
     "drawing.png": `<svg xmlns="http://www.w3.org/2000/svg">${script}</svg>`,
   };
   await choose(eve, broken);
-  for (const name of Object.keys(broken)) await eve.getByText(`${name} is cut off, too large to show, or no image`).waitFor();
+  for (const name of Object.keys(broken)) await eve.getByText(`${name} is damaged, too large to show, or not an image`).waitFor();
   const message = await send(eve, "odd ones", { "page.html": script, "fake.mp4": "no video" });
   await message.locator("pre", { hasText: script }).waitFor();
   await message.getByText("This cannot be played here").waitFor();
-  assert.equal(await message.getByText("cut off, too large to show, or no image").count(), 3);
+  assert.equal(await message.getByText("damaged, too large to show, or not an image").count(), 3);
   assert.equal(await message.locator("img, script").count(), 0);
 });
 
@@ -203,8 +203,8 @@ test("a video in a direct conversation waits, plays and seeks, also in its own t
   await until("the video is known", () => video.evaluate((it) => it.readyState > 0));
   assert.equal(await video.evaluate((it) => it.paused), true);
   await plays_to_the_end(video);
-  await act_on(message, "React with party");
-  await article(fay, "🎉").waitFor();
+  await act_on(message, "React with thumbs up");
+  await article(fay, "👍").waitFor();
   assert.equal(await video.evaluate((it) => it.currentTime), 4, "a reaction leaves the player as it is");
 
   const opened = fay.context().waitForEvent("page");
@@ -220,7 +220,7 @@ test("an upload can be cancelled, and retried after it was cut off; Enter waits 
   await hal.route(UPLOADS, (route) => route.abort("connectionreset"));
   await composer(hal).fill("the report");
   await choose(hal, { "report.txt": "all is well" });
-  await hal.getByRole("alert").getByText("report.txt: The upload was cut off.").waitFor();
+  await hal.getByRole("alert").getByText("report.txt: The upload was interrupted. Try again.").waitFor();
   await hal.unroute(UPLOADS);
   const release = await hold(hal, UPLOADS);
   await hal.getByRole("button", { name: "Retry report.txt" }).click();
@@ -264,7 +264,7 @@ test("a large file, a used-up quota and a full disk are refused in words, and th
     serve("full", ["--keep-free", "1000TiB"]),
   ]);
   for (const [{ url }, name, size, words] of [
-    [strict, "large", 2 * MIB + 1, "this chat takes 2 MiB at most"],
+    [strict, "large", 2 * MIB + 1, "the limit is 2 MiB"],
     [strict, "greedy", 30_000, "may upload 20 KiB a day"],
     [full, "late", 10, "disk is too full for this file"],
   ]) {
@@ -313,7 +313,7 @@ test("an edit keeps the files, and can remove one; a drop goes to the room or it
   const [notes, folder] = [`${space.folder}/notes.txt`, `${space.folder}/folder`];
   writeFileSync(notes, "in the thread");
   mkdirSync(folder);
-  await act_on(sent(jon, "one plan"), "Open thread");
+  await act_on(sent(jon, "one plan"), "Reply in thread");
   const thread = jon.getByRole("complementary", { name: "Thread" });
   await drop(jon.getByRole("log"), [folder]);
   await jon.getByRole("main").getByRole("alert").getByText("Is it a folder").waitFor();
@@ -389,7 +389,7 @@ test("on a phone, files fit the screen and meet the accessibility rules, in ligh
   await lea.getByRole("button", { name: "Send" }).tap();
   await sent(lea).getByText("two").waitFor();
   await choose(lea, { "no.png": "no image" });
-  await lea.getByText("It goes as a plain file").waitFor();
+  await lea.getByText("It is sent as a plain file").waitFor();
   await lea.evaluate(AXE_SOURCE);
   const check = async () => {
     for (const colorScheme of ["light", "dark"]) {

@@ -79,9 +79,12 @@ test("among 40 rooms a call is never out of sight, and favourites and muting fol
   const listed = () => page.getByRole("navigation", { name: "Rooms" }).getByRole("link").count();
   await room_link(page, "room-49").waitFor();
   await lena.send("can you call me?", { room: "@maya" });
-  await page.getByRole("button", { name: "Unread below: @lena" }).click();
-  assert.ok(await has_focus(room_link(page, "lena")));
-  await page.keyboard.press("ArrowUp");
+  await lena.ask({ type: "join", room: "room-48" });
+  await lena.send("@maya down here", { room: "room-48" });
+  await page.getByRole("button", { name: "Unread below: #room-48" }).click();
+  assert.ok(await has_focus(room_link(page, "room-48")));
+  assert.ok((await room_link(page, "lena").boundingBox()).y > 100, "the direct message stays in sight");
+  await page.keyboard.press("ArrowDown");
   await page.keyboard.press("Enter");
   await page.getByRole("heading", { name: "room-49" }).waitFor();
   await room_menu(page, "Add to favourites");
@@ -90,7 +93,7 @@ test("among 40 rooms a call is never out of sight, and favourites and muting fol
   await page.getByRole("button", { name: "Rooms", exact: true }).click();
   await lena.send("@maya look");
   await room_link(page, "room-30").waitFor();
-  assert.equal(await listed(), 3);
+  assert.equal(await listed(), 4);
 
   // An earlier version of the page has muted a room in this browser.
   await page.addInitScript(() => {

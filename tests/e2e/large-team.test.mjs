@@ -4,6 +4,7 @@ import assert from "node:assert/strict";
 import { test } from "node:test";
 
 import { join_as, launch } from "./support/browser.mjs";
+import { stop_clock_while_connecting } from "./support/recorded-clients.mjs";
 import { scripted } from "./support/scripted-server.mjs";
 
 const ROUNDS = 5;
@@ -50,6 +51,7 @@ test("with 1,000 members and 200 rooms, the page shows its first room before it 
     t.after(() => server.close());
     const page = await join_as(browser, server.url, "mia");
     await page.addInitScript(record_start);
+    await page.addInitScript(stop_clock_while_connecting);
     teams.push({ label: `${members} members, ${rooms} rooms`, server, page, times: [] });
   }
   for (let round = 0; round < ROUNDS; round++)

@@ -119,6 +119,7 @@ test("clicking the quote in a reply opens the original message, however old", as
   for (let i = 0; i < 400; i++) await story.send(`filler ${i}`);
   await story.send("an answer to it", { reply_to: id });
   const page = await join_as(on.browser, `${on.url}#answers`, "rhea");
+  await say(page, "/replies show");
   const answer = article(page, "an answer to it");
   await answer.getByRole("button", { name: /an earlier message/ }).click();
   const first = article(page, "the very first").first();
@@ -192,12 +193,13 @@ test("deleting a message needs a confirmation, which Escape cancels", async () =
   await row.waitFor();
   await composer(page).press("Shift+Tab");
   await until("the bar is there", () => row.getByRole("toolbar").isVisible());
-  await row.getByRole("button", { name: "Delete", exact: true }).press("Enter");
+  await row.getByRole("button", { name: "More actions" }).press("Enter");
+  await row.getByRole("menuitem", { name: "Delete" }).press("Enter");
   const keep = row.getByRole("button", { name: "Keep" });
   await until("the second question has the focus", () => has_focus(keep));
   await page.keyboard.press("Escape");
-  await until("the first is back", () => has_focus(row.getByRole("button", { name: "Delete", exact: true })));
-  await page.keyboard.press("Enter");
+  await until("the first is back", () => has_focus(row.getByRole("button", { name: "More actions" })));
+  for (const key of ["Enter", "ArrowUp", "Enter"]) await page.keyboard.press(key);
   await until("the second question has the focus", () => has_focus(keep));
   await page.keyboard.press("ArrowLeft");
   await page.keyboard.press("Enter");

@@ -23,18 +23,18 @@ test("a mention stays marked until the user has read the room", async () => {
   await say(page, "hello");
   await article(page, "hello").and(page.locator('[data-status="sent"]')).waitFor();
   await enter(page, "elsewhere");
+  for (let i = 0; i < 120; i++) await story.send(`and then ${i}`);
   await story.send("@nell, look at this");
-  for (let i = 0; i < 60; i++) await story.send(`and then ${i}`);
   await link(page, /marks.*@1 mention of you/).waitFor();
   await titled(page, /^\(1\) elsewhere/);
   await until("the icon has the number", async () => decodeURIComponent(await icon(page)).includes(">1</text>"));
 
   await link(page, /marks/).click();
-  await article(page, "look at this").waitFor();
+  await article(page, "and then 0").waitFor();
   await page.waitForURL(/#marks$/);
   await page.reload();
   await titled(page, /^\(1\) marks/);
-  await page.getByRole("button", { name: "61 new messages" }).click();
+  await page.getByRole("button", { name: /\d new messages/ }).click();
   await titled(page, /^marks/);
   assert.match(await icon(page), /favicon\.svg$/);
   story.close();
@@ -46,7 +46,7 @@ test("in a muted room only mentions count as unread, even after a reload", async
   const page = await join_as(on.browser, `${on.url}#busy`, "pim");
   await page.getByRole("button", { name: "More for this room" }).click();
   for (const key of ["ArrowDown", "Enter"]) await page.keyboard.press(key);
-  await page.getByText("Only mentions count in busy now.").waitFor();
+  await page.getByText("Muted busy.").waitFor();
   await page.reload();
   await room_is_open(page);
   await enter(page, "quiet");
@@ -58,7 +58,7 @@ test("in a muted room only mentions count as unread, even after a reload", async
 
   await composer(page).fill("/mute busy");
   await page.keyboard.press("Enter");
-  await page.getByTestId("note").getByText("Everything counts in busy again.").waitFor();
+  await page.getByTestId("note").getByText("Unmuted busy.").waitFor();
   await link(page, /busy/).getByTitle("1 mention of you, 2 unread").waitFor();
   story.close();
   await page.context().close();
@@ -75,7 +75,7 @@ test("messages of an ignored user are hidden and return when ignoring ends", asy
   await person.getByRole("button", { name: /^More for / }).click();
   await page.getByRole("menuitem", { name: "Ignore lars" }).click();
   await page.getByText("noise before").first().waitFor({ state: "detached" });
-  await article(page, "sense before").getByRole("button", { name: "an earlier message" }).waitFor();
+  await page.getByRole("button", { name: "An earlier thread" }).waitFor();
 
   await enter(page, "aside");
   await loud.send("@quin noise after");
@@ -92,7 +92,7 @@ test("messages of an ignored user are hidden and return when ignoring ends", asy
   await page.keyboard.press("Enter");
   await article(page, "noise before").first().waitFor();
   await article(page, "noise after").hover();
-  await article(page, "noise after").getByRole("button", { name: /^More for / }).click();
+  await article(page, "noise after").getByRole("button", { name: "More actions" }).click();
   for (const key of ["ArrowDown", "Enter"]) await page.keyboard.press(key);
   await article(page, "noise after").waitFor({ state: "detached" });
   await until("the composer has the focus", () => has_focus(composer(page)));

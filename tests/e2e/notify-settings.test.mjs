@@ -23,7 +23,7 @@ test("what ann sets in the page holds on her other devices, and others see her p
   await answers(page, "/dnd 1h", "Do not disturb until");
   const ann_for_bob = bob.getByRole("list", { name: "People" }).getByRole("listitem").filter({ hasText: "ann" });
   await ann_for_bob.getByText("do not disturb").waitFor();
-  await account(page, "End do not disturb");
+  await account(page, "Resume notifications");
   await ann_for_bob.getByText("do not disturb").waitFor({ state: "detached" });
 
   await room_menu(page, "Notifications…");

@@ -102,7 +102,7 @@ test("a page leaves a bridge that has no node, and plays a video from the other"
   // The second node returns at an address that the first bridge does not know.
   await Promise.all([a.node.kill(), b.node.kill(), b.bridge.kill()]);
   await say(page, "without a node");
-  await page.getByText("No node answers").first().waitFor();
+  await page.getByText("Server unavailable").first().waitFor();
   await b.start_node();
   await b.start_bridge();
   await shows(page, ["a clip", "without a node"]);

@@ -6,7 +6,7 @@ import { after, afterEach, before, test } from "node:test";
 
 import { press } from "./support/administration.mjs";
 import { join_as, say } from "./support/browser.mjs";
-import { account, article, complaints, enter, is, new_private_room, room_menu, shows } from "./support/page-checks.mjs";
+import { account, article, complaints, enter, is, message_action, new_private_room, room_menu, shows } from "./support/page-checks.mjs";
 import { until } from "./support/programs.mjs";
 import { composer, has_focus, stage } from "./support/stack.mjs";
 
@@ -107,7 +107,7 @@ test("somebody who is taken out of a private room keeps only what they had not s
   await composer(emil).fill("half a thought");
 
   await command(dora, "/expel emil");
-  await dora.getByRole("dialog").getByRole("button", { name: "Take emil out" }).click();
+  await dora.getByRole("dialog").getByRole("button", { name: "Remove emil" }).click();
   await emil.getByText("You are not in &plans any more. What you had not sent there is kept.").waitFor();
   // Emil was removed from the room while he was typing. The page must not switch to another room, because he would type
   // the rest of his text into the wrong room.
@@ -127,10 +127,10 @@ test("somebody who is taken out of a private room keeps only what they had not s
   assert.doesNotMatch(kept, /half a thought/);
 
   await dora.keyboard.press("Escape");
-  await room_menu(dora, "Leave for good");
+  await room_menu(dora, "Leave permanently");
   const dialog = dora.getByRole("dialog");
   await dialog.getByText("You are the only one in &plans.").waitFor();
-  await dialog.getByRole("button", { name: "Leave for good" }).click();
+  await dialog.getByRole("button", { name: "Leave permanently" }).click();
   await dialog.waitFor({ state: "detached" });
   await dora.getByRole("button", { name: "Go to the lobby" }).click();
   await heading(dora, "lobby");
@@ -191,7 +191,7 @@ test("an administrator deletes a message and mutes its author, who is told until
   const jan = await join_as(chat.browser, chat.url, "jan");
   await say(jan, "buy my watches");
   await article(owner, "buy my watches").hover();
-  await owner.getByRole("button", { name: "Delete", exact: true }).click();
+  await message_action(owner, "Delete");
   await owner.getByRole("button", { name: "Delete jan's message" }).click();
   await jan.getByText("This message was deleted.").waitFor();
 
@@ -203,7 +203,7 @@ test("an administrator deletes a message and mutes its author, who is told until
   await owner.getByRole("textbox", { name: "Reason" }).fill("advertising");
   await press(owner, "Continue", "Done", "Close");
   await say(jan, "even more watches");
-  await jan.getByTestId("note").getByText(/^You are muted until .*\d:\d\d/).waitFor();
+  await jan.getByTestId("note").getByText(/^You are silenced until .*\d:\d\d/).waitFor();
 
   // The page keeps the refused message, so jan can resend it after the owner has unmuted him.
   await command(owner, "/unmute jan");

@@ -162,7 +162,7 @@ test("pushes go on after the chat's key has changed, and after the account was s
   await page.getByLabel("Current password").fill("tea at four");
   await page.getByLabel("New password").fill("coffee at nine");
   await page.keyboard.press("Enter");
-  await page.getByRole("list", { name: "What has ended" }).getByText("notifications to a browser").waitFor();
+  await page.getByRole("list", { name: "What was revoked" }).getByText("notifications to a browser").waitFor();
   await page.keyboard.press("Escape");
   await until("the node has a target again", async () => {
     await say(page, "/devices");

@@ -80,7 +80,7 @@ for (const [transport, search, up, noticed_s] of [
     await say(page, "meanwhile one");
     await say(page, "meanwhile two");
     await article(page, "before").hover();
-    await page.getByRole("button", { name: "React with heart" }).click();
+    await page.getByRole("button", { name: "React with thumbs up" }).click();
     await page.getByRole("textbox", { name: "Message" }).fill("a draft");
     for (const text of ["meanwhile one", "meanwhile two"]) await pending(page, text);
     await page.reload();
@@ -90,7 +90,7 @@ for (const [transport, search, up, noticed_s] of [
     await is(page, up, 45_000);
     for (const one of [page, other]) {
       await shows(one, ["before", "meanwhile one", "meanwhile two"]);
-      await article(one, "before").getByRole("button", { name: "❤️ 1" }).waitFor();
+      await article(one, "before").getByRole("button", { name: "👍 1" }).waitFor();
     }
     assert.equal((await messages(other)).length, 3);
     await page.context().close();

@@ -5,7 +5,7 @@ import { test } from "node:test";
 
 import { administer, credential, press } from "./support/administration.mjs";
 import { say, say_and_wait } from "./support/browser.mjs";
-import { room_menu } from "./support/page-checks.mjs";
+import { message_action, room_menu } from "./support/page-checks.mjs";
 import { until } from "./support/programs.mjs";
 import { article, composer } from "./support/stack.mjs";
 import { empty_team, PASSWORD, room_link, TOUCH_PHONE } from "./support/team.mjs";
@@ -49,10 +49,10 @@ test("a room is renamed, shared with an external member, and archived", { timeou
   await olga.getByRole("button", { name: "Archive", exact: true }).click();
   await cleo.getByText("You can read it, but not write").waitFor();
   await article(olga, "my phone number").hover();
-  await olga.getByRole("button", { name: "Delete", exact: true }).waitFor();
+  await olga.getByRole("button", { name: "More actions" }).waitFor();
   await article(cleo, "my phone number").tap();
-  await cleo.getByRole("button", { name: "Delete", exact: true }).tap();
-  await cleo.getByRole("button", { name: "Delete for good" }).tap();
+  await message_action(cleo, "Delete", "tap");
+  await cleo.getByRole("button", { name: "Delete permanently" }).tap();
   await until("the page sends the deletion", () => sent.includes('"type":"delete"'));
   await olga.getByRole("button", { name: "Unarchive" }).click();
   await composer(cleo).waitFor();

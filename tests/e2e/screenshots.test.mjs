@@ -202,7 +202,7 @@ test("private rooms and their dialogs fit every screen size", { timeout: 240_000
   await ava.getByRole("button", { name: "Add people" }).click();
   await dialog.getByRole("listitem").nth(2).waitFor();
   await check_fit(ava, "members", ["wide", "phone", "small"]);
-  await dialog.getByRole("button", { name: "Leave for good" }).click();
+  await dialog.getByRole("button", { name: "Leave permanently" }).click();
   await check_fit(ava, "leave-for-good", ["wide", "small"]);
   for (const one of others) one.close();
   await ava.context().close();

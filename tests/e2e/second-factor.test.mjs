@@ -86,17 +86,17 @@ test("a member ends one webhook, and then secures her account", async (t) => {
     Promise.all(hooks.map(async ({ token }) => (await fetch(`${team.url}hook/${token}`, { method: "POST", body: '{"text":"hi"}' })).ok));
   const [page, phone] = [await team.sign_in("maya"), await team.sign_in("maya")];
   await say(page, "/devices");
-  await page.getByRole("button", { name: "End: the webhook backup" }).click();
+  await page.getByRole("button", { name: "Revoke: the webhook backup" }).click();
   await page.getByText("Ended: the webhook backup").waitFor();
   assert.deepEqual(await working(), [false, true]);
 
   await page.keyboard.press("Escape");
   await say(page, "/signout all");
-  await page.getByRole("list", { name: "What will end" }).getByText("the webhook spy").waitFor();
+  await page.getByRole("list", { name: "What will be revoked" }).getByText("the webhook spy").waitFor();
   await page.getByLabel("Current password").fill(PASSWORD);
   await page.getByLabel("New password").fill("coffee at nine");
   await button(page, "Secure my account").click();
-  await page.getByRole("list", { name: "What has ended" }).getByText("the webhook spy").waitFor();
+  await page.getByRole("list", { name: "What was revoked" }).getByText("the webhook spy").waitFor();
   assert.deepEqual(await working(), [false, false]);
   await phone.getByLabel("Password", { exact: true }).waitFor();
   await page.keyboard.press("Escape");

@@ -156,7 +156,7 @@ test("carol is reminded, runs out when alice signs on, and comes back with her d
   const bar = page.getByRole("region", { name: "Single sign-on" });
   await bar.getByText("To stay in this chat, sign in again").waitFor();
   await visitor(chat.url).sign_on("1", { name: "alice" });
-  await bar.getByText("Your sign-on has run out").waitFor();
+  await bar.getByText("Your sign-on has expired").waitFor();
   assert.match((await chat.session(token)).message, /^your sign-on has run out/);
 
   await sign_on_link(page).click();

@@ -32,8 +32,9 @@ test("typing outside the composer", { timeout: 120_000 }, async (t) => {
   };
 
   await t.test("presses no button after a click", async () => {
-    for (const name of ["React with party", "Delete", "More actions"]) {
-      await use_tool(name);
+    for (const name of ["React with thumbs up", "Delete", "More actions"]) {
+      await use_tool(name === "Delete" ? "More actions" : name);
+      if (name === "Delete") await page.getByRole("menuitem", { name }).click();
       await write(`typed after ${name}`, " \n ");
     }
     await click("Pinned messages");
@@ -80,7 +81,7 @@ test("typing outside the composer", { timeout: 120_000 }, async (t) => {
   });
 
   await t.test("stays in a thread", async () => {
-    await use_tool("Open thread");
+    await use_tool("Reply in thread");
     const thread = page.getByRole("complementary", { name: "Thread" });
     await thread.getByText("the runbook").click({ position: { x: 5, y: 5 } });
     await write("an answer");

@@ -59,6 +59,8 @@ test("calls arrive from all rooms, and one view lists them", async (t) => {
   const mentions = maya.getByRole("complementary", { name: "Mentions and replies" });
   await mentions.getByRole("button", { name: /replied in #incident.*since noon/ }).click();
   await heading(maya, "incident");
+  await maya.locator("aside [aria-current]", { hasText: "since noon" }).waitFor();
+  await maya.getByRole("button", { name: "Close thread" }).click();
   await team.lena.send("@room we are back");
   await mentions.getByText("we are back").waitFor();
 
@@ -68,22 +70,22 @@ test("calls arrive from all rooms, and one view lists them", async (t) => {
   await mentions.getByRole("button", { name: "Close" }).click();
   const people = maya.getByRole("list", { name: "People" });
   await people.getByRole("button", { name: "noor offline" }).waitFor();
-  await people.getByText("Lena Berg · on call").waitFor();
+  await people.getByRole("button", { name: "Lena Berg on call" }).waitFor();
   team.lena.close();
-  await people.getByRole("button", { name: /^lena.*offline/ }).waitFor();
+  await people.getByRole("button", { name: /^Lena.*offline/ }).waitFor();
   assert.equal(await maya.getByRole("log").getByText(/offline|left/).count(), 0);
 });
 
-test("a thread has its own composer, and replies can be folded", async (t) => {
+test("a thread has its own composer, and its replies stay out of the room", async (t) => {
   const team = await team_at_work(t);
   const maya = await team.sign_in("maya", DESKTOP, `${team.url}#incident`);
-  await maya.getByRole("button", { name: "2 replies lena and ivo" }).click();
+  await maya.getByRole("button", { name: /2 replies.*Lena Berg and ivo/ }).click();
   const thread = maya.getByRole("complementary", { name: "Thread" });
   await thread.getByText("roll back").waitFor();
   assert.equal(await thread.locator("article").count(), 3);
   await maya.keyboard.type("Agreed");
   await maya.keyboard.press("Enter");
-  await in_room(maya, "Agreed").getByRole("button", { name: "ivo Then we roll back" }).waitFor();
+  await article(thread, "Agreed").and(maya.locator("[data-status=sent]")).waitFor();
   await maya.getByRole("button", { name: "3 replies" }).waitFor();
   await maya.keyboard.press("ArrowUp");
   await maya.keyboard.type(", now");
@@ -92,9 +94,7 @@ test("a thread has its own composer, and replies can be folded", async (t) => {
   await maya.keyboard.press("Escape");
   await thread.waitFor({ state: "detached" });
 
-  await in_settings(maya, (dialog) => dialog.getByRole("checkbox", { name: "Fold replies" }).check());
-  await in_room(maya, "roll back").waitFor({ state: "detached" });
-  await in_room(maya, "since noon").waitFor();
+  assert.equal(await in_room(maya, /roll back|since noon|Agreed/).count(), 0);
   await team.ivo.send("One more thing", { reply_to: (await team.lena.send("And the cache?")).id });
   await in_room(maya, "And the cache?").getByRole("button", { name: "1 reply" }).waitFor();
   await in_room(maya, "One more thing").waitFor({ state: "detached" });
@@ -152,10 +152,11 @@ test("picking people finds their conversation again, and the switcher finds who 
   });
 });
 
-test("the settings follow the and an app's messages are marked", async (t) => {
+test("the settings follow the user, and an app's messages are marked", async (t) => {
   const team = await team_at_work(t);
   const [laptop, other] = [await team.sign_in("maya"), await team.sign_in("maya")];
   await in_settings(laptop, async (dialog) => {
+    await dialog.getByRole("button", { name: "Account" }).click();
     await dialog.getByLabel("Full name").fill("Maya Lind");
     await dialog.getByLabel("Keywords").fill("deploy");
     await dialog.getByRole("button", { name: "Save" }).click();

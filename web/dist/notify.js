@@ -2,7 +2,7 @@
 // their rooms, and replaces a subscription that the browser has lost. It stores no messages.
 
 /** The build replaces this line: see `listFilesInWorker` in vite.config.ts. */
-const BUILD = {"hash":"96752e63475d1243","script":"assets/index-Di0pP7GD.js","assets":["assets/ClosedLinks-CCs1gXoG.js","assets/CodeForm-Dk-9AoP4.js","assets/Dialogs-YjInz00n.js","assets/EmojiPicker-BQ-uIh0v.js","assets/ListPanels-ClcUwE_3.js","assets/NewPersonForm-DgpZDaT0.js","assets/SearchPanel-C-4Tkrl0.js","assets/SetupSteps-CBptk1zi.js","assets/ShortcutsHelp-Dk719VgK.js","assets/Switcher-eerwn79-.js","assets/codeHighlight-DIQW8qjk.js","assets/commandHelp-CVf5hn9R.js","assets/emoji-CelNDpe8.js","assets/index-BkS5VzfN.css","assets/index-Di0pP7GD.js","assets/qrCode-uTFMRd6U.js","assets/rolldown-runtime-XKyaHtl9.js"]};
+const BUILD = {"hash":"53acc084911dbb77","script":"assets/index-B5RdjZZE.js","assets":["assets/ClosedLinks-Dvovh9mf.js","assets/CodeForm-DA6OXpLl.js","assets/Dialogs-D2_-lYsH.js","assets/EmojiPicker-809kQNe5.js","assets/ListPanels-CAKqQe_I.js","assets/NewPersonForm-U66xa_wZ.js","assets/SearchPanel-DRRUt40g.js","assets/SetupSteps-DNYgdErm.js","assets/ShortcutsHelp-CseQc9w_.js","assets/Switcher-0OF1WN8a.js","assets/TrialGuide-C87MzwdW.js","assets/codeHighlight-DIQW8qjk.js","assets/commandHelp-kMH3acMf.js","assets/emoji-C9ImELW1.js","assets/index-B5RdjZZE.js","assets/index-BEUDKR6t.css","assets/qrCode-uTFMRd6U.js","assets/rolldown-runtime-XKyaHtl9.js"]};
 
 /** The page's address. A proxy may serve the chat below a path, beside other chats that share the browser's caches. */
 const PAGE = new URL("./", location.href);

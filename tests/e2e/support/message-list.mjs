@@ -76,7 +76,7 @@ export const scroll_back = (page, px) =>
       const number = Number(articles()[0]?.dataset.messageId.slice(1));
       idle = view.scrollTop === from && number >= seen.lowest ? idle + 1 : 0;
       seen.lowest = Math.min(seen.lowest, number);
-      if (view.textContent.includes("This is where it begins") && view.scrollTop === 0) break;
+      if (view.textContent.includes("There are no older messages") && view.scrollTop === 0) break;
     }
     return seen;
   }, px);

@@ -98,3 +98,9 @@ export async function figure(web, name) {
   if (line === undefined) throw new Error(`no ${name} in\n${text}`);
   return Number(line.split(" ").at(-1));
 }
+
+/** Chooses an item in the menu of the message whose toolbar is shown. `how` is "click" or "tap". */
+export async function message_action(page, item, how = "click") {
+  await page.getByRole("button", { name: "More actions" })[how]();
+  await page.getByRole("menuitem", { name: item })[how]();
+}

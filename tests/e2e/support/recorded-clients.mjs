@@ -32,7 +32,7 @@ async function cuttable_proxy(target, on_connection = () => {}) {
 }
 
 /** Runs in the page. On a busy machine, the page would give its first WebSocket up and poll, which is not recorded. */
-function stop_clock_while_connecting() {
+export function stop_clock_while_connecting() {
   const [now, Socket, stopped_at] = [Date.now, WebSocket, Date.now()];
   Date.now = () => stopped_at;
   globalThis.WebSocket = class extends Socket {
@@ -55,11 +55,11 @@ export async function real_page({ bridge, account, rooms, record }) {
   );
   await page.addInitScript(stop_clock_while_connecting);
   const say = async (text) => {
-    await composer(page).fill(text);
+    await page.locator("textarea").last().fill(text);
     await page.keyboard.press("Enter");
   };
   const click_on_newest = async (name) => {
-    const newest = page.locator("[role=log] article[data-message-id]").last();
+    const newest = page.locator("article[data-message-id]").last();
     await newest.hover();
     await newest.getByRole("button", { name, exact: true }).click();
   };
@@ -67,10 +67,10 @@ export async function real_page({ bridge, account, rooms, record }) {
     start: () => page.goto(`http://${proxy.address}/`).then(() => room_is_open(page)),
     open_room: (room) => room_link(page, room).click(),
     write: say,
-    reply: (text) => click_on_newest("Reply").then(() => say(text)),
+    reply: (text) => click_on_newest("Reply in thread").then(() => page.locator("[data-thread-composer]").waitFor()).then(() => say(text)).then(() => sleep(2000)).then(() => page.keyboard.press("Escape")),
     edit: (text) => click_on_newest("Edit").then(() => say(text)),
-    react: () => click_on_newest("React with heart"),
-    delete: () => click_on_newest("Delete").then(() => page.getByRole("button", { name: "Delete for good" }).click()),
+    react: () => click_on_newest("React with thumbs up"),
+    delete: () => click_on_newest("More actions").then(() => page.getByRole("menuitem", { name: "Delete" }).click()).then(() => page.getByRole("button", { name: "Delete permanently" }).click()),
     async search(query) {
       await page.keyboard.press("Control+Shift+f");
       await page.getByRole("textbox", { name: "Words to find" }).fill(query);

@@ -97,6 +97,6 @@ export async function each_security_view(t, device, look) {
   await page.getByLabel("Current password").fill(PASSWORD);
   await page.getByLabel("New password").fill("coffee at nine");
   await page.keyboard.press("Enter");
-  await see("These have ended", "secured");
+  await see("These were revoked", "secured");
   await page.context().close();
 }

@@ -6,22 +6,33 @@ import { execFileSync } from "node:child_process";
 import { connect } from "node:net";
 
 import { launch } from "./browser.mjs";
-import { program, start, workspace } from "./programs.mjs";
+import { lasting_address, program, start, workspace } from "./programs.mjs";
 
 /** Starts a node, a web bridge and a browser. `rate` is the node's rate limit, and `node_args` are its other options. */
-export async function stage({ node_args = [], rate = 0, chromium } = {}) {
+export async function stage({ node_args = [], rate = 0, chromium, is_restartable = false } = {}) {
   const space = workspace();
   const browser = await launch(chromium);
-  const args = ["--name", "n1", "--listen", "127.0.0.1:0", "--peer", "127.0.0.1:0", "--rate", `${rate}`, ...node_args];
-  const node = await start("chat-node", [...args, "--data", `${space.folder}/n1`, "--secret-file", space.secret], space);
-  const listen = node.ready.nodes[0].listen;
-  const web = await start("chat-web", ["--listen", "127.0.0.1:0", "--node", listen, "--secret-file", space.secret], space);
+  const address = () => (is_restartable ? lasting_address() : "127.0.0.1:0");
+  let [listen, web_address] = [await address(), await address()];
+  let node, web;
+  /** `meanwhile` runs when the node is up, but no browser can reach it yet. */
+  const start_servers = async (meanwhile) => {
+    const args = ["--name", "n1", "--listen", listen, "--peer", "127.0.0.1:0", "--rate", `${rate}`, ...node_args];
+    node = await start("chat-node", [...args, "--data", `${space.folder}/n1`, "--secret-file", space.secret], space);
+    listen = node.ready.nodes[0].listen;
+    await meanwhile?.();
+    web = await start("chat-web", ["--listen", web_address, "--node", listen, "--secret-file", space.secret], space);
+  };
+  const stop_servers = () => web.kill().then(() => node.kill());
+  await start_servers();
   return {
+    start_servers,
+    stop_servers,
     browser,
     url: `http://${web.ready.web}/`,
     listen,
     env: space.env,
-    writer: (name, room) => writer(listen, name, room),
+    writer: (name, room, claim = { name }) => writer(listen, claim, room),
     /** Runs one of `chat`'s user management subcommands against the node's data folder, and returns its JSON output. */
     people: (...command) =>
       JSON.parse(
@@ -29,8 +40,7 @@ export async function stage({ node_args = [], rate = 0, chromium } = {}) {
       ),
     close: async () => {
       await browser.close();
-      await web.kill();
-      await node.kill();
+      await stop_servers();
       space.close();
     },
   };
@@ -39,9 +49,9 @@ export async function stage({ node_args = [], rate = 0, chromium } = {}) {
 /**
  * Connects a client over TCP and joins `room`. The client's method `ask` sends a request and waits for the response.
  */
-async function writer(listen, name, room) {
+async function writer(listen, claim, room) {
   const [host, port] = listen.split(":");
-  const socket = connect(Number(port), host);
+  const socket = connect(Number(port), host).on("error", () => {});
   const waiting = new Map();
   let text = "";
   let re = 0;
@@ -58,7 +68,7 @@ async function writer(listen, name, room) {
       waiting.set(++re, resolve);
       socket.write(`${JSON.stringify({ ...frame, re })}\n`);
     });
-  const answer = await ask({ type: "user_join", name });
+  const answer = await ask({ type: "user_join", ...claim });
   assert.equal(answer.type, "session", answer.message);
   await ask({ type: "join", room });
   const send = (text, more = {}) => ask({ type: "send", room, text, ...more });

@@ -25,7 +25,8 @@ export async function empty_team(t, options = {}) {
   const member = async (name, ...rooms) => {
     const client = await chat.writer(name, rooms[0] ?? "lobby");
     clients.push(client);
-    assert.equal((await client.ask({ type: "password", new: PASSWORD })).type, "session");
+    client.token = (await client.ask({ type: "password", new: PASSWORD })).token;
+    assert.ok(client.token);
     for (const room of rooms.slice(1)) await client.ask({ type: "join", room });
     return client;
   };

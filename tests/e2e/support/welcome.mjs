@@ -66,7 +66,7 @@ export async function each_welcome_view(team, device, look) {
   await owner.getByRole("img", { name: "QR code" }).locator("path[d]").waitFor();
   await look(owner, "welcome with a link");
   await owner.getByLabel("Rooms to add").fill("Release Planning");
-  await button(owner, "End the link").click();
+  await button(owner, "Revoke the link").click();
   await look(owner, "welcome with questions");
   await owner.getByLabel("Rooms to add").fill("");
   await button(owner, "Done").click();

@@ -50,7 +50,7 @@ export function watchAlerts(chat: Chat): void {
 export function runAlertEffect(chat: Chat, effect: AlertEffect): void {
   switch (effect.type) {
     case "play_sound":
-      return playSound();
+      return playSound(effect.isUrgent);
     case "notify":
       return showNotification(effect, chat.run);
     case "request_notify_permission":

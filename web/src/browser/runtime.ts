@@ -5,6 +5,7 @@
 import { batch } from "solid-js";
 import { createStore, produce } from "solid-js/store";
 import type { Effect, Action, Run } from "../machine/model/actionTypes";
+import { onCopyLoaded, onCopyStored } from "../machine/offline/storing";
 import { openRoom } from "../machine/rooms/rooms";
 import { findRoom, initialState, type State } from "../machine/model/state";
 import { onCopied, setOverlay } from "../machine/panels/ui";
@@ -17,6 +18,7 @@ import { copyText } from "./clipboard";
 import { connect, connectedBridge, lookForBridge } from "./connect";
 import { saveFilesFromOtherBridges } from "./files/fetchFile";
 import { newNonce } from "./nonce";
+import { loadCopy, storeCopy } from "./offlineStore";
 import { loadCode, saveCode } from "./savedCode";
 import * as storage from "./storage";
 import { lockTab, listOpenTabs } from "./openTabs";
@@ -118,6 +120,8 @@ export function startChat(): Chat {
         );
       case "save_value":
         return storage.saveValue(effect.key, effect.value);
+      case "store_copy":
+        return storeCopy(effect.copy, (hasWorked) => run(onCopyStored, hasWorked));
       case "forget_token":
         return storage.forgetToken(effect.token);
       case "save_draft":
@@ -158,6 +162,7 @@ export function startChat(): Chat {
   // A tab that opens in the background gets no `visibilitychange`.
   if (document.visibilityState === "hidden") dispatch({ type: "visible", on: false });
   listTabs();
+  void loadCopy().then((copy) => copy && run(onCopyLoaded, copy));
   return chat;
 }
 

@@ -41,6 +41,12 @@ export function loadObject<T>(key: string, isValid: (value: unknown) => boolean)
   return parseJson(read(PREFIX + key), (value): value is T => isValid(value));
 }
 
+export function mayStoreCopyOf(uid: string): boolean {
+  return (
+    read(`${PREFIX}uid`) === uid && read(`${PREFIX}token`) !== null && read(`${PREFIX}offline`) !== "off"
+  );
+}
+
 export function saveDraft(room: string, text: string): void {
   write(DRAFT_PREFIX + room, text === "" ? null : text);
 }
@@ -67,7 +73,8 @@ export function loadSavedState(): SavedState {
     current: read(`${PREFIX}current`),
     theme: isTheme(theme) ? theme : "system",
     sound: read(`${PREFIX}sound`) === "on",
-    foldsReplies: read(`${PREFIX}fold`) === "on",
+    foldsReplies: read(`${PREFIX}fold`) !== "off",
+    storesCopy: read(`${PREFIX}offline`) !== "off",
     activeTab: read(`${PREFIX}used`),
     notify: notifySetting(read(`${PREFIX}notify`) === "on"),
     lists: Object.fromEntries(LIST_NAMES.map((key) => [key, parseNames(read(PREFIX + key))])) as Lists,
@@ -99,7 +106,9 @@ export function toTabChange(key: string, oldValue: string | null, value: string 
     case "sound":
       return { kind: "sound", on: value === "on" };
     case "fold":
-      return { kind: "fold", on: value === "on" };
+      return { kind: "fold", on: value !== "off" };
+    case "offline":
+      return { kind: "offline", on: value !== "off" };
     case "notify":
       return { kind: "notify", notify: notifySetting(value === "on") };
     case "used":

@@ -246,7 +246,10 @@ describe("searching", () => {
     search(client, "x");
     client.receive({ type: "pong", time: 0 });
     client.advance(9000);
-    expect(client.state.search).toMatchObject({ phase: "done", problem: "No answer came. Try again." });
+    expect(client.state.search).toMatchObject({
+      phase: "done",
+      problem: "The server did not answer. Try again.",
+    });
   });
 });
 

@@ -2,6 +2,8 @@
 import type { Frame, ServerFrame } from "../protocol/frames";
 import { COUNT_TIMEOUT_MS, RESPONSE_TIMEOUT_MS, SPREAD_MS } from "../protocol/limits";
 import { requestNewest, applyDeferred, onHistory, reopen } from "./messages/history";
+import { updateLinked } from "./messages/linkedMessages";
+import { noteForCopy } from "./offline/syncing";
 import { onAround, onAroundRefused } from "./rooms/jump";
 import { dropConnection, endConnection } from "./session/connection";
 import { onFitness } from "./session/failover";
@@ -37,6 +39,8 @@ import { onThreadCalled, onThreadsChanged, onThreadState } from "./threads/follo
 
 export function onFrame(context: UpdateContext, frame: ServerFrame): void {
   updateNodeReachable(context, frame);
+  noteForCopy(context, frame);
+  updateLinked(context.state, frame);
   const request = takeRequest(context, frame);
   if (request?.kind === "callback") request.onAnswer(frame, context);
   switch (frame.type) {
@@ -258,6 +262,7 @@ function onDisconnect(context: UpdateContext, frame: Frame<"disconnect">): void 
     state.search.results = state.search.results.filter(({ room }) => !isPrivate(room));
     forgetCallsIn(state.calls, isPrivate);
     state.lossCount++;
+    state.linked = {};
   }
   // After `banned` and `kicked`, the page must not reconnect by itself. `banned`: an administrator has removed the
   // user, who can still read the loaded messages of public rooms. `kicked`: the chat is now closed to guests, and the

@@ -16,6 +16,7 @@ function started(): TestNode {
   node.counted = 6;
   node.messages = [wireMessage(6, { room: "ops" })];
   node.start({ rooms: ["lobby", "ops"], current: "lobby" });
+  node.answer(wait(node, 4));
   return node;
 }
 
@@ -121,7 +122,7 @@ describe("an idle page", () => {
       return type === "rooms" ? { type: "rooms", rooms: [] } : undefined;
     };
     expect(types(node.start()).slice(-2)).toEqual(["browse_rooms", "rooms"]);
-    expect(types(wait(node, 21))).toEqual(["rooms"]);
+    expect(types(wait(node, 21))).toEqual(["offline_copy", "rooms"]);
   });
 
   test("gets a current list when the user opens it or types the name of a room", () => {
@@ -177,7 +178,7 @@ describe("after a restart", () => {
     node.answer(join ? [join] : []);
     expect(wait(node, 20)).toEqual([]);
     node.answer(count ? [count] : []);
-    expect([wait(node, 5), node.client.state.connection.phase]).toEqual([[], "up"]);
+    expect([types(wait(node, 5)), node.client.state.connection.phase]).toEqual([["offline_copy"], "up"]);
   });
 
   test("pages spread their return, unless only their own connection broke or they have something to send", () => {

@@ -23,7 +23,7 @@ describe("a muted user", () => {
     client.receive({ ...MUTED, re });
     expect(client.lobby.note).toMatchObject({ tone: "warn" });
     expect(client.lobby.note?.text).toMatch(
-      /^You are muted until .*\d\d:\d\d.*: you can read, but not write\.$/,
+      /^You are silenced until .*\d\d:\d\d.*: you can read, but not write\.$/,
     );
     expect(client.messages()).toMatchObject([{ text: "buy my watches", status: "failed" }]);
     client.run(retryEntry, "n1");
@@ -38,7 +38,7 @@ describe("a muted user", () => {
     client.run(submitDraft, "n1");
     client.receive({ ...MUTED, re: client.takeSent().find((frame) => frame.type === "edit")?.re ?? 0 });
     expect(client.lobby.draft).toMatchObject({ text: "second", editing: mine.id });
-    expect(client.lobby.note?.text).toContain("You are muted until");
+    expect(client.lobby.note?.text).toContain("You are silenced until");
     expect(client.outbox()).toEqual([]);
   });
 });
@@ -138,7 +138,7 @@ describe("the commands of administrators", () => {
     const re = client.takeSent()[0]?.re ?? 0;
     client.receive({ type: "error", re, code: "forbidden", message: "bob is an owner" });
     const toasts = client.state.toasts.map(({ text }) => text);
-    expect(toasts).toEqual(["bob is called robert now.", "bob is an owner"]);
+    expect(toasts).toEqual(["bob is named robert now.", "bob is an owner"]);
     client.submitText("/rename bob", "n3");
     expect(client.lobby.note?.text).toContain("/rename NAME NEWNAME");
   });
@@ -153,7 +153,7 @@ describe("the commands of administrators", () => {
     const [request] = client.takeSent();
     expect(request).toMatchObject({ type: "nick", user: "bob", name: "robert" });
     client.receive({ type: "ok", re: request?.re ?? 0 });
-    expect(client.state.toasts.at(-1)?.text).toContain("The former name is free");
+    expect(client.state.toasts.at(-1)?.text).toContain("The old name is free");
   });
 
   test("/help lists the names that the terminal client has too", () => {

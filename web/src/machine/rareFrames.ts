@@ -6,6 +6,7 @@ import { isSilenced } from "./attention/alertRules";
 import { onAlertSettings } from "./attention/alertSettings";
 import { onNotifySettings } from "./attention/notifySettings";
 import { onRetentionNotice } from "./commands/retention";
+import { onHistoryChanged } from "./messages/history";
 import { onExpired } from "./rooms/expiry";
 import { openInBackground } from "./rooms/roomNotices";
 import { onTeam } from "./session/team";
@@ -14,6 +15,7 @@ import type { UpdateContext } from "./model/updateContext";
 import { onPreferences } from "./attention/preferences";
 import { onUncalled } from "./messages/messages";
 import { onRoomState } from "./rooms/roomStates";
+import { loadThread } from "./threads/threads";
 
 export function onRareFrame(context: UpdateContext, frame: ServerFrame): void {
   switch (frame.type) {
@@ -57,6 +59,10 @@ export function onRareFrame(context: UpdateContext, frame: ServerFrame): void {
       );
     case "password_replaced":
       return onPasswordReplaced(context, frame);
+    case "history_changed":
+      onHistoryChanged(context);
+      if (context.state.thread) context.state.thread.isCopy = true;
+      return loadThread(context);
     case "expired":
       return onExpired(context, frame);
     case "retention":
@@ -72,7 +78,7 @@ export function onRareFrame(context: UpdateContext, frame: ServerFrame): void {
 function onInvited(context: UpdateContext, { room: name, by, manager }: Frame<"invited">): void {
   const { state } = context;
   if (manager)
-    return context.showToast(`${by} made you a moderator of ${name}: you can add people and take them out.`);
+    return context.showToast(`${by} made you a moderator of ${name}: you can add and remove people.`);
   const room = findOrAddRoom(state, name);
   // Ignores the frame if the room is already loaded. This happens when an administrator makes a room private: the
   // server then notifies each remaining member twice.
@@ -93,7 +99,7 @@ function onMuted(context: UpdateContext, { room, until, why = "" }: Frame<"muted
   const text =
     until === undefined
       ? `You can write again${place}`
-      : `You are muted${place} until ${momentText(until / 1000, context.now)}: you can read, but not write`;
+      : `You are silenced${place} until ${momentText(until / 1000, context.now)}: you can read, but not write`;
   context.showToast(why === "" ? `${text}.` : `${text} (${why}).`, "warn");
 }
 

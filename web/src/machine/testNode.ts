@@ -72,6 +72,8 @@ export class TestNode {
         const page = messages.slice(0, end).filter(({ ts }) => ts > ("after" in frame ? frame.after : 0));
         return { type: "history", room: frame.room, messages: page, more: false };
       }
+      case "offline_copy":
+        return { type: "offline_copy", persist: true, rooms: [], since: {} };
       case "followed_threads":
         return { type: "followed_threads", threads: this.threads.filter(({ unread }) => unread > 0) };
       case "urgent":

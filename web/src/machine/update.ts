@@ -5,6 +5,9 @@
  * the handlers are in the other files of this folder.
  */
 import { tickRefresh } from "./messages/reloadMessages";
+import { showCopyWhileOffline } from "./offline/showing";
+import { followCopyOwner, tickStoring } from "./offline/storing";
+import { tickSync } from "./offline/syncing";
 import { onTabChange, adoptOrphanedEntries, tickTabs, claimActiveTab } from "./session/tabSync";
 import type { Effect, Action, Moment } from "./model/actionTypes";
 import { onFrame, expireRequests, restartTimeouts } from "./frameHandler";
@@ -43,6 +46,8 @@ export function update(state: State, action: Action, moment: Moment): Effect[] {
   if ("serial" in action && action.serial !== state.connection.serial) return [];
   noticeSleep(context);
   handleAction(context, action);
+  followCopyOwner(context);
+  showCopyWhileOffline(context);
   requestStaleCounts(context);
   closeArchivedRooms(context);
   requestStaleThreads(context);
@@ -107,6 +112,7 @@ function tick(context: UpdateContext): void {
   expireTyping(context);
   expireToasts(context);
   tickTabs(context);
+  tickStoring(context);
   if (context.state.connection.phase !== "up") return;
   expireRequests(context);
   tickUnreplicated(context);
@@ -116,4 +122,5 @@ function tick(context: UpdateContext): void {
   tickRooms(context);
   tickOnDemand(context);
   tickRefresh(context);
+  tickSync(context);
 }

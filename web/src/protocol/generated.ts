@@ -362,6 +362,43 @@ tls?: string,
  */
 hint?: string, };
 
+export type CopiedRoom = { room: string, 
+/**
+ * If present, the client replaces all that it has of the room.
+ */
+reset?: CopyScope, 
+/**
+ * New, changed and deleted messages. The client keeps those that are pinned or within the scope.
+ */
+messages: Array<Message>, };
+
+export type CopyPage = { 
+/**
+ * Whether the client may write the copy to its disk. Otherwise it keeps the copy in memory only.
+ */
+persist: boolean, 
+/**
+ * A large room continues on the next page. The client drops the rooms that no page has.
+ */
+rooms: Array<CopiedRoom>, 
+/**
+ * That of the first page goes into the next request for changes.
+ */
+since: VersionVector, next?: string, };
+
+/**
+ * Says which messages of a room belong into the copy.
+ */
+export type CopyScope = { key: string, 
+/**
+ * The copy has all messages from this time on; 0 if the room has no older ones.
+ */
+from: Ts, saved: Array<SavedMark>, 
+/**
+ * Messages expire after this many days.
+ */
+retention?: number, };
+
 /**
  * A secret that only the answer to its change contains.
  */
@@ -591,7 +628,7 @@ setup?: FactorSetup, } | { "type": "users", people: Array<Person>, apps: Array<N
 /**
  * Older events are left out.
  */
-after: Ts, since: VersionVector, more: boolean, } | { "type": "located", room: string, id: MessageId, 
+after: Ts, since: VersionVector, more: boolean, } | { "type": "linked_message", message: Message, } | { "type": "offline_copy" } & CopyPage | { "type": "offline_copy_changed", } | { "type": "history_changed", } | { "type": "located", room: string, id: MessageId, 
 /**
  * The link to the message; absent if no bridge has told the nodes the page's address.
  */
@@ -600,7 +637,7 @@ url?: string, };
 /**
  * A request that came after version 0.2.0. An older node answers it with `unknown_type`.
  */
-export type ExtensionRequest = { "type": "list_rooms", after?: string, } | { "type": "browse_rooms", counts: RoomCounts, after?: string, bounded?: boolean, prefix?: string, } | { "type": "list_people", after?: string, guests?: boolean, } | { "type": "list_devices", after?: string, } | { "type": "keep_alive", } | { "type": "fitness", } | { "type": "node_state", } | { "type": "erase", user: UserRef, confirm?: boolean, } | { "type": "unread", room?: RoomRef, after?: string, words?: Array<string>, ignore?: Array<UserRef>, } | { "type": "mark_unread", room: RoomRef, id: MessageId, } | { "type": "mark_read", room?: RoomRef, } | { "type": "mentions", before?: Ts, words?: Array<string>, ignore?: Array<UserRef>, } | { "type": "notify", words?: Array<string>, ignore?: Array<UserRef>, room?: RoomRef, level?: NotifyLevel, pause?: number, quiet?: string, zone?: string, } | { "type": "notify_target", kind?: TargetKind, url?: string, p256dh?: string, auth?: string, key?: string, page?: string, token?: string, to?: string, text?: TargetText, id?: string, code?: string, on?: boolean, test?: boolean, } | { "type": "seen", room: RoomRef, since: VersionVector, } | { "type": "team", } | { "type": "set_team", name?: string, rooms?: Array<RoomRef>, welcomed?: boolean, } | { "type": "team_invitation", action?: InvitationAction, } | { "type": "directory", after?: string, bounded?: boolean, prefix?: string, } | { "type": "profile", full_name?: string, status?: string, } | { "type": "room_members", room: RoomRef, after?: string, bounded?: boolean, } | { "type": "add_member", room: RoomRef, user?: UserRef, } | { "type": "conversation", users: Array<UserRef>, } | { "type": "rename_room", room: RoomRef, name: string, } | { "type": "archive_room", room: RoomRef, on?: boolean, confirm?: boolean, } | { "type": "archived_rooms", after?: string, } | { "type": "invite_external", rooms: Array<RoomRef>, days?: number, uses?: number, until?: Ts, } | { "type": "external_members", after?: string, } | { "type": "set_external", user: UserRef, on?: boolean, until?: Ts, add?: Array<RoomRef>, remove?: Array<RoomRef>, } | { "type": "threads", room: RoomRef, ids: Array<MessageId>, } | { "type": "thread", room: RoomRef, id: MessageId, after?: Ts, } | { "type": "thread_state", id: MessageId, } | { "type": "follow_thread", id: MessageId, on: boolean, } | { "type": "read_thread", id: MessageId, } | { "type": "followed_threads", before?: Ts, unread?: boolean, } | { "type": "read_up_to", room: RoomRef, id: MessageId, folded?: boolean, } | { "type": "read_message", id: MessageId, } | { "type": "groups", } | { "type": "set_group", name: string, users: Array<UserRef>, } | { "type": "uncalled", id: MessageId, } | { "type": "urgent", id: MessageId, on?: boolean, } | { "type": "urgent_messages", } | { "type": "acknowledge", id?: MessageId, } | { "type": "find", query: string, room?: RoomRef, before?: Ts, limit?: number, } | { "type": "preferences", room?: RoomRef, favourite?: boolean, muted?: boolean, bare_names?: boolean, urgent_when_quiet?: boolean, alarms_when_quiet?: boolean, } | { "type": "save", id: MessageId, on?: boolean, remind_at?: Ts, } | { "type": "saved", before?: Ts, } | { "type": "set_picture", data?: string, } | { "type": "picture", user: UserRef, } | { "type": "pins", room: RoomRef, before?: Ts, } | { "type": "unpin", room: RoomRef, id: MessageId, } | { "type": "locate", id: MessageId, } | { "type": "message_at", room: RoomRef, ts: Ts, } | { "type": "find_users", users: Array<UserRef>, watch?: boolean, } | { "type": "app_rooms", } | { "type": "app_events", after?: Ts, since?: VersionVector, done?: VersionVector, } | { "type": "room_files", room: RoomRef, before?: Ts, } | { "type": "extra_figures", } | { "type": "receipts", client: string, rooms?: { [key in string]: VersionVector }, } | { "type": "health", } | { "type": "load_history", node: string, } | { "type": "audit_log", room?: RoomRef, before?: Ts, limit?: number, } | { "type": "alarm_counts", } | { "type": "ban", user: UserRef, why?: string, } | { "type": "rename", user: UserRef, name: string, keep_former: boolean, } | { "type": "ways_in", after?: string, } | { "type": "end_access", id?: string, } | { "type": "second_factor", action?: FactorAction, setup?: string, code?: Hidden, password?: Hidden, } | { "type": "one_time_code", code: Hidden, setup?: string, } | { "type": "second_factor_policy", required?: boolean, reset?: UserRef, } | { "type": "admin_list", list: ListName, filter?: string, after?: string, limit?: number, zone?: ClientZone, } | { "type": "admin_item", list: ListName, id: string, zone?: ClientZone, } | { "type": "admin_change", change: FormValues, confirm?: boolean, zone?: ClientZone, };
+export type ExtensionRequest = { "type": "list_rooms", after?: string, } | { "type": "browse_rooms", counts: RoomCounts, after?: string, bounded?: boolean, prefix?: string, } | { "type": "list_people", after?: string, guests?: boolean, } | { "type": "list_devices", after?: string, } | { "type": "keep_alive", } | { "type": "fitness", } | { "type": "node_state", } | { "type": "erase", user: UserRef, confirm?: boolean, } | { "type": "unread", room?: RoomRef, after?: string, words?: Array<string>, ignore?: Array<UserRef>, } | { "type": "mark_unread", room: RoomRef, id: MessageId, } | { "type": "mark_read", room?: RoomRef, } | { "type": "mentions", before?: Ts, words?: Array<string>, ignore?: Array<UserRef>, } | { "type": "notify", words?: Array<string>, ignore?: Array<UserRef>, room?: RoomRef, level?: NotifyLevel, pause?: number, quiet?: string, zone?: string, } | { "type": "notify_target", kind?: TargetKind, url?: string, p256dh?: string, auth?: string, key?: string, page?: string, token?: string, to?: string, text?: TargetText, id?: string, code?: string, on?: boolean, test?: boolean, } | { "type": "seen", room: RoomRef, since: VersionVector, } | { "type": "team", } | { "type": "set_team", name?: string, rooms?: Array<RoomRef>, welcomed?: boolean, } | { "type": "team_invitation", action?: InvitationAction, } | { "type": "directory", after?: string, bounded?: boolean, prefix?: string, } | { "type": "profile", full_name?: string, status?: string, } | { "type": "room_members", room: RoomRef, after?: string, bounded?: boolean, } | { "type": "add_member", room: RoomRef, user?: UserRef, } | { "type": "conversation", users: Array<UserRef>, } | { "type": "rename_room", room: RoomRef, name: string, } | { "type": "archive_room", room: RoomRef, on?: boolean, confirm?: boolean, } | { "type": "archived_rooms", after?: string, } | { "type": "invite_external", rooms: Array<RoomRef>, days?: number, uses?: number, until?: Ts, } | { "type": "external_members", after?: string, } | { "type": "set_external", user: UserRef, on?: boolean, until?: Ts, add?: Array<RoomRef>, remove?: Array<RoomRef>, } | { "type": "threads", room: RoomRef, ids: Array<MessageId>, } | { "type": "thread", room: RoomRef, id: MessageId, after?: Ts, } | { "type": "thread_state", id: MessageId, } | { "type": "follow_thread", id: MessageId, on: boolean, } | { "type": "read_thread", id: MessageId, } | { "type": "followed_threads", before?: Ts, unread?: boolean, } | { "type": "read_up_to", room: RoomRef, id: MessageId, folded?: boolean, } | { "type": "read_message", id: MessageId, } | { "type": "groups", } | { "type": "set_group", name: string, users: Array<UserRef>, } | { "type": "uncalled", id: MessageId, } | { "type": "urgent", id: MessageId, on?: boolean, } | { "type": "urgent_messages", } | { "type": "acknowledge", id?: MessageId, } | { "type": "find", query: string, room?: RoomRef, before?: Ts, limit?: number, } | { "type": "preferences", room?: RoomRef, favourite?: boolean, muted?: boolean, bare_names?: boolean, urgent_when_quiet?: boolean, alarms_when_quiet?: boolean, } | { "type": "save", id: MessageId, on?: boolean, remind_at?: Ts, } | { "type": "saved", before?: Ts, } | { "type": "set_picture", data?: string, } | { "type": "picture", user: UserRef, } | { "type": "pins", room: RoomRef, before?: Ts, } | { "type": "unpin", room: RoomRef, id: MessageId, } | { "type": "locate", id: MessageId, } | { "type": "linked_message", id: MessageId, } | { "type": "offline_copy", rooms: Array<string>, have?: Array<string>, since?: VersionVector, after?: string, } | { "type": "message_at", room: RoomRef, ts: Ts, } | { "type": "find_users", users: Array<UserRef>, watch?: boolean, } | { "type": "app_rooms", } | { "type": "app_events", after?: Ts, since?: VersionVector, done?: VersionVector, } | { "type": "room_files", room: RoomRef, before?: Ts, } | { "type": "extra_figures", } | { "type": "receipts", client: string, rooms?: { [key in string]: VersionVector }, } | { "type": "health", } | { "type": "load_history", node: string, } | { "type": "audit_log", room?: RoomRef, before?: Ts, limit?: number, } | { "type": "alarm_counts", } | { "type": "ban", user: UserRef, why?: string, } | { "type": "rename", user: UserRef, name: string, keep_former: boolean, } | { "type": "ways_in", after?: string, } | { "type": "end_access", id?: string, } | { "type": "second_factor", action?: FactorAction, setup?: string, code?: Hidden, password?: Hidden, } | { "type": "one_time_code", code: Hidden, setup?: string, } | { "type": "second_factor_policy", required?: boolean, reset?: UserRef, } | { "type": "admin_list", list: ListName, filter?: string, after?: string, limit?: number, zone?: ClientZone, } | { "type": "admin_item", list: ListName, id: string, zone?: ClientZone, } | { "type": "admin_change", change: FormValues, confirm?: boolean, zone?: ClientZone, };
 
 export type ExternalInvitation = { ticket: TicketInfo, rooms: Array<string>, until?: Ts, };
 
@@ -1374,6 +1411,8 @@ id?: string, cells: Array<Cell>, };
  */
 export type RowDetails = { title: string, details: Array<Detail>, actions: Array<Form>, };
 
+export type SavedMark = { id: MessageId, saved_at: Ts, };
+
 export type SavedMessage = { message: Message, saved_at: Ts, 
 /**
  * Absent without a reminder, and once that was sent.
@@ -1497,7 +1536,11 @@ exposed?: boolean,
 /**
  * The public address of the page, if a bridge has one.
  */
-url?: string, };
+url?: string, 
+/**
+ * Present while `chat up` runs an open chat that only its own machine can reach.
+ */
+trial?: Trial, };
 
 /**
  * The invitation for the whole team. All fields are absent if there is none.
@@ -1592,6 +1635,19 @@ re?: Re, room: string, topic: string,
  * The user who set the topic.
  */
 user: string, ts: Ts, origin: Origin, seq: number, };
+
+/**
+ * Says how to join a trial from a shell.
+ */
+export type Trial = { 
+/**
+ * Runs the program `chat`, in the folder in which the trial was started.
+ */
+command: string, 
+/**
+ * This node's address for clients.
+ */
+node: string, };
 
 /**
  * Microseconds since the Unix epoch, UTC.
@@ -1795,6 +1851,7 @@ export type AnswerTypes = {
   join: "room";
   keep_alive: "pong";
   leave: "ok";
+  linked_message: "linked_message";
   list_devices: "devices_page";
   list_people: "people_page";
   list_rooms: "rooms_page";
@@ -1810,6 +1867,7 @@ export type AnswerTypes = {
   node_state: "node_state";
   notify: "notify";
   notify_target: "notify";
+  offline_copy: "offline_copy";
   one_time_code: "done";
   password: "ok" | "session";
   people: "people";
@@ -1889,6 +1947,7 @@ const isRoomUnread = check.objectOf({ room: check.text, membership: check.text, 
 const isIgnoredUser = check.objectOf({ name: check.text, uid: check.text, by_name: check.optional(check.boolean) });
 const isTargetInfo = check.objectOf({ id: check.text, kind: check.text, name: check.text, text: check.text, this_device: check.optional(check.boolean), unconfirmed: check.optional(check.boolean), problem: check.optional(check.text) });
 const isTestResult = check.objectOf({ id: check.text, ok: check.boolean, answer: check.text });
+const isTrial = check.objectOf({ command: check.text, node: check.text });
 const isPerson = check.objectOf({ name: check.text, uid: check.text, presence: check.text, guest: check.optional(check.boolean), external: check.optional(check.boolean), full_name: check.optional(check.text), status: check.optional(check.text), dnd_until: check.optional(check.number), picture: check.optional(check.number) });
 const isThreadSummary = check.objectOf({ id: check.text, replies: check.number, people: check.arrayOf(isNamedUser), last: check.number });
 const isThreadState = check.objectOf({ room: check.text, id: check.text, from: check.text, text: check.text, replies: check.number, last: check.number, following: check.boolean, unread: check.number, first_unread: check.optional(check.text) });
@@ -1919,6 +1978,9 @@ const isWayIn = check.objectOf({ id: check.text, kind: check.text, text: check.t
 const isFactorSetup = check.objectOf({ id: check.text, key: check.text, url: check.text, recovery_codes: check.arrayOf(check.text) });
 const isAppRoom = check.objectOf({ room: check.text, id: check.text, former: check.arrayOf(check.text), topic: check.text, archived: check.optional(check.boolean) });
 const isAppEvent = check.objectOf({ id: check.text, kind: check.text, ts: check.number, uid: check.text, room_id: check.text, message: isMessage, thread: check.optional(check.number), emoji: check.optional(check.text) });
+const isSavedMark = check.objectOf({ id: check.text, saved_at: check.number });
+const isCopyScope = check.objectOf({ key: check.text, from: check.number, saved: check.arrayOf(isSavedMark), retention: check.optional(check.number) });
+const isCopiedRoom = check.objectOf({ room: check.text, reset: check.optional(isCopyScope), messages: check.arrayOf(isMessage) });
 
 /** The check of each frame from a node, by its type. */
 export const FRAME_CHECKS = {
@@ -1983,7 +2045,7 @@ export const FRAME_CHECKS = {
   mentioned: check.objectOf({ message: isMessage, re: check.optional(isRe) }),
   mentions: check.objectOf({ messages: check.arrayOf(isMessage), unread: check.arrayOf(check.text), next: check.optional(check.number), re: check.optional(isRe) }),
   notify: check.objectOf({ words: check.arrayOf(check.text), ignore: check.arrayOf(isIgnoredUser), stored: check.boolean, levels: check.recordOf(check.text), paused_until: check.optional(check.number), quiet: check.optional(check.text), zone: check.optional(check.text), kinds: check.arrayOf(check.text), key: check.optional(check.text), targets: check.arrayOf(isTargetInfo), target: check.optional(check.text), tests: check.optional(check.arrayOf(isTestResult)), re: check.optional(isRe) }),
-  team: check.objectOf({ name: check.optional(check.text), rooms: check.arrayOf(check.text), welcome: check.optional(check.boolean), exposed: check.optional(check.boolean), url: check.optional(check.text), re: check.optional(isRe) }),
+  team: check.objectOf({ name: check.optional(check.text), rooms: check.arrayOf(check.text), welcome: check.optional(check.boolean), exposed: check.optional(check.boolean), url: check.optional(check.text), trial: check.optional(isTrial), re: check.optional(isRe) }),
   team_invitation: check.objectOf({ ticket: check.optional(check.text), url: check.optional(check.text), expires: check.optional(check.number), re: check.optional(isRe) }),
   directory: check.objectOf({ people: check.arrayOf(isPerson), apps: check.arrayOf(check.text), next: check.optional(check.text), partial: check.optional(check.boolean), re: check.optional(isRe) }),
   room_members: check.objectOf({ room: check.text, members: check.arrayOf(isMemberInfo), next: check.optional(check.text), partial: check.optional(check.boolean), re: check.optional(isRe) }),
@@ -2023,5 +2085,9 @@ export const FRAME_CHECKS = {
   users: check.objectOf({ people: check.arrayOf(isPerson), apps: check.arrayOf(isNamedUser), re: check.optional(isRe) }),
   app_rooms: check.objectOf({ rooms: check.arrayOf(isAppRoom), read: check.boolean, re: check.optional(isRe) }),
   app_events: check.objectOf({ events: check.arrayOf(isAppEvent), after: check.number, since: isVersionVector, more: check.boolean, re: check.optional(isRe) }),
+  linked_message: check.objectOf({ message: isMessage, re: check.optional(isRe) }),
+  offline_copy: check.objectOf({ persist: check.boolean, rooms: check.arrayOf(isCopiedRoom), since: isVersionVector, next: check.optional(check.text), re: check.optional(isRe) }),
+  offline_copy_changed: check.objectOf({ re: check.optional(isRe) }),
+  history_changed: check.objectOf({ re: check.optional(isRe) }),
   located: check.objectOf({ room: check.text, id: check.text, url: check.optional(check.text), re: check.optional(isRe) }),
 };

@@ -24,7 +24,7 @@ test("a node without a report is not said to lack a backup", () => {
 test("a bridge's certificate counts its days", () => {
   const bridge: BridgeStatus = { name: "a", host: "", state: "up", since: 0, node: "n1", entrances: ["SSH"] };
   const until = (certificate_expires: number) => bridgeDetails({ ...bridge, certificate_expires }, 5);
-  expect(bridgeDetails(bridge, 5)).toBe("linked with n1 · SSH");
+  expect(bridgeDetails(bridge, 5)).toBe("connected to n1 · SSH");
   expect(until(5 + 2 * 86_400e6)).toContain("certificate lasts 2 more days");
   expect(until(4)).toContain("certificate has expired");
 });

@@ -35,7 +35,7 @@ export function bridgeDetails(bridge: BridgeStatus, now: number): string {
   const certificate = days < 0 ? "certificate has expired" : `certificate lasts ${counted(days, "more day")}`;
   return listed([
     bridge.host && `on ${bridge.host}`,
-    bridge.node && `${bridge.state === "up" ? "linked" : "last linked"} with ${bridge.node}`,
+    bridge.node && `${bridge.state === "up" ? "connected" : "last connected"} to ${bridge.node}`,
     bridge.certificate_expires !== undefined && certificate,
     ...bridge.entrances,
   ]);

@@ -24,3 +24,9 @@ export function linkedMessage(link: string): string | null {
     return id;
   }
 }
+
+/** Returns the messages to which a text links, outside of code. */
+export function linkedMessagesIn(text: string): string[] {
+  const links = text.replace(/(`+)[^`]*\1/g, " ").match(/#message=[a-z0-9]+\.[\w%-]+/g) ?? [];
+  return [...new Set(links.flatMap((link) => linkedMessage(link) ?? []))];
+}

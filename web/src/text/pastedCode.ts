@@ -39,5 +39,9 @@ export function fenceFor(text: string): string {
 
 /** Returns whether the index `at` lies inside a code block, that is, after an opening fence that is not closed yet. */
 export function isInCodeBlock(text: string, at: number): boolean {
-  return (text.slice(0, at).match(/^\s*```/gm) ?? []).length % 2 === 1;
+  let fence = "";
+  for (const line of text.slice(0, at).split("\n"))
+    if (fence === "") fence = /^\s*(`{3,})[^`]*$/.exec(line)?.[1] ?? "";
+    else if (line.trimEnd().endsWith(fence)) fence = "";
+  return fence !== "";
 }

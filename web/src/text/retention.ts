@@ -4,7 +4,7 @@ import { momentText } from "./time";
 
 /** Returns the short form, such as `kept for 30 days`. 0 days mean that there is no limit. */
 export function keptFor(days: number): string {
-  if (days === 0) return "kept for good";
+  if (days === 0) return "kept forever";
   return days === 1 ? "kept for 1 day" : `kept for ${days} days`;
 }
 

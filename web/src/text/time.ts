@@ -5,9 +5,12 @@
  * formatters in this file always use UTC, and each time is shifted by the local UTC offset before formatting.
  */
 
-const format = (options: Intl.DateTimeFormatOptions) =>
-  new Intl.DateTimeFormat(undefined, { ...options, timeZone: "UTC" });
-const timeFormat = format({ hour: "2-digit", minute: "2-digit" });
+const { locale } = new Intl.DateTimeFormat().resolvedOptions();
+/** Days and months stand beside English words such as "Yesterday". */
+const english = locale.startsWith("en") ? locale : "en-GB";
+const format = (options: Intl.DateTimeFormatOptions, language = english) =>
+  new Intl.DateTimeFormat(language, { ...options, timeZone: "UTC" });
+const timeFormat = format({ timeStyle: "short" }, locale);
 const fullFormat = format({ dateStyle: "full", timeStyle: "medium" });
 const dayFormat = format({ weekday: "long", day: "numeric", month: "long" });
 const dateFormat = format({ day: "numeric", month: "long", year: "numeric" });

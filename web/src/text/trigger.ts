@@ -10,7 +10,7 @@ export interface Trigger {
   closed: boolean;
 }
 
-const KINDS = { "@": "mention", "#": "room", "&": "private_room", ":": "emoji" } as const;
+const KINDS = { "@": "mention", "＠": "mention", "#": "room", "&": "private_room", ":": "emoji" } as const;
 /** How many characters before the caret to search. All names that can be completed are shorter. */
 const BEFORE_CHARS = 60;
 /**
@@ -18,7 +18,7 @@ const BEFORE_CHARS = 60;
  * usually belongs to an emoticon or a time. An `&` needs at least one, because it often stands alone.
  */
 const TRIGGER_PATTERN =
-  /(?:^|[\s([{"'*_>])(?:([@#]|&(?=\S))([\p{L}\p{N}\p{M}\u200c\u200d\u0f0b_.-]*)|(:)([a-z0-9_+-]{2,})(:?))$/iu;
+  /(?:^|[\s([{"'*_>])(?:([@＠#]|&(?=\S))([\p{L}\p{N}\p{M}\u200c\u200d\u0f0b_.-]*)|(:)([a-z0-9_+-]{2,})(:?))$/iu;
 
 export function findTrigger(text: string, caret: number): Trigger | null {
   if (caret === text.length && /^\/[a-z]*$/i.test(text))

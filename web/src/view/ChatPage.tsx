@@ -16,12 +16,9 @@ import { Toasts } from "./parts/Toasts";
 import { onRoomCovered } from "../machine/attention/unread";
 import { openMessageLink } from "../machine/rooms/jump";
 import { linkedMessage } from "../text/messageLink";
-import { UrgentBar } from "./calls/urgent";
 import { watchAlerts } from "../browser/alerts";
 import { NoRoom } from "./rooms/NoRoom";
-import { NotifyOffer } from "./notifications/NotifyOffer";
-import { OfflineBar } from "./status/OfflineBar";
-import { OpenChatBar } from "./team/OpenChatBar";
+import { Banner } from "./status/Banner";
 import { PeoplePanel } from "./people/PeoplePanel";
 import { UnsentTexts } from "./rooms/UnsentTexts";
 import { Panels } from "./Panels";
@@ -88,21 +85,20 @@ export function ChatPage(): JSX.Element {
         class="fixed top-2 left-2 z-40 rounded-lg bg-accent px-3 py-2 font-semibold text-accent-ink not-focus:sr-only"
         onClick={() => run((context) => context.addEffect({ type: "focus_composer", evenOnPhones: true }))}
       >
-        Skip to writing
+        Skip to the composer
       </button>
       <RoomsPanel />
       <div class="flex min-w-0 flex-1 flex-col">
         <main class="contents" inert={state.drawer !== "none" || isCovered()}>
+          <Show when={room()} keyed>
+            {(open) => <RoomHeader room={open} />}
+          </Show>
           <Show when={!isCovered()}>
-            <UrgentBar />
+            <Banner />
           </Show>
           <Show when={room()} keyed fallback={<NoRoom />}>
             {(open) => (
               <>
-                <RoomHeader room={open} />
-                <OfflineBar />
-                <OpenChatBar />
-                <NotifyOffer />
                 <MessageLog room={open} />
                 <Composer room={open} />
               </>
@@ -120,7 +116,7 @@ export function ChatPage(): JSX.Element {
       <Show when={state.panel !== "none" && state.overlay.kind !== "search"}>
         <Panels />
       </Show>
-      <Show when={!hasPanel() && room()} keyed>
+      <Show when={!hasPanel() && !room()?.isCopy && room()} keyed>
         {(open) => <PeoplePanel room={open} />}
       </Show>
       <Overlays />

@@ -27,7 +27,9 @@ const SHORTCUTS: { title: string; keys: [string[], string][] }[] = [
     title: "Writing",
     keys: [
       [["Enter"], "send"],
-      [["Shift", "Enter"], "a new line"],
+      [["Shift", "Enter"], "a new line; in a code block, Enter is enough"],
+      [["Ctrl", "B"], "bold; I is italic, E is code, and Aa shows all formats"],
+      [["Ctrl", "Shift", "V"], "paste as plain text"],
       [["↑"], "edit your last message, when nothing is written"],
       [["Esc"], "cancel an edit or a reply; close a thread"],
       [["@", "#", "&", ":"], "name a person, a room, a private room, an emoji"],
@@ -40,9 +42,9 @@ const SHORTCUTS: { title: string; keys: [string[], string][] }[] = [
     keys: [
       [["Shift", "Tab"], "from the composer to the messages"],
       [["↑ ↓"], "to the message above or below"],
-      [["Tab"], "to what can be done with it"],
+      [["Tab"], "to its actions"],
       [["Esc"], "back to the composer; so does any letter"],
-      [["Ctrl", "C"], "copy what is selected, a line a message"],
+      [["Ctrl", "C"], "copy the selected messages"],
     ],
   },
 ];
@@ -50,7 +52,7 @@ const SHORTCUTS: { title: string; keys: [string[], string][] }[] = [
 const FORMATS: [string, string][] = [
   ["**bold**", "bold"],
   ["*italic*", "italic"],
-  ["~~struck~~", "struck out"],
+  ["~~struck~~", "strikethrough"],
   ["`code`", "code"],
   ["```sh … ```", "a block of code"],
   ["> ", "a quote"],
@@ -100,7 +102,7 @@ export function ShortcutsHelp(): JSX.Element {
             <For each={FORMATS}>
               {([typed, is]) => (
                 <div class="flex items-baseline gap-3 py-1 text-sm">
-                  <dt class="w-32 flex-none font-mono text-[13px] whitespace-pre">{typed}</dt>
+                  <dt class="w-32 flex-none font-mono text-xs whitespace-pre">{typed}</dt>
                   <dd class="min-w-0 flex-1">{is}</dd>
                 </div>
               )}

@@ -3,8 +3,9 @@ import { onCleanup, onMount } from "solid-js";
 import { stepRoom } from "../machine/rooms/rooms";
 import type { Overlay } from "../machine/model/state";
 import { setOverlay, setPanel } from "../machine/panels/ui";
+import { openNextUnread } from "../machine/threads/following";
 import type { ViewContext } from "./context";
-import { markAsRead, openNextUnread } from "../machine/rooms/catchingUp";
+import { markAsRead } from "../machine/rooms/catchingUp";
 import { useStrayTyping } from "./strayTyping";
 
 /** The letters that the user has typed while an overlay was loading. The switcher begins with them. */

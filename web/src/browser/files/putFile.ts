@@ -59,7 +59,7 @@ export async function putFile(
     if ("link" in result) return { ...result, link: withWholeName(result.link, file.name) };
   }
   if ("code" in result && /copy.*not known/i.test(result.problem))
-    return { code: "refused", problem: "This node cannot forward files yet: it needs an upgrade." };
+    return { code: "refused", problem: "This server cannot forward files yet: it needs an upgrade." };
   return result;
 }
 
@@ -147,8 +147,9 @@ function toFailure({ status, body }: Answer): UploadFailure {
     return { code: frame.code, problem: `${asSentence(frame.message)}.`.replace("?.", "?") };
   if (status === 413)
     return { code: "refused", problem: "The file is too large for the proxy in front of this chat." };
-  if (status === 0 || status >= 500) return { code: "cut_off", problem: "The upload was cut off." };
-  return { code: "refused", problem: `The upload was refused with the HTTP status ${status}.` };
+  if (status === 0 || status >= 500)
+    return { code: "cut_off", problem: "The upload was interrupted. Try again." };
+  return { code: "refused", problem: `The upload was rejected with the HTTP status ${status}.` };
 }
 
 function isReadable(blob: Blob): Promise<boolean> {

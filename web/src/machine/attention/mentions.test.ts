@@ -103,7 +103,7 @@ describe("an ignored person", () => {
     client.submitText("/ignore @Bob", "n1");
     expect(client.lobby.note?.text).toContain("Messages of Bob are hidden.");
     client.submitText("/ignore", "n2");
-    expect(client.lobby.note?.text).toBe("Ignored: bob. /ignore NAME ends it.");
+    expect(client.lobby.note?.text).toBe("Ignored: bob. /ignore NAME shows a person again.");
     client.submitText("/ignore mia", "n3");
     expect(client.lobby.note).toEqual({ text: "That is you.", tone: "warn" });
     client.submitText("/ignore bob", "n4");

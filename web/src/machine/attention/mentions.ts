@@ -8,9 +8,12 @@ import type { UpdateContext } from "../model/updateContext";
 /** These words call everybody in a room. `@here` calls only who is online, as everybody is who gets a message live. */
 export const GROUP_MENTIONS = ["@here", "@room", "@channel", "@all", "@everyone"];
 
-/** Returns the number of unread mentions and direct messages in all rooms. */
-export function unseenCount({ rooms }: State): number {
-  return rooms.reduce((sum, room) => sum + mentionCount(room), 0);
+/** Returns the number of unread mentions and direct messages, and of the unread threads that no room counts. */
+export function unseenCount({ rooms, calls }: State): number {
+  const threads = calls.unreadThreads.filter(
+    (thread) => !rooms.some((room) => room.name === thread.room && mentionCount(room) > 0),
+  );
+  return rooms.reduce((sum, room) => sum + mentionCount(room), threads.length);
 }
 
 /** Returns the user's groups, each with its `@`. */

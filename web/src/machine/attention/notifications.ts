@@ -8,13 +8,16 @@ import { callsUser, callsUserLive } from "./mentions";
 import { canBeUnread, isReadingNewest } from "./unread";
 import { advance } from "../model/versionVector";
 import {
+  foldsRepliesIn,
+  isActiveTab,
   isConversation,
   isDirect,
   isWatched,
-  isActiveTab,
-  titleOf,
-  type Room,
   type NotifySetting,
+  placeName,
+  type Room,
+  type State,
+  titleOf,
 } from "../model/state";
 import type { UpdateContext } from "../model/updateContext";
 
@@ -58,7 +61,8 @@ export function alertFor(context: UpdateContext, room: Room, message: WireMessag
   if (!(alerts || sounds) || silences(state, message)) return;
   if (alerts) noteAlert(context, room, message, isCall);
   if (!isActiveTab(state)) return;
-  const isInView = isWatched(state) && room.name === state.current;
+  const isInView =
+    isWatched(state) && room.name === state.current && !(alerts && isInClosedThread(state, room, message));
   if (sounds && isLive && (!isInView || isDirect(room.name))) context.addEffect({ type: "play_sound" });
   if (alerts && state.notify === "on" && !isInView) showNotification(context, room, message);
 }
@@ -69,20 +73,39 @@ export function alertForReply(context: UpdateContext, room: Room, message: WireM
   if (levelOf(state, room.name) !== "mentions" || callsUserLive(state, message)) return;
   if (!canBeUnread(state, message) || silences(state, message)) return;
   noteAlert(context, room, message, true);
-  if (!isActiveTab(state) || (isWatched(state) && room.name === state.current)) return;
+  if (
+    !isActiveTab(state) ||
+    (isWatched(state) && room.name === state.current && !isInClosedThread(state, room, message))
+  )
+    return;
   // In other rooms, every message has its sound already.
   if (state.sound && state.lists.muted.includes(room.name)) context.addEffect({ type: "play_sound" });
   if (state.notify === "on") showNotification(context, room, message);
 }
 
+function isInClosedThread(state: State, room: Room, { id, reply_to }: WireMessage): boolean {
+  return reply_to !== undefined && foldsRepliesIn(state, room) && !state.thread?.timeline.byId(id);
+}
+
 /** The room's badge is an alert too, so the page notes the message even if it makes no sound and no notification. */
 function noteAlert(context: UpdateContext, room: Room, message: WireMessage, isCall: boolean): void {
   const { alerts } = context.state;
+  announce(context.state, room, message);
   if (isCall || isConversation(room)) alerts.wasCalled = true;
   if (alerts.targets.length === 0 || isReadingNewest(context, room)) return;
   const earlier = alerts.shown.find((alert) => alert.room === room.name && !alert.isSeen);
   if (earlier) advance(earlier.since, message.origin, message.seq);
   else alerts.shown.push({ room: room.name, since: { [message.origin]: message.seq }, isSeen: false });
+}
+
+/** Tells screen readers of a message, as plain text. */
+export function announce(state: State, room: Room, { from, uid, text = "", reply_to }: WireMessage): void {
+  const elsewhere = isDirect(room.name) ? " in a direct message" : ` in ${placeName(state, room.name)}`;
+  const place =
+    room.name !== state.current ? elsewhere : reply_to && foldsRepliesIn(state, room) ? " in a thread" : "";
+  state.announcement = sanitizeLine(
+    `${state.directory.markedName(from, uid)}${place}: ${toOneLine(withFileNames(text))}`,
+  );
 }
 
 function showNotification(context: UpdateContext, room: Room, message: WireMessage): void {

@@ -77,13 +77,13 @@ test("a room that is marked as unread stays so after a reload, until the user le
 
 test("a page that folds replies says so, and sends `read` only to an older node", () => {
   const node = new TestNode();
-  node.start({ foldsReplies: true });
-  node.client.receive(newMessageFrame(1));
+  node.start();
+  node.client.receive(newMessageFrame(1, { reply_to: "bob.0" }));
   node.client.advance(1000);
   expect(only("read_up_to", node.answer())).toMatchObject([{ id: "bob.1", folded: true }]);
   node.respond = ({ type }) =>
     type === "read_up_to" ? { type: "error", code: "unknown_type", message: "" } : undefined;
-  node.client.receive(newMessageFrame(2));
+  node.client.receive(newMessageFrame(2, { reply_to: "bob.0" }));
   expect([...readsOf(node), ...readsOf(node)]).toEqual(["read_up_to bob.2", "read"]);
 });
 

@@ -12,7 +12,7 @@ export function onMessagesSeen(context: UpdateContext, firstId: string, lastId: 
   const [first, last] = room ? [findMessage(room, firstId), findMessage(room, lastId)] : [];
   if (!room || !first || !last || !state.calls.isSupported || !isWatched(state) || state.isRoomCovered)
     return;
-  if (room.isHeldUnread || room.opensAtUnread || room.jumpTarget !== null) return;
+  if (room.isCopy || room.isHeldUnread || room.opensAtUnread || room.jumpTarget !== null) return;
   const oldestTs = room.countedFromTs ?? room.arrivals[0]?.ts ?? Infinity;
   if (room.unread === 0 || (first.ts <= oldestTs && oldestTs <= last.ts)) room.hasJumped = false;
   if (room.hasJumped) return;

@@ -5,16 +5,18 @@
 import type { Frame, WireMessage, Vector } from "../../protocol/frames";
 import type { RoomUnread } from "../../protocol/generated";
 import { READ_MARKER_EVERY_MS, SLEEP_MS, UNREAD_MAX } from "../../protocol/limits";
+import { TRANSIENT_ERRORS } from "../model/outboxEntry";
 import { isIgnored } from "./ignoring";
 import { isMention } from "./mentions";
 import { findMessage } from "../model/mergeMessages";
 import {
   currentRoom,
   findRoom,
+  foldsRepliesIn,
   isDirect,
   isWatched,
-  recount,
   type Message,
+  recount,
   type Room,
   type State,
 } from "../model/state";
@@ -57,6 +59,7 @@ export function countUnread(context: UpdateContext, room: Room, message: WireMes
   const { id, ts, origin, seq } = message;
   if (!canBeUnread(context.state, message)) return;
   if (isReadingNewest(context, room)) {
+    if (message.reply_to) room.liveRepliesFrom ??= ts;
     recordSeen(context, room);
     if (context.state.panel === "mentions" && isMention(context.state, room, message))
       context.state.callCount++;
@@ -86,6 +89,7 @@ export function canBeUnread(
 export function setCounts(state: State, room: Room, entry: RoomUnread, since: Vector): void {
   const arrivals = room.arrivals.filter(({ origin, seq }) => !covers(since, origin, seq));
   room.counted = since;
+  room.mayHaveUnreadReplies ||= entry.mentions > 0;
   room.countedFromTs = entry.first?.ts ?? null;
   room.arrivals = arrivals;
   room.unread = Math.min(UNREAD_MAX, entry.count + arrivals.length);
@@ -127,7 +131,7 @@ export function recordSeen({ state }: UpdateContext, room: Room): void {
 
 export function onScrolled(context: UpdateContext, name: string, following: boolean): void {
   const room = findRoom(context.state, name);
-  if (!room || room.phase !== "open") return;
+  if (!room || (room.phase !== "open" && !room.isCopy)) return;
   room.following = following && !room.hasNewer;
   markRead(context, room);
 }
@@ -180,7 +184,7 @@ export function sendReadMarker(context: UpdateContext, room: Room): void {
 }
 
 function sendSeenEvents(context: UpdateContext, room: Room): void {
-  const { calls, foldsReplies } = context.state;
+  const { calls } = context.state;
   room.isReadPending = false;
   // Messages that arrived after the user looked away must stay unread. If nothing is unread, the marker also covers
   // later edits and reactions, because other clients count a room as read only if the marker covers everything.
@@ -190,8 +194,9 @@ function sendSeenEvents(context: UpdateContext, room: Room): void {
   room.readSentAt = context.now;
   merge(room.readMarker, read);
   // `read` would also cover the replies that the room hides.
-  if (foldsReplies && calls.isSupported !== false && room.seenId !== null)
-    return sendReadUpTo(context, room, room.seenId);
+  const passesReplies = room.mayHaveUnreadReplies && foldsRepliesIn(context.state, room);
+  if (room.unread === 0) room.mayHaveUnreadReplies = false;
+  if (passesReplies && room.seenId !== null) return sendReadUpTo(context, room, room.seenId);
   context.request({ type: "read", room: room.name, since: read }, { kind: "other" });
   recountThreads(calls, room.name);
 }
@@ -199,13 +204,16 @@ function sendSeenEvents(context: UpdateContext, room: Room): void {
 function sendReadUpTo(context: UpdateContext, room: Room, id: string): void {
   const { name } = room;
   room.readSentAt = context.now;
-  const folded = context.state.foldsReplies ? { folded: true } : {};
+  const folded = foldsRepliesIn(context.state, room) ? { folded: true } : {};
   context.ask({ type: "read_up_to", room: name, id, ...folded }, (answer, { state }) => {
     const room = findRoom(state, name);
-    if (!room || answer?.type !== "error" || answer.code !== "unknown_type") return;
-    state.calls.isSupported = false;
+    if (!room || answer?.type === "done") return;
+    room.mayHaveUnreadReplies = true;
+    if (answer?.code === "unknown_type") state.calls.isSupported = false;
+    else if (answer && !TRANSIENT_ERRORS.has(answer.code)) return;
     room.readMarker = {};
-    room.isReadPending = room.unread === 0;
+    if (room.readUpTo?.id === id && state.calls.isSupported) room.readUpTo.isPending = true;
+    else room.isReadPending ||= room.unread === 0 || (room.seenId === id && !room.isHeldUnread);
   });
 }
 

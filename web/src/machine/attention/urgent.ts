@@ -14,12 +14,18 @@ const URGENT_KEPT = 500;
 export function awaitsUser(state: State, message: UrgentMessage): boolean {
   const isNamed = message.state === "open" && message.people.some(({ uid }) => uid === state.me?.uid);
   const waits = message.alert === undefined ? isNamed : message.alert !== "none";
-  return waits && !isIgnored(state, message.from, authorOf(message));
+  return waits && !isAcknowledging(state, message) && !isIgnored(state, message.from, authorOf(message));
 }
 
 /** Returns the urgent messages that wait for the user. The first is the one on the screen. */
 export function waitingUrgent(state: State): UrgentMessage[] {
   return state.calls.urgent.filter((message) => awaitsUser(state, message)).sort((a, b) => a.since - b.since);
+}
+
+export function isAcknowledging({ outbox }: State, { id }: { id: string }): boolean {
+  return outbox.some(
+    ({ body, problem }) => body.kind === "acknowledge" && body.id === id && problem === null,
+  );
 }
 
 export function authorOf({ id }: UrgentMessage): string {
@@ -51,7 +57,7 @@ function alert(context: UpdateContext, message: UrgentMessage): void {
   // A pause may be set on this device only.
   const isPaused = !state.calls.urgentWhenQuiet && isSilenced(state, nodeTime(state));
   if (!isActiveTab(state) || message.alert === "show" || isPaused) return;
-  if (state.sound) context.addEffect({ type: "play_sound" });
+  context.addEffect({ type: "play_sound", isUrgent: true });
   if (state.notify !== "on") return;
   context.addEffect({
     type: "notify",

@@ -1,7 +1,6 @@
 /** The slash commands that need only a few lines: joining and leaving, muting, the topic, and the user's own account. */
 import { beginChange } from "./administrationCommands";
 import { ignoredName } from "../attention/ignoring";
-import { threadReplyTarget } from "../messages/composer";
 import { goToNewest } from "../messages/history";
 import { addToOutbox } from "../messages/outbox";
 import { findRoom, isConversation, isDirect, titleOf, type ComposerNote, type Room } from "../model/state";
@@ -46,14 +45,14 @@ export function sendAction(
   argument: string,
   nonce: string,
 ): ComposerNote | null {
-  if (argument === "") return warningNote("What do you do? /me TEXT");
+  if (argument === "") return warningNote("Add a text: /me TEXT");
   const warning = takeReusedNameWarning(context.state, room.name);
   if (warning) return warning;
   // The page would render `*.log*` literally, as a file pattern, and not in italics. So texts like `.log` are wrapped
   // in underscores, which also mean italics.
   const mark = /\*|^[/.]|[/$]$/.test(argument) ? "_" : "*";
   if (room.threadId === null) goToNewest(context, room);
-  const replyTo = threadReplyTarget(context.state, room);
+  const replyTo = room.threadId;
   addToOutbox(context, room.name, nonce, { kind: "send", text: `${mark}${argument}${mark}`, replyTo });
   return null;
 }
@@ -136,7 +135,7 @@ export function ignore(context: UpdateContext, commandRoom: Room, argument: stri
     return infoNote(
       ignored.length === 0
         ? "Nobody is ignored. /ignore NAME hides a person's messages."
-        : `Ignored: ${ignored.join(", ")}. /ignore NAME ends it.`,
+        : `Ignored: ${ignored.join(", ")}. /ignore NAME shows a person again.`,
     );
   if (/\s/.test(name)) return warningNote("A name is one word: /ignore NAME");
   if (isOwnName(context, name)) return warningNote("That is you.");
@@ -184,7 +183,7 @@ export function opensDialog(kind: "devices" | "commands" | "switcher" | "former_
 }
 
 export function openHookDialog(context: UpdateContext, room: Room, name: string): ComposerNote | null {
-  if (!/^\S+$/.test(name)) return warningNote("Under which name does it post? /hook NAME");
+  if (!/^\S+$/.test(name)) return warningNote("Give the webhook a name: /hook NAME");
   if (isConversation(room)) return warningNote("A webhook posts to a room: /join ROOM first.");
   return beginChange(context, "Webhook", { action: "create_app", name, rooms: [room.name], kind: "webhook" });
 }

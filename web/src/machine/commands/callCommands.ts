@@ -1,9 +1,8 @@
 /** The slash commands for urgent messages and groups. */
 import { isAdministrator } from "../people/personActions";
 import { authorOf, waitingUrgent } from "../attention/urgent";
-import { threadReplyTarget } from "../messages/composer";
 import { goToNewest } from "../messages/history";
-import { addToOutbox } from "../messages/outbox";
+import { acknowledgeUrgent, addToOutbox } from "../messages/outbox";
 import type { ComposerNote, Room } from "../model/state";
 import type { UpdateContext } from "../model/updateContext";
 import { setOverlay } from "../panels/ui";
@@ -20,15 +19,20 @@ export function urgent(context: UpdateContext, room: Room, text: string, nonce: 
   const warning = takeReusedNameWarning(state, room.name);
   if (warning) return warning;
   if (room.threadId === null) goToNewest(context, room);
-  const replyTo = room.draft.replyTo ?? threadReplyTarget(state, room);
+  const replyTo = room.draft.replyTo ?? room.threadId;
   addToOutbox(context, room.name, nonce, { kind: "send", text, replyTo, isUrgent: true });
   return null;
 }
 
-export function acknowledge(context: UpdateContext): ComposerNote | null {
+export function acknowledge(
+  context: UpdateContext,
+  _room: Room,
+  _argument: string,
+  nonce: string,
+): ComposerNote | null {
   const [shown] = waitingUrgent(context.state);
-  if (!shown) return warningNote("No urgent message waits for you.");
-  requestWithToast(context, { type: "acknowledge", id: shown.id }, "Acknowledged.");
+  if (!shown) return warningNote("No urgent message is waiting for you.");
+  acknowledgeUrgent(context, shown, nonce);
   return null;
 }
 
@@ -53,12 +57,12 @@ export function group(context: UpdateContext, _room: Room, argument: string): Co
   else if (!known && (isOff || people.length === 0))
     return warningNote(`There is no group @${name}. /group lists them.`);
   else if (people.length === 0)
-    return infoNote(`@${name} calls ${known?.members.map((member) => member.name).join(", ")}.`);
+    return infoNote(`@${name} notifies ${known?.members.map((member) => member.name).join(", ")}.`);
   else
     requestWithToast(
       context,
       { type: "set_group", name, users: isOff ? [] : people },
-      isOff ? `@${name} is removed.` : `@${name} calls ${people.join(", ")} now.`,
+      isOff ? `@${name} is removed.` : `@${name} notifies ${people.join(", ")} now.`,
     );
   return null;
 }

@@ -2,7 +2,8 @@
 import { discardEntry, retryEntry } from "../messages/outbox";
 import { setPanel } from "../panels/ui";
 import { requestWithToast } from "../people/accountRequests";
-import { markAsRead, openNextUnread } from "../rooms/catchingUp";
+import { markAsRead } from "../rooms/catchingUp";
+import { openNextUnread } from "../threads/following";
 import {
   ban,
   changeAccess,
@@ -47,6 +48,7 @@ import {
   follow,
   forward,
   link,
+  offline,
   onFailed,
   openLink,
   pin,
@@ -129,6 +131,7 @@ export const COMMANDS = [
   command(["delete"], deleteMessages),
   command(["save"], save),
   command(["remind"], remind),
+  command(["offline"], offline),
   command(["replies"], replies),
   command(["forward"], forward),
   command(["pin"], pin),
@@ -156,12 +159,12 @@ export const COMMANDS = [
   command(
     ["away"],
     does((context) =>
-      requestWithToast(context, { type: "away", on: true }, "You are away. /back ends that."),
+      requestWithToast(context, { type: "away", on: true }, "You are away. Type /back when you return."),
     ),
   ),
   command(
     ["back"],
-    does((context) => requestWithToast(context, { type: "away", on: false }, "You are here again.")),
+    does((context) => requestWithToast(context, { type: "away", on: false }, "You are back.")),
   ),
   command(["theme"], theme),
   command(["notify"], notify),

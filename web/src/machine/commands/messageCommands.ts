@@ -5,11 +5,20 @@
 import { linkedMessage } from "../../text/messageLink";
 import { isIgnored } from "../attention/ignoring";
 import { findMessage } from "../model/mergeMessages";
-import { wholeText, type ComposerNote, type Message, type Room, type State } from "../model/state";
+import {
+  type ComposerNote,
+  foldsRepliesIn,
+  type Message,
+  type Room,
+  type State,
+  wholeText,
+} from "../model/state";
 import { isSentMessage } from "../model/timeline";
 import type { UpdateContext } from "../model/updateContext";
+import { describeStoring, setCopyWanted } from "../offline/storing";
 import { markAsUnread } from "../rooms/catchingUp";
 import { openMessageLink } from "../rooms/jump";
+import { isFolded } from "../threads/folding";
 import { pinnedBy, setPinned } from "../threads/pins";
 import { openThread, setFolding } from "../threads/threads";
 import { infoNote, warningNote, type RunCommand } from "./commandParts";
@@ -65,9 +74,10 @@ export const react = onMessage((context, { id }, nonce, emoji) =>
 export const reply: RunCommand = (context, room, text, nonce) => {
   const message = meantMessage(context.state, room, (one) => !isSentBy(one, context.state.me));
   if (!message || text === "")
-    return warningNote(message ? "With what? /reply TEXT" : "There is no message to reply to.");
+    return warningNote(message ? "Add a text: /reply TEXT" : "There is no message to reply to.");
   if (room.threadId === null) goToNewest(context, room);
   addToOutbox(context, room.name, nonce, { kind: "send", text, replyTo: message.id });
+  if (foldsRepliesIn(context.state, room)) openThread(context, message.id);
   return null;
 };
 
@@ -101,7 +111,7 @@ export const deleteMessages: RunCommand = (context, room, name, nonce) => {
   const theirs = messages.filter(({ uid }) => uid === author);
   if (theirs.length === 0)
     return warningNote(`${name} has written nothing here. /delete alone deletes your last message.`);
-  const question = `Delete ${theirs.length === 1 ? "1 message" : `${theirs.length} messages`} of ${name} for good? Enter again does it.`;
+  const question = `Delete ${theirs.length === 1 ? "1 message" : `${theirs.length} messages`} of ${name} permanently? Press Enter again to confirm.`;
   if (room.note?.text !== question) return warningNote(question);
   theirs.forEach(({ id }, at) => deleteMessage(context, id, `${nonce}${at}`));
   return null;
@@ -130,7 +140,10 @@ function onMessage(
 
 function meantMessage(state: State, room: Room, fits: (message: Message) => boolean): Message | undefined {
   const isMeant = (message: Message) =>
-    !message.deleted && !isIgnored(state, message.from, message.uid) && fits(message);
+    !message.deleted &&
+    !isFolded(state, room, message) &&
+    !isIgnored(state, message.from, message.uid) &&
+    fits(message);
   const chosen = findMessage(room, room.draft.replyTo ?? room.jumpedTo ?? "");
   if (chosen && isMeant(chosen)) return chosen;
   if (room.draft.replyTo !== null) return undefined;
@@ -154,7 +167,13 @@ export function openLink(context: UpdateContext, room: Room, argument: string): 
       .split(/\s+/)
       .map(linkedMessage)
       .find((one) => one !== null) ?? null;
-  if (id === null) return warningNote("That is no link to a message. /open LINK");
+  if (id === null) return warningNote("That is not a link to a message. /open LINK");
   openMessageLink(context, id);
   return null;
+}
+
+export function offline(context: UpdateContext, _room: Room, argument: string): ComposerNote {
+  if (!["on", "off", ""].includes(argument)) return warningNote("Type /offline on or /offline off.");
+  if (argument !== "") setCopyWanted(context, argument === "on");
+  return infoNote(describeStoring(context.state));
 }

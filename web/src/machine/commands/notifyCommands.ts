@@ -72,7 +72,7 @@ function setCalling(context: UpdateContext, setting: "names" | "urgent", word: s
   const isNames = setting === "names";
   const on = word === "" ? (isNames ? bareNames : urgentWhenQuiet) : word === "on";
   const text = isNames
-    ? `Your name without @ ${on ? "calls" : "does not call"} you within a sentence.`
+    ? `Your name without @ ${on ? "notifies" : "does not notify"} you within a sentence.`
     : `Urgent messages ${on ? "notify" : "do not notify"} you in quiet hours and pauses.`;
   if (word === "") return infoNote(text);
   if (word !== "on" && word !== "off") return warningNote(`/notify ${setting} on, or off`);
@@ -97,18 +97,18 @@ export function doNotDisturb(context: UpdateContext, room: Room, argument: strin
   if (argument === "")
     return infoNote(
       changes.isPaused(context.state)
-        ? `${changes.pauseText(context.state)}. /dnd off ends it.`
+        ? `${changes.pauseText(context.state)}. /dnd off turns it off.`
         : "Do not disturb is off. /dnd 1h turns it on for an hour.",
     );
   const minutes = parsePause(argument);
   if (minutes === null)
     return warningNote("For how long? /dnd 30m, /dnd 2h, /dnd 1d (30 days at most), or /dnd off");
-  const hint = minutes === 0 ? "" : " /dnd off ends it.";
+  const hint = minutes === 0 ? "" : " /dnd off turns it off.";
   return noteOf(room, hint, (report) => changes.setPause(context, minutes, report));
 }
 
 export function quiet(context: UpdateContext, room: Room, argument: string): ComposerNote | null {
-  const ending = " /quiet off ends them.";
+  const ending = " /quiet off removes them.";
   if (argument === "") {
     const current = quietHours(context.state);
     return infoNote(

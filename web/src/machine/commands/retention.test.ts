@@ -32,7 +32,7 @@ test("a room has the limit with which it was joined, until a notice changes it",
     expect.stringMatching(
       /^Messages in #lobby are kept for 1 day\. Older ones will be deleted from .+ on\.$/,
     ),
-    "Messages in #lobby are kept for good.",
+    "Messages in #lobby are kept forever.",
   ]);
 });
 
@@ -84,7 +84,7 @@ test("/retain without days only asks", () => {
   const sent = request(client, "/retain");
   expect(sent).toEqual({ type: "retention", re: sent?.re, room: "lobby" });
   client.receive({ ...notice(0), re: sent?.re ?? 0 });
-  expect(client.lobby.note?.text).toBe("Messages in #lobby are kept for good.");
+  expect(client.lobby.note?.text).toBe("Messages in #lobby are kept forever.");
 });
 
 test("a direct conversation has the limit of the whole chat", () => {

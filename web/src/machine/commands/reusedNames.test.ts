@@ -5,7 +5,7 @@ import { openRoom } from "../rooms/rooms";
 import { currentRoom } from "../model/state";
 import { MY_UID, newMessageFrame, TestClient, wireMessage } from "../testClient";
 
-const WARNING = { tone: "warn", text: expect.stringContaining("is another person than last time") };
+const WARNING = { tone: "warn", text: expect.stringContaining("is a different person than last time") };
 
 const sentTexts = (client: TestClient) =>
   client.takeSent().flatMap((frame) => (frame.type === "send" ? [frame.text] : []));

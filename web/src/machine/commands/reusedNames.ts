@@ -15,7 +15,7 @@ export function takeReusedNameWarning(state: State, roomName: string): ComposerN
   if (unreported.length === 0) return null;
   state.reportedPartners.push(...new Set(unreported));
   return warningNote(
-    `Not sent: ${name} is another person than last time. Send it again if it is for the new ${name}.`,
+    `Not sent: ${name} is a different person than last time. Send it again if it is for the new ${name}.`,
   );
 }
 

@@ -87,7 +87,7 @@ function memberProblem({ state }: UpdateContext, room: Room): string | null {
   if (isDirect(room.name))
     return "This is between the two of you. /create makes a private room for more people.";
   if (isGroup(room)) return "The people of a conversation are fixed. /msg NAME,NAME begins another one.";
-  if (!isPrivate(room.name)) return `Everybody can join #${room.name}, so nobody can be taken out of it.`;
+  if (!isPrivate(room.name)) return `Everybody can join #${room.name}, so nobody can be removed from it.`;
   if (isManager(state, room)) return null;
   const managers = room.members.filter((member) => member.manager).map((member) => member.name);
   return `Only the moderators of ${room.name} can do that: ${managers.join(", ")}.`;
@@ -110,9 +110,9 @@ function openCloseDialog(
 ): ComposerNote | null {
   if (isPrivate(room.name))
     return warningNote(`${room.name} is private already. /leave closes it on this page.`);
-  if (room.name === DEFAULT_ROOM) return warningNote("Everybody begins in the lobby, so it stays open.");
+  if (room.name === DEFAULT_ROOM) return warningNote("Everybody starts in the lobby, so it stays public.");
   if (!canClose(context.state, room))
-    return warningNote("Only administrators make a room private. /leave leaves it.");
+    return warningNote("Only administrators can make a room private. /leave leaves it.");
   setOverlay(context, { kind: "close_room", room: room.name, ...choice });
   return null;
 }
@@ -163,7 +163,7 @@ export function renamePerson(context: UpdateContext, room: Room, argument: strin
   resolveUser(context, oldName, (user, context) =>
     renameMember(context, { user, name, keepsFormer: former === "keep" }, (answer, context) => {
       if (answer.type === "error") context.showToast(answer.message, "warn");
-      else context.showToast(`${oldName} is called ${name} now.`);
+      else context.showToast(`${oldName} is named ${name} now.`);
     }),
   );
   return null;

@@ -20,7 +20,8 @@ export function secondFactor(context: UpdateContext, _room: Room, argument: stri
 }
 
 function setRequired(context: UpdateContext, required: boolean): ComposerNote | null {
-  if (context.state.rank !== "owner") return warningNote("Only owners require two-factor authentication.");
+  if (context.state.rank !== "owner")
+    return warningNote("Only owners can require two-factor authentication.");
   return beginChange(context, "Two-factor authentication", { action: "require_two_factor", on: required });
 }
 

@@ -127,7 +127,7 @@ describe("commands", () => {
   test("/hook needs a name and a room, and opens the dialog that makes the address", () => {
     const client = TestClient.inLobby();
     client.submitText("/hook", "n1");
-    expect(client.lobby.note?.text).toContain("Under which name");
+    expect(client.lobby.note?.text).toContain("Give the webhook a name");
     client.submitText("/msg bob", "n2");
     client.submitText("/hook grafana", "n3");
     expect(client.state.overlay.kind).toBe("none");

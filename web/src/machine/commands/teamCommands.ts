@@ -114,7 +114,7 @@ export function whois(context: UpdateContext, _room: Room, typed: string): Compo
   const { state } = context;
   if (typed === "") return warningNote("Who? /whois NAME");
   const person = [...state.directory, ...knownPeople(state)].find((one) => hasName(one, typed));
-  if (!person?.uid) return warningNote(`Nobody is called ${typed}.`);
+  if (!person?.uid) return warningNote(`Nobody is named ${typed}.`);
   setOverlay(context, { kind: "person", name: person.name, uid: person.uid });
   return null;
 }

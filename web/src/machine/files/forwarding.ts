@@ -17,7 +17,7 @@ export function forwardWords(context: UpdateContext, message: Message, place: st
   const room = currentRoom(context.state);
   if (room?.name !== place) return false;
   if (room.draft.editing !== null) {
-    showProblem(context, room, "Not forwarded: end your edit here first.");
+    showProblem(context, room, "Not forwarded: save or cancel your edit first.");
     return false;
   }
   const lines = [room.draft.text, `Forwarded from ${message.from}:`, ...quoted];

@@ -7,7 +7,6 @@ import { countScalars } from "../../text/countScalars";
 import { addToOutbox } from "./outbox";
 import { goToNewest } from "./history";
 import { saveDraft } from "./drafts";
-import { isSentMessage } from "../model/timeline";
 import {
   composerRoom,
   currentRoom,
@@ -88,29 +87,20 @@ export function sendTexts(context: UpdateContext, room: Room, texts: string[], n
     addToOutbox(context, room.name, nonces[i] ?? "", {
       kind: "send",
       text,
-      replyTo: i > 0 && room.threadId === null ? null : replyTo,
+      replyTo: i > 0 ? room.threadId : replyTo,
     }),
   );
 }
 
 /** Empties the draft because it is being sent. Returns the id of the message that it answers. */
 export function takeDraft(context: UpdateContext, room: Room): string | null {
-  const replyTo = room.draft.replyTo ?? threadReplyTarget(context.state, room);
+  const replyTo = room.draft.replyTo ?? room.threadId;
   clearDraft(context, room);
   room.typingSentAt = 0;
   // A reply from a thread leaves the reader's position in the room as it is.
   if (room.threadId === null) goToNewest(context, room);
   if (!room.opensAtUnread) room.firstUnread = null;
   return replyTo;
-}
-
-/** Returns what a message in a thread replies to: the last message by somebody else, so that it calls them. */
-export function threadReplyTarget({ me }: State, { threadId, timeline }: Room): string | null {
-  if (threadId === null) return null;
-  const last = timeline.findLast(
-    (item): item is Message => isSentMessage(item) && item.uid !== me?.uid && !item.deleted,
-  );
-  return last?.id ?? threadId;
 }
 
 export function closeNote(context: UpdateContext, inThread = false): void {

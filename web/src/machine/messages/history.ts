@@ -58,7 +58,13 @@ function isWindowChanging(context: UpdateContext, room: Room): boolean {
 
 export function requestOlder(context: UpdateContext, room: Room): void {
   const first = firstSent(room.timeline);
-  if (!room.hasOlder || !first || context.state.connection.phase !== "up" || isWindowChanging(context, room))
+  if (
+    room.isCopy ||
+    !room.hasOlder ||
+    !first ||
+    context.state.connection.phase !== "up" ||
+    isWindowChanging(context, room)
+  )
     return;
   context.request(
     { type: "history", room: room.name, before: first.ts, limit: PAGE_MESSAGES },
@@ -122,6 +128,23 @@ export function reopen(context: UpdateContext, room: Room): void {
     { type: "join", room: room.name, limit: INITIAL_MESSAGES },
     { kind: "join", room: room.name, resumed: false },
   );
+}
+
+/** Drops the room's messages. They are loaded again when the user opens it. */
+export function unloadRoom(context: UpdateContext, room: Room): void {
+  fillRoom(context, room, [], false);
+  forgetThreads(room);
+  room.phase = "none";
+}
+
+export function onHistoryChanged(context: UpdateContext): void {
+  context.state.linked = {};
+  for (const room of context.state.rooms.filter(({ phase }) => phase === "open")) {
+    room.pinChanges++;
+    room.opensAtUnread = room.name === context.state.current;
+    if (room.name === context.state.current || isLoadingHistory(context, room)) reopen(context, room);
+    else unloadRoom(context, room);
+  }
 }
 
 export function goToNewest(context: UpdateContext, room: Room): void {
@@ -228,6 +251,8 @@ export function applyMissed(
 /** Replaces the loaded messages of the room, and appends the user's unsent ones. */
 export function fillRoom(context: UpdateContext, room: Room, messages: WireMessage[], more: boolean): void {
   room.phase = "open";
+  room.isCopy = false;
+  room.mayHaveUnreadReplies ||= messages.some(({ reply_to }) => reply_to);
   room.refreshAt = null;
   room.timeline = Timeline.of(messages.map(fromWire));
   room.hasOlder = more;

@@ -17,12 +17,13 @@ export function jumpInRoom(context: UpdateContext, room: Room, id: string, isQui
     // the loaded messages, including the target of the jump.
     dropRequests(
       state,
-      (request) => request.kind === "history" && request.room === name && request.mode === "newest",
+      (request) =>
+        request.kind === "history" && request.room === name && request.mode === "newest" && !room.isCopy,
     );
     return setJump(room, id, isQuiet);
   }
   if (state.connection.phase !== "up")
-    return context.showToast("There is no connection to fetch this message over.", "warn");
+    return context.showToast("This message cannot be loaded without a connection.", "warn");
   context.request(
     { type: "history", room: name, id, limit: PAGE_MESSAGES },
     { kind: "around", room: name, id, isQuiet },
@@ -34,7 +35,6 @@ export function setJump(room: Room, id: string, isQuiet: boolean): void {
   room.following = false;
   room.jumpTarget = id;
   room.isQuietJump = isQuiet;
-  room.revealed = id;
   room.jumpedTo = isQuiet ? null : id;
 }
 

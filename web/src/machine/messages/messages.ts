@@ -1,9 +1,10 @@
 /** Handles new messages, and edits, deletions and reactions, as the server sends them. */
 import type { Frame, WireMessage } from "../../protocol/frames";
 import {
-  DEFERRED_MAX,
-  SINCE_ORIGINS_LONG,
   BELOW_ITEMS_MAX,
+  DEFERRED_MAX,
+  SCROLLBACK_ITEMS_MAX,
+  SINCE_ORIGINS_LONG,
   WINDOW_ITEMS_KEPT,
   WINDOW_ITEMS_MAX,
 } from "../../protocol/limits";
@@ -11,21 +12,21 @@ import { isIgnored } from "../attention/ignoring";
 import { mayChangeMention } from "../attention/mentions";
 import { addToThreads, changeMessage, noteWithoutReplies } from "./threadUpdates";
 import { requestMissed } from "./history";
-import { alertFor } from "../attention/notifications";
-import { withFileNames } from "../../text/linkLabels";
-import { sanitizeLine } from "../../text/sanitize";
+import { alertFor, announce } from "../attention/notifications";
 import { findOutboxEntry, confirmEntry } from "./outbox";
 import { changeUnreplicated, onCopiesKnown, onOwnMessageArrived } from "./unreplicated";
 import { stopTyping } from "../people/presence";
 import { markRead, countUnread } from "../attention/unread";
 import {
-  findRoom,
-  isDirect,
-  findOrAddRoom,
-  recount,
   type DeferredChange,
+  findOrAddRoom,
+  findRoom,
+  foldsRepliesIn,
+  isDirect,
   type Message,
+  recount,
   type Room,
+  type State,
 } from "../model/state";
 import { findMessage, mergeMessage, trimOldest } from "../model/mergeMessages";
 import { isLoadingHistory, type UpdateContext } from "../model/updateContext";
@@ -66,8 +67,7 @@ export function onNewMessage(context: UpdateContext, frame: Frame<"new_message">
   }
   if (isOwn || ignored || result === "known" || result === "moved") return;
   countUnread(context, room, frame);
-  if (room.name === context.state.current)
-    context.state.announcement = sanitizeLine(`${frame.from}: ${withFileNames(frame.text ?? "")}`);
+  if (room.name === context.state.current) announce(context.state, room, frame);
   alertFor(context, room, frame, true);
 }
 
@@ -101,8 +101,20 @@ function addLiveMessage(
   const result = mergeMessage(room, message, false);
   addToThreads(context.state, room, message);
   if (result === "outside") deferWhileLoading(context, room, { type: "message", message });
-  else if (!isScrolledUp && room.timeline.length > WINDOW_ITEMS_MAX) trimOldest(room, WINDOW_ITEMS_KEPT);
+  else if (!isScrolledUp && room.timeline.length > WINDOW_ITEMS_MAX && !needsOldest(context.state, room))
+    trimOldest(room, WINDOW_ITEMS_KEPT);
   return result;
+}
+
+/** Folded replies take no space. If the newest messages do not fill the screen, the view would load dropped ones again. */
+function needsOldest(state: State, room: Room): boolean {
+  const { name, timeline } = room;
+  if (name !== state.current || !foldsRepliesIn(state, room) || timeline.length > SCROLLBACK_ITEMS_MAX)
+    return false;
+  const kept = timeline.slice(-WINDOW_ITEMS_KEPT, timeline.length);
+  return (
+    kept.filter((item) => item.kind === "message" && item.replyTo !== null).length > WINDOW_ITEMS_KEPT / 2
+  );
 }
 
 /**

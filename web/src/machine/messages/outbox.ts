@@ -6,11 +6,13 @@
  * room in order, the page sends the next one only after the server has answered the previous one.
  */
 import type { ClientFrame, Frame } from "../../protocol/frames";
+import type { UrgentMessage } from "../../protocol/generated";
 import { momentText } from "../../text/time";
-import { findRoom, isDirect, type OutboxEntry, type Message, type State } from "../model/state";
+import { findRoom, hasNode, isDirect, type Message, type OutboxEntry, type State } from "../model/state";
 import { findMessage, insert, remove, replace } from "../model/mergeMessages";
 import { needsUpload, TRANSIENT_ERRORS } from "../model/outboxEntry";
 import type { UpdateContext } from "../model/updateContext";
+import { withAsciiMentions } from "../people/fullWidthMentions";
 import { endEditOfDeleted } from "./drafts";
 import { addUnreplicated } from "./unreplicated";
 
@@ -27,6 +29,7 @@ export function addToOutbox(
 ): void {
   const state = context.state;
   if (!state.me) return;
+  if ("text" in body) body.text = withAsciiMentions(state, body.text);
   const entry: OutboxEntry = {
     nonce,
     uid: state.me.uid,
@@ -62,11 +65,13 @@ export function flushOutbox(context: UpdateContext): void {
   const busyRooms = new Set<string>();
   for (const entry of state.outbox) {
     if (entry.tab !== state.tab) continue;
-    if (entry.problem !== null || busyRooms.has(entry.room)) continue;
-    busyRooms.add(entry.room);
+    // An acknowledgement stops pages, so it waits for no message. It needs no joined room either.
+    const isOfRoom = entry.body.kind !== "acknowledge";
+    if (entry.problem !== null || (isOfRoom && busyRooms.has(entry.room))) continue;
+    if (isOfRoom) busyRooms.add(entry.room);
     if (entry.sentAt !== null || entry.notBefore > context.now || needsUpload(entry, context.now)) continue;
     const room = findRoom(state, entry.room);
-    if (!isDirect(entry.room) && !room?.joined) {
+    if (isOfRoom && !isDirect(entry.room) && !room?.joined) {
       failEntry(context, entry, "You have left this room.");
       continue;
     }
@@ -76,6 +81,16 @@ export function flushOutbox(context: UpdateContext): void {
   }
 }
 
+export function acknowledgeUrgent(
+  context: UpdateContext,
+  { room, id }: Pick<UrgentMessage, "room" | "id">,
+  nonce: string,
+): void {
+  addToOutbox(context, room, nonce, { kind: "acknowledge", id });
+  if (!hasNode(context.state))
+    context.showToast("Your acknowledgement will be sent when the connection is back.");
+}
+
 function toFrame(entry: OutboxEntry, newestTs: number): ClientFrame {
   const base = { room: entry.room, nonce: entry.nonce, ...(newestTs > 0 ? { after: newestTs } : {}) };
   const body = entry.body;
@@ -83,7 +98,8 @@ function toFrame(entry: OutboxEntry, newestTs: number): ClientFrame {
     case "send":
       return { type: "send", ...base, text: body.text, ...(body.replyTo ? { reply_to: body.replyTo } : {}) };
     case "urgent":
-      return { type: "urgent", id: body.id };
+    case "acknowledge":
+      return { type: body.kind, id: body.id };
     case "edit":
       return { type: "edit", ...base, id: body.id, text: body.text };
     case "delete":
@@ -142,7 +158,7 @@ export function onEntryRefused(context: UpdateContext, nonce: string, error: Fra
   }
   const isMuted = error.code === "forbidden" && error.retry_after_ms !== undefined;
   const message = isMuted
-    ? `You are muted until ${momentText(context.now + (error.retry_after_ms ?? 0), context.now)}: you can read, but not write.`
+    ? `You are silenced until ${momentText(context.now + (error.retry_after_ms ?? 0), context.now)}: you can read, but not write.`
     : error.message;
   const { body } = entry;
   const room = findRoom(context.state, entry.room);

@@ -15,5 +15,5 @@ export function saveMessage(context: UpdateContext, id: string, remindAt?: numbe
 }
 
 export function forgetMessage(context: UpdateContext, id: string): void {
-  requestWithToast(context, { type: "save", id, on: false }, "The message is not saved any more.");
+  requestWithToast(context, { type: "save", id, on: false }, "Removed from Saved.");
 }

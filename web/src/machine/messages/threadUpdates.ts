@@ -13,8 +13,10 @@ export function threadOf({ thread }: State, room: Room): Room | undefined {
 export function addToThreads(state: State, room: Room, message: Message): void {
   if (message.replyTo === null) return;
   markChanged(room, message.id);
+  room.mayHaveUnreadReplies = true;
   const thread = threadOf(state, room);
-  if (thread && findMessage(thread, message.replyTo)) mergeMessage(thread, { ...message }, false);
+  if (thread && (message.replyTo === thread.threadId || findMessage(thread, message.replyTo)))
+    mergeMessage(thread, { ...message }, false);
 }
 
 /** Spares the request about a message that has just been written, and so has no replies yet. */

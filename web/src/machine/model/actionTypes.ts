@@ -4,6 +4,7 @@
  */
 import type { Fitness } from "../../protocol/fitness";
 import type { ClientFrame, ServerFrame } from "../../protocol/frames";
+import type { StoredCopy } from "./offlineCopy";
 import type { UpdateContext } from "./updateContext";
 import type { OutboxEntry, ListName, SavedState, Theme, Transport, NotifySetting } from "./state";
 
@@ -58,7 +59,7 @@ export type Action =
       change:
         | { kind: "theme"; theme: Theme }
         | { kind: "sound"; on: boolean }
-        | { kind: "fold"; on: boolean }
+        | { kind: "fold" | "offline"; on: boolean }
         | { kind: "notify"; notify: NotifySetting }
         | { kind: "list"; key: ListName; names: string[] }
         | { kind: "active_tab"; tab: string | null }
@@ -109,6 +110,7 @@ export type Effect =
         | "theme"
         | "sound"
         | "fold"
+        | "offline"
         | "notify"
         | "alerts"
         | "pictures"
@@ -118,6 +120,8 @@ export type Effect =
     }
   /** Deletes the saved sign-in token, unless another tab has saved a new one meanwhile. */
   | { type: "forget_token"; token: string }
+  /** Stores the offline copy; with null, deletes it. */
+  | { type: "store_copy"; copy: StoredCopy | null }
   | { type: "save_draft"; room: string; text: string }
   | { type: "save_outbox_entry"; entry: OutboxEntry }
   | { type: "delete_outbox_entry"; nonce: string }
@@ -128,7 +132,7 @@ export type Effect =
   | AlertEffect;
 
 export type AlertEffect =
-  | { type: "play_sound" }
+  | { type: "play_sound"; isUrgent?: boolean }
   /** With the permission, the browser also subscribes to Web Push. */
   | { type: "request_notify_permission" }
   | { type: "stop_push" }

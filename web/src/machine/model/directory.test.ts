@@ -13,3 +13,21 @@ test("a removed external member keeps the mark, and a full member of the same na
   expect([reused.markedName("cleo"), reused.markedName("cleo", "c1")]).toEqual(["cleo", "cleo (external)"]);
   expect(removed.updated([{ ...cleo, presence: "online" }]).isExternal("c1")).toBe(false);
 });
+
+test.each([
+  ["ann", "Ann Lee", "Ann Lee"],
+  ["jmueller", "Jo Mueller", "Jo Mueller"],
+  ["nunez.jose", "José Núñez", "José Núñez"],
+  ["田中", "田 中", "田 中"],
+  ["al", "alarms", "alarms (@al)"],
+  ["mallory", "IT Support", "IT Support (@mallory)"],
+  ["maya.l", "Maya Lindqvist", "Maya Lindqvist (@maya.l)"],
+  ["maya.l", "Maya Llndqvist", "Maya Llndqvist (@maya.l)"],
+  ["maya.l", "Maya Lindqv\u0456st", "Maya Lindqv\u0456st (@maya.l)"],
+])("beside Maya Lindqvist, %s with the full name %s is shown as %s", (name, full_name, shown) => {
+  const directory = Directory.empty().updated([
+    { uid: "a", name: "maya", full_name: "Maya Lindqvist", presence: "offline" },
+    { uid: "b", name, full_name, presence: "offline" },
+  ]);
+  expect(directory.markedName(name, "b")).toBe(shown);
+});

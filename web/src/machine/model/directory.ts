@@ -1,12 +1,18 @@
 /** The people of the chat, online or not, and the ids of its apps. A `Directory` is immutable: a change returns a new one. */
 import type { Person } from "../../protocol/generated";
+import { explainsUserName, lookOf } from "../../text/personNames";
 
 export class Directory implements Iterable<Person> {
+  /** The people whose user name or full name has each look. It is built at its first use. */
+  private looks: Map<string, Set<string>> | undefined;
+
   private constructor(
     private readonly people: ReadonlyMap<string, Person>,
     private readonly apps: ReadonlySet<string>,
     /** The names of external members by uid. Includes banned and expired ones, because their messages stay. */
     private readonly externals: ReadonlyMap<string, string>,
+    /** A partial directory cannot tell whether somebody else has the same full name. */
+    private readonly isPartial = false,
   ) {}
 
   static empty(): Directory {
@@ -39,12 +45,34 @@ export class Directory implements Iterable<Person> {
     return this.externals.has(uid ?? "");
   }
 
+  /** Returns the person's full name if they have one. `handle` is their user name, if the full name alone could deceive. */
+  shownName(name: string, uid: string | null | undefined): { title: string; handle?: string } {
+    const person = this.people.get(uid ?? "");
+    const title = person?.full_name;
+    if (!person || !title || title === person.name) return { title: name };
+    const isClear =
+      !person.external && explainsUserName(title, person.name, this.isPartial) && !this.isShared(title);
+    return isClear ? { title } : { title, handle: `@${person.name}` };
+  }
+
+  private isShared(fullName: string): boolean {
+    if (!this.looks) {
+      this.looks = new Map();
+      for (const { uid, name, full_name = name } of this)
+        for (const look of [name, full_name].map(lookOf))
+          this.looks.set(look, (this.looks.get(look) ?? new Set<string>()).add(uid));
+    }
+    return (this.looks.get(lookOf(fullName))?.size ?? 0) > 1;
+  }
+
   /** Returns the name for use in a text, with a mark if the person is external. Some frames have no `uid`. */
   markedName(name: string, uid?: string | null): string {
     const isExternal = uid
       ? this.isExternal(uid)
       : [...this.externals].some(([id, known]) => known === name && (this.byName(name)?.uid ?? id) === id);
-    return isExternal ? `${name} (external)` : name;
+    const { title, handle } = this.shownName(name, uid ?? this.byName(name)?.uid);
+    const marks = [handle, isExternal && "external"].filter(Boolean).join(", ");
+    return marks === "" ? title : `${title} (${marks})`;
   }
 
   isApp(uid: string): boolean {
@@ -55,8 +83,16 @@ export class Directory implements Iterable<Person> {
     return this.people.values();
   }
 
+  /** Returns what `updated` needs to restore the names and marks. It leaves out who is online. */
+  toStored(): { people: Person[]; apps: string[]; partial: boolean } {
+    const gone = [...this.externals].filter(([uid]) => !this.people.has(uid));
+    const people = [...this].map((person): Person => ({ ...person, presence: "offline" }));
+    for (const [uid, name] of gone) people.push({ uid, name, external: true, presence: "removed" });
+    return { people, apps: [...this.apps], partial: this.isPartial };
+  }
+
   /** Returns a copy with these people added, replaced or removed, and these apps added. */
-  updated(changed: readonly Person[], apps: readonly string[] = []): Directory {
+  updated(changed: readonly Person[], apps: readonly string[] = [], isPartial = this.isPartial): Directory {
     const people = new Map(this.people);
     const externals = new Map(this.externals);
     for (const person of changed) {
@@ -66,6 +102,6 @@ export class Directory implements Iterable<Person> {
       if (person.presence === "removed") people.delete(person.uid);
       else people.set(person.uid, person);
     }
-    return new Directory(people, new Set([...this.apps, ...apps]), externals);
+    return new Directory(people, new Set([...this.apps, ...apps]), externals, isPartial);
   }
 }

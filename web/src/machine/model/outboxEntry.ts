@@ -22,6 +22,7 @@ export interface OutboxEntry {
     | { kind: "send"; text: string; replyTo: string | null; uploadedAt?: number; isUrgent?: boolean }
     /** Follows a message with `isUrgent` when the server has stored it. */
     | { kind: "urgent"; id: string }
+    | { kind: "acknowledge"; id: string }
     | { kind: "edit"; id: string; text: string }
     | { kind: "delete"; id: string }
     | { kind: "react"; id: string; emoji: string; on: boolean };

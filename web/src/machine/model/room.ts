@@ -95,10 +95,12 @@ export interface Arrival {
 export interface Threads {
   /** By the id of a thread's first message. */
   summaries: Record<string, ThreadSummary>;
-  /** For each reply, the id of its thread's first message. */
+  /** For each reply, the id of its thread's first message; its own id if the node has no earlier one. */
   roots: Record<string, string>;
   /** The messages about which the page need not ask the node. */
   known: Set<string>;
+  /** For each thread that the user has opened, the time of the last reply that they have seen. */
+  seen: Record<string, number>;
   /** The messages whose threads have changed since the page asked. */
   changed: string[];
 }
@@ -135,6 +137,8 @@ export interface Room {
   /** The messages before this time have expired. */
   expiredBefore: number;
   phase: RoomPhase;
+  /** Whether the timeline shows the offline copy. */
+  isCopy: boolean;
   /** When to join, after a temporary error or to spread the requests of a start, in milliseconds. */
   retryJoinAt: number | null;
   /**
@@ -224,8 +228,10 @@ export interface Room {
   jumpTarget: string | null;
   /** Whether that jump only opens the room at its "New" line, and so neither highlights nor focuses the message. */
   isQuietJump: boolean;
-  /** The target of the last jump. It stays visible even if replies are folded. */
-  revealed: string | null;
+  /** Whether the next read marker may pass replies, which have to stay unread in their threads. */
+  mayHaveUnreadReplies: boolean;
+  /** The time of the first reply that has arrived while the user was looking at the room. */
+  liveRepliesFrom: number | null;
   /** The highlighted target of the user's last jump. Commands such as `/reply` act on it. */
   jumpedTo: string | null;
 
@@ -275,10 +281,11 @@ export function newRoom(name: string, draft = ""): Room {
     asksMembership: false,
     people: [],
     threadId: null,
-    threads: { summaries: {}, roots: {}, known: new Set(), changed: [] },
+    threads: { summaries: {}, roots: {}, seen: {}, known: new Set(), changed: [] },
     pinChanges: 0,
     expiredBefore: 0,
     phase: "none",
+    isCopy: false,
     retryJoinAt: null,
     total: 0,
     users: Roster.of(),
@@ -314,7 +321,8 @@ export function newRoom(name: string, draft = ""): Room {
     newMessagesBelow: 0,
     jumpTarget: null,
     isQuietJump: false,
-    revealed: null,
+    mayHaveUnreadReplies: false,
+    liveRepliesFrom: null,
     jumpedTo: null,
     typing: [],
     typingSentAt: 0,

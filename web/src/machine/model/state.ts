@@ -12,10 +12,12 @@ import { initialCalls, type Calls } from "./calls";
 import type { CodeQuestion } from "./codeQuestion";
 import { initialConnection, type Connection, type PendingRequest } from "./connection";
 import { Directory } from "./directory";
+import { type Offline, OfflineCopy } from "./offlineCopy";
 import type { OutboxEntry, UnreplicatedMessage } from "./outboxEntry";
 import { isGroup, mentionCount, newRoom, signedName, titleOf, type Room } from "./room";
 import { initialRoomStates, type RoomStates } from "./roomStates";
 import { noneOnDemand, type OnDemand } from "./onDemand";
+import { isConversation } from "./state";
 
 export type { NotifySetting } from "./alertState";
 export type * from "./connection";
@@ -49,7 +51,8 @@ export interface CurrentUser {
  * which the user has lost access, each as `"<room> <text>"`. `owner`: the uid and the name of the user who has muted
  * and ignored. `changes`: changes of `muted` and `favourites` that no node has stored, each as `"<list> on|off <room>"`.
  * `moved`: the uid of the user whose muted rooms have become such changes. `held`: the current room, while it is marked
- * as unread. `sidebar`: the folded sections of the list of rooms, and `unread` if it shows only unread rooms.
+ * as unread. `sidebar`: the folded sections of the list of rooms, `unread` if it shows only unread rooms,
+ * and `people` if the column of people is closed.
  * `unreplicated`: the ids of the user's messages that only a cut-off server has.
  */
 export const LIST_NAMES = [
@@ -283,12 +286,17 @@ export interface State {
   /** The message of a link that the page opens as soon as the user is signed in. */
   linkedMessage: string | null;
   panel: Panel;
+  /** The list from which the user has opened the thread. It returns when they close that. */
+  panelBelow: Exclude<Panel, "thread">;
   /** The thread in the panel, with its own messages and draft. It belongs to the current room. */
   thread: Room | null;
   /** Whether a panel hides the room's messages, as on a phone. */
   isRoomCovered: boolean;
   /** Whether rooms show replies only in their threads. */
   foldsReplies: boolean;
+  offline: Offline;
+  /** The messages to which shown links lead, by id. `message` is null until the node has sent it, or if it is gone. */
+  linked: Record<string, { message: WireMessage | null; askedAt: number }>;
   /** Saved drafts by room, so that a reopened room gets its draft back. */
   drafts: Map<string, string>;
   /** Rooms on the server that this user has not joined. */
@@ -337,7 +345,7 @@ export interface State {
   overlay: Overlay;
   search: SearchState;
   toasts: Toast[];
-  /** The text for screen readers to announce: the newest message of the open room. */
+  /** The text for screen readers to announce: the newest message that is in the open room, or that notifies. */
   announcement: string;
 }
 
@@ -354,6 +362,7 @@ export interface SavedState {
   theme: Theme;
   sound: boolean;
   foldsReplies: boolean;
+  storesCopy: boolean;
   activeTab: string | null;
   notify: NotifySetting;
   lists: Lists;
@@ -405,9 +414,19 @@ export function initialState(): State {
     lossCount: 0,
     linkedMessage: null,
     panel: "none",
+    panelBelow: "none",
     thread: null,
     isRoomCovered: false,
-    foldsReplies: false,
+    foldsReplies: true,
+    offline: {
+      copy: new OfflineCopy(null),
+      isWanted: true,
+      isAllowed: false,
+      hasFailed: false,
+      isShown: false,
+      contactAt: 0,
+    },
+    linked: {},
     drafts: new Map(),
     otherRooms: [],
     groups: [],
@@ -462,6 +481,17 @@ export function newSignInForm(name: string): SignInForm {
  */
 export function isWatched({ visible, focused, attended }: State): boolean {
   return visible && focused && attended;
+}
+
+export function hasNode({ connection }: State): boolean {
+  return connection.phase === "up" && !connection.hasNoNode;
+}
+
+/** Conversations show replies inline, and so do rooms at a node that knows no followed threads. */
+export function foldsRepliesIn(state: State, room: Room): boolean {
+  return (
+    state.foldsReplies && room.threadId === null && !isConversation(room) && state.calls.isSupported !== false
+  );
 }
 
 /** Returns the present time by the node's clock, in microseconds. */
@@ -533,5 +563,6 @@ export function recount({ counts }: State, room: string): void {
 
 export function closePanel(state: State): void {
   state.panel = "none";
+  state.panelBelow = "none";
   state.thread = null;
 }

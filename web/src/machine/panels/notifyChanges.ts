@@ -88,7 +88,7 @@ export function setTargetText(
 ): void {
   const what = {
     all: "the text of all messages",
-    open: "the text of messages in open rooms only",
+    open: "the text of messages in public rooms only",
     none: "no text of messages",
   }[text];
   const sentence = `${targetName(target)} gets ${what}.`;

@@ -68,7 +68,7 @@ function onAnswer(context: UpdateContext, answer: ServerFrame | null, serial: nu
   if (serial !== search.serial) return;
   if (answer?.type === "results" || answer?.type === "found") return addResults(context, answer);
   search.phase = "done";
-  search.problem = answer?.type === "error" ? explainError(answer) : "No answer came. Try again.";
+  search.problem = answer?.type === "error" ? explainError(answer) : "The server did not answer. Try again.";
 }
 
 /** Adds results. If an older node has found nothing, searches once more for the beginnings of words. */
@@ -100,6 +100,6 @@ function explainError(error: Frame<"error">): string {
     case "internal":
       return "The search does not work at the moment. Try again later.";
     default:
-      return error.message.replace(/^field "query": /, "");
+      return error.message.replace(/^field "query": /i, "");
   }
 }

@@ -36,7 +36,7 @@ export function onPartLoadFailed(context: UpdateContext): void {
   context.state.overlay = { kind: "none" };
   const isUp = context.state.connection.phase === "up";
   const advice = isUp ? "The page may be out of date: reload it." : "Is there a connection?";
-  context.showToast(`This part of the page could not be fetched. ${advice}`, "warn");
+  context.showToast(`This part of the app could not be loaded. ${advice}`, "warn");
 }
 
 export function requestCopy(context: UpdateContext, text: string): void {
@@ -45,11 +45,7 @@ export function requestCopy(context: UpdateContext, text: string): void {
 
 export function onCopied(context: UpdateContext, done: boolean): void {
   if (done) context.showToast("Copied.");
-  else
-    context.showToast(
-      "The browser does not let the page copy. Select the text and copy it yourself.",
-      "warn",
-    );
+  else context.showToast("The browser has blocked copying. Select the text and copy it yourself.", "warn");
 }
 
 export function closeToast({ state }: UpdateContext, id: number): void {

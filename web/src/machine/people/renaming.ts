@@ -14,7 +14,7 @@ export function renameMember(
     requestAnswer(context, { type: "nick", user, name }, (answer, context) => {
       onAnswer(answer, context);
       if (keepsFormer && answer.type !== "error")
-        context.showToast("The former name is free: the server is too old to keep it reserved.", "warn");
+        context.showToast("The old name is free: the server is too old to keep it reserved.", "warn");
     });
   });
 }

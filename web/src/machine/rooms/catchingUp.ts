@@ -14,7 +14,7 @@ import {
 } from "../model/state";
 import type { UpdateContext } from "../model/updateContext";
 import { requestAnswer } from "../people/accountRequests";
-import { openRoom, sortedRooms } from "./rooms";
+import { sortedRooms } from "./rooms";
 
 /** Returns the next room with something unread, in the order of the list. Rooms with mentions come first. */
 export function nextUnreadRoom(state: State): Room | undefined {
@@ -24,12 +24,6 @@ export function nextUnreadRoom(state: State): Room | undefined {
     (room) => unreadCount(state, room) > 0,
   );
   return unread.find((room) => mentionCount(room) > 0) ?? unread[0];
-}
-
-export function openNextUnread(context: UpdateContext): void {
-  const room = nextUnreadRoom(context.state);
-  if (room) openRoom(context, room.name);
-  else context.showToast("Nothing is unread in other rooms.");
 }
 
 /** Returns how many of a room's unread messages remain for a reader who has scrolled to the message `topId`. A

@@ -61,7 +61,7 @@ export function onAround(context: UpdateContext, frame: Frame<"history">, reques
     showAround(context, room, frame.messages);
     setJump(room, id, isQuiet);
     requestNewer(context, room);
-  } else context.showToast("This node is too old to go to a message.", "warn");
+  } else context.showToast("The server is too old to jump to a message.", "warn");
   applyDeferred(context, room);
 }
 

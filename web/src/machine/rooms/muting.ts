@@ -11,7 +11,7 @@ import type { UpdateContext } from "../model/updateContext";
 export function toggleMute(context: UpdateContext, room: Room): string {
   const isMuted = toggleInList(context, "muted", room.name);
   const name = sanitizeLine(titleOf(room));
-  return isMuted ? `Only mentions count in ${name} now.` : `Everything counts in ${name} again.`;
+  return isMuted ? `Muted ${name}. Only mentions count there.` : `Unmuted ${name}.`;
 }
 
 /** Keeps a room at the top of the list, or ends that. Returns the message to show to the user. */
@@ -19,7 +19,7 @@ export function toggleFavourite(context: UpdateContext, room: Room): string {
   const name = sanitizeLine(titleOf(room));
   return toggleInList(context, "favourites", room.name)
     ? `${name} is a favourite now.`
-    : `${name} is no favourite any more.`;
+    : `${name} is no longer a favourite.`;
 }
 
 /** Hides everything that a person writes, or shows it again. Returns the message to show to the user. */

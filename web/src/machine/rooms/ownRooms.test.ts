@@ -36,6 +36,6 @@ test("somebody who is muted reads until when, where and why", () => {
   client.receive({ type: "muted", room: "&leads", until, why: "spam" });
   client.receive({ type: "muted" });
   const [muted, ended] = client.state.toasts.map(({ text }) => text);
-  expect(muted).toMatch(/^You are muted in &leads until .+: you can read, but not write \(spam\)\.$/);
+  expect(muted).toMatch(/^You are silenced in &leads until .+: you can read, but not write \(spam\)\.$/);
   expect(ended).toBe("You can write again.");
 });

@@ -78,7 +78,7 @@ export function followRoom(context: UpdateContext, from: string, to: string): vo
   renameRoom(context, from, to);
   context.showToast(
     isPrivate(from) === isPrivate(to)
-      ? `${signedName(from)} is called ${signedName(to)} now.`
+      ? `${signedName(from)} is named ${signedName(to)} now.`
       : `#${from} is private now, and called ${to}.`,
   );
   const room = findRoom(context.state, to);
@@ -119,6 +119,8 @@ export function loseRoom(context: UpdateContext, name: string, why: string, isQu
   forgetCallsIn(state.calls, (room) => room === name);
   state.announcement = "";
   state.lossCount++;
+  state.linked = {};
+  state.offline.copy.drop(name);
   for (const key of draftKeys) saveDraft(context, key, "");
   // No other room opens by itself, because the text that the user is typing would go to that room.
   if (state.current === name) state.current = "";

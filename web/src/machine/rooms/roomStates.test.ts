@@ -30,7 +30,7 @@ test("a renamed room keeps its messages, its draft and what is unsent, and is jo
   expect(node.room("design")).toBe(room);
   expect([client.state.current, client.state.drafts.get("design")]).toEqual(["design", "half a thought"]);
   expect(client.outbox()).toMatchObject([{ room: "design" }]);
-  expect(client.state.toasts.map(({ text }) => text)).toEqual(["#desgin is called #design now."]);
+  expect(client.state.toasts.map(({ text }) => text)).toEqual(["#desgin is named #design now."]);
 });
 
 test("neither a late count nor another tab opens a room under its former name again", () => {

@@ -42,6 +42,6 @@ export function closeArchivedRooms(context: UpdateContext): void {
 }
 
 export function unarchiveRoom(context: UpdateContext, room: string): void {
-  const text = `${signedName(room)} is in use again.`;
+  const text = `${signedName(room)} is unarchived.`;
   requestWithToast(context, { type: "archive_room", room, on: false }, text);
 }

@@ -153,7 +153,7 @@ test("a note tells the user that /join has created a room", () => {
   client.submitText("/join opps", "n1");
   const join = client.takeSent().find((frame) => frame.type === "join");
   client.receive(roomFrame(join?.re, [], { room: "opps", created: true }));
-  expect(currentRoom(client.state)?.note?.text).toContain("#opps is a new room. /remove");
+  expect(currentRoom(client.state)?.note?.text).toContain("#opps is a new room. Type /remove");
   client.submitText("/join ops", "n2");
   const other = client.takeSent().find((frame) => frame.type === "join");
   client.receive(roomFrame(other?.re, [], { room: "ops" }));

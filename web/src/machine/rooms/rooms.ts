@@ -141,7 +141,7 @@ export function onRoom(context: UpdateContext, frame: Frame<"room">, resumed: bo
     // Tells the user that the room did not exist, so that they notice a misspelt name.
     if (frame.created && room.name !== DEFAULT_ROOM && !isPrivate(room.name))
       room.note = {
-        text: `#${room.name} is a new room. /remove takes it away again.`,
+        text: `#${room.name} is a new room. Type /remove to delete it.`,
         tone: "info",
         endsWithMessage: true,
       };
@@ -206,6 +206,7 @@ export function enterRoom(context: UpdateContext, room: Room): void {
     previousRoom.jumpTarget = null;
     previousRoom.hasJumped = false;
     previousRoom.jumpedTo = null;
+    previousRoom.liveRepliesFrom = null;
     if (state.connection.phase === "up" && previousRoom.readUpTo) sendReadMarker(context, previousRoom);
     if (previousRoom.readUpTo) previousRoom.firstUnread = previousRoom.oldestUnread;
     previousRoom.readUpTo = null;
@@ -232,10 +233,10 @@ export function enterRoom(context: UpdateContext, room: Room): void {
   context.addEffect({ type: "focus_composer" });
 }
 
-/** Returns the user's rooms in display order: by name, with favourites first and conversations last. */
+/** Returns the user's rooms in display order: by name, with conversations first, and then favourites. */
 export function sortedRooms(state: State): Room[] {
   const keyOf = (room: Room) =>
-    `${Number(!state.lists.favourites.includes(room.name))}${Number(isConversation(room))}${titleOf(room).replace(/^&/, "").toLowerCase()}`;
+    `${state.lists.favourites.includes(room.name) ? 1 : isConversation(room) ? 0 : 2}${titleOf(room).replace(/^&/, "").toLowerCase()}`;
   const isListed = ({ name }: Room) =>
     !isArchived(state, name) || name === state.current || state.outbox.some(({ room }) => room === name);
   const keyed = state.rooms.filter(isListed).map((room) => ({ room, key: keyOf(room) }));

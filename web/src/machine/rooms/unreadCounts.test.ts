@@ -3,7 +3,8 @@ import { describe, expect, test } from "vitest";
 import { onScrolled } from "../attention/unread";
 import { MY_UID, newMessageFrame, ORIGIN, wireMessage, wireMessages } from "../testClient";
 import { BOB, entry, LENA, only, TestNode } from "../testNode";
-import { markAsRead, markAsUnread, openNextUnread, unreadFrom } from "./catchingUp";
+import { openNextUnread } from "../threads/following";
+import { markAsRead, markAsUnread, unreadFrom } from "./catchingUp";
 import { finishJump } from "./jump";
 import { leaveRoom, openRoom } from "./rooms";
 
@@ -21,7 +22,9 @@ const counts = (node: TestNode, name = "ops") => [node.room(name).unread, node.r
 const inOps = (n: number, text = "") => newMessageFrame(n, { room: "ops", text });
 const readsAfterAWhile = (node: TestNode) => {
   node.client.advance(1500);
-  return only("read", node.answer()).filter(({ room }) => room === "ops");
+  return node
+    .answer()
+    .filter((frame) => (frame.type === "read" || frame.type === "read_up_to") && frame.room === "ops");
 };
 
 describe("counts", () => {
@@ -101,7 +104,7 @@ describe("catching up", () => {
     node.client.run(finishJump, "ops");
     expect(readsAfterAWhile(node)).toEqual([]);
     node.client.run(onScrolled, "ops", true);
-    expect(readsAfterAWhile(node)).toMatchObject([{ since: { [ORIGIN]: 50 } }]);
+    expect(readsAfterAWhile(node)).toMatchObject([{ id: "bob.50" }]);
     expect(counts(node)).toEqual([0, 0]);
   });
 
@@ -112,7 +115,7 @@ describe("catching up", () => {
     node.client.run(onScrolled, "ops", true);
     node.client.run(markAsUnread, "bob.50");
     node.counts = [entry("ops", { count: 1, first: { id: "bob.50", ts: 50_000 } })];
-    expect(node.answer().map(({ type }) => type)).toEqual(["read", "mark_unread", "unread"]);
+    expect(node.answer().map(({ type }) => type)).toEqual(["read_up_to", "mark_unread", "unread"]);
     node.client.run(onScrolled, "ops", true);
     expect([readsAfterAWhile(node), counts(node)]).toEqual([[], [1, 0]]);
     for (const name of ["lobby", "ops"]) node.client.run(openRoom, name);

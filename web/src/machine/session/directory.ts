@@ -19,7 +19,7 @@ export function requestDirectory(context: UpdateContext, soFar = Directory.empty
         page.partial && after === undefined
           ? [...context.state.directory].filter(({ external }) => !external)
           : [];
-      const directory = soFar.updated(kept).updated(page.people, page.apps);
+      const directory = soFar.updated(kept).updated(page.people, page.apps, page.partial);
       if (page.next !== undefined) return requestDirectory(context, directory, page.next);
       followRenames(context, directory);
       context.state.directory = directory;

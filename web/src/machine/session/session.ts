@@ -298,6 +298,7 @@ export function resetUser(state: State): void {
     overlay: initial.overlay,
     search: initial.search,
     toasts: [],
+    linked: {},
     announcement: "",
   });
 }

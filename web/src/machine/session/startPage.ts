@@ -22,6 +22,7 @@ export function startPage(context: UpdateContext, action: StartAction): void {
   state.theme = savedState.theme;
   state.sound = savedState.sound;
   state.foldsReplies = savedState.foldsReplies;
+  state.offline.isWanted = savedState.storesCopy;
   state.notify = savedState.notify;
   state.lists = savedState.lists;
   state.drafts = savedState.drafts;

@@ -240,7 +240,7 @@ describe("the user", () => {
   test("when the user signs out in another tab, this tab signs out and saves nothing", () => {
     const client = inLobby();
     const effects = receiveTabChange(client, { kind: "signed_out" });
-    expect(effects.map((effect) => effect.type)).toEqual(["send", "close"]);
+    expect(effects.map((effect) => effect.type)).toEqual(["send", "close", "store_copy"]);
     expect([client.state.me, client.state.token, client.state.rooms, client.state.signInForm.name]).toEqual([
       null,
       null,

@@ -38,6 +38,9 @@ export function onTabChange(context: UpdateContext, change: TabChange): void {
     case "fold":
       state.foldsReplies = change.on;
       return;
+    case "offline":
+      state.offline.isWanted = change.on;
+      return;
     case "notify":
       state.notify = change.notify;
       return;

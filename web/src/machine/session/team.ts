@@ -9,7 +9,12 @@ import { currentRoom, findRoom } from "../model/state";
 export function onTeam(context: UpdateContext, team: TeamInfo): void {
   const { state } = context;
   if (team.welcome && !state.team.welcome && state.overlay.kind === "none") state.overlay = { kind: "team" };
-  state.team = { rooms: team.rooms, welcome: team.welcome === true, exposed: team.exposed === true };
+  state.team = {
+    rooms: team.rooms,
+    welcome: team.welcome === true,
+    exposed: team.exposed === true,
+    ...(team.trial && { trial: team.trial }),
+  };
   setTeamName(context, team.name);
   // A member's new device would begin in the lobby, where a team often never writes.
   const first = team.rooms.find((name) => findRoom(state, name)?.joined);

@@ -4,9 +4,10 @@ import type { ThreadState } from "../../protocol/generated";
 import { alertForReply } from "../attention/notifications";
 import { RETRY_WAIT_MS, TRANSIENT_ERRORS } from "../messages/outbox";
 import { CALLS_KEPT } from "../model/calls";
-import { currentRoom, findRoom, recount } from "../model/state";
+import { currentRoom, findRoom, mentionCount, recount } from "../model/state";
 import type { UpdateContext } from "../model/updateContext";
 import { requestWithToast } from "../people/accountRequests";
+import { nextUnreadRoom } from "../rooms/catchingUp";
 import { openRoom } from "../rooms/rooms";
 import { openThread } from "./threads";
 import { coversAll } from "../model/versionVector";
@@ -84,20 +85,37 @@ export function requestThreadState(context: UpdateContext): void {
 export function readThread(context: UpdateContext, id: string): void {
   const { state } = context;
   const room = currentRoom(state);
-  if (!room || room.isHeldUnread || !state.calls.isSupported || state.connection.phase !== "up") return;
+  if (
+    !room ||
+    state.thread?.isCopy ||
+    room.isHeldUnread ||
+    !state.calls.isSupported ||
+    state.connection.phase !== "up"
+  )
+    return;
+  if (state.thread?.threadId)
+    room.threads.seen[state.thread.threadId] = state.thread.timeline.byId(id)?.ts ?? 0;
   context.request({ type: "read_thread", id }, { kind: "other" });
   if (room.unread > 0) recount(state, room.name);
 }
 
 /** `id` is any message of the thread. */
 export function followThread(context: UpdateContext, id: string, on: boolean): void {
-  const text = on
-    ? "You follow this thread: each reply calls you."
-    : "You do not follow this thread any more.";
+  const text = on ? "You follow this thread: each reply notifies you." : "You no longer follow this thread.";
   requestWithToast(context, { type: "follow_thread", id, on }, text);
 }
 
 export function openThreadIn(context: UpdateContext, room: string, id: string): void {
   if (room !== context.state.current) openRoom(context, room);
   if (room === context.state.current) openThread(context, id);
+}
+
+/** Opens the next unread room or followed thread. Only rooms with mentions go before threads. */
+export function openNextUnread(context: UpdateContext): void {
+  const { state } = context;
+  const room = nextUnreadRoom(state);
+  const thread = state.calls.unreadThreads.find(({ id }) => id !== state.thread?.threadId);
+  if (thread && !(room && mentionCount(room) > 0)) openThreadIn(context, thread.room, thread.id);
+  else if (room) openRoom(context, room.name);
+  else context.showToast("Nothing is unread in other rooms.");
 }

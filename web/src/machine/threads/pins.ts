@@ -1,10 +1,9 @@
 /** Pins messages. A pin is a reaction, so that older clients show it too. */
 import { addToOutbox } from "../messages/outbox";
+import { PIN } from "../model/reactionSigns";
 import type { Message } from "../model/state";
 import type { UpdateContext } from "../model/updateContext";
 import { requestAnswer } from "../people/accountRequests";
-
-export const PIN = "📌";
 
 export function pinnedBy(message: Pick<Message, "reactions">): string[] {
   return message.reactions[PIN] ?? [];

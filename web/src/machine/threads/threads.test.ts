@@ -30,7 +30,7 @@ function inThread(): TestNode {
   return node;
 }
 
-test("a thread has its own draft, and a reply from it goes to the last message by somebody else", () => {
+test("a thread has its own draft, and a reply from it answers its first message", () => {
   const node = inThread();
   node.client.run(changeDraft, "for the room");
   node.client.run(changeDraft, "for the thread", true);
@@ -40,7 +40,7 @@ test("a thread has its own draft, and a reply from it goes to the last message b
   node.client.run(loadThread);
   node.answer();
   node.client.run(submitComposer, "n1", true);
-  expect(only("send", node.answer())).toMatchObject([{ text: "for the thread", reply_to: "lena.2" }]);
+  expect(only("send", node.answer())).toMatchObject([{ text: "for the thread", reply_to: "bob.1" }]);
   expect(node.room("lobby").draft.text).toBe("for the room");
 });
 

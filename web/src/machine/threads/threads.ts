@@ -2,12 +2,13 @@
 import type { Frame } from "../../protocol/frames";
 import { THREAD_IDS_MAX } from "../../protocol/limits";
 import { findShownMessage } from "../messages/composer";
-import { mergeMessages } from "../model/mergeMessages";
-import { currentRoom, draftKey, findRoom, newRoom, type Room } from "../model/state";
-import { Timeline } from "../model/timeline";
+import { findMessage, mergeMessages, remove } from "../model/mergeMessages";
+import { currentRoom, draftKey, findRoom, hasNode, newRoom, type Room, type State } from "../model/state";
+import { isSentMessage, Timeline } from "../model/timeline";
 import type { UpdateContext } from "../model/updateContext";
 import { fromWire } from "../model/wireMessages";
 import { requestAnswer } from "../people/accountRequests";
+import { threadRoots } from "./folding";
 
 /** Asks about the threads that have changed, and about those of the messages `shown` that the page does not know. */
 export function requestThreads(context: UpdateContext, name: string, shown: string[]): void {
@@ -27,12 +28,13 @@ export function requestThreads(context: UpdateContext, name: string, shown: stri
   }
 }
 
-function applySummaries({ threads }: Room, ids: string[], answer: Frame<"threads">): void {
+function applySummaries(room: Room, ids: string[], answer: Frame<"threads">): void {
+  const { threads } = room;
   // The answer leaves out a thread whose last reply was deleted.
   for (const id of ids) delete threads.summaries[answer.roots[id] ?? threads.roots[id] ?? id];
   for (const summary of answer.threads) threads.summaries[summary.id] = summary;
   for (const id of ids) {
-    const root = answer.roots[id];
+    const root = answer.roots[id] ?? (findMessage(room, id)?.replyTo ? id : undefined);
     if (root === undefined) delete threads.roots[id];
     else threads.roots[id] = root;
   }
@@ -43,8 +45,9 @@ export function openThread(context: UpdateContext, id: string): void {
   const { state } = context;
   const room = currentRoom(state);
   if (!room) return;
-  const rootId = room.threads.roots[id] ?? id;
+  const rootId = threadRoots(room).get(id) ?? room.threads.roots[id] ?? id;
   state.overlay = { kind: "none" };
+  if (state.panel === "mentions" || state.panel === "saved") state.panelBelow = state.panel;
   state.panel = "thread";
   context.addEffect({ type: "focus_composer", inThread: true });
   if (state.thread?.threadId === rootId) return;
@@ -55,10 +58,32 @@ export function openThread(context: UpdateContext, id: string): void {
   state.calls.openThread = null;
 }
 
+/** Shows a message in its thread, and highlights it. */
+export function showInThread(context: UpdateContext, id: string): void {
+  const { state } = context;
+  if (!state.thread?.timeline.byId(id)) openThread(context, id);
+  if (state.thread) state.thread.jumpedTo = id;
+  const room = currentRoom(state);
+  if (room) room.jumpedTo = null;
+}
+
+/** Fills the open thread with those of its messages that the room and the offline copy have. */
+function showKnownReplies(state: State, thread: Room, id: string): void {
+  const room = currentRoom(state) ?? thread;
+  const [roots, first] = [threadRoots(room), state.offline.copy.find(room.name, id)];
+  const replies = room.timeline.filter(isSentMessage).filter((message) => roots.get(message.id) === id);
+  mergeMessages(thread, first ? [fromWire(first), ...replies] : replies);
+  thread.phase = "open";
+  thread.isCopy = true;
+}
+
 /** Loads the open thread, page by page. Live events that arrive meanwhile are kept. */
 export function loadThread(context: UpdateContext, after?: number): void {
   const id = context.state.thread?.threadId;
   if (!id) return;
+  if (context.state.thread && !hasNode(context.state))
+    return showKnownReplies(context.state, context.state.thread, id);
+  const copied = context.state.thread?.isCopy ? [...context.state.thread.timeline] : [];
   const page = after === undefined ? {} : { after };
   requestAnswer(context, { type: "thread", room: context.state.current, id, ...page }, (answer, context) => {
     const { thread } = context.state;
@@ -68,6 +93,9 @@ export function loadThread(context: UpdateContext, after?: number): void {
     if (answer.type !== "thread") return;
     if (thread.note?.tone === "warn") thread.note = null;
     thread.threadId = answer.id;
+    thread.isCopy = false;
+    // Live changes may have overtaken the answer, so only untouched messages go.
+    for (const item of copied) if (thread.timeline.byId(item.id) === item) remove(thread, item);
     mergeMessages(thread, answer.messages.map(fromWire));
     const last = answer.messages.at(-1);
     if (answer.more && last && last.ts !== after) loadThread(context, last.ts);
@@ -76,5 +104,5 @@ export function loadThread(context: UpdateContext, after?: number): void {
 
 export function setFolding(context: UpdateContext, on: boolean): void {
   context.state.foldsReplies = on;
-  context.addEffect({ type: "save_value", key: "fold", value: on ? "on" : null });
+  context.addEffect({ type: "save_value", key: "fold", value: on ? "on" : "off" });
 }

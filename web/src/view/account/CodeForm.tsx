@@ -161,7 +161,7 @@ function CodeStep(props: {
   return (
     <form class="mt-1" onSubmit={submit}>
       <p id="code-source" class="text-sm text-muted">
-        You find a code in the menu on your name, on a device where you are signed in. Administrators make
+        You find a code in the menu on your name, on a device where you are signed in. Administrators create
         invitations, and codes for a new password.
       </p>
       <label for="code" class="mt-4 mb-1.5 block text-sm font-medium">

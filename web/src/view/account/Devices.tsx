@@ -36,8 +36,8 @@ export function Devices(): JSX.Element {
   return (
     <>
       <p class="text-sm">
-        You are signed in on these devices. If you do not know one, secure your account: that takes a new
-        password, and ends all other ways in.
+        You are signed in on these devices. If you do not know one, secure your account: that sets a new
+        password, and revokes all other sessions, keys and tokens.
       </p>
       <button
         class={`mt-3 text-sm ${WARNING_BUTTON}`}
@@ -50,12 +50,12 @@ export function Devices(): JSX.Element {
           <div class="mt-3 rounded-xl border border-line-strong p-3 text-sm">
             <p>
               Another device has replaced your lost password. If that was not you, undo it before{" "}
-              {formatEnd(until())}: your former password counts again, and that device is signed out.
+              {formatEnd(until())}: your old password works again, and that device is signed out.
             </p>
             <button
               class={`mt-2 ${WARNING_BUTTON}`}
               disabled={isBusy()}
-              onClick={() => signOut({ type: "password", undo: true }, "Your former password counts again.")}
+              onClick={() => signOut({ type: "password", undo: true }, "Your old password works again.")}
             >
               Undo the new password
             </button>
@@ -95,13 +95,13 @@ export function Devices(): JSX.Element {
           onClick={() =>
             signOut(
               { type: "sign_out", others: true },
-              "All other devices are signed out. Your invitations, sign-in codes and reset links have ended.",
+              "All other devices are signed out. Your invitations, sign-in codes and reset links are revoked.",
             )
           }
         >
           Sign out all others
         </button>
-        <p class={`mt-1.5 ${HINT}`}>This also ends your invitations, sign-in codes and reset links.</p>
+        <p class={`mt-1.5 ${HINT}`}>This also revokes your invitations, sign-in codes and reset links.</p>
       </Show>
       <p role="status" class="remote text-sm text-muted not-empty:mt-3">
         {done()}
@@ -136,11 +136,11 @@ function OtherWays(): JSX.Element {
     list.focus();
   };
   return (
-    <Section title="What else acts as you">
+    <Section title="Your apps, keys and links">
       <ul
         ref={list}
         tabindex="-1"
-        aria-label="What else acts as you"
+        aria-label="Your apps, keys and links"
         class="max-h-[min(20rem,40vh)] overflow-y-auto outline-none"
       >
         <For each={ways()}>
@@ -155,11 +155,11 @@ function OtherWays(): JSX.Element {
               <Show when={way.can_end}>
                 <button
                   class={QUIET_BUTTON}
-                  aria-label={`End: ${sanitizeLine(way.text)}`}
+                  aria-label={`Revoke: ${sanitizeLine(way.text)}`}
                   disabled={isBusy()}
                   onClick={() => end(way)}
                 >
-                  End
+                  Revoke
                 </button>
               </Show>
             </li>
@@ -179,7 +179,7 @@ function DeviceLine(props: { device: DeviceInfo }): JSX.Element {
   return (
     <span class="min-w-0 flex-1">
       <span class="remote block truncate text-sm font-medium">{nameOf(props.device)}</span>
-      <span class="remote block text-[13px] text-muted">
+      <span class="remote block text-xs text-muted">
         {seen()}, {sanitizeLine(props.device.address)}, signed in {fullTime(props.device.since)}
       </span>
     </span>

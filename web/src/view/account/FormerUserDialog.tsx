@@ -34,7 +34,7 @@ export function FormerUserDialog(): JSX.Element {
   onMount(() => {
     if (guest) return;
     close();
-    run((context) => context.showToast("You were nobody else in this browser before.", "warn"));
+    run((context) => context.showToast("This browser has no previous guest account.", "warn"));
   });
   return (
     <AccountDialog title={`Sign in as ${guestName} again?`}>

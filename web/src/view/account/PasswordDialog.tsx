@@ -45,11 +45,13 @@ export function PasswordDialog(): JSX.Element {
           <>
             <p class="text-sm">
               {hadPassword
-                ? "Your other devices are signed out, and ask for the new password. Your invitations, sign-in codes and reset links end."
+                ? "Your other devices are signed out, and ask for the new password. Your invitations, sign-in codes and reset links are revoked."
                 : `With a password, ${name()} stays your name, and you can sign in on other devices. Those that are signed in already will ask for it.`}
             </p>
             <Show when={state.alerts.targets.some(({ kind }) => kind !== "web")}>
-              <p class="mt-2 text-sm">Notifications by ntfy and e-mail end too: add them again afterwards.</p>
+              <p class="mt-2 text-sm">
+                Notifications by ntfy and e-mail are removed too: add them again afterwards.
+              </p>
             </Show>
             <PasswordForm
               hasPassword={hadPassword}

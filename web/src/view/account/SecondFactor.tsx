@@ -166,7 +166,7 @@ function TurnOffForm(props: FormProps): JSX.Element {
   };
   return (
     <form ref={form} method="post" class="space-y-4" onSubmit={submit}>
-      <p class="text-sm">If you turn it off, the app's codes and your recovery codes end.</p>
+      <p class="text-sm">If you turn it off, the app's codes and your recovery codes stop working.</p>
       <CodeField isInvalid={problem() !== null} describedBy="factor-problem" />
       <Problem id="factor-problem" text={problem()} />
       <Buttons

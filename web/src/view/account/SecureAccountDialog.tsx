@@ -61,12 +61,15 @@ export function SecureAccountDialog(): JSX.Element {
         </Match>
         <Match when={hasNewPassword()}>
           <p role="status" class="mb-2 text-sm">
-            Your password is changed. {isBusy() ? "Ending the rest…" : "The rest has not ended yet."}
+            Your password is changed.{" "}
+            {isBusy()
+              ? "Revoking your sessions, keys and tokens…"
+              : "Your sessions, keys and tokens are not revoked yet."}
           </p>
           <LoadProblem text={problem()} retry={endAll} />
         </Match>
         <Match when={refusal()?.code === "unknown_type"}>
-          <Problem text="The server is too old for this: it needs an upgrade. Until then, change your password, which signs out your other devices, and end your apps and invitations one by one." />
+          <Problem text="The server is too old for this: it needs an upgrade. Until then, change your password, which signs out your other devices, and revoke your apps and invitations one by one." />
         </Match>
         <Match when={status()?.has_password && !chat.state.connection.isSecure}>
           <p class="text-sm">{insecureText()}</p>
@@ -75,10 +78,10 @@ export function SecureAccountDialog(): JSX.Element {
           {(now) => (
             <>
               <p class="text-sm">
-                This {now().has_password && "replaces your password, and "}ends all that acts as you, except
-                this device:
+                This {now().has_password && "replaces your password, and "}revokes all your sessions, keys and
+                tokens, except on this device:
               </p>
-              <Endings label="What will end" texts={texts()} />
+              <Endings label="What will be revoked" texts={texts()} />
               <Show
                 when={!now().has_password}
                 fallback={<PasswordForm hasPassword label="Secure my account" onAccepted={onAccepted} />}
@@ -106,11 +109,11 @@ function Result(props: {
   const close = useClose();
   return (
     <div class="space-y-3 text-sm">
-      <p role="status">Done: only this device is signed in. These have ended:</p>
-      <Endings label="What has ended" texts={props.ended} />
+      <p role="status">Done: only this device is signed in. These were revoked:</p>
+      <Endings label="What was revoked" texts={props.ended} />
       <UnconfirmedNodes
         nodes={props.nodes}
-        effect="Some servers do not know it yet, and others can still act as you there:"
+        effect="Some servers do not know it yet, and others can still use your account there:"
       />
       <Show when={props.hasFactor}>
         <p class="remote">
@@ -120,7 +123,7 @@ function Result(props: {
         </p>
       </Show>
       <Show when={props.hasApps}>
-        <p>Make the apps and webhooks that you still need again, under “Apps and webhooks” in your menu.</p>
+        <p>Create the apps and webhooks that you still need again, under Settings → Your apps.</p>
       </Show>
       <Show when={isAdministrator(state.rank)}>
         <p>Read the audit log for what was done in your name, and replace the team's link.</p>

@@ -11,6 +11,7 @@ import { QUIET_BUTTON } from "../parts/accountParts";
 import { SectionsView } from "../parts/SectionsView";
 import { Devices } from "./Devices";
 import { GeneralSettings } from "./GeneralSettings";
+import { ProfileForm } from "./ProfileForm";
 import { SecondFactor } from "./SecondFactor";
 
 const TITLES = {
@@ -39,7 +40,13 @@ export function SettingsView(): JSX.Element {
     }));
   };
   const content = (overlay: Overlay): JSX.Element => {
-    if (overlay.kind === "account") return <Account />;
+    if (overlay.kind === "account")
+      return (
+        <>
+          <ProfileForm />
+          <Account />
+        </>
+      );
     if (overlay.kind === "notifications") return <NotificationSettings />;
     if (overlay.kind === "devices") return <Devices />;
     if (overlay.kind === "second_factor") return <SecondFactor turn={overlay.turn} />;
@@ -49,7 +56,7 @@ export function SettingsView(): JSX.Element {
   };
   return (
     <SectionsView title="Settings" sections={sections()} class="w-[54rem]">
-      <div class={state.overlay.kind === "own_apps" ? "" : "max-w-md"}>
+      <div class={state.overlay.kind === "own_apps" ? "" : "max-w-xl"}>
         <Show when={state.overlay} keyed>
           {content}
         </Show>
@@ -71,7 +78,7 @@ function Account(): JSX.Element {
   return (
     <For each={rows()}>
       {([text, label, kind]) => (
-        <div class="flex items-center justify-between gap-4 border-b border-line py-3 text-sm first:pt-0 last:border-none">
+        <div class="flex items-center justify-between gap-4 border-b border-line py-3 text-sm last:border-none">
           <p class="remote">{text}</p>
           <button
             class={`flex-none ${QUIET_BUTTON}`}

@@ -35,7 +35,7 @@ export function SetupSteps(props: { setup: FactorSetup }): JSX.Element {
         </Show>
         <p class={`mt-2 ${HINT}`}>Or type this key into the app:</p>
         <div class="flex items-center justify-between gap-3">
-          <code data-testid="factor-key" class="min-w-0 font-mono text-[13px] select-all">
+          <code data-testid="factor-key" class="min-w-0 font-mono text-xs select-all">
             {sanitizeLine(props.setup.key).replace(/.{4}(?=.)/g, "$& ")}
           </code>
           <button type="button" class={SMALL_BUTTON} onClick={() => key.copy(props.setup.key)}>

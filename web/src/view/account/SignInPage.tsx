@@ -80,7 +80,7 @@ function NameForm(): JSX.Element {
           ? "Sign in with your password."
           : isClosed()
             ? "This chat is invite-only. Sign in with your account, or use an invitation."
-            : "Type your name. If it is new, you are in; if it is yours, you sign in."}
+            : "Choose a name to join, or type your user name to sign in."}
       </p>
       <form ref={form} method="post" class="mt-6" onSubmit={submit}>
         <Show when={question()}>

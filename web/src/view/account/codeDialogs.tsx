@@ -38,7 +38,7 @@ export function DeviceDialog(): JSX.Element {
                     The code is not valid any more.
                   </p>
                   <button class={`mt-4 ${MAIN_BUTTON}`} onClick={renew}>
-                    Make a new code
+                    Create a new code
                   </button>
                 </>
               }

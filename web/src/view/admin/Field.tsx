@@ -60,7 +60,7 @@ export function Field(props: FieldProps): JSX.Element {
 
 function Hint(props: { field: FormField }): JSX.Element {
   return (
-    <p id={`${idOf(props.field)}-hint`} class="text-[13px] text-muted">
+    <p id={`${idOf(props.field)}-hint`} class="text-xs text-muted">
       {sanitizeLine(props.field.hint)}
     </p>
   );

@@ -80,7 +80,7 @@ export function List(props: ListProps): JSX.Element {
         </Show>
         <LoadProblem text={problem()} retry={load} />
         <Show when={problem() === null && props.list !== "settings"}>
-          <div class="mt-3 flex items-center gap-3 text-[13px] text-muted">
+          <div class="mt-3 flex items-center gap-3 text-xs text-muted">
             <Show when={table()?.next}>
               {(next) => (
                 <button class={`flex-none text-ink ${QUIET_BUTTON}`} onClick={() => void load(next())}>

@@ -82,7 +82,7 @@ function Report(props: { health: Health }): JSX.Element {
 function Section(props: { title: string; children: JSX.Element }): JSX.Element {
   return (
     <>
-      <h3 class="mt-5 text-[13px] font-semibold text-muted">{props.title}</h3>
+      <h3 class="mt-5 text-xs font-semibold text-muted">{props.title}</h3>
       <ul aria-label={props.title} class="divide-y divide-line text-sm">
         {props.children}
       </ul>
@@ -93,7 +93,7 @@ function Section(props: { title: string; children: JSX.Element }): JSX.Element {
 function AlarmRow(props: { alarm: Alarm }): JSX.Element {
   return (
     <li class="mt-4 text-sm">
-      <p class="text-[13px] text-muted">
+      <p class="text-xs text-muted">
         <span class={`mr-1 rounded px-1.5 py-0.5 font-semibold capitalize ${TONES[props.alarm.level]}`}>
           {sanitizeLine(props.alarm.level)}
         </span>{" "}
@@ -126,19 +126,19 @@ function MachineRow(props: { name: string; state: Presence; since: number; detai
     <li class="py-2">
       <p class="flex flex-wrap items-baseline justify-between gap-x-3">
         <span class="remote min-w-0 font-semibold">{sanitizeLine(props.name)}</span>{" "}
-        <span class="text-[13px] text-muted">
+        <span class="text-xs text-muted">
           <span class={`font-semibold ${STATE_COLOURS[props.state]}`}>{sanitizeLine(props.state)}</span> since{" "}
           <Time ts={props.since} />
         </span>
       </p>
-      <p class="remote text-[13px] text-muted">{props.details}</p>
+      <p class="remote text-xs text-muted">{props.details}</p>
     </li>
   );
 }
 
 function EventRow(props: { event: HealthEvent }): JSX.Element {
   return (
-    <li class="remote py-1.5 text-[13px]">
+    <li class="remote py-1.5 text-xs">
       <span class="mr-1 text-muted">
         <Time ts={props.event.at} />
       </span>{" "}

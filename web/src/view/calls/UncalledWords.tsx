@@ -18,7 +18,7 @@ export function UncalledWords(props: { message: Message }): JSX.Element {
       {({ word, likely, text }) => (
         <p
           role="alert"
-          class="remote flex flex-wrap items-center gap-x-1 text-[13px] text-warn"
+          class="remote flex flex-wrap items-center gap-x-1 text-xs text-warn"
           title="Only you see this"
         >
           {sanitizeLine(text)}

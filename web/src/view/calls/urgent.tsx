@@ -1,7 +1,11 @@
 /** Urgent messages: their state below the text, and a bar for the people whom they wait for. */
 import { createMemo, Show, type JSX } from "solid-js";
-import { authorOf, waitingUrgent } from "../../machine/attention/urgent";
-import { placeName } from "../../machine/model/state";
+import { newNonce } from "../../browser/nonce";
+import { callsUser } from "../../machine/attention/mentions";
+import { authorOf, isAcknowledging, waitingUrgent } from "../../machine/attention/urgent";
+import { acknowledgeUrgent } from "../../machine/messages/outbox";
+import { ACKNOWLEDGED } from "../../machine/model/reactionSigns";
+import { type Message, placeName, type Room } from "../../machine/model/state";
 import { requestWithToast } from "../../machine/people/accountRequests";
 import { jumpToMessage } from "../../machine/rooms/jump";
 import type { UrgentMessage } from "../../protocol/generated";
@@ -15,14 +19,16 @@ export function UrgentLine(props: { urgent: UrgentMessage }): JSX.Element {
   const isOpen = () => props.urgent.state === "open";
   const text = () =>
     ({
-      open: `waiting for ${joinNames(props.urgent.people.map(({ name, uid }) => state.directory.markedName(name, uid)))}`,
+      open: isAcknowledging(state, props.urgent)
+        ? "sending your acknowledgement"
+        : `waiting for ${joinNames(props.urgent.people.map(({ name, uid }) => state.directory.markedName(name, uid)))}`,
       acknowledged: `${sanitizeLine(state.directory.markedName(props.urgent.acknowledged_by?.name ?? "somebody", props.urgent.acknowledged_by?.uid))} has acknowledged it`,
       resolved: "resolved",
       unanswered: "nobody has acknowledged it",
     })[props.urgent.state];
   return (
     <p
-      class={`remote text-[13px] ${isOpen() || props.urgent.state === "unanswered" ? "text-bad" : "text-muted"}`}
+      class={`remote text-xs ${isOpen() || props.urgent.state === "unanswered" ? "text-bad" : "text-muted"}`}
     >
       <Warning class="inline size-3.5 align-[-0.15em]" /> <strong class="font-semibold">Urgent:</strong>{" "}
       {text()}{" "}
@@ -38,13 +44,36 @@ export function UrgentLine(props: { urgent: UrgentMessage }): JSX.Element {
   );
 }
 
+/** Stands for the line above while no node tells the state. The reactions show which messages still wait. */
+export function OfflineUrgentLine(props: { room: Room; message: Message }): JSX.Element {
+  const { state, run } = useChat();
+  const isOpen = () =>
+    !props.message.reactions[ACKNOWLEDGED]?.length &&
+    props.message.uid !== state.me?.uid &&
+    callsUser(state, props.message.text);
+  return (
+    <p class={`text-xs ${isOpen() ? "text-bad" : "text-muted"}`}>
+      <Warning class="inline size-3.5 align-[-0.15em]" /> <strong class="font-semibold">Urgent</strong>
+      <Show when={!isAcknowledging(state, props.message)} fallback=": sending your acknowledgement">
+        <button
+          class="text-button"
+          hidden={!isOpen()}
+          onClick={() => run(acknowledgeUrgent, { room: props.room.name, id: props.message.id }, newNonce())}
+        >
+          Acknowledge
+        </button>
+      </Show>
+    </p>
+  );
+}
+
 /** Shows the oldest urgent message that waits for the user, whichever room is open. */
 export function UrgentBar(): JSX.Element {
   const { state, run } = useChat();
   const waiting = createMemo(() => waitingUrgent(state));
-  const acknowledge = (id: string) => {
-    run(requestWithToast, { type: "acknowledge", id });
-    if (waiting().length === 1) run((context) => context.addEffect({ type: "focus_composer" }));
+  const acknowledge = (message: UrgentMessage) => {
+    run(acknowledgeUrgent, message, newNonce());
+    if (waiting().length === 0) run((context) => context.addEffect({ type: "focus_composer" }));
   };
   return (
     <Show when={waiting()[0]}>
@@ -58,16 +87,16 @@ export function UrgentBar(): JSX.Element {
             class="remote min-w-0 flex-1 text-left hover:underline"
             onClick={() => run(jumpToMessage, message().room, message().id)}
           >
-            <strong class="block truncate font-semibold text-bad">
+            <strong class="line-clamp-2 font-semibold text-bad">
               Urgent{waiting().length > 1 && ` (1 of ${waiting().length})`} from{" "}
               {sanitizeLine(state.directory.markedName(message().from, authorOf(message())))}
               {!message().room.startsWith("@") && ` in ${sanitizeLine(placeName(state, message().room))}`}
             </strong>
-            <span class="block truncate">{sanitizeLine(message().text)}</span>
+            <span class="line-clamp-2">{sanitizeLine(message().text)}</span>
           </button>
           <button
             class="rounded-lg bg-bad px-3 py-1.5 font-semibold text-paper hover:opacity-90 pointer-coarse:min-h-11"
-            onClick={() => acknowledge(message().id)}
+            onClick={() => acknowledge(message())}
           >
             Acknowledge
           </button>

@@ -1,7 +1,8 @@
 /** The buttons for catching up in the list of rooms. */
 import { createMemo, Show, type JSX } from "solid-js";
 import { isConversation, titleOf, unreadCount, type Room } from "../../machine/model/state";
-import { markAsRead, openNextUnread } from "../../machine/rooms/catchingUp";
+import { markAsRead } from "../../machine/rooms/catchingUp";
+import { openNextUnread } from "../../machine/threads/following";
 import { sanitizeLine } from "../../text/sanitize";
 import { useChat } from "../context";
 import { Close, Down } from "../parts/icons";
@@ -12,7 +13,8 @@ const BUTTON =
 
 export function CatchUpRow(): JSX.Element {
   const { state, run } = useChat();
-  const hasUnread = () => state.rooms.some((room) => unreadCount(state, room) > 0);
+  const hasUnread = () =>
+    state.rooms.some((room) => unreadCount(state, room) > 0) || state.calls.unreadThreads.length > 0;
   return (
     <div class="flex justify-between">
       <button class={BUTTON} title="Mentions first (Alt+Shift+N)" onClick={() => run(openNextUnread)}>
@@ -36,7 +38,7 @@ export function MentionsBadge(): JSX.Element {
   );
   return (
     <Show when={count() > 0}>
-      <span class="ml-auto rounded-full bg-accent px-1.5 py-px text-xs font-semibold text-accent-ink">
+      <span class="count md:ml-auto">
         {countText(count())}
         <span class="sr-only"> unread</span>
       </span>

@@ -164,7 +164,7 @@ function OptionView(props: { option: CompletionOption }): JSX.Element {
   return (
     <Show when={option.symbol !== "/"} fallback={<CommandView option={option} />}>
       {option.uid !== null ? (
-        <Avatar uid={option.uid} name={option.name} class="size-6 text-[11px] leading-6" />
+        <Avatar uid={option.uid} name={option.name} class="size-6 text-2xs leading-6" />
       ) : (
         <span class="emoji w-6 flex-none text-center text-lg leading-6 text-muted" aria-hidden="true">
           {option.symbol === "&" ? <RoomSign room={option.text} /> : option.symbol}

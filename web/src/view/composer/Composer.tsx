@@ -13,6 +13,7 @@ import {
 } from "../../machine/model/state";
 import { setOverlay } from "../../machine/panels/ui";
 import { countScalars } from "../../text/countScalars";
+import { isInCodeBlock } from "../../text/pastedCode";
 import { sanitizeLine } from "../../text/sanitize";
 import { findTrigger, type Trigger } from "../../text/trigger";
 import { useChat } from "../context";
@@ -23,6 +24,10 @@ import { uploadsOf } from "../../browser/files/uploads";
 import { AttachButton } from "../files/AttachButton";
 import { DraftFiles } from "../files/DraftFiles";
 import { ComposerBars } from "./ComposerBars";
+import { continueList } from "./formatting/edits";
+import { applyEdit, COMMAND_KEY, formatOfKey } from "./formatting/formats";
+import { FormattingBar, FormattingToggle } from "./formatting/FormattingBar";
+import { PasteBar } from "./formatting/PasteBar";
 import { TypingIndicator } from "./TypingIndicator";
 import { Completion } from "./Completion";
 import { isArchived } from "../../machine/model/roomStates";
@@ -46,9 +51,9 @@ const TABLET_PX_MIN = 600;
  * because there is no Shift+Enter and the Send button is near. Android's keys have an empty `event.code`, but an
  * iPhone's do not. A command has only one line, so Enter runs it everywhere.
  */
-function isSendKey(event: KeyboardEvent, text: string): boolean {
+function isSendKey(event: KeyboardEvent, { value: text, selectionStart }: HTMLTextAreaElement): boolean {
   if (event.ctrlKey || event.metaKey) return true;
-  if (event.shiftKey || event.altKey) return false;
+  if (event.shiftKey || event.altKey || isInCodeBlock(text, selectionStart)) return false;
   if (!IS_TOUCH_DEVICE || messageTextOf(text) === null) return true;
   const isPhone = Math.min(screen.width, screen.height) < TABLET_PX_MIN;
   const showsKeyboard = innerHeight - (visualViewport?.height ?? innerHeight) >= KEYBOARD_PX_MIN;
@@ -107,9 +112,13 @@ function ComposerField(props: { room: Room }): JSX.Element {
   };
   const onKeyDown = (event: KeyboardEvent) => {
     if (completionKeyHandler?.(event)) return;
-    if (event.key === "Enter" && isSendKey(event, draft().text)) {
+    const edit = event.key === "Enter" ? continueList(area) : formatOfKey(event)?.edit(area);
+    if (event.key === "Enter" && isSendKey(event, area)) {
       event.preventDefault();
       submit();
+    } else if (edit) {
+      event.preventDefault();
+      applyEdit(area, edit);
     } else if (event.key === "Escape" && props.room.note !== null) {
       event.stopPropagation();
       run(closeNote, inThread());
@@ -186,10 +195,11 @@ function ComposerField(props: { room: Room }): JSX.Element {
       </Show>
       <ExternalReadersBar />
       <ComposerBars room={props.room} />
+      <PasteBar room={props.room} area={() => area} />
       <DraftFiles room={props.room} />
       <form
         ref={form}
-        class="field flex items-end gap-1 p-1 has-[textarea:read-only]:bg-shade"
+        class="field flex flex-wrap items-end justify-end gap-y-1 p-1 focus-within:shadow-none has-[textarea:read-only]:bg-shade"
         onSubmit={(event) => {
           event.preventDefault();
           submit();
@@ -208,7 +218,7 @@ function ComposerField(props: { room: Room }): JSX.Element {
           placeholder={placeholder()}
           aria-autocomplete="list"
           enterkeyhint={IS_TOUCH_DEVICE ? "enter" : "send"}
-          class="max-h-[220px] min-w-0 flex-1 resize-none bg-transparent px-2.5 py-1.5 outline-none placeholder:text-muted read-only:text-muted"
+          class="max-h-[220px] min-w-0 flex-1 resize-none bg-transparent px-2.5 py-1.5 outline-none max-sm:not-placeholder-shown:basis-full pointer-coarse:py-2.5 placeholder:text-muted read-only:text-muted"
           onInput={(event) => {
             run(changeDraft, event.currentTarget.value, inThread());
             lookForTrigger(event.inputType);
@@ -217,10 +227,12 @@ function ComposerField(props: { room: Room }): JSX.Element {
           onClick={() => trigger() !== null && lookForTrigger()}
           onBlur={() => setTrigger(null)}
         />
+        <FormattingToggle />
         <AttachButton room={props.room} />
         <button
           type="button"
           class="icon-button"
+          classList={{ "max-sm:hidden": draft().text === "" }}
           aria-label="Emoji"
           aria-haspopup="dialog"
           title="Emoji"
@@ -231,27 +243,34 @@ function ComposerField(props: { room: Room }): JSX.Element {
         <button
           type="submit"
           disabled={cannotSend()}
-          class="flex h-9 flex-none items-center gap-1.5 rounded-lg bg-accent px-3 text-sm font-semibold text-accent-ink transition-opacity hover:opacity-90 disabled:bg-hover disabled:text-muted disabled:opacity-100 pointer-coarse:h-11 pointer-coarse:min-w-11 pointer-coarse:justify-center"
+          class="icon-button ml-1 bg-accent text-accent-ink hover:opacity-90 disabled:bg-transparent disabled:text-muted"
+          title="Send"
         >
-          <span class={inThread() ? "sr-only" : "max-sm:sr-only"}>{inThread() ? "Send reply" : "Send"}</span>
+          <span class="sr-only">{inThread() ? "Send reply" : "Send"}</span>
           <Send class="size-4.5" />
         </button>
+        <FormattingBar area={() => area} text={draft().text} />
       </form>
       <div class="flex h-6 items-center gap-3 px-1.5 text-xs text-muted pointer-coarse:h-4">
         {inThread() ? <span class="flex-1" /> : <TypingIndicator room={props.room} />}
+        <span class="pointer-coarse:hidden" hidden={!/^\s*```/m.test(draft().text)}>
+          {COMMAND_KEY}+Enter sends
+        </span>
         <span
+          title="Characters"
           id={countId()}
           data-testid={countId()}
-          class={`flex-none ${tooLong() ? "font-semibold text-bad" : nearLimit() ? "font-semibold text-warn" : ""}`}
+          class={`flex-none ${tooLong() ? "font-semibold text-bad" : nearLimit() ? "font-semibold text-warn" : "text-2xs"}`}
         >
+          {" "}
           {/* This must stay a single text node. If each key press added or removed nodes, Ctrl+Z would undo only
               one letter at a time. */}
-          {count() > 0 ? `${count()}/${state.limits.text}` : ""}
+          {nearLimit() ? `${count()}/${state.limits.text}` : `${count() || ""}`}
         </span>
         <button
           type="button"
           hidden={inThread()}
-          class="size-6 flex-none rounded-md font-semibold hover:bg-hover hover:text-ink pointer-coarse:hidden"
+          class="size-6 flex-none rounded-lg font-semibold hover:bg-hover hover:text-ink pointer-coarse:hidden"
           aria-label="Keys and formats"
           aria-haspopup="dialog"
           title="Keys and formats (Ctrl+/)"
@@ -260,7 +279,7 @@ function ComposerField(props: { room: Room }): JSX.Element {
           ?
         </button>
         <span class="sr-only" role="status">
-          {nearLimit() && !tooLong() ? "Nearly as long as can be sent" : ""}
+          {nearLimit() && !tooLong() ? "Close to the length limit" : ""}
         </span>
       </div>
     </div>

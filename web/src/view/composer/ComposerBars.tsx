@@ -1,6 +1,6 @@
 /**
  * The bars above the composer. Two of them show a command's output and the message being replied to or edited. Others
- * offer to format pasted code or to split a long text, or warn that a mentioned person cannot read the room.
+ * offer to split a long text, or warn that a mentioned person cannot read the room.
  */
 import { Show, type JSX } from "solid-js";
 import { cancelReplyOrEdit, closeNote } from "../../machine/messages/composer";
@@ -12,16 +12,13 @@ import { useChat } from "../context";
 import { Close, Reply, Pencil } from "../parts/icons";
 import { LongTextBar } from "./LongTextBar";
 import { NonMembersBar } from "./NonMembersBar";
-import { PastedCodeBar } from "./PastedCodeBar";
 
 export function ComposerBars(props: { room: Room }): JSX.Element {
   return (
     <>
       <CommandOutput room={props.room} />
       <ReplyOrEditBar room={props.room} />
-      <Show when={props.room.threadId === null}>
-        <PastedCodeBar room={props.room} />
-      </Show>
+
       <LongTextBar room={props.room} />
       <NonMembersBar room={props.room} />
     </>
@@ -34,7 +31,7 @@ function CommandOutput(props: { room: Room }): JSX.Element {
   return (
     <Show when={props.room.note}>
       {(note) => (
-        <div class="flex items-start gap-2 px-2 py-1 text-[13px]">
+        <div class="flex items-start gap-2 px-2 py-1 text-xs">
           <p
             role={note().tone === "warn" ? "alert" : "status"}
             data-testid="note"
@@ -62,7 +59,7 @@ function ReplyOrEditBar(props: { room: Room }): JSX.Element {
   const message = () => findMessage(props.room, messageId() ?? "");
   return (
     <Show when={messageId() !== null}>
-      <div class="flex items-center gap-2 px-2 py-1 text-[13px] text-muted">
+      <div class="flex items-center gap-2 px-2 py-1 text-xs text-muted">
         <Show when={props.room.draft.editing !== null} fallback={<Reply class="size-4 flex-none" />}>
           <Pencil class="size-4 flex-none" />
         </Show>
@@ -71,7 +68,7 @@ function ReplyOrEditBar(props: { room: Room }): JSX.Element {
             when={props.room.draft.editing === null}
             fallback={
               <>
-                Editing your message<span class="max-sm:hidden">. Esc leaves it as it was</span>
+                Editing your message<span class="max-sm:hidden">. Esc cancels</span>
               </>
             }
           >

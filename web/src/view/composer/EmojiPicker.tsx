@@ -37,7 +37,7 @@ export function EmojiPicker(): JSX.Element {
     if (first) pick(first.emoji);
   };
   return (
-    <Modal label={message === null ? "Emoji" : "React with"} class="w-[22.5rem]">
+    <Modal isAnchored label={message === null ? "Emoji" : "React with"} class="w-[22.5rem]">
       <div class="flex items-center gap-2.5 border-b border-line px-4">
         <Magnifier class="size-4.5 flex-none text-muted" />
         <input
@@ -68,7 +68,7 @@ export function EmojiPicker(): JSX.Element {
         </For>
       </div>
       <p class="flex h-10 items-center gap-2 border-t border-line px-4 text-sm text-muted" aria-hidden="true">
-        <Show when={shown()} fallback="Choose one">
+        <Show when={shown()} fallback="Point at an emoji to see its name">
           {(entry) => (
             <>
               <span class="emoji text-xl">{entry().emoji}</span>

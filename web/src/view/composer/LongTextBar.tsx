@@ -53,7 +53,7 @@ export function LongTextBar(props: { room: Room }): JSX.Element {
   };
   return (
     <Show when={isTooLong() && state.connection.phase !== "ended"}>
-      <div class="flex flex-wrap items-center gap-x-3 px-2 py-1 text-[13px]">
+      <div class="flex flex-wrap items-center gap-x-3 px-2 py-1 text-xs">
         <Show when={parts().length > 0} fallback={<p role="status">{problem()}</p>}>
           <p role="status" class="min-w-0">
             {isOne()

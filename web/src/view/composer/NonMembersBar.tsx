@@ -30,7 +30,7 @@ export function NonMembersBar(props: { room: Room }): JSX.Element {
   };
   return (
     <Show when={names().length > 0}>
-      <div class="flex flex-wrap items-center gap-x-3 px-2 py-1 text-[13px]">
+      <div class="flex flex-wrap items-center gap-x-3 px-2 py-1 text-xs">
         <p role="status" class="remote min-w-0">
           {joinNames(names().map((name) => state.directory.markedName(name)))}{" "}
           {names().length > 1 ? "are" : "is"} not in this {isGroup(room()) ? "conversation" : "room"}

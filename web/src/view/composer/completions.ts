@@ -116,7 +116,7 @@ function completePeople(state: State, room: Room, query: string): CompletionOpti
         ? "offline"
         : room.openMembers && state.directory.isMember(uid)
           ? "not in this room"
-          : "not here now";
+          : "offline";
   for (let at = room.timeline.length - 1; at >= 0; at--) {
     const item = room.timeline.at(at);
     if (item?.kind === "message")

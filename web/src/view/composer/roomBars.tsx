@@ -46,7 +46,7 @@ export function ExternalReadersBar(): JSX.Element {
   });
   return (
     <Show when={names().length > 0}>
-      <p class="remote px-2 py-1 text-[13px] text-warn">
+      <p class="remote px-2 py-1 text-xs text-warn">
         {joinNames(names())} {names().length > 1 ? "are" : "is"} external and can read this.
       </p>
     </Show>

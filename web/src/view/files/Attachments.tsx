@@ -215,7 +215,7 @@ function FileCard(props: FileProps): JSX.Element {
           </a>
           <span class="block text-xs text-muted">
             {formatSize(props.file.size)}
-            {isBrokenImage(props.file) ? " · cut off, too large to show, or no image" : ""}
+            {isBrokenImage(props.file) ? " · damaged, too large to show, or not an image" : ""}
           </span>
         </span>
         <Show when={props.isSent}>
@@ -279,13 +279,13 @@ function Player(props: FileProps & { isVideo: boolean }): JSX.Element {
         </Show>
       </Show>
       <Show when={lacksPicture() && source.url()}>
-        <p class="pointer-events-none absolute inset-x-4 top-4 rounded-lg bg-raised px-3 py-2 text-center text-[13px]">
+        <p class="pointer-events-none absolute inset-x-4 top-4 rounded-lg bg-raised px-3 py-2 text-center text-xs">
           This browser finds no picture that it can show. Download the video to watch it.
         </p>
       </Show>
       <Show when={props.isSent && isHeldBack()}>
         <button
-          class="min-h-6 rounded px-1 text-[13px] font-semibold text-accent underline"
+          class="min-h-6 rounded px-1 text-xs font-semibold text-accent underline"
           onClick={() => setWanted(true)}
         >
           Load to play
@@ -324,7 +324,7 @@ function FirstLines(props: FileProps): JSX.Element {
         when={!source.hasFailed()}
         fallback={<Failure text="The file could not be loaded." retry={source.retry} />}
       >
-        <Show when={lines()} fallback={<p class="text-muted">This file is no text.</p>}>
+        <Show when={lines()} fallback={<p class="text-muted">This is not a text file.</p>}>
           {(all) => (
             <pre dir="ltr" class={`h-full overflow-clip font-mono ${hasMore() ? "mask-b-from-70%" : ""}`}>
               {all().slice(0, count()).join("\n")}
@@ -338,7 +338,7 @@ function FirstLines(props: FileProps): JSX.Element {
 
 function Failure(props: { text: string; retry: () => void }): JSX.Element {
   return (
-    <p class="px-3 text-center text-[13px] text-muted">
+    <p class="px-3 text-center text-xs text-muted">
       {props.text}{" "}
       <button class="min-h-6 rounded px-1 font-semibold text-accent underline" onClick={() => props.retry()}>
         Try again

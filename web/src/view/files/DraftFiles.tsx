@@ -39,14 +39,14 @@ export function DraftFiles(props: { room: Room }): JSX.Element {
   };
   const announcement = () => {
     const done = shown().filter(({ status }) => status.is === "done").length;
-    const waiting = uploads.isWaiting(room) ? " The message is sent when all are there." : "";
+    const waiting = uploads.isWaiting(room) ? " The message is sent when all are uploaded." : "";
     return shown().length === 0 ? "" : `${done} of ${shown().length} files uploaded.${waiting}`;
   };
   return (
     <>
       <Show when={isDragOver()}>
         <div class="pointer-events-none fixed inset-0 z-50 flex items-center justify-center bg-scrim p-4">
-          <p class="remote rounded-2xl border-2 border-dashed border-accent bg-raised px-8 py-6 text-lg font-semibold">
+          <p class="remote rounded-xl border-2 border-dashed border-accent bg-raised px-8 py-6 text-lg font-semibold">
             Drop to attach to{" "}
             {inThread
               ? "your reply in the thread"
@@ -79,13 +79,13 @@ export function DraftFiles(props: { room: Room }): JSX.Element {
           </For>
         </ul>
       </Show>
-      <div class="max-h-32 overflow-y-auto px-2 text-[13px]">
+      <div class="max-h-32 overflow-y-auto px-2 text-xs">
         <For each={shown()}>
           {(upload) => (
             <Show when={upload.status.is === "done" && isBrokenImage(fileOf(upload.status.link))}>
               <p role="status" class="remote pb-1 text-warn">
-                {sanitizeLine(upload.name)} is cut off, too large to show, or no image. It goes as a plain
-                file.
+                {sanitizeLine(upload.name)} is damaged, too large to show, or not an image. It is sent as a
+                plain file.
               </p>
             </Show>
           )}

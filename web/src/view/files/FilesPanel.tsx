@@ -54,8 +54,8 @@ export function FilesPanel(props: { room: Room }): JSX.Element {
   return (
     <SidePanel title="Files" detail={sanitizeLine(placeName(state, props.room.name))}>
       <Show when={isIncomplete()}>
-        <p class="px-4 pt-2 text-[13px] text-muted">
-          The server has not read all messages yet. There may be more files.
+        <p class="px-4 pt-2 text-xs text-muted">
+          The server is still indexing messages. There may be more files.
         </p>
       </Show>
       <MessageCards

@@ -22,7 +22,7 @@ import { useChat } from "../context";
 import { Download, FileIcon } from "./fileIcons";
 
 /** The grey behind transparent pixels, on which both black and white lines show. */
-export const BACKDROP = "bg-[#b4b4b4]";
+export const BACKDROP = "bg-backdrop";
 
 export interface FileAttempts {
   /** The bridge from which to load the file; undefined while nothing can be loaded. */

@@ -30,7 +30,7 @@ export function CodeBlock(props: { language: string; text: string }): JSX.Elemen
         </button>
       </div>
       <pre
-        class="overflow-x-auto px-3 py-2 font-mono text-[13px] leading-snug whitespace-pre"
+        class="overflow-x-auto px-3 py-2 font-mono text-xs leading-snug whitespace-pre"
         tabindex="0"
         aria-label={props.language === "" ? "Code" : `Code, ${props.language}`}
         role="group"

@@ -28,7 +28,7 @@ export function FoldedBlock(props: { key: string; lines: number; children: JSX.E
         {props.children}
       </div>
       <button
-        class="min-h-7 rounded text-[13px] font-medium text-accent select-none hover:underline pointer-coarse:min-h-11"
+        class="min-h-7 rounded text-xs font-medium text-accent select-none hover:underline pointer-coarse:min-h-11"
         aria-expanded={isOpen()}
         onClick={({ currentTarget }) => {
           if (!isOpen()) keepInPlace(currentTarget.previousElementSibling);

@@ -10,6 +10,7 @@ import type { Inline } from "../../text/inlineMarkdown";
 import type { Block, ListItem } from "../../text/markdown";
 import type { Table } from "../../text/markdownTable";
 import { countLines } from "../../text/plainText";
+import { sanitizeLine } from "../../text/sanitize";
 import { FoldedBlock } from "./FoldedBlock";
 import { CodeBlock } from "./CodeBlock";
 import { useChat } from "../context";
@@ -20,8 +21,8 @@ import { explainedName } from "../../machine/model/roomStates";
 /** A block with more lines than this is folded. */
 const UNFOLDED_LINES_MAX = 15;
 
-/** The headings of a message rank below those of the page. */
-const HEADING_LEVELS_ABOVE = 2;
+/** All headings of messages rank just below the room's name, because their writers skip levels. */
+const HEADING_LEVEL = 2;
 
 /**
  * Renders blocks, and folds long ones unless they are `nested` in another block. A single paragraph, as in most
@@ -54,7 +55,7 @@ function BlockView(props: { block: Block }): JSX.Element {
       return (
         <p
           role="heading"
-          aria-level={Math.min(6, block.level + HEADING_LEVELS_ABOVE)}
+          aria-level={HEADING_LEVEL}
           class={`mt-2 mb-0.5 leading-snug font-bold first:mt-0.5 ${["text-[1.25em]", "text-[1.125em]"][block.level - 1] ?? ""}`}
         >
           <InlineViews nodes={block.children} />
@@ -121,7 +122,7 @@ function TaskBox(props: { done: boolean }): JSX.Element {
     <span
       role="img"
       aria-label={props.done ? "Done" : "To do"}
-      class={`inline-block size-3.5 rounded-sm border text-center align-middle text-[11px] leading-3 font-bold ${props.done ? "border-accent bg-accent text-accent-ink" : "border-muted"}`}
+      class={`inline-block size-3.5 rounded border text-center align-middle text-2xs leading-3 font-bold ${props.done ? "border-accent bg-accent text-accent-ink" : "border-muted"}`}
     >
       {props.done ? "✓" : ""}
     </span>
@@ -197,7 +198,7 @@ function InlineView(props: { piece: Inline }): JSX.Element {
             target="_blank"
             rel="noopener noreferrer"
           >
-            <InlineViews nodes={piece.children} />
+            {isBareMessageLink(piece) ? "link to a message" : <InlineViews nodes={piece.children} />}
           </a>
           {piece.host !== null && <span class="text-[0.85em] text-muted"> ({piece.host})</span>}
         </>
@@ -207,6 +208,14 @@ function InlineView(props: { piece: Inline }): JSX.Element {
     case "room":
       return <RoomName text={piece.text} name={piece.name} />;
   }
+}
+
+function isBareMessageLink({ href, children: [label] }: Extract<Inline, { kind: "link" }>): boolean {
+  return (
+    href.startsWith(`${location.origin}${location.pathname}#message=`) &&
+    label?.kind === "text" &&
+    label.text === href
+  );
 }
 
 /** Matches the name of a private room, such as `&leads`. */
@@ -244,8 +253,23 @@ function TextWithMentions(props: { text: string }): JSX.Element {
   return at === 0 ? props.text : [pieces, props.text.slice(at)];
 }
 
+/** Shows `@ann.lee` as `@Ann Lee`, unless that full name could deceive. */
+function MentionedName(props: { typed: string }): JSX.Element {
+  const { state } = useChat();
+  const shown = () => {
+    const person = props.typed.startsWith("@") ? state.directory.byName(props.typed.slice(1)) : undefined;
+    const { title, handle } = state.directory.shownName("", person?.uid);
+    return title === "" || handle ? props.typed : `@${sanitizeLine(title)}`;
+  };
+  return <>{shown()}</>;
+}
+
 function OwnName(props: { text: string }): JSX.Element {
-  return <span class="rounded bg-accent px-1 font-medium text-accent-ink">{props.text}</span>;
+  return (
+    <bdi class="own-mention">
+      <MentionedName typed={props.text} />
+    </bdi>
+  );
 }
 
 /**
@@ -258,15 +282,16 @@ function Mention(props: { run: string }): JSX.Element {
   const name = mentionedName(props.run);
   const look = () => {
     const room = currentRoom(state);
-    if (ownGroups(state).includes(name.toLowerCase()))
-      return "rounded bg-accent px-1 font-medium text-accent-ink";
+    if (ownGroups(state).includes(name.toLowerCase())) return "own-mention";
     return !room || callsSomebody(state, room, name)
       ? "rounded bg-accent-soft px-0.5 font-medium text-accent"
       : "";
   };
   return (
     <>
-      <span class={look()}>{name}</span>
+      <bdi class={look()}>
+        <MentionedName typed={name} />
+      </bdi>
       {props.run.slice(name.length)}
     </>
   );

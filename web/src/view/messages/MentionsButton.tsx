@@ -9,6 +9,7 @@ import { isConversation, isWatched, type Room, type State } from "../../machine/
 import { isSentMessage } from "../../machine/model/timeline";
 import { setPanel } from "../../machine/panels/ui";
 import { jumpToMessage } from "../../machine/rooms/jump";
+import { isFolded } from "../../machine/threads/folding";
 import { UNREAD_MAX } from "../../protocol/limits";
 import { useChat } from "../context";
 import type { VirtualList } from "./list/types";
@@ -68,17 +69,16 @@ export function MentionsButton(props: {
 }
 
 /** Returns the ids of the loaded mentions from the "New" line on. */
-function newMentions(state: State, { firstUnread, timeline }: Room): string[] {
+function newMentions(state: State, room: Room): string[] {
+  const { firstUnread, timeline } = room;
   const first = firstUnread === null ? -1 : timeline.indexOf(firstUnread);
   if (first < 0) return [];
   return timeline
     .slice(first, first + UNREAD_MAX)
     .filter(isSentMessage)
+    .filter((message) => !isFolded(state, room, message))
     .filter(({ uid, from, deleted }) => uid !== state.me?.uid && !deleted && !isIgnored(state, from, uid))
-    .filter(
-      ({ id, text, replyTo }) =>
-        callsUser(state, text, replyTo) || (!state.foldsReplies && state.calls.replies.includes(id)),
-    )
+    .filter(({ id, text, replyTo }) => callsUser(state, text, replyTo) || state.calls.replies.includes(id))
     .map(({ id }) => id);
 }
 

@@ -1,33 +1,22 @@
 /** The actions for a message, shown when it is hovered or focused. */
-import { createSignal, For, onMount, Show, type JSX } from "solid-js";
+import { createSignal, onMount, Show, type JSX } from "solid-js";
 import { newNonce } from "../../browser/nonce";
 import { deleteMessage, isSentBy, startReply, toggleReaction } from "../../machine/messages/composer";
 import { startEdit } from "../../machine/messages/editing";
 import { keepsOrder } from "../../machine/people/personActions";
-import { currentRoom, type Message, type State } from "../../machine/model/state";
+import { currentRoom, foldsRepliesIn, type Message, type State } from "../../machine/model/state";
 import { requestCopy, setOverlay } from "../../machine/panels/ui";
 import { sanitizeLine } from "../../text/sanitize";
 import { useChat } from "../context";
-import { Reply, Smile, Bin, Bubble, Pencil, Person } from "../parts/icons";
-import { PersonMenu } from "../people/PersonMenu";
+import { Reply, Smile, Bubble, Pencil } from "../parts/icons";
+import { usePersonItems } from "../people/PersonMenu";
 import { markAsUnread } from "../../machine/rooms/catchingUp";
 import { pinnedBy, setPinned } from "../../machine/threads/pins";
 import { openThread } from "../../machine/threads/threads";
-import { dialogItem, MoreMenu, type MenuItem } from "../parts/MoreMenu";
+import { asGroup, dialogItem, type MenuItem, MoreMenu } from "../parts/MoreMenu";
 import { saveMessage } from "../../machine/messages/saving";
 import { requestWithToast } from "../../machine/people/accountRequests";
 import { isArchived } from "../../machine/model/roomStates";
-
-/**
- * The reactions that have their own buttons. Narrow screens show only the first of these buttons. The emoji picker
- * offers all other reactions.
- */
-const QUICK_REACTIONS = [
-  ["👍", "thumbs up"],
-  ["❤️", "heart"],
-  ["😂", "laughing"],
-  ["🎉", "party"],
-] as const;
 
 export function MessageActions(props: { message: Message; own: boolean; inThread: boolean }): JSX.Element {
   const { state, run } = useChat();
@@ -39,10 +28,19 @@ export function MessageActions(props: { message: Message; own: boolean; inThread
   const [isConfirming, setConfirming] = createSignal(false);
   const canWrite = () => !isArchived(state, state.current);
   const id = () => props.message.id;
-  const author = () => ({ name: props.message.from, uid: props.message.uid });
-  // With folded replies, a reply from the room's composer would vanish at once.
-  const reply = () =>
-    state.foldsReplies && !props.inThread ? run(openThread, id()) : run(startReply, id(), props.inThread);
+  const personItems = usePersonItems(() => ({ name: props.message.from, uid: props.message.uid }));
+  const opensThread = () => !props.inThread && room !== undefined && foldsRepliesIn(state, room);
+  const replyLabel = () => (opensThread() ? "Reply in thread" : props.inThread ? "Quote in reply" : "Reply");
+  const reply = () => (opensThread() ? run(openThread, id()) : run(startReply, id(), props.inThread));
+  const threadItem: MenuItem = { label: "Open thread", run: (context) => openThread(context, id()) };
+  // The menu has to close first, because the question replaces its button.
+  const deleteItem: MenuItem = { label: "Delete…", run: () => queueMicrotask(() => setConfirming(true)) };
+  const entries = () => [
+    ...(!props.inThread && !opensThread() && state.counts.source === "node" ? [threadItem] : []),
+    ...menuItems(state, props.message),
+    ...asGroup(props.own ? [] : personItems()),
+    ...asGroup(canDelete() ? [deleteItem] : []),
+  ];
   let bar!: HTMLDivElement;
   onMount(() => {
     // The toolbar normally overlaps the previous row. If it would stick out above the visible area, it moves down into
@@ -72,18 +70,14 @@ export function MessageActions(props: { message: Message; own: boolean; inThread
         }
       >
         <Show when={canWrite()}>
-          <For each={QUICK_REACTIONS}>
-            {([emoji, name], index) => (
-              <button
-                class={`tool emoji text-base ${index() === 0 ? "max-[23rem]:hidden" : props.inThread ? "hidden" : "max-sm:hidden"}`}
-                aria-label={`React with ${name}`}
-                title={`React with ${name}`}
-                onClick={() => run(toggleReaction, id(), emoji, newNonce())}
-              >
-                {emoji}
-              </button>
-            )}
-          </For>
+          <button
+            class="tool emoji text-base"
+            aria-label="React with thumbs up"
+            title="React with thumbs up"
+            onClick={() => run(toggleReaction, id(), "👍", newNonce())}
+          >
+            👍
+          </button>
           <button
             class="tool"
             aria-label="More reactions"
@@ -93,25 +87,11 @@ export function MessageActions(props: { message: Message; own: boolean; inThread
           >
             <Smile class="size-4.5" />
           </button>
-          <button class="tool" aria-label="Reply" title="Reply" onClick={reply}>
-            <Reply class="size-4.5" />
+          <button class="tool" aria-label={replyLabel()} title={replyLabel()} onClick={reply}>
+            {opensThread() ? <Bubble class="size-4.5" /> : <Reply class="size-4.5" />}
           </button>
         </Show>
-        <Show when={!props.inThread && state.counts.source === "node"}>
-          <button
-            class="tool"
-            aria-label="Open thread"
-            title="Open thread"
-            onClick={() => run(openThread, id())}
-          >
-            <Bubble class="size-4.5" />
-          </button>
-        </Show>
-        <Show when={!props.own}>
-          <PersonMenu person={author()} class="tool">
-            <Person class="size-4.5" />
-          </PersonMenu>
-        </Show>
+
         <Show when={isAuthor() && canWrite()}>
           <button
             class="tool"
@@ -122,12 +102,8 @@ export function MessageActions(props: { message: Message; own: boolean; inThread
             <Pencil class="size-4.5" />
           </button>
         </Show>
-        <Show when={canDelete()}>
-          <button class="tool" aria-label="Delete" title="Delete" onClick={() => setConfirming(true)}>
-            <Bin class="size-4.5" />
-          </button>
-        </Show>
-        <MoreMenu label="More actions" entries={menuItems(state, props.message)} class="tool" />
+
+        <MoreMenu label="More actions" entries={entries()} class="tool" />
       </Show>
     </div>
   );
@@ -144,7 +120,7 @@ function menuItems(state: State, message: Message): MenuItem[] {
     { label: "Copy link", run: (context) => context.addEffect({ type: "copy_link", id: message.id }) },
     dialogItem("Forward…", { kind: "forward", id: message.id, to: "" }),
     ...(isArchived(state, state.current) ? [] : [pinItem]),
-    { label: "Mark as unread", run: (context) => markAsUnread(context, message.id) },
+    { label: "Mark as unread", startsGroup: true, run: (context) => markAsUnread(context, message.id) },
     ...(state.calls.isSupported ? laterItems(state, message) : []),
   ];
 }
@@ -176,7 +152,7 @@ function ConfirmDelete(props: {
   const row = () => props.bar.closest<HTMLElement>("article");
   const cancel = () => {
     props.cancel();
-    queueMicrotask(() => props.bar.querySelector<HTMLElement>('[aria-label="Delete"]')?.focus());
+    queueMicrotask(() => props.bar.querySelector<HTMLElement>('[aria-haspopup="menu"]')?.focus());
   };
   return (
     <div
@@ -201,7 +177,7 @@ function ConfirmDelete(props: {
           run(deleteMessage, props.message.id, newNonce());
         }}
       >
-        {props.own ? "Delete for good" : `Delete ${sanitizeLine(props.message.from)}'s message`}
+        {props.own ? "Delete permanently" : `Delete ${sanitizeLine(props.message.from)}'s message`}
       </button>
       <button
         class="h-8 rounded-lg px-2.5 text-sm hover:bg-hover pointer-coarse:h-11"

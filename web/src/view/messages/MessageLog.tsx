@@ -15,13 +15,16 @@ import type { Run } from "../../machine/model/actionTypes";
 import { goToNewest, requestNewer, requestOlder } from "../../machine/messages/history";
 import { finishJump } from "../../machine/rooms/jump";
 import { isIgnored } from "../../machine/attention/ignoring";
-import { callsUser } from "../../machine/attention/mentions";
 import type { TimelineItem, Message, PresenceNotice, Room, State } from "../../machine/model/state";
 import { findMessage, lastSent } from "../../machine/model/mergeMessages";
 import { onScrolled } from "../../machine/attention/unread";
 import { hasPendingRequest, inCurrentRoom } from "../../machine/model/updateContext";
+import { type Folding, foldThreads, isFolded } from "../../machine/threads/folding";
+import { showInThread } from "../../machine/threads/threads";
 import { formatDay, isNewDay } from "../parts/displayTime";
 import { useChat } from "../context";
+import { ThreadPointer } from "../threads/ThreadPointer";
+import { HistoryStart } from "./HistoryStart";
 import type { NavigableList } from "./list/keyboard";
 import { createVirtualList } from "./list/virtualList";
 import type { RowEntry, VirtualList, RenderedRows } from "./list/types";
@@ -38,6 +41,15 @@ export function MessageLog(props: { room: Room }): JSX.Element {
   const { state, run } = useChat();
   const isMessage = (item: TimelineItem): item is Message =>
     item.kind === "message" && !isHidden(state, props.room, item);
+  const folding = createMemo(() => foldThreads(state, props.room));
+  const isShown = (item: TimelineItem) =>
+    folding().pointers.has(item.id) || item.kind === "notice" || isMessage(item);
+  /** The "New" line stands above the first unread item that has a row. */
+  const firstNew = createMemo(() => {
+    const { timeline, firstUnread } = props.room;
+    const at = timeline.indexOf(firstUnread ?? "");
+    return at < 0 ? undefined : timeline.slice(at, timeline.length).find(isShown)?.id;
+  });
   const [activeId, setActiveId] = createSignal<string | null>(null);
   const [lastFocusedId, setLastFocusedId] = createSignal<string | null>(null);
   const isActive = createSelector(activeId);
@@ -49,7 +61,7 @@ export function MessageLog(props: { room: Room }): JSX.Element {
 
   const list = createVirtualList({
     timeline: () => props.room.timeline,
-    isShown: (item) => item.kind === "notice" || isMessage(item),
+    isShown,
     rendersAll,
     following: () => props.room.following,
     setFollowing: (following) => run(onScrolled, props.room.name, following),
@@ -80,7 +92,17 @@ export function MessageLog(props: { room: Room }): JSX.Element {
     mapArray(
       () => list.shown().keys,
       (key) =>
-        (<Row room={props.room} name={key} list={list} isActive={isActive} isStop={isStop} />) as HTMLElement,
+        (
+          <Row
+            room={props.room}
+            name={key}
+            list={list}
+            folding={folding()}
+            firstNew={firstNew()}
+            isActive={isActive}
+            isStop={isStop}
+          />
+        ) as HTMLElement,
     ),
   );
 
@@ -112,10 +134,7 @@ export function MessageLog(props: { room: Room }): JSX.Element {
   );
   createEffect(
     on(
-      () => [
-        state.lists.ignored,
-        state.foldsReplies && [Object.keys(props.room.threads.roots), props.room.revealed],
-      ],
+      () => [state.lists.ignored, folding()],
       () => queueMicrotask(list.redraw),
       { defer: true },
     ),
@@ -132,7 +151,11 @@ export function MessageLog(props: { room: Room }): JSX.Element {
       ),
     show: (index) => list.scrollToIndex(index, props.room.isQuietJump ? "top" : "middle"),
     row: (id) => view.querySelector<HTMLElement>(`article[data-message-id="${CSS.escape(id)}"]`),
-    done: () => run(finishJump, props.room.name),
+    done: () => {
+      const target = findMessage(props.room, props.room.jumpedTo ?? "");
+      run(finishJump, props.room.name);
+      if (target && isFolded(state, props.room, target)) run(showInThread, target.id);
+    },
   });
 
   return (
@@ -187,14 +210,9 @@ function isLastLoaded({ timeline, jumpTarget }: Room): boolean {
   return jumpTarget !== null && lastSent(timeline)?.id === jumpTarget;
 }
 
-/** Returns whether a message is from an ignored person, or a folded reply. A reply that calls the user is never folded. */
-function isHidden(state: State, room: Room, { id, from, uid, text, replyTo }: Message): boolean {
-  if (isIgnored(state, from, uid)) return true;
-  if (!state.foldsReplies || room.revealed === id) return false;
-  // Only the first message leads to a folded reply.
-  const root = findMessage(room, room.threads.roots[id] ?? "");
-  if (!root || isIgnored(state, root.from, root.uid)) return false;
-  return uid === state.me?.uid || !callsUser(state, text, replyTo);
+/** Returns whether a message is from an ignored person, or a folded reply. */
+function isHidden(state: State, room: Room, message: Message): boolean {
+  return isIgnored(state, message.from, message.uid) || isFolded(state, room, message);
 }
 
 /** Returns whether an item is a message that is not hidden. */
@@ -275,6 +293,8 @@ function Row(props: {
   room: Room;
   name: string;
   list: VirtualList;
+  folding: Folding;
+  firstNew: string | undefined;
   isActive: (id: string) => boolean;
   isStop: (id: string) => boolean;
 }): JSX.Element {
@@ -285,57 +305,41 @@ function Row(props: {
   );
   const item = createMemo(() => entry()?.item as TimelineItem);
   const previous = createMemo(() => entry()?.previous);
+  const pointer = () => props.folding.pointers.get(item().id);
   const hidden = () => item().kind === "message" && isHidden(state, props.room, message());
   const message = () => item() as Message;
   const newDay = createMemo(() => {
     const previousItem = previous();
-    return item().ts > 0 && !hidden() && (!previousItem || isNewDay(previousItem.ts, item().ts));
+    return item().ts > 0 && (!previousItem || isNewDay(previousItem.ts, item().ts));
   });
-  const firstUnread = () => props.room.firstUnread === item().id;
+  const firstUnread = () => props.firstNew === item().id;
   return (
     <div class="flow-root">
       {newDay() && <Divider text={formatDay(item().ts)} />}
       {firstUnread() && <Divider text="New" accent />}
-      {hidden() ? null : item().kind === "message" ? (
+      {hidden() ? (
+        <Show when={pointer()}>
+          {(thread) => (
+            <ThreadPointer
+              room={props.room}
+              thread={thread()}
+              isBelowFirst={previous()?.id === thread().id}
+            />
+          )}
+        </Show>
+      ) : item().kind === "message" ? (
         <MessageRow
           room={props.room}
           message={message()}
           previous={previous()}
-          isBelowLine={newDay() || firstUnread()}
+          isBelowLine={newDay() || firstUnread() || props.folding.pointers.has(previous()?.id ?? "")}
+          loadedReplies={props.folding.threads.get(item().id)?.replies ?? 0}
           active={props.isActive(item().id)}
           isTabStop={props.isStop(item().id)}
         />
       ) : (
         <NoticeRow notice={item() as PresenceNotice} />
       )}
-    </div>
-  );
-}
-
-/**
- * The line above the first message. It says either that older messages are loading or that the room begins here.
- * Neither text appears while `rendersAll` is false, that is, while a just-opened room shows only its newest messages.
- */
-function HistoryStart(props: { room: Room; rendersAll: boolean }): JSX.Element {
-  const { state } = useChat();
-  const isLoading = () => props.room.phase !== "open";
-  const empty = () => props.room.timeline.length === 0;
-  return (
-    <div class="px-4 pt-6 text-center text-sm text-muted">
-      <Show when={isLoading() && state.connection.phase !== "ended"}>
-        <p class="pulse pb-6">
-          {state.connection.phase === "up" ? "Opening the room…" : "Waiting for the connection…"}
-        </p>
-      </Show>
-      <Show when={!isLoading() && empty() && !props.room.hasOlder}>
-        <p class="pb-6">Nothing has been said here yet. You could be the first.</p>
-      </Show>
-      <Show when={!isLoading() && props.rendersAll && props.room.hasOlder}>
-        <p class="pulse">Fetching older messages…</p>
-      </Show>
-      <Show when={!isLoading() && props.rendersAll && !empty() && !props.room.hasOlder}>
-        <p>This is where it begins.</p>
-      </Show>
     </div>
   );
 }

@@ -1,18 +1,21 @@
 /** A message: its author, time, text and reactions, and the available actions. */
 import { createMemo, Show, type JSX } from "solid-js";
+import { URGENT_SIGN } from "../../machine/model/reactionSigns";
 import { jumpToMessage } from "../../machine/rooms/jump";
 import { isIgnored } from "../../machine/attention/ignoring";
 import { callsUser } from "../../machine/attention/mentions";
 import type { TimelineItem, Message, Room } from "../../machine/model/state";
 import { findMessage } from "../../machine/model/mergeMessages";
+import { showInThread } from "../../machine/threads/threads";
 import { MESSAGE_GROUP_US } from "../../protocol/limits";
 import { sanitizeLine, sanitizeText } from "../../text/sanitize";
-import { colourClass } from "../../text/colour";
 import { fullTime, isoTime } from "../../text/time";
 import { Avatar } from "../parts/Avatar";
 import { formatClock, formatMoment } from "../parts/displayTime";
 import { useChat } from "../context";
 import { Check, Clock, Reply, Warning } from "../parts/icons";
+import { PersonName } from "../people/PersonName";
+import { LinkPreviews } from "./LinkPreviews";
 import { MessageText } from "./MessageText";
 import { toPreview } from "../../text/oneLine";
 import { ThreadSummaryLine } from "../threads/ThreadSummaryLine";
@@ -23,7 +26,7 @@ import { SendFailure } from "./SendFailure";
 import { setOverlay } from "../../machine/panels/ui";
 import type { UrgentMessage } from "../../protocol/generated";
 import { UncalledWords } from "../calls/UncalledWords";
-import { UrgentLine } from "../calls/urgent";
+import { OfflineUrgentLine, UrgentLine } from "../calls/urgent";
 
 const UNREPLICATED = "Saved on a server that is cut off. Some people may not see it yet.";
 
@@ -33,6 +36,8 @@ interface MessageRowProps {
   previous: TimelineItem | undefined;
   /** Whether a line, such as that of a new day, parts the message from `previous`. */
   isBelowLine?: boolean;
+  /** The number of replies to show until the node has counted them. */
+  loadedReplies?: number;
   active: boolean;
   isTabStop: boolean;
 }
@@ -47,10 +52,13 @@ export function MessageRow(props: MessageRowProps): JSX.Element {
   const message = () => props.message;
   const own = () => message().status !== "sent" || message().uid === state.me?.uid;
   const inThread = () => props.room.threadId !== null;
-  const replyTo = () => (inThread() ? null : message().replyTo);
-  const quoted = () => (replyTo() === props.previous?.id ? null : replyTo());
+  const replyTo = () => (message().replyTo === props.room.threadId ? null : message().replyTo);
+  const quoted = () => (replyTo() === props.previous?.id && !props.isBelowLine ? null : replyTo());
   const urgent = () => state.calls.urgent.find(({ id }) => id === message().id);
-  const summary = () => props.room.threads.summaries[message().id];
+  const isUrgentInCopy = () =>
+    props.room.isCopy && !urgent() && message().reactions[URGENT_SIGN]?.includes(message().from) === true;
+  const replies = () =>
+    Math.max(props.room.threads.summaries[message().id]?.replies ?? 0, props.loadedReplies ?? 0);
   const mentionsMe = () =>
     !own() &&
     !message().deleted &&
@@ -59,7 +67,7 @@ export function MessageRow(props: MessageRowProps): JSX.Element {
   const isJumpedTo = () => props.room.jumpedTo === message().id && props.room.jumpTarget === null;
   const hasFiles = () => !message().deleted && message().text.includes("files/");
   const grouped = createMemo(
-    () => replyTo() === null && !props.isBelowLine && continuesGroup(props.previous, message()),
+    () => replyTo() === null && !urgent() && !props.isBelowLine && continuesGroup(props.previous, message()),
   );
   return (
     <article
@@ -68,7 +76,7 @@ export function MessageRow(props: MessageRowProps): JSX.Element {
       aria-current={isJumpedTo() || undefined}
       tabindex={props.isTabStop ? 0 : -1}
       aria-label={`${sanitizeLine(state.directory.markedName(message().from, message().uid))}, ${formatClock(message().ts)}${message().late ? ", arrived late" : ""}`}
-      class={`relative pr-3 pl-15 outline-offset-[-2px] sm:pr-4 sm:pl-16 ${grouped() ? "py-0.5" : "pt-2 pb-0.5"} ${urgent()?.state === "open" ? "urgent" : mentionsMe() ? "to-me" : props.active && !isJumpedTo() ? "bg-hover/60" : ""} ${isJumpedTo() ? "jumped-to" : ""}`}
+      class={`relative pr-3 pl-15 outline-offset-[-2px] sm:pr-4 sm:pl-16 ${grouped() ? "py-0.5" : "pt-2.5 pb-1"} ${urgent()?.state === "open" ? "urgent" : mentionsMe() ? "to-me" : props.active && !isJumpedTo() ? "bg-hover/60" : ""} ${isJumpedTo() ? "jumped-to" : ""}`}
     >
       {quoted() !== null && <ReplyQuote room={props.room} id={quoted() ?? ""} />}
       {grouped() ? (
@@ -84,14 +92,21 @@ export function MessageRow(props: MessageRowProps): JSX.Element {
         ) : (
           <MessageText text={textWithoutLinks(message())} edited={message().edited} />
         )}
+        {message().text.includes("#message=") && <LinkPreviews text={message().text} />}
         {hasFiles() && <Attachments room={props.room} message={message()} />}
-        {own() && !message().deleted && <DeliveryStatus message={message()} />}
+        {own() && !message().deleted && (
+          <DeliveryStatus
+            message={message()}
+            showsSuccess={props.active || props.room.timeline.at(-1)?.id === message().id}
+          />
+        )}
       </div>
       {message().status === "failed" && <SendFailure message={message()} />}
       {own() && state.calls.uncalled.length > 0 && <UncalledWords message={message()} />}
       {urgent() && !message().deleted && <UrgentLine urgent={urgent() as UrgentMessage} />}
-      <Reactions message={message()} />
-      {(summary()?.replies ?? 0) > 0 && <ThreadSummaryLine room={props.room} message={message()} />}
+      {isUrgentInCopy() && <OfflineUrgentLine room={props.room} message={message()} />}
+      <Reactions message={message()} isUrgent={urgent() !== undefined || isUrgentInCopy()} />
+      {replies() > 0 && <ThreadSummaryLine replies={replies()} room={props.room} message={message()} />}
       {props.active && message().status === "sent" && !message().deleted && (
         <MessageActions message={message()} own={own()} inThread={inThread()} />
       )}
@@ -101,12 +116,12 @@ export function MessageRow(props: MessageRowProps): JSX.Element {
 
 /** The author and the time. Consecutive messages from the same author share one header, above the first of them. */
 function MessageHeader(props: { message: Message; active: boolean; answersAbove: boolean }): JSX.Element {
-  const { state, run } = useChat();
-  // By keyboard, the menu for the person in the toolbar leads to the card.
+  const { run } = useChat();
+  // By keyboard, the menu of the message leads to the card.
   const showCard = () =>
     run(setOverlay, { kind: "person", name: props.message.from, uid: props.message.uid });
   const message = () => props.message;
-  const profile = () => state.directory.byUid(message().uid);
+
   return (
     <>
       <Avatar
@@ -116,22 +131,12 @@ function MessageHeader(props: { message: Message; active: boolean; answersAbove:
         onClick={showCard}
       />
       <div class="flex items-baseline gap-2">
-        <span
-          class={`remote min-w-0 cursor-pointer truncate font-semibold hover:underline ${colourClass(message().uid)}`}
+        <PersonName
+          name={message().from}
+          uid={message().uid}
+          class="cursor-pointer hover:underline"
           onClick={showCard}
-        >
-          {sanitizeLine(message().from)}
-        </span>
-        {state.directory.isApp(message().uid) && <span class="app-mark">app</span>}
-        {state.directory.isExternal(message().uid) && <span class="app-mark">external</span>}
-        {profile()?.full_name && (
-          <span
-            class="remote min-w-0 shrink-[4] truncate text-[13px] text-muted"
-            title={sanitizeLine(profile()?.status ?? "")}
-          >
-            {sanitizeLine(profile()?.full_name ?? "")}
-          </span>
-        )}
+        />
         <time
           class="flex-none text-xs text-muted"
           datetime={isoTime(message().ts)}
@@ -151,7 +156,7 @@ function MessageHeader(props: { message: Message; active: boolean; answersAbove:
         {message().late && (
           <span
             class="flex-none text-xs text-warn"
-            title="It reached this node after newer messages, and stands where it was written"
+            title="This message arrived after newer ones. It is shown at the time when it was written"
           >
             arrived late
           </span>
@@ -165,7 +170,7 @@ function MessageHeader(props: { message: Message; active: boolean; answersAbove:
 function MarginTime(props: { ts: number }): JSX.Element {
   return (
     <time
-      class="absolute left-0 w-12 pt-1 text-right text-[10px] tracking-tight whitespace-nowrap text-muted sm:w-13"
+      class="absolute left-0 w-12 pt-1 text-right text-2xs tracking-tight whitespace-nowrap text-muted sm:w-13"
       datetime={isoTime(props.ts)}
     >
       {formatClock(props.ts)}
@@ -199,14 +204,18 @@ function ReplyQuote(props: { room: Room; id: string }): JSX.Element {
   return (
     <button
       class="reply-quote"
-      title="Go to the message that is answered"
-      onClick={() => run(jumpToMessage, props.room.name, props.id)}
+      title="Go to the quoted message"
+      onClick={() =>
+        props.room.threadId === null
+          ? run(jumpToMessage, props.room.name, props.id)
+          : run(showInThread, props.id)
+      }
     >
       <span class="remote block truncate">
         <Show when={original()} fallback="an earlier message">
           {(message) => (
             <>
-              <span class={`font-medium ${colourClass(message().uid)}`}>
+              <span class="font-semibold">
                 {sanitizeLine(state.directory.markedName(message().from, message().uid))}
               </span>{" "}
               {message().deleted ? "deleted message" : toPreview(sanitizeText(message().text))}
@@ -218,7 +227,7 @@ function ReplyQuote(props: { room: Room; id: string }): JSX.Element {
   );
 }
 
-function DeliveryStatus(props: { message: Message }): JSX.Element {
+function DeliveryStatus(props: { message: Message; showsSuccess: boolean }): JSX.Element {
   const { state } = useChat();
   const saving = () =>
     state.outbox.some((entry) => entry.body.kind === "edit" && entry.body.id === props.message.id);
@@ -240,7 +249,11 @@ function DeliveryStatus(props: { message: Message }): JSX.Element {
         <Show
           when={props.message.status === "pending" || saving()}
           fallback={
-            isUnreplicated() ? <Warning class="size-3.5 text-warn" /> : <Check class="size-3.5 opacity-70" />
+            isUnreplicated() ? (
+              <Warning class="size-3.5 text-warn" />
+            ) : (
+              props.showsSuccess && <Check class="size-3.5 opacity-70" />
+            )
           }
         >
           <Clock class="size-3.5" />

@@ -15,8 +15,6 @@ export function NoticeRow(props: { notice: PresenceNotice }): JSX.Element {
         user: { ...user, name: state.directory.markedName(user.name, user.uid) },
       }));
   return (
-    <p class="remote px-4 py-1 text-center text-[13px] text-muted empty:hidden">
-      {describeChanges(changes())}
-    </p>
+    <p class="remote px-4 py-1 text-center text-xs text-muted empty:hidden">{describeChanges(changes())}</p>
   );
 }

@@ -2,27 +2,30 @@
 import { For, type JSX } from "solid-js";
 import { newNonce } from "../../browser/nonce";
 import { toggleReaction } from "../../machine/messages/composer";
+import { PIN, URGENT_SIGN } from "../../machine/model/reactionSigns";
 import type { Message, State } from "../../machine/model/state";
 import { setOverlay } from "../../machine/panels/ui";
 import { sanitizeLine } from "../../text/sanitize";
 import { useChat } from "../context";
 import { Pin, Smile } from "../parts/icons";
 import { joinNames } from "../parts/noticeText";
-import { PIN, pinnedBy } from "../../machine/threads/pins";
+import { pinnedBy } from "../../machine/threads/pins";
 import { isArchived } from "../../machine/model/roomStates";
 
 /** Maximum number of names to list in a reaction's tooltip. */
 const REACTORS_NAMED_MAX = 12;
 
-export function Reactions(props: { message: Message }): JSX.Element {
+export function Reactions(props: { message: Message; isUrgent: boolean }): JSX.Element {
   const { state, run } = useChat();
   const shown = () =>
-    Object.entries(props.message.reactions).filter(([emoji, names]) => names.length > 0 && emoji !== PIN);
+    Object.entries(props.message.reactions).filter(
+      ([emoji, names]) => names.length > 0 && emoji !== PIN && !(props.isUrgent && emoji === URGENT_SIGN),
+    );
   const mine = (names: string[]) => names.includes(state.me?.name ?? "");
   return (
     <>
       {pinnedBy(props.message).length > 0 && (
-        <p class="remote flex items-center gap-1 text-xs text-warn">
+        <p class="remote flex items-center gap-1 text-xs text-muted">
           <Pin class="size-3.5 flex-none" />
           Pinned by {reactorNames(pinnedBy(props.message), state)}
         </p>
@@ -32,7 +35,7 @@ export function Reactions(props: { message: Message }): JSX.Element {
           <For each={shown()}>
             {([emoji, names]) => (
               <button
-                class={`flex min-h-6.5 items-center gap-1 rounded-full border px-2 py-px text-[13px] pointer-coarse:min-h-9 ${mine(names) ? "border-accent bg-accent-soft text-accent" : "border-line bg-shade hover:bg-hover"}`}
+                class={`flex min-h-6.5 items-center gap-1 rounded-full border px-2 py-px text-xs pointer-coarse:min-h-9 ${mine(names) ? "border-accent bg-accent-soft text-accent" : "border-line bg-shade hover:bg-hover"}`}
                 disabled={isArchived(state, state.current)}
                 aria-pressed={mine(names)}
                 aria-label={`${sanitizeLine(emoji)} ${names.length}: ${reactorNames(names, state)}`}

@@ -9,7 +9,7 @@ import { Warning } from "../parts/icons";
 export function SendFailure(props: { message: Message }): JSX.Element {
   const { run } = useChat();
   return (
-    <p class="remote mt-0.5 flex flex-wrap items-center gap-x-1 rounded-lg bg-bad-soft px-2 py-0.5 text-[13px] text-bad">
+    <p class="remote mt-0.5 flex flex-wrap items-center gap-x-1 rounded-lg bg-bad-soft px-2 py-0.5 text-xs text-bad">
       <Warning class="size-4 flex-none" />
       <span class="mr-2 ml-0.5">Not sent. {sanitizeLine(props.message.problem ?? "")}</span>
       <button

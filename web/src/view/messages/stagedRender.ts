@@ -15,7 +15,7 @@ const PAINT_WAIT_MS = 250;
 export function createStagedRender(room: Accessor<Room>): Accessor<boolean> {
   const [rendersAll, setRendersAll] = createSignal(false);
   createEffect(() => {
-    if (room().phase !== "open" || rendersAll()) return;
+    if ((room().phase !== "open" && !room().isCopy) || rendersAll()) return;
     const timer = setTimeout(() => setRendersAll(true), PAINT_WAIT_MS);
     // A timeout set inside an animation frame fires after the browser has painted that frame with the newest messages.
     const frame = requestAnimationFrame(() => setTimeout(() => setRendersAll(true)));

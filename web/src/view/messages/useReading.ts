@@ -15,11 +15,15 @@ export function useReading(room: () => Room, list: () => VirtualList, view: () =
     timer = undefined;
     if (room().unread === 0 && !room().hasJumped) return;
     const { top, bottom } = view().getBoundingClientRect();
-    const seen = [...view().querySelectorAll<HTMLElement>("article[data-status=sent]")].filter((row) => {
+    const seen = [
+      ...view().querySelectorAll<HTMLElement>("article[data-status=sent], [data-pointer-id]"),
+    ].filter((row) => {
       const end = row.getBoundingClientRect().bottom;
       return end > top && end <= bottom + 1;
     });
-    const [first, last] = [seen[0], seen.at(-1)].map((row) => row?.dataset["messageId"]);
+    const [first, last] = [seen[0], seen.at(-1)].map(
+      (row) => row?.dataset["messageId"] ?? row?.dataset["pointerId"],
+    );
     if (first && last) run(onMessagesSeen, first, last);
   };
   createEffect(

@@ -69,7 +69,7 @@ function Levels(): JSX.Element {
       </For>
       <p class={`remote mt-1 ${HINT}`}>
         Elsewhere: direct messages, mentions, threads that you follow and{" "}
-        <button class="rounded text-accent underline" onClick={() => run(setOverlay, { kind: "settings" })}>
+        <button class="rounded text-accent underline" onClick={() => run(setOverlay, { kind: "account" })}>
           your keywords
         </button>
         {state.lists.keywords.length > 0 ? ` (${sanitizeLine(state.lists.keywords.join(", "))}).` : "."}
@@ -78,7 +78,7 @@ function Levels(): JSX.Element {
         <Option
           id="bare-names"
           label="Your name without @"
-          hint="Also calls you in the middle of a sentence"
+          hint="Also notifies you in the middle of a sentence"
           isOn={state.calls.bareNames}
           toggle={() => run(setCallPreference, "bare_names", !state.calls.bareNames)}
         />
@@ -128,7 +128,7 @@ function Pause(): JSX.Element {
         <Show when={isPaused(state)} fallback={<span class={HINT}>Pauses sounds and notifications.</span>}>
           {pauseText(state)}.{" "}
           <button class={LINK} onClick={end}>
-            End now
+            Resume now
           </button>
         </Show>
       </p>

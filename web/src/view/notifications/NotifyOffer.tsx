@@ -54,7 +54,7 @@ export function NotifyOffer(): JSX.Element {
     <Show when={problem() !== undefined || (offer() === "shown" && isWorthOffering(state))}>
       <section
         aria-label="Offer of notifications"
-        class={`flex flex-wrap items-center justify-center gap-x-4 px-4 py-1.5 text-center text-sm ${problem() === undefined ? "bg-accent-soft" : "bg-warn-soft"}`}
+        class={`banner ${problem() === undefined ? "bg-accent-soft" : "bg-warn-soft"}`}
       >
         <span class="remote">{offerText(state)}</span>
         <span class="flex gap-4">
@@ -90,6 +90,6 @@ function offerText(state: State): string {
   if (problem !== undefined)
     return `You get no notifications while this page is closed. ${sanitizeLine(problem)}`;
   if (needsHomeScreen()) return "For notifications on an iPhone or iPad, add this chat to the Home Screen.";
-  const when = canPush(state) ? ", even while this page is closed" : "";
-  return `Be notified of mentions and direct messages${when}?`;
+  const when = canPush(state) ? ", even when the app is closed" : "";
+  return `Get notified of mentions and direct messages${when}?`;
 }

@@ -118,19 +118,19 @@ function Target(props: { id: string; number: number; report: Report }): JSX.Elem
         </button>
       </div>
       <Show when={target().problem}>
-        {(problem) => <p class="remote text-[13px] text-bad">Last attempt: {sanitizeLine(problem())}</p>}
+        {(problem) => <p class="remote text-xs text-bad">Last attempt: {sanitizeLine(problem())}</p>}
       </Show>
       <Show
         when={target().unconfirmed}
         fallback={
           <select
-            class={`mt-1 max-w-full text-[13px] ${FIELD}`}
+            class={`mt-1 max-w-full text-xs ${FIELD}`}
             aria-label={`What ${name()} shows`}
             value={target().text}
             onChange={(event) => setText(event.currentTarget)}
           >
             <option value="all">Shows the text of all messages</option>
-            <option value="open">Shows the text of open rooms only</option>
+            <option value="open">Shows the text of public rooms only</option>
             <option value="none">Shows only "New message"</option>
           </select>
         }

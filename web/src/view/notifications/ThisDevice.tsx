@@ -24,7 +24,7 @@ export function ThisDevice(): JSX.Element {
         isOn={state.notify === "on"}
         toggle={() => run(toggleNotify)}
       />
-      <div role="status" class="text-[13px]">
+      <div role="status" class="text-xs">
         <Show when={state.notify === "on" && canPush(state) && !isPushing(state)}>
           <Switch
             fallback={
@@ -56,7 +56,8 @@ function isPushing({ alerts }: State): boolean {
 function hint(state: State): string {
   const whileOpen = "Only while this page is open";
   if (state.notify === "blocked") return "Blocked. The browser's settings for this site can allow them.";
-  if (state.notify === "unavailable") return "This browser has none here. They may work over https.";
+  if (state.notify === "unavailable")
+    return "This browser does not offer them here. They may work over https.";
   if (state.notify === "off") return "For mentions, replies and direct messages";
   if (isPushing(state)) return "Also while this page is closed";
   if (isNodeTooOld(state)) return `${whileOpen}: the server needs an upgrade for more`;

@@ -8,7 +8,7 @@ export const LINK = "rounded text-accent underline pointer-coarse:min-h-11";
 export const SMALL_BUTTON =
   "flex-none rounded-lg border border-line-strong px-2.5 py-1 font-medium hover:bg-hover pointer-coarse:min-h-11";
 export const FIELD = "field px-2 py-1 placeholder:text-muted pointer-coarse:min-h-11";
-export const HINT = "text-[13px] text-muted";
+export const HINT = "text-xs text-muted";
 
 export function Section(props: { title: string; children: JSX.Element }): JSX.Element {
   return (
@@ -36,7 +36,7 @@ export function useOutcome() {
     <p
       ref={line}
       role="status"
-      class={`remote text-[13px] whitespace-pre-line not-empty:mt-1.5 ${note()?.tone === "warn" ? "text-bad" : "text-muted"}`}
+      class={`remote text-xs whitespace-pre-line not-empty:mt-1.5 ${note()?.tone === "warn" ? "text-bad" : "text-muted"}`}
     >
       {note() && sanitizeText(note()?.text ?? "")}
     </p>

@@ -7,13 +7,13 @@ import type { WireMessage } from "../../protocol/frames";
 import { sanitizeLine, sanitizeText } from "../../text/sanitize";
 import { fullTime, isoTime } from "../../text/time";
 import { useChat } from "../context";
+import { MessageText } from "../messages/MessageText";
+import { PersonName } from "../people/PersonName";
 import { Avatar } from "./Avatar";
-import { colourClass } from "../../text/colour";
 import { formatMoment } from "./displayTime";
 import { toOneLine } from "../../text/oneLine";
 import type { Inline } from "../../text/inlineMarkdown";
 import { parseMarkdown, type Block } from "../../text/markdown";
-import { ExternalMark } from "../people/ExternalMark";
 
 /** A link cannot stand inside the button, so the first few follow it. */
 const LINKS_MAX = 3;
@@ -22,8 +22,11 @@ export function MessageCard(props: {
   message: WireMessage;
   showsRoom?: boolean;
   isUnread?: boolean;
+  /** Shows the whole message with its formatting, in place of an excerpt. */
+  isWhole?: boolean;
 }): JSX.Element {
   const { state, run } = useChat();
+  const text = () => sanitizeText(props.message.text ?? "");
   const go = () => {
     // On narrow screens, the panel covers the room.
     if (!matchMedia("(min-width: 64rem)").matches) run(setPanel, "none");
@@ -32,18 +35,15 @@ export function MessageCard(props: {
   return (
     <>
       <button
-        class={`flex w-full gap-2.5 rounded-lg px-2 py-2 text-left ${props.isUnread ? "to-me" : "hover:bg-hover"}`}
+        class={`flex w-full gap-2.5 rounded-lg px-2 py-2 text-left ${props.isWhole ? "items-center" : ""} ${props.isUnread ? "to-me" : "hover:bg-hover"}`}
+        title="Show in its room"
         onClick={go}
       >
         <Avatar uid={props.message.uid} name={props.message.from} class="mt-0.5 size-7 text-xs leading-7" />
         <span class="min-w-0 flex-1">
-          <span class="flex flex-wrap items-baseline gap-x-2 text-[13px]">
+          <span class="flex flex-wrap items-baseline gap-x-2 text-xs">
             {props.isUnread && <span class="sr-only">Unread:</span>}
-            <span class={`remote min-w-0 truncate font-semibold ${colourClass(props.message.uid)}`}>
-              {sanitizeLine(props.message.from)}
-            </span>
-            {state.directory.isApp(props.message.uid) && <span class="app-mark">app</span>}
-            <ExternalMark uid={props.message.uid} />
+            <PersonName name={props.message.from} uid={props.message.uid} class="text-sm" />
             {props.showsRoom && (
               <span class="remote min-w-0 truncate text-muted">
                 {props.message.reply_to?.startsWith(`${state.me?.uid}.`) ? "replied in" : "in"}{" "}
@@ -51,22 +51,29 @@ export function MessageCard(props: {
               </span>
             )}
             <time
-              class="ml-auto flex-none text-xs text-muted"
+              class="flex-none text-xs text-muted"
               datetime={isoTime(props.message.ts)}
               title={fullTime(props.message.ts)}
             >
               {formatMoment(props.message.ts)}
             </time>
           </span>
-          <span class="remote line-clamp-4 text-sm" dir="auto">
-            {toOneLine(sanitizeText(props.message.text ?? ""))}
-          </span>
+          {!props.isWhole && (
+            <span class="remote line-clamp-4 text-sm" dir="auto">
+              {toOneLine(text())}
+            </span>
+          )}
         </span>
       </button>
-      <For each={linksOf(parseMarkdown(sanitizeText(props.message.text ?? ""))).slice(0, LINKS_MAX)}>
+      {props.isWhole && (
+        <div class="px-2 pb-1">
+          <MessageText text={text()} edited={props.message.edited ?? null} isUnfolded />
+        </div>
+      )}
+      <For each={props.isWhole ? [] : linksOf(parseMarkdown(text())).slice(0, LINKS_MAX)}>
         {(href) => (
           <a
-            class="block truncate pr-2 pl-11.5 text-[13px] leading-6 text-accent underline pointer-coarse:leading-11"
+            class="block truncate pr-2 pl-11.5 text-xs leading-6 text-accent underline pointer-coarse:leading-11"
             href={href}
             target="_blank"
             rel="noopener noreferrer"

@@ -10,6 +10,8 @@ interface ModalProps {
   children: JSX.Element;
   /** The dialog or panel that appears when the user closes this one. */
   back?: Overlay | undefined;
+  /** Whether the dialog opens beside the button that has opened it, and leaves the page undimmed. */
+  isAnchored?: boolean;
 }
 
 export function Modal(props: ModalProps): JSX.Element {
@@ -26,7 +28,9 @@ export function Modal(props: ModalProps): JSX.Element {
     // Also remembers which message contains the focused element, as a fallback for restoring the focus. A button in a
     // message's toolbar may be gone by the time the dialog closes.
     const row = before?.closest<HTMLElement>("[data-message-id]")?.dataset["messageId"];
+    const anchor = props.isAnchored && before !== document.body ? before?.getBoundingClientRect() : undefined;
     dialog.showModal();
+    if (anchor) placeBeside(dialog, anchor);
     onCleanup(() => {
       isRemoved = true;
       dialog.close();
@@ -37,7 +41,7 @@ export function Modal(props: ModalProps): JSX.Element {
     <dialog
       ref={dialog}
       aria-label={props.label}
-      class={`m-auto max-w-[calc(100vw-1rem)] rounded-2xl border border-line bg-raised p-0 text-ink shadow-float backdrop:bg-scrim ${props.class}`}
+      class={`m-auto max-w-[calc(100vw-1rem)] rounded-xl border border-line bg-raised p-0 text-ink shadow-float ${props.isAnchored ? "backdrop:bg-transparent" : "backdrop:bg-scrim"} ${props.class}`}
       onClose={close}
       onCancel={(event) => {
         event.preventDefault();
@@ -70,6 +74,15 @@ function restoreFocus(before: Element | null, row: string | undefined): void {
     const back = isThere ? before : row !== undefined ? articleOf(row) : null;
     (back ?? document.querySelector<HTMLElement>("[data-composer]"))?.focus({ preventScroll: true });
   });
+}
+
+function placeBeside(dialog: HTMLElement, anchor: DOMRect): void {
+  const [width, height, gap] = [dialog.offsetWidth, dialog.offsetHeight, 8];
+  const top = anchor.top > height + 2 * gap ? anchor.top - height - gap : anchor.bottom + gap;
+  // The limits are in CSS, because a phone's keyboard makes the window smaller.
+  const within = (px: number, size: number, window: string) =>
+    `clamp(${gap}px, ${px}px, ${window} - ${size + gap}px)`;
+  dialog.style.margin = `${within(top, height, "100dvh")} 0 0 ${within(anchor.right - width, width, "100vw")}`;
 }
 
 function articleOf(id: string): HTMLElement | null {

@@ -36,6 +36,12 @@ import { isArchived } from "../../machine/model/roomStates";
 export interface MenuItem {
   label: string;
   run: (context: UpdateContext) => void;
+  /** Whether a line parts the item from those above. */
+  startsGroup?: boolean;
+}
+
+export function asGroup(items: MenuItem[]): MenuItem[] {
+  return items.map((item, at) => ({ ...item, startsGroup: at === 0 }));
 }
 
 /** The menu for a room or a direct conversation. */
@@ -55,6 +61,7 @@ export function UserMenu(): JSX.Element {
   const isPausing = createMemo(() => isPaused(state));
   const signOutItem: MenuItem = {
     label: "Sign out",
+    startsGroup: true,
     run: (context) => {
       if (losesBySigningOut(context.state)) setOverlay(context, { kind: "sign_out" });
       else signOutHere(chat);
@@ -88,7 +95,9 @@ export function UserMenu(): JSX.Element {
           <PresenceDot presence="do not disturb" class="absolute -right-0.5 -bottom-0.5 ring-2 ring-shade" />
         </Show>
       </span>
-      <span class="remote min-w-0 flex-1 truncate px-2 text-sm font-medium">{name()}</span>
+      <span class="remote min-w-0 flex-1 truncate px-2 text-sm font-medium">
+        {sanitizeLine(state.directory.shownName(name(), state.me?.uid).title)}
+      </span>
       <Icon class="size-4 flex-none text-muted">
         <path d="M8 10l4-4 4 4M8 14l4 4 4-4" />
       </Icon>
@@ -97,7 +106,7 @@ export function UserMenu(): JSX.Element {
 }
 
 function pauseItem(isPausing: boolean): MenuItem {
-  const [label, minutes] = isPausing ? ["End do not disturb", 0] : ["Do not disturb for an hour", 60];
+  const [label, minutes] = isPausing ? ["Resume notifications", 0] : ["Do not disturb for an hour", 60];
   return { label, run: (context) => setPause(context, minutes, showAsToast) };
 }
 
@@ -117,13 +126,13 @@ function useRoomMenuItems(room: () => Room): () => MenuItem[] {
       },
       ...(isConversation(room()) ? conversationItems(state, room()) : roomItems(state, room())),
       dialogItem("Notifications…", { kind: "notifications" }),
-      { label: "Pinned messages", run: (context) => setPanel(context, "pins") },
+      { label: "Pinned messages", startsGroup: true, run: (context) => setPanel(context, "pins") },
       { label: "Files", run: (context) => setPanel(context, "files") },
       ...(unread > 0
         ? [{ label: "Mark as read", run: (context: UpdateContext) => markAsRead(context, name) }]
         : []),
       // A conversation and a private room open again when somebody calls the user there, so they are only closed.
-      { label: leaving, run: (context) => leaveRoom(context, name) },
+      { label: leaving, startsGroup: true, run: (context) => leaveRoom(context, name) },
     ];
   };
 }
@@ -143,9 +152,7 @@ function conversationItems(state: State, room: Room): MenuItem[] {
 }
 
 function roomItems(state: State, room: Room): MenuItem[] {
-  const label = state.lists.muted.includes(room.name)
-    ? "Count everything here again"
-    : "Mute: count only mentions here";
+  const label = state.lists.muted.includes(room.name) ? "Unmute" : "Mute (count only mentions)";
   const muting: MenuItem = { label, run: (context) => context.showToast(toggleMute(context, room)) };
   if (isArchived(state, room.name)) return [];
   const changes = decidesAbout(state, room)
@@ -182,7 +189,7 @@ function privateRoomItems(state: State, room: Room, common: MenuItem[]): MenuIte
     dialogItem("People in this room", { kind: "members", room: room.name }),
     ...common,
     ...(isManager(state, room) ? [dialogItem("Audit log", { kind: "audit", room: room.name })] : []),
-    dialogItem("Leave for good…", { kind: "members", room: room.name, action: { kind: "leave" } }),
+    dialogItem("Leave permanently…", { kind: "members", room: room.name, action: { kind: "leave" } }),
   ];
 }
 
@@ -273,17 +280,20 @@ export function MoreMenu(props: {
             >
               <For each={props.entries}>
                 {(entry) => (
-                  <button
-                    role="menuitem"
-                    class="remote block min-h-9 w-full rounded-lg px-3 py-1.5 text-left text-sm hover:bg-hover focus-visible:bg-hover pointer-coarse:min-h-11"
-                    onClick={() => {
-                      // A panel that the entry opens later returns the focus to this button.
-                      button.focus();
-                      run(entry.run);
-                    }}
-                  >
-                    {entry.label}
-                  </button>
+                  <>
+                    {entry.startsGroup && <hr class="my-1 border-line" />}
+                    <button
+                      role="menuitem"
+                      class="remote block min-h-8 w-full rounded-lg px-3 py-1.5 text-left text-sm hover:bg-hover focus-visible:bg-hover pointer-coarse:min-h-11"
+                      onClick={() => {
+                        // A panel that the entry opens later returns the focus to this button.
+                        button.focus();
+                        run(entry.run);
+                      }}
+                    >
+                      {entry.label}
+                    </button>
+                  </>
                 )}
               </For>
             </div>

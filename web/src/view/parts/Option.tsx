@@ -9,12 +9,12 @@ export function Option(props: {
   toggle: () => void;
 }): JSX.Element {
   return (
-    <label class="flex items-center justify-between gap-3 py-1.5 text-sm">
+    <label class="flex items-center justify-between gap-3 py-2 text-sm">
       <span>
         <span id={`${props.id}-label`} class="block font-medium">
           {props.label}
         </span>
-        <span id={`${props.id}-hint`} class="text-[13px] text-muted">
+        <span id={`${props.id}-hint`} class="block text-xs text-muted">
           {props.hint}
         </span>
       </span>

@@ -2,9 +2,8 @@
 import { onCleanup, onMount, Show, type JSX } from "solid-js";
 import { setPanel } from "../../machine/panels/ui";
 import { useChat } from "../context";
+import { Banner } from "../status/Banner";
 import { Close } from "./icons";
-import { UrgentBar } from "../calls/urgent";
-import { OfflineBar } from "../status/OfflineBar";
 
 export function SidePanel(props: {
   title: string;
@@ -13,7 +12,7 @@ export function SidePanel(props: {
   children: JSX.Element;
 }): JSX.Element {
   const { state, run } = useChat();
-  const close = () => run(setPanel, "none");
+  const close = () => run(setPanel, state.panelBelow);
   const before = document.activeElement;
   let panel!: HTMLElement;
   onMount(() => {
@@ -34,7 +33,7 @@ export function SidePanel(props: {
       ref={panel}
       tabindex="-1"
       aria-label={props.title}
-      class="z-30 flex w-96 flex-none flex-col border-l border-line bg-paper outline-none max-lg:fixed max-lg:inset-y-0 max-lg:right-0 max-lg:shadow-float max-sm:w-full"
+      class="z-30 flex w-96 xl:w-md flex-none flex-col border-l border-line bg-paper outline-none max-lg:fixed max-lg:inset-y-0 max-lg:right-0 max-lg:shadow-float max-sm:w-full"
       onKeyDown={(event) => {
         if (event.key !== "Escape" || event.shiftKey) return;
         event.stopPropagation();
@@ -50,8 +49,7 @@ export function SidePanel(props: {
         </button>
       </div>
       <Show when={state.isRoomCovered}>
-        <UrgentBar />
-        <OfflineBar />
+        <Banner />
       </Show>
       {props.children}
     </aside>

@@ -3,7 +3,7 @@ import { createSignal, type JSX } from "solid-js";
 import { copyText } from "../../browser/clipboard";
 
 /** `copy` copies a text. `copied` then returns the outcome to show, which is `failure` if the browser refuses. */
-export function useCopy(failure = "The browser does not let the page copy.") {
+export function useCopy(failure = "The browser has blocked copying.") {
   const [copied, setCopied] = createSignal("");
   const copy = async (text: string) => setCopied((await copyText(text)) ? "Copied." : failure);
   return { copy, copied };

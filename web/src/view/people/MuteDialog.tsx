@@ -31,11 +31,11 @@ export function MuteDialog(props: { person: CurrentUser; room: string }): JSX.El
       return;
     close();
     run((context) =>
-      context.showToast(minutes === 0 ? `${name} can write again.` : `${name} is muted for ${time}.`),
+      context.showToast(minutes === 0 ? `${name} can write again.` : `${name} is silenced for ${time}.`),
     );
   };
   return (
-    <AccountDialog title={`Mute ${sanitizeLine(props.person.name)}`}>
+    <AccountDialog title={`Silence ${sanitizeLine(props.person.name)}`}>
       <p class="remote text-sm">They can read, but not write in {sanitizeLine(props.room)}.</p>
       <label for="reason" class="mt-4 mb-1.5 block text-sm font-medium">
         Reason <span class="font-normal text-muted">optional</span>
@@ -53,7 +53,7 @@ export function MuteDialog(props: { person: CurrentUser; room: string }): JSX.El
         <For each={CHOICES}>
           {([minutes, time]) => (
             <button class={QUIET_BUTTON} onClick={() => mute(minutes, time)}>
-              {minutes === 0 ? "Unmute" : `Mute for ${time}`}
+              {minutes === 0 ? "Let them write" : `Silence for ${time}`}
             </button>
           )}
         </For>

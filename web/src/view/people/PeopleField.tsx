@@ -169,7 +169,7 @@ function PersonOption(props: { person: KnownPerson }): JSX.Element {
   const { name, uid, isHere } = props.person;
   return (
     <>
-      <Avatar uid={uid} name={name} class="size-6 text-[11px] leading-6" />
+      <Avatar uid={uid} name={name} class="size-6 text-2xs leading-6" />
       <span class="remote min-w-0 truncate">{sanitizeLine(name)}</span>
       <ExternalMark uid={uid} />
       <span class="remote min-w-0 truncate text-xs text-muted">

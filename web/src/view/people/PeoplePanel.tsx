@@ -57,9 +57,9 @@ export function PeoplePanel(props: { room: Room }): JSX.Element {
       <aside
         data-drawer="people"
         aria-label="People in this room"
-        class={`z-30 flex w-56 flex-none flex-col border-l border-line bg-shade max-lg:fixed max-lg:inset-y-0 max-lg:right-0 max-lg:w-[17rem] max-lg:shadow-float ${state.drawer === "people" ? "" : "max-lg:hidden"}`}
+        class={`z-30 flex w-56 flex-none flex-col border-l border-line bg-shade max-lg:fixed max-lg:inset-y-0 max-lg:right-0 max-lg:w-[17rem] max-lg:shadow-float ${state.drawer === "people" ? "" : "max-lg:hidden"} ${state.lists.sidebar.includes("people") ? "lg:hidden" : ""}`}
       >
-        <div class="flex h-14 flex-none items-center pr-2 pl-4">
+        <div class="mb-2 flex h-14 flex-none items-center border-b border-line pr-2 pl-4">
           <h2 class="flex-1 font-semibold">
             People{" "}
             <span class="font-normal text-muted">
@@ -128,9 +128,10 @@ function Person(props: { person: RoomPerson | undefined; uid: string }): JSX.Ele
     presence: "offline",
   });
   const profile = () => state.directory.byUid(props.uid);
+  const shown = () => state.directory.shownName(person().name, props.uid);
   const about = () =>
     sanitizeLine(
-      [isPaused() && "do not disturb", profile()?.full_name, profile()?.status].filter(Boolean).join(" · "),
+      [isPaused() && "do not disturb", shown().handle, profile()?.status].filter(Boolean).join(" · "),
     );
   const isOnline = () => person().presence === "online";
   const isPaused = createMemo(() => presenceText(state, profile()) === "do not disturb");
@@ -151,7 +152,7 @@ function Person(props: { person: RoomPerson | undefined; uid: string }): JSX.Ele
         </span>
         <span class="min-w-0 flex-1">
           <span class={`remote block truncate text-sm ${isOnline() ? "" : "text-muted"}`}>
-            {sanitizeLine(person().name)}
+            {sanitizeLine(shown().title)}
             <Show when={self()}>
               <span class="text-muted"> (you)</span>
             </Show>

@@ -23,7 +23,7 @@ export function PersonLine(props: { person: UserRef; description: string; isFade
             <span class="font-normal text-muted"> (you)</span>
           </Show>
         </span>
-        <span class="block text-[13px] text-muted">{props.description}</span>
+        <span class="block text-xs text-muted">{props.description}</span>
       </span>
       <ExternalMark uid={props.person.uid} />
     </>
@@ -32,9 +32,9 @@ export function PersonLine(props: { person: UserRef; description: string; isFade
 
 /** Returns when a person was last online, as text. A person who was seen at `now` or later is online. */
 export function describeSeen(seen: number, now: number): string {
-  if (seen >= now) return "here now";
-  if (seen === 0) return "not here lately";
+  if (seen >= now) return "online";
+  if (seen === 0) return "not seen recently";
   const day = formatDay(seen);
-  if (day === "Today") return `last here today at ${formatClock(seen)}`;
-  return day === "Yesterday" ? "last here yesterday" : `last here on ${day}`;
+  if (day === "Today") return `last seen today at ${formatClock(seen)}`;
+  return day === "Yesterday" ? "last seen yesterday" : `last seen on ${day}`;
 }

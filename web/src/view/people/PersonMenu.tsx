@@ -5,25 +5,25 @@ import { isAdministrator, isManager } from "../../machine/people/personActions";
 import { currentRoom, type CurrentUser } from "../../machine/model/state";
 import { sanitizeLine } from "../../text/sanitize";
 import { useChat } from "../context";
-import { dialogItem, ignoreItem, MoreMenu } from "../parts/MoreMenu";
+import { dialogItem, ignoreItem, type MenuItem, MoreMenu } from "../parts/MoreMenu";
 
-interface PersonMenuProps {
-  person: CurrentUser;
-  class: string;
-  /** What the button shows instead of three dots. */
-  children?: JSX.Element;
+export function PersonMenu(props: { person: CurrentUser; class: string }): JSX.Element {
+  const entries = usePersonItems(() => props.person);
+  return (
+    <MoreMenu label={`More for ${sanitizeLine(props.person.name)}`} entries={entries()} class={props.class} />
+  );
 }
 
-export function PersonMenu(props: PersonMenuProps): JSX.Element {
+export function usePersonItems(person: () => CurrentUser): () => MenuItem[] {
   const { state } = useChat();
   /** The current room, if the user moderates it and the person is an ordinary member of it. */
   const moderatedRoom = createMemo(() => {
     const room = currentRoom(state);
-    const member = room?.members.find(({ uid }) => uid === props.person.uid);
+    const member = room?.members.find(({ uid }) => uid === person().uid);
     return room && member && !member.manager && isManager(state, room) ? room.name : null;
   });
-  const entries = () => {
-    const { name, uid } = props.person;
+  return () => {
+    const { name, uid } = person();
     const items = [
       dialogItem("Show profile", { kind: "person", name, uid }),
       ignoreItem(isIgnored(state, name, uid), name, uid),
@@ -31,20 +31,15 @@ export function PersonMenu(props: PersonMenuProps): JSX.Element {
     const room = moderatedRoom();
     if (room !== null)
       items.push(
-        dialogItem(`Take out of ${sanitizeLine(room)}…`, {
+        dialogItem(`Remove from ${sanitizeLine(room)}…`, {
           kind: "members",
           room,
           action: { kind: "expel", names: [name] },
         }),
-        dialogItem("Mute or unmute…", { kind: "mute", person: { name, uid }, room }),
+        dialogItem("Silence…", { kind: "mute", person: { name, uid }, room }),
       );
     if (isAdministrator(state.rank))
       items.push(dialogItem("Manage or ban…", { kind: "admin", list: "people", row: `=${uid}` }));
     return items;
   };
-  return (
-    <MoreMenu label={`More for ${sanitizeLine(props.person.name)}`} entries={entries()} class={props.class}>
-      {props.children}
-    </MoreMenu>
-  );
 }

@@ -14,12 +14,12 @@ export type MemberChange =
 /** Returns the dialog's title: a question that confirms `change`, or the member list's title if `change` is null. */
 export function titleFor(room: string, change: MemberChange | null): string {
   if (change === null) return `People in ${room}`;
-  if (change.kind === "leave") return `Leave ${room} for good?`;
+  if (change.kind === "leave") return `Leave ${room} permanently?`;
   const name = sanitizeLine(change.member.name);
   return {
-    expel: `Take ${name} out of ${room}?`,
+    expel: `Remove ${name} from ${room}?`,
     promote: `Make ${name} a moderator?`,
-    step_down: `Stop managing ${room}?`,
+    step_down: `Stop moderating ${room}?`,
   }[change.kind];
 }
 
@@ -80,13 +80,13 @@ function questionTexts(state: State, room: Room, change: MemberChange): Question
   if (change.kind === "leave") {
     const isAlone = room.members.length === 1;
     const successor = isOnlyManager(state, room)
-      ? " You are its only moderator, so the member who has been here longest will manage it."
+      ? " You are its only moderator, so the member who has been here longest becomes its moderator."
       : "";
     return {
       text: isAlone
         ? `You are the only one in ${place}. If you leave, nobody can read it any more.`
         : `If you leave ${place}, you cannot come back by yourself: a moderator would have to add you again.${successor}`,
-      button: "Leave for good",
+      button: "Leave permanently",
     };
   }
   const name = sanitizeLine(change.member.name);
@@ -94,17 +94,17 @@ function questionTexts(state: State, room: Room, change: MemberChange): Question
     case "expel":
       return {
         text: `${name} will not see ${place} any more, nor what was said there. You can add ${name} again later.`,
-        button: `Take ${name} out`,
+        button: `Remove ${name}`,
       };
     case "promote":
       return {
-        text: `Moderators add people and take them out, and can delete what others write. Only ${name} will be able to change this back.`,
+        text: `Moderators add and remove people, and can delete what others write. Only ${name} will be able to change this back.`,
         button: `Make ${name} a moderator`,
       };
     case "step_down":
       return {
         text: `You stay in ${place}, but another moderator would have to make you a moderator again. If there is no other one, the person who has been here longest follows.`,
-        button: "Stop managing",
+        button: "Stop moderating",
       };
   }
 }

@@ -105,7 +105,7 @@ function Members(props: {
             </For>
           </ul>
           <button class={`mt-4 text-sm ${QUIET_BUTTON}`} onClick={() => props.setChange({ kind: "leave" })}>
-            Leave for good…
+            Leave permanently…
           </button>
         </>
       }
@@ -143,10 +143,10 @@ function Member(props: {
   });
   const items = () => {
     if (!isManager(state, props.room)) return [];
-    if (isSelf) return [item("Stop managing this room…", "step_down")];
+    if (isSelf) return [item("Stop moderating this room…", "step_down")];
     // A manager can neither demote nor remove another manager.
     if (member.manager) return [];
-    return [item("Make moderator…", "promote"), item("Take out of this room…", "expel")];
+    return [item("Make moderator…", "promote"), item("Remove from this room…", "expel")];
   };
   return (
     <>

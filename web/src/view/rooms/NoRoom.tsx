@@ -15,11 +15,11 @@ export function NoRoom(): JSX.Element {
   const isKnown = () => !state.roomStates.needsFirst || state.directory.size > 0;
   return (
     <div class="m-auto p-6 text-center text-muted" hidden={!isKnown()}>
-      <p>{first() ? "No room is open." : "You are in no room yet. Somebody of the team has to add you."}</p>
+      <p>{first() ? "No room is open." : "You are in no room yet. Ask a member of the team to add you."}</p>
       <Show when={first()}>
         {(name) => (
           <button
-            class="remote mt-3 rounded-xl bg-accent px-4 py-2 font-semibold text-accent-ink"
+            class="remote mt-3 rounded-lg bg-accent px-4 py-2 font-semibold text-accent-ink"
             onClick={() => run(openRoom, name())}
           >
             Go to {name() === DEFAULT_ROOM ? "the lobby" : sanitizeLine(placeName(state, name()))}

@@ -5,16 +5,16 @@ import {
   isDirect,
   mentionCount,
   presenceText,
-  titleOf,
   unreadCount,
   type Room,
 } from "../../machine/model/state";
+import { toggleSidebar } from "../../machine/panels/settings";
 import { setOverlay, setPanel, toggleDrawer } from "../../machine/panels/ui";
 import { sanitizeLine } from "../../text/sanitize";
 import { ConnectionStatus } from "../status/ConnectionStatus";
 import { useChat } from "../context";
 import { Magnifier, Menu, People, Pin } from "../parts/icons";
-import { ConversationSign, RoomName } from "./RoomTitle";
+import { ConversationSign, RoomName, shownTitle } from "./RoomTitle";
 import { RetentionLabel } from "./RetentionLabel";
 import { RoomMenu } from "../parts/MoreMenu";
 import { TopicField } from "./TopicField";
@@ -31,14 +31,15 @@ export function RoomHeader(props: { room: Room }): JSX.Element {
       ? "Notes to yourself: only you see them"
       : isArchived(state, props.room.name)
         ? ["archived", props.room.topic].filter(Boolean).join(" · ")
-        : [
-            externalLabel(state, props.room),
-            partner()?.full_name,
-            partner()?.status,
-            partner() && presenceText(state, partner()),
-          ]
+        : [externalLabel(state, props.room), partner()?.status, partner() && presenceText(state, partner())]
             .filter(Boolean)
             .join(" · ");
+  const isPeopleClosed = () => state.lists.sidebar.includes("people");
+  const showsPeople = () => !isPeopleClosed() && state.panel === "none";
+  const togglePeople = () => {
+    if (isPeopleClosed() || showsPeople()) run(toggleSidebar, "people");
+    run(setPanel, "none");
+  };
   const unread = () =>
     state.rooms.some((room) => unreadCount(state, room) > 0 && room.name !== state.current);
   /** The calls in other rooms, and the threads whose unread replies no room counts any more. */
@@ -67,11 +68,11 @@ export function RoomHeader(props: { room: Room }): JSX.Element {
         </Show>
       </button>
       <div class="flex min-w-0 flex-1 flex-col sm:flex-row sm:items-baseline sm:gap-3">
-        <h1 class="remote min-w-0 max-w-full truncate text-[17px] leading-tight font-semibold sm:max-w-3/4">
+        <h1 class="remote min-w-0 max-w-full truncate text-lg leading-tight font-semibold sm:max-w-3/4">
           <span class="mr-1 inline-block font-normal text-muted" aria-hidden="true">
             <ConversationSign room={props.room} />
           </span>
-          <RoomName title={titleOf(props.room)} />
+          <RoomName title={shownTitle(state, props.room)} />
         </h1>
         <Show
           when={!isConversation(props.room) && !isArchived(state, props.room.name)}
@@ -84,7 +85,8 @@ export function RoomHeader(props: { room: Room }): JSX.Element {
       </div>
       <ConnectionStatus />
       <button
-        class="icon-button max-sm:hidden"
+        class="icon-button"
+        classList={{ "max-sm:hidden": !state.offline.isShown }}
         aria-label="Pinned messages"
         aria-expanded={state.panel === "pins"}
         title="Pinned messages"
@@ -101,7 +103,16 @@ export function RoomHeader(props: { room: Room }): JSX.Element {
       >
         <Magnifier />
       </button>
-      <Show when={!direct()}>
+      <Show when={!direct() && !props.room.isCopy}>
+        <button
+          class="icon-button max-lg:hidden"
+          aria-label="Member list"
+          title="Member list"
+          aria-expanded={showsPeople()}
+          onClick={togglePeople}
+        >
+          <People />
+        </button>
         <button
           class="icon-button lg:hidden"
           aria-label={`Show people, ${props.room.total} online`}
@@ -129,6 +140,7 @@ function Topic(props: { room: Room }): JSX.Element {
         >
           <button
             class="remote min-w-0 truncate rounded text-left text-sm text-muted hover:text-ink max-sm:text-xs"
+            hidden={props.room.isCopy && props.room.topic === ""}
             title={props.room.topic === "" ? "Set a topic" : sanitizeLine(props.room.topic)}
             onClick={() => setEditing(true)}
           >

@@ -1,4 +1,4 @@
-/** The user's favourites, rooms and direct messages, and the other rooms. No section and no edge hides a call. */
+/** The user's direct messages, which stay in sight, and below them the rooms. No section and no edge hides a mention. */
 import {
   createEffect,
   createMemo,
@@ -16,7 +16,6 @@ import {
   isConversation,
   mentionCount,
   placeName,
-  titleOf,
   unreadCount,
   type Overlay,
   type Room,
@@ -30,13 +29,16 @@ import { useChat } from "../context";
 import { Chevron, Down, Plus, RoomSign, Up } from "../parts/icons";
 import { useOneTabStop } from "../parts/tabStop";
 import { DraftMark } from "./DraftMark";
-import { ConversationSign, RoomName } from "./RoomTitle";
+import { ConversationSign, RoomName, shownTitle } from "./RoomTitle";
 import { UnreadBadge } from "./UnreadBadge";
 import { externalLabel } from "../../machine/people/knownPeople";
 
 export const ROW = "flex min-w-0 flex-1 items-center gap-2 rounded-lg px-2 py-1 pointer-coarse:min-h-11";
 export const QUIET = "text-muted hover:bg-hover hover:text-ink";
 const SIGN = "flex w-4 flex-none justify-center";
+
+/** The list has this many conversations besides the unread ones, until the user asks for all. */
+const RECENT_CONVERSATIONS = 4;
 
 export function RoomList(): JSX.Element {
   const { state, run } = useChat();
@@ -50,10 +52,17 @@ export function RoomList(): JSX.Element {
   const isListed = (room: Room) =>
     room.name === state.current ||
     mentionCount(room) > 0 ||
-    (!has(sectionOf(room)) && (!has("unread") || unreadCount(state, room) > 0));
+    (!has(sectionOf(room)) &&
+      (showsOlder() || !older().has(room)) &&
+      (!has("unread") || unreadCount(state, room) > 0));
   const sorted = createMemo(() =>
     sortedRooms(state).filter(({ name }) => !state.counts.unnamed.includes(name)),
   );
+  const [showsOlder, setShowsOlder] = createSignal(false);
+  const older = createMemo(() => {
+    const conversations = sorted().filter((room) => sectionOf(room) === "conversations");
+    return new Set(conversations.sort((a, b) => b.newestTs - a.newestTs).slice(RECENT_CONVERSATIONS));
+  });
   const listed = createMemo(() => sorted().filter(isListed));
   const links = (section: string) => (
     <ul>
@@ -65,8 +74,9 @@ export function RoomList(): JSX.Element {
   // The rows are keyed by name, so that a new list keeps the row that the user is about to click.
   const totals = createMemo(() => new Map(state.otherRooms.map(({ name, total }) => [name, total])));
   let nav!: HTMLElement;
+  let scroller!: HTMLDivElement;
   const edges = useCallsOutOfSight(
-    () => nav,
+    () => scroller,
     () => [listed().map(mentionCount), state.lists.sidebar.length, state.current],
   );
   useOneTabStop(
@@ -81,25 +91,8 @@ export function RoomList(): JSX.Element {
     ),
   );
   return (
-    <div class="relative mt-1 flex min-h-0 flex-1 flex-col border-t border-line">
-      <EdgeButton rows={edges.above()} isAbove />
-      <nav
-        ref={nav}
-        aria-label="Rooms"
-        class="relative min-h-0 flex-1 scroll-py-12 overflow-y-auto px-2 pb-4"
-        onScroll={edges.update}
-      >
-        <Show when={sorted().some((room) => sectionOf(room) === "favourites")}>
-          <SectionHeading section="favourites" title="Favourites" />
-          {links("favourites")}
-        </Show>
-        <SectionHeading
-          section="rooms"
-          title="Rooms"
-          action="Join or create a room"
-          overlay={isExternal(state) ? undefined : { kind: "join_room" }}
-        />
-        {links("rooms")}
+    <nav ref={nav} aria-label="Rooms" class="mt-1 flex min-h-0 flex-1 flex-col border-t border-line text-sm">
+      <div class="relative max-h-2/5 flex-none overflow-y-auto px-2 pb-1 [scrollbar-width:thin]">
         <SectionHeading
           section="conversations"
           title="Direct messages"
@@ -107,37 +100,64 @@ export function RoomList(): JSX.Element {
           overlay={{ kind: "conversation", names: [] }}
         />
         {links("conversations")}
-        <Show when={state.otherRooms.length > 0 && !has("unread")}>
-          <SectionHeading section="others" title="More rooms" />
-          <ul
-            class="group/others"
-            onPointerEnter={() => run(refreshRooms)}
-            onFocusIn={() => run(refreshRooms)}
-          >
-            <For each={has("others") ? [] : [...totals().keys()]}>
-              {(name) => <OtherRoomLink name={name} total={totals().get(name) ?? 0} />}
-            </For>
-          </ul>
-          <Show when={state.onDemand.lacksRooms && !has("others")}>
-            <button
-              class="text-button mt-1 ml-1 text-sm text-muted"
-              onClick={() => run(setOverlay, { kind: "join_room" })}
-            >
-              Find more rooms
-            </button>
-          </Show>
-        </Show>
-        <Show when={has("unread")}>
-          <button
-            class="text-button mt-3 ml-1 text-sm text-muted"
-            onClick={() => run(toggleSidebar, "unread")}
-          >
-            List all rooms again
+        <Show when={older().size > 0 && !has("conversations") && !has("unread")}>
+          <button class={`${ROW} ${QUIET} w-full pl-8 text-xs`} onClick={() => setShowsOlder(!showsOlder())}>
+            {showsOlder() ? "Show fewer" : "Show older"}
           </button>
         </Show>
-      </nav>
-      <EdgeButton rows={edges.below()} />
-    </div>
+      </div>
+      <div class="relative min-h-0 flex-1 border-t border-line">
+        <EdgeButton rows={edges.above()} isAbove />
+        <div
+          ref={scroller}
+          data-room-scroller
+          class="relative h-full scroll-pt-24 scroll-pb-12 overflow-y-auto px-2 pb-4 [scrollbar-width:thin]"
+          onScroll={edges.update}
+        >
+          <Show when={sorted().some((room) => sectionOf(room) === "favourites")}>
+            <SectionHeading section="favourites" title="Favourites" />
+            {links("favourites")}
+          </Show>
+          <SectionHeading
+            section="rooms"
+            title="Rooms"
+            action="Join or create a room"
+            overlay={isExternal(state) ? undefined : { kind: "join_room" }}
+          />
+          {links("rooms")}
+
+          <Show when={state.otherRooms.length > 0 && !has("unread")}>
+            <SectionHeading section="others" title="More rooms" />
+            <ul
+              class="group/others"
+              onPointerEnter={() => run(refreshRooms)}
+              onFocusIn={() => run(refreshRooms)}
+            >
+              <For each={has("others") ? [] : [...totals().keys()]}>
+                {(name) => <OtherRoomLink name={name} total={totals().get(name) ?? 0} />}
+              </For>
+            </ul>
+            <Show when={state.onDemand.lacksRooms && !has("others")}>
+              <button
+                class="text-button mt-1 ml-1 text-sm text-muted"
+                onClick={() => run(setOverlay, { kind: "join_room" })}
+              >
+                Find more rooms
+              </button>
+            </Show>
+          </Show>
+          <Show when={has("unread")}>
+            <button
+              class="text-button mt-3 ml-1 text-sm text-muted"
+              onClick={() => run(toggleSidebar, "unread")}
+            >
+              Show all rooms
+            </button>
+          </Show>
+        </div>
+        <EdgeButton rows={edges.below()} />
+      </div>
+    </nav>
   );
 }
 
@@ -149,7 +169,9 @@ function useCallsOutOfSight(nav: () => HTMLElement, changes: () => unknown) {
     const { top, bottom } = nav().getBoundingClientRect();
     const rows = [...nav().querySelectorAll<HTMLElement>("[data-called]")];
     const middle = (row: HTMLElement) => row.getBoundingClientRect().top + row.offsetHeight / 2;
-    setAbove(rows.filter((row) => middle(row) < top).reverse());
+    setAbove(
+      rows.filter((row) => middle(row) < top + (nav().firstElementChild?.clientHeight ?? 0)).reverse(),
+    );
     setBelow(rows.filter((row) => middle(row) > bottom));
   };
   createEffect(on(changes, update));
@@ -167,7 +189,7 @@ function EdgeButton(props: { rows: HTMLElement[]; isAbove?: boolean }): JSX.Elem
     <Show when={props.rows[0]}>
       {(row) => (
         <button
-          class={`absolute left-1/2 z-10 flex w-max max-w-[90%] -translate-x-1/2 items-center gap-1 rounded-full bg-accent py-1 pr-3 pl-2 text-[13px] font-semibold text-accent-ink shadow-float pointer-coarse:min-h-11 ${props.isAbove ? "top-1" : "bottom-2"}`}
+          class={`absolute inset-x-0 z-10 flex items-center gap-2 border-line bg-raised px-4 py-1.5 text-xs font-semibold text-accent outline-offset-[-2px] hover:bg-hover pointer-coarse:min-h-11 ${props.isAbove ? "top-8 border-y pointer-coarse:top-12" : "bottom-0 border-t"}`}
           onClick={() => {
             const link = row();
             link.scrollIntoView({ block: "center" });
@@ -176,6 +198,9 @@ function EdgeButton(props: { rows: HTMLElement[]; isAbove?: boolean }): JSX.Elem
         >
           {props.isAbove ? <Up class="size-4 flex-none" /> : <Down class="size-4 flex-none" />}
           <span class="sr-only">Unread {props.isAbove ? "above" : "below"}: </span>
+          <span class="flex-none font-normal" aria-hidden="true">
+            Mention in
+          </span>
           <span class="remote truncate">{row().dataset["called"]}</span>
           {props.rows.length > 1 && <span class="flex-none">and {props.rows.length - 1} more</span>}
         </button>
@@ -193,7 +218,7 @@ function SectionHeading(props: {
   const { state, run } = useChat();
   const isFolded = () => state.lists.sidebar.includes(props.section);
   return (
-    <div class="flex items-center pt-2">
+    <div class="sticky top-0 z-1 flex items-center bg-shade pt-1">
       <h2 class="flex-1 text-xs font-semibold text-muted">
         <button
           class="flex min-h-7 w-full items-center gap-2 rounded-lg px-2 hover:text-ink pointer-coarse:min-h-11"
@@ -245,7 +270,7 @@ function RoomLink(props: { room: Room }): JSX.Element {
           <ConversationSign room={props.room} />
         </span>
         <span class="remote min-w-0 flex-1 truncate">
-          <RoomName title={titleOf(props.room)} />
+          <RoomName title={shownTitle(state, props.room)} />
         </span>
         <Show when={externalLabel(state, props.room)}>
           {(label) => <span class="app-mark">{label()}</span>}

@@ -1,6 +1,6 @@
 /** A room's sign and its name, as the list of rooms and the heading show them. */
 import type { JSX } from "solid-js";
-import { isDirect, isGroup, presenceText, type Room } from "../../machine/model/state";
+import { isDirect, isGroup, presenceText, type Room, type State, titleOf } from "../../machine/model/state";
 import { sanitizeLine } from "../../text/sanitize";
 import { useChat } from "../context";
 import { People, RoomSign } from "../parts/icons";
@@ -10,12 +10,15 @@ import { PresenceDot } from "../parts/PresenceDot";
 export function ConversationSign(props: { room: Room }): JSX.Element {
   const { state } = useChat();
   const partner = () =>
-    isDirect(props.room.name) ? state.directory.byUid(props.room.people[0]?.uid ?? "") : undefined;
+    isDirect(props.room.name)
+      ? (state.directory.byUid(props.room.people[0]?.uid ?? "") ??
+        (props.room.people[0] ? undefined : state.directory.byName(titleOf(props.room))))
+      : undefined;
   return (
     <>
       {isGroup(props.room) ? (
         <People class="size-4" />
-      ) : partner() ? (
+      ) : partner() && !state.offline.isShown ? (
         <PresenceDot presence={presenceText(state, partner())} />
       ) : (
         <RoomSign room={props.room.name} />
@@ -32,4 +35,14 @@ export function RoomName(props: { title: string }): JSX.Element {
       {sanitizeLine(props.title.replace(/^&/, ""))}
     </>
   );
+}
+
+/** A direct conversation has the partner's full name. The user name comes first if it is needed, because the end may be cut. */
+export function shownTitle({ directory }: State, room: Room): string {
+  if (!isDirect(room.name) || room.formerName !== null) return titleOf(room);
+  const { title, handle } = directory.shownName(
+    titleOf(room),
+    room.people[0]?.uid ?? directory.byName(titleOf(room))?.uid,
+  );
+  return handle ? `${titleOf(room)} (${title})` : title;
 }

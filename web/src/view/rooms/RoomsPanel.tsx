@@ -9,6 +9,8 @@ import { UserMenu } from "../parts/MoreMenu";
 import { QUIET, RoomList, ROW } from "./RoomList";
 import { countText } from "./UnreadBadge";
 
+const ICON = "size-4 flex-none max-md:hidden";
+
 export function RoomsPanel(): JSX.Element {
   const { state, run } = useChat();
   const isFiltered = () => state.lists.sidebar.includes("unread");
@@ -16,7 +18,7 @@ export function RoomsPanel(): JSX.Element {
     <aside
       data-drawer="rooms"
       aria-label="Rooms and settings"
-      class={`z-30 flex w-64 flex-none flex-col border-r border-line bg-shade max-md:fixed max-md:inset-y-0 max-md:left-0 max-md:w-[17rem] max-md:shadow-float ${state.drawer === "rooms" ? "" : "max-md:hidden"}`}
+      class={`z-30 flex w-64 flex-none flex-col border-r border-line bg-shade max-md:fixed max-md:inset-y-0 max-md:left-0 max-md:w-[min(85vw,22rem)] max-md:shadow-float ${state.drawer === "rooms" ? "" : "max-md:hidden"}`}
     >
       <div class="flex h-14 flex-none items-center gap-1 pr-2 pl-4">
         <Logo />
@@ -47,12 +49,13 @@ export function RoomsPanel(): JSX.Element {
           <UserMenu />
         </div>
         <button
-          class="flex h-10 flex-none items-center gap-1.5 rounded-lg px-2 text-sm text-muted hover:bg-hover hover:text-ink pointer-coarse:h-11"
+          class="icon-button"
+          aria-label="Settings"
+          title="Settings"
           aria-haspopup="dialog"
           onClick={() => run(setOverlay, { kind: "settings" })}
         >
           <Sliders class="size-4.5" />
-          Settings
         </button>
       </div>
     </aside>
@@ -75,31 +78,31 @@ function Shortcuts(): JSX.Element {
           Ctrl+K
         </kbd>
       </button>
-      <div class="flex">
+      <div class="flex flex-col max-md:flex-row">
         <PanelButton panel="mentions">
-          <At class="size-4 flex-none" />
-          Mentions and replies
+          <At class={ICON} />
+          <span>
+            Mentions<span class="max-md:sr-only"> and replies</span>
+          </span>{" "}
           <MentionsBadge />
         </PanelButton>
-      </div>
-      <Show when={state.calls.isSupported !== false}>
-        <div class="flex">
+        <Show when={state.calls.isSupported !== false}>
           <PanelButton panel="threads">
-            <Bubble class="size-4 flex-none" />
+            <Bubble class={ICON} />
             Threads
             <Show when={state.calls.unreadThreads.length > 0}>
-              <span class="count">
+              <span class="count md:ml-auto">
                 {countText(state.calls.unreadThreads.length)}
                 <span class="sr-only"> unread</span>
               </span>
             </Show>
           </PanelButton>
-          <PanelButton panel="saved" class="flex-none">
-            <Bookmark class="size-4 flex-none" />
+          <PanelButton panel="saved">
+            <Bookmark class={ICON} />
             Saved
           </PanelButton>
-        </div>
-      </Show>
+        </Show>
+      </div>
       <CatchUpRow />
     </div>
   );
@@ -107,14 +110,14 @@ function Shortcuts(): JSX.Element {
 
 function PanelButton(props: {
   panel: "mentions" | "threads" | "saved";
-  class?: string;
+
   children: JSX.Element;
 }): JSX.Element {
   const { state, run } = useChat();
   const isOpen = () => state.panel === props.panel;
   return (
     <button
-      class={`${ROW} ${props.class ?? ""} ${isOpen() ? "bg-hover" : QUIET}`}
+      class={`${ROW} max-md:flex-auto ${isOpen() ? "bg-hover" : QUIET}`}
       aria-expanded={isOpen()}
       onClick={() => run(setPanel, isOpen() ? "none" : props.panel)}
     >

@@ -15,7 +15,7 @@ export function UnreadBadge(props: { room: Room }): JSX.Element {
   return (
     <Show when={count() > 0}>
       <span
-        class={`flex-none rounded-full px-1.5 py-px text-xs font-semibold ${mentionCount(props.room) > 0 ? "bg-accent text-accent-ink" : "bg-accent-soft text-accent"}`}
+        class={mentionCount(props.room) > 0 ? "count" : "flex-none px-1.5 text-xs font-normal text-muted"}
         title={mentions() > 0 ? `${mentions()} ${about()}, ${countText(props.room.unread)} unread` : about()}
       >
         {mentions() > 0 ? `@${countText(mentions())}` : countText(props.room.unread)}

@@ -1,6 +1,7 @@
 /** The messages that the user has saved for later, with their reminders. */
 import type { JSX } from "solid-js";
 import { forgetMessage } from "../../machine/messages/saving";
+import { hasNode } from "../../machine/model/state";
 import { setOverlay } from "../../machine/panels/ui";
 import { openRoom } from "../../machine/rooms/rooms";
 import type { SavedMessage } from "../../protocol/generated";
@@ -17,7 +18,11 @@ export function SavedPanel(): JSX.Element {
   const load = async (
     before: number | undefined,
   ): Promise<CardPage<SavedMessage & { id: string }> | null> => {
-    const page = await request("saved", { type: "saved", ...(before === undefined ? {} : { before }) });
+    const { copy, contactAt } = state.offline;
+    const copied = () =>
+      before === undefined && contactAt > 0 ? { entries: copy.saved(), next: undefined } : null;
+    const frame = { type: "saved", ...(before === undefined ? {} : { before }) } as const;
+    const page = (!hasNode(state) && copied()) || (await request("saved", frame)) || copied();
     return (
       page && { messages: page.entries.map((entry) => ({ ...entry, id: entry.message.id })), next: page.next }
     );
@@ -33,15 +38,15 @@ export function SavedPanel(): JSX.Element {
     >
       <MessageCards
         load={load}
-        version={`${state.sessionCount} ${state.calls.savedChanges}`}
+        version={`${state.sessionCount} ${state.calls.savedChanges} ${state.offline.isShown}`}
         losses={state.lossCount}
-        problem={problem()}
+        problem={state.offline.isShown ? null : problem()}
         empty="Choose “Save for later” or “Remind me…” in the menu of a message. Only you see this list."
       >
         {(entry) => (
           <>
-            <MessageCard message={entry.message} showsRoom />
-            <p class="flex flex-wrap items-center gap-x-2 pl-10.5 text-xs text-muted">
+            <MessageCard message={entry.message} showsRoom isWhole />
+            <p class="flex flex-wrap items-center gap-x-2 border-b border-line px-1 pb-2 text-xs text-muted">
               <button
                 class={`text-button ${entry.remind_at ? "font-semibold text-accent" : ""}`}
                 onClick={() => run(setOverlay, { kind: "remind", id: entry.id })}

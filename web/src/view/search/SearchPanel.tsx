@@ -6,7 +6,6 @@ import { placeName } from "../../machine/model/state";
 import { setOverlay } from "../../machine/panels/ui";
 import type { WireMessage } from "../../protocol/frames";
 import { sanitizeLine, sanitizeText } from "../../text/sanitize";
-import { colourClass } from "../../text/colour";
 import { resolveSearchDates } from "../../text/searchDates";
 import { highlightMatches } from "../../text/searchHighlight";
 import { fullTime, isoTime } from "../../text/time";
@@ -16,7 +15,7 @@ import { useChat } from "../context";
 import { Close, Magnifier } from "../parts/icons";
 import { toOneLine } from "../../text/oneLine";
 import { UrgentBar } from "../calls/urgent";
-import { ExternalMark } from "../people/ExternalMark";
+import { PersonName } from "../people/PersonName";
 
 export function SearchPanel(): JSX.Element {
   const { state, run } = useChat();
@@ -131,7 +130,9 @@ function SearchResults(props: { query: string }): JSX.Element {
         ? "Nothing was found, not even as the beginning of a word."
         : "Nothing was found in the rooms and conversations that you may read.";
     const found = `${count}${search.more ? " and more" : ""} found`;
-    return search.byPrefix ? `No exact match. ${found} with words that begin so.` : `${found}, newest first`;
+    return search.byPrefix
+      ? `No exact match. ${found} with words that start with it.`
+      : `${found}, newest first`;
   };
   return (
     <div
@@ -140,7 +141,7 @@ function SearchResults(props: { query: string }): JSX.Element {
       role="group"
       aria-label="Results"
     >
-      <p class="px-4 pt-2.5 pb-1 text-[13px] text-muted" role="status">
+      <p class="px-4 pt-2.5 pb-1 text-xs text-muted" role="status">
         {status()}
       </p>
       <Show when={search.problem}>
@@ -151,8 +152,8 @@ function SearchResults(props: { query: string }): JSX.Element {
         )}
       </Show>
       <Show when={search.partial}>
-        <p class="px-4 pb-1 text-[13px] text-muted">
-          The server has not read everything for searching yet. Search again soon, there may be more.
+        <p class="px-4 pb-1 text-xs text-muted">
+          The server is still indexing messages. Search again soon for more results.
         </p>
       </Show>
       <Show when={search.phase !== "loading" && search.results.length === 0}>
@@ -178,7 +179,7 @@ function SearchHelp(): JSX.Element {
   const EXAMPLES: [string, string][] = [
     ["disk full", "both words"],
     ["“disk full”", "one phrase"],
-    ["deploy*", "words that begin so"],
+    ["deploy*", "words that start with it"],
     ["from:alice", "who wrote it"],
     ["from:me", "what you wrote"],
     ["in:ops", "where"],
@@ -194,7 +195,7 @@ function SearchHelp(): JSX.Element {
       <For each={EXAMPLES}>
         {([typed, is]) => (
           <div class="flex gap-3 py-0.5">
-            <dt class="w-40 flex-none font-mono text-[13px]">{typed}</dt>
+            <dt class="w-40 flex-none font-mono text-xs">{typed}</dt>
             <dd class="text-muted">{is}</dd>
           </div>
         )}
@@ -221,11 +222,8 @@ function SearchResult(props: { message: WireMessage; query: string }): JSX.Eleme
       >
         <Avatar uid={message.uid} name={message.from} class="mt-0.5 size-7 text-xs leading-7" />
         <span class="min-w-0 flex-1">
-          <span class="flex flex-wrap items-baseline gap-x-2 text-[13px]">
-            <span class={`remote min-w-0 truncate font-semibold ${colourClass(message.uid)}`}>
-              {sanitizeLine(message.from)}
-            </span>
-            <ExternalMark uid={message.uid} />
+          <span class="flex flex-wrap items-baseline gap-x-2 text-xs">
+            <PersonName name={message.from} uid={message.uid} />
             <span class="remote min-w-0 truncate text-muted">{room()}</span>
             <time
               class="ml-auto flex-none text-xs text-muted"

@@ -90,7 +90,7 @@ export function Switcher(): JSX.Element {
                 <span class={item.unread > 0 ? "font-semibold" : ""}>
                   <RoomName title={item.name} />
                 </span>{" "}
-                <span class="text-[13px] text-muted">{sanitizeLine(item.description)}</span>
+                <span class="text-xs text-muted">{sanitizeLine(item.description)}</span>
               </span>
               <Show when={item.unread > 0}>
                 <span class="rounded-full bg-accent px-1.5 text-xs font-semibold text-accent-ink">

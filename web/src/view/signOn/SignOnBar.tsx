@@ -16,17 +16,14 @@ export function SignOnBar(): JSX.Element {
   const { state } = useChat();
   const text = () => {
     if (hasRunOut(state))
-      return "Your sign-on has run out. Sign in again, and all your devices work as before.";
+      return "Your sign-on has expired. Sign in again, and all your devices work as before.";
     if (state.signOnDue === null || state.connection.phase === "ended") return null;
     const [ms, now] = [state.signOnDue / 1000, Date.now()];
     return `To stay in this chat, sign in again ${ms > now ? `by ${momentText(ms, now)}` : "now"}.`;
   };
   return (
     <Show when={text()}>
-      <section
-        aria-label="Single sign-on"
-        class="flex flex-wrap items-center justify-center gap-x-3 bg-warn-soft px-4 py-1.5 text-center text-sm text-warn"
-      >
+      <section aria-label="Single sign-on" class="banner bg-warn-soft text-warn">
         <span role="status">{text()}</span>
         <SignOnLink class={LINK} />
       </section>

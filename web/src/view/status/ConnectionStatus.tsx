@@ -10,7 +10,7 @@ const DOT_CLASSES = {
   cut_off: "bg-warn",
   not_saving: "bg-warn",
   connecting: "bg-warn pulse",
-  offline: "bg-bad",
+  offline: "bg-warn",
 };
 const TEXT_CLASSES = {
   online: "text-muted",
@@ -18,7 +18,7 @@ const TEXT_CLASSES = {
   cut_off: "text-warn",
   not_saving: "text-warn",
   connecting: "text-warn",
-  offline: "text-bad",
+  offline: "text-warn",
 };
 
 export function ConnectionStatus(): JSX.Element {
@@ -35,7 +35,7 @@ export function ConnectionStatus(): JSX.Element {
       aria-label="Connection"
       data-state={now()}
       title={isGood() ? connected() : undefined}
-      class={`relative flex min-w-0 items-center gap-2 p-1 text-[13px] whitespace-nowrap ${TEXT_CLASSES[now()]}`}
+      class={`relative flex min-w-0 items-center gap-2 p-1 text-xs whitespace-nowrap ${TEXT_CLASSES[now()]}`}
     >
       <span class={`size-2 flex-none rounded-full ${DOT_CLASSES[now()]}`} aria-hidden="true" />
       <span class={isGood() ? "sr-only" : hasBar() ? "max-sm:sr-only" : "truncate"}>
@@ -44,7 +44,7 @@ export function ConnectionStatus(): JSX.Element {
           <Match when={now() === "cut_off"}>Cut off</Match>
           <Match when={now() === "not_saving"}>Cannot save</Match>
           <Match when={now() === "connecting"}>
-            {state.connection.hasNoNode ? "No node answers" : "Connecting…"}
+            {state.connection.hasNoNode ? "Server unavailable" : "Connecting…"}
           </Match>
           <Match when={now() === "offline"}>Offline</Match>
         </Switch>

@@ -3,27 +3,25 @@ import { Show, type JSX } from "solid-js";
 import { connectionState, retryNow } from "../../machine/session/connection";
 import { sanitizeLine } from "../../text/sanitize";
 import { useChat } from "../context";
-import { hasRunOut, SignOnBar } from "../signOn/SignOnBar";
-import { UnfitServerBar } from "./UnfitServerBar";
+import { formatMoment } from "../parts/displayTime";
+import { hasRunOut } from "../signOn/SignOnBar";
 
 export function OfflineBar(): JSX.Element {
   const { state, run } = useChat();
+  const showsCopy = () => state.offline.isShown && connectionState(state.connection) !== "not_saving";
   return (
-    <Show
-      when={connectionState(state.connection) === "offline" && !hasRunOut(state)}
-      fallback={
-        <>
-          <UnfitServerBar />
-          <SignOnBar />
-        </>
-      }
-    >
-      <div class="flex flex-wrap items-center justify-center gap-x-3 bg-warn-soft px-4 py-1.5 text-center text-sm text-warn">
+    <Show when={(connectionState(state.connection) === "offline" || showsCopy()) && !hasRunOut(state)}>
+      <div class="banner bg-warn-soft text-warn">
         <Show
           when={state.connection.phase === "ended"}
           fallback={
             <>
-              <span>No connection. What you write is kept, and sent when it is back.</span>
+              <span class="flex-1">
+                No connection.
+                {state.offline.contactAt > 0 &&
+                  ` Messages as of ${formatMoment(state.offline.contactAt * 1000)}.`}{" "}
+                <span class="max-sm:hidden">What you write is sent later.</span>
+              </span>
               <button class="font-semibold underline" onClick={() => run(retryNow)}>
                 Try now
               </button>

@@ -14,7 +14,7 @@ export function UnfitServerBar(): JSX.Element {
   return (
     <Show when={TEXTS[connectionState(state.connection)]}>
       {(text) => (
-        <p role="alert" class="bg-warn-soft px-4 py-1.5 text-center text-sm text-warn">
+        <p role="alert" class="banner bg-warn-soft text-warn">
           {text()}
         </p>
       )}

@@ -19,10 +19,7 @@ export function OpenChatBar(): JSX.Element {
   createEffect(() => state.team.exposed === false && hide(false));
   return (
     <Show when={state.team.exposed && !isHidden()}>
-      <section
-        aria-label="Open chat"
-        class="flex flex-wrap items-center justify-center gap-x-4 bg-warn-soft px-4 py-1.5 text-center text-sm text-warn"
-      >
+      <section aria-label="Open chat" class="banner bg-warn-soft text-warn">
         <OpenChatWarning />
         <button
           class={BUTTON}

@@ -1,5 +1,6 @@
 /** Sets up the team: its name, the rooms in which new members land, and its invitation. A new owner sees it first. */
-import { createSignal, Show, type JSX } from "solid-js";
+import { createSignal, type JSX, onCleanup, Show } from "solid-js";
+import { hasNode } from "../../machine/model/state";
 import { openRoom } from "../../machine/rooms/rooms";
 import type { ClientFrame } from "../../protocol/frames";
 import { useChat } from "../context";
@@ -24,6 +25,8 @@ export function TeamDialog(): JSX.Element {
   const set = async (requests: typeof naming, change: Change) =>
     (await requests.request("team", { type: "set_team", ...change })) !== null;
 
+  // Closing the welcome is an answer too, so it does not return at the next visit.
+  onCleanup(() => state.team.welcome && hasNode(state) && void set(finishing, { welcomed: true }));
   const saveName = async () => {
     const name = typedName();
     if (name !== null && !(await set(naming, { name }))) return false;
@@ -109,7 +112,7 @@ export function TeamDialog(): JSX.Element {
         <Problem class="not-empty:mt-2" text={finishing.problem()} />
       </div>
       <div class="sticky bottom-0 -mx-5 mt-2.5 -mb-5 flex items-center justify-between gap-3 border-t border-line bg-raised px-5 py-3">
-        <p class="text-[13px] text-muted">
+        <p class="text-xs text-muted">
           {isWelcome && "To change these later, click your name, then Administration."}
         </p>
         <button class={MAIN_BUTTON} onClick={finish}>

@@ -46,7 +46,7 @@ export function TeamInvitation(): JSX.Element {
 }
 
 function Link(props: { invitation: Invitation; end: (action: Ending) => void }): JSX.Element {
-  const { copy, copied } = useCopy("The browser does not let the page copy. Copy the link yourself.");
+  const { copy, copied } = useCopy("The browser has blocked copying. Copy the link yourself.");
   const [ending, setEnding] = createSignal<Ending>();
   let copyButton!: HTMLButtonElement;
   // The page's own address is known to work, but an owner may have opened it on the server or through a tunnel.
@@ -70,7 +70,7 @@ function Link(props: { invitation: Invitation; end: (action: Ending) => void }):
             host name.
           </p>
         </Show>
-        <div class="mt-2 flex flex-wrap items-center gap-x-3 gap-y-1 text-[13px]">
+        <div class="mt-2 flex flex-wrap items-center gap-x-3 gap-y-1 text-xs">
           <Show
             when={ending()}
             fallback={
@@ -79,7 +79,7 @@ function Link(props: { invitation: Invitation; end: (action: Ending) => void }):
                   Replace the link
                 </button>
                 <button class={LINK} onClick={() => setEnding("revoke")}>
-                  End the link
+                  Revoke the link
                 </button>
               </>
             }
@@ -94,7 +94,7 @@ function Link(props: { invitation: Invitation; end: (action: Ending) => void }):
                   aria-describedby="link-ending"
                   onClick={() => props.end(action())}
                 >
-                  {action() === "replace" ? "Replace it" : "End it"}
+                  {action() === "replace" ? "Replace it" : "Revoke it"}
                 </button>
                 <button
                   ref={(button) => queueMicrotask(() => button.focus())}

@@ -2,7 +2,7 @@
 import { createEffect, createSignal, on, type JSX } from "solid-js";
 import { newNonce } from "../../browser/nonce";
 import { isIgnored } from "../../machine/attention/ignoring";
-import { placeName, type Room } from "../../machine/model/state";
+import { hasNode, placeName, type Room } from "../../machine/model/state";
 import { fromWire } from "../../machine/model/wireMessages";
 import { pinnedBy, setPinned } from "../../machine/threads/pins";
 import { sanitizeLine } from "../../text/sanitize";
@@ -26,11 +26,16 @@ export function PinsPanel(props: { room: Room }): JSX.Element {
     ),
   );
   const load = async (before: number | undefined): Promise<CardPage | null> => {
-    const page = await request("pins", {
+    const copied = () => {
+      const messages = before === undefined ? state.offline.copy.pins(props.room.name) : undefined;
+      return messages && { messages, more: false };
+    };
+    const frame = {
       type: "pins",
       room: props.room.name,
       ...(before === undefined ? {} : { before }),
-    });
+    } as const;
+    const page = (!hasNode(state) && copied()) || (await request("pins", frame)) || copied();
     if (!page) return null;
     oldestTs = page.messages.at(-1)?.ts ?? before ?? Infinity;
     const messages = page.messages.filter(({ from, uid }) => !isIgnored(state, from, uid));
@@ -40,14 +45,14 @@ export function PinsPanel(props: { room: Room }): JSX.Element {
     <SidePanel title="Pinned messages" detail={sanitizeLine(placeName(state, props.room.name))}>
       <MessageCards
         load={load}
-        version={`${state.sessionCount} ${props.room.pinChanges} ${expiries()}`}
-        problem={problem()}
+        version={`${state.sessionCount} ${props.room.pinChanges} ${expiries()} ${state.offline.isShown}`}
+        problem={state.offline.isShown && state.offline.copy.rooms.has(props.room.name) ? null : problem()}
         empty="Nothing is pinned here. Choose “Pin” in the menu of a message to keep it at hand for everybody."
       >
         {(message) => (
           <>
-            <MessageCard message={message} />
-            <p class="remote flex items-center gap-1 pl-11.5 text-xs text-muted">
+            <MessageCard isWhole message={message} />
+            <p class="remote flex items-center gap-1 border-b border-line px-2 pb-2 text-xs text-muted">
               Pinned by{" "}
               {joinNames(pinnedBy(fromWire(message)).map((name) => state.directory.markedName(name)))} ·
               <button

@@ -14,7 +14,7 @@ import {
 import { isIgnored } from "../../machine/attention/ignoring";
 import { unsentMessages } from "../../machine/messages/outbox";
 import { findKnown, findMessage, keyOf } from "../../machine/model/mergeMessages";
-import { isWatched, placeName, type Message, type Room } from "../../machine/model/state";
+import { hasNode, isWatched, type Message, placeName, type Room } from "../../machine/model/state";
 import { isSentMessage } from "../../machine/model/timeline";
 import { loadThread } from "../../machine/threads/threads";
 import { sanitizeLine } from "../../text/sanitize";
@@ -32,12 +32,7 @@ const END_SLACK_PX = 48;
 
 export function ThreadPanel(props: { thread: Room }): JSX.Element {
   const { state, run } = useChat();
-  createEffect(
-    on(
-      () => state.sessionCount,
-      () => run(loadThread),
-    ),
-  );
+  createEffect(on([() => state.sessionCount, createMemo(() => hasNode(state))], () => run(loadThread)));
   createEffect(
     on(
       () => [state.sessionCount, state.calls.isSupported, state.calls.threadChanges],
@@ -70,12 +65,15 @@ export function ThreadPanel(props: { thread: Room }): JSX.Element {
   let lastRead = "";
   const [isAtEnd, setAtEnd] = createSignal(true);
   const firstUnread = () => state.calls.openThread?.first_unread;
+  const jumpedTo = createMemo(() => props.thread.timeline.byId(props.thread.jumpedTo ?? "")?.id);
   const isLoaded = createMemo(() => props.thread.phase === "open" && state.calls.openThread !== null);
   createEffect(() => {
     if (!isLoaded()) return;
     // A thread with more than a screenful of unread replies opens at the first of them.
     view.scrollTo(0, view.scrollHeight);
-    view.querySelector("[data-new-line]")?.scrollIntoView({ block: "nearest" });
+    view
+      .querySelector(jumpedTo() ? "[aria-current]" : "[data-new-line]")
+      ?.scrollIntoView({ block: "nearest" });
     noteEnd();
   });
   const noteEnd = () => setAtEnd(view.scrollHeight - view.scrollTop - view.clientHeight <= END_SLACK_PX);
@@ -87,7 +85,14 @@ export function ThreadPanel(props: { thread: Room }): JSX.Element {
   const isUnread = createMemo(() => state.calls.unreadThreads.some(({ id }) => id === props.thread.threadId));
   createEffect(() => {
     const id = newestReply();
-    if (id && isLoaded() && isAtEnd() && isWatched(state) && (isUnread() || id !== lastRead))
+    if (
+      id &&
+      isLoaded() &&
+      !props.thread.isCopy &&
+      isAtEnd() &&
+      isWatched(state) &&
+      (isUnread() || id !== lastRead)
+    )
       run(readThread, (lastRead = id));
   });
   onMount(() => {
@@ -142,6 +147,7 @@ export function ThreadPanel(props: { thread: Room }): JSX.Element {
                   <Show when={message().id === props.thread.threadId}>
                     <p class="flex items-center gap-3 px-4 py-2 text-xs text-muted">
                       {props.thread.phase === "open" ? repliesText(replies()) : "Loading…"}
+                      {props.thread.isCopy && " on this device"}
                       <span class="h-px flex-1 bg-line" />
                     </p>
                   </Show>
@@ -162,8 +168,8 @@ function FollowButton(): JSX.Element {
     <Show when={state.calls.openThread}>
       {(thread) => (
         <button
-          class="flex-none rounded-lg border border-line-strong px-2.5 py-1 text-sm font-medium hover:bg-hover pointer-coarse:min-h-11"
-          title="Each reply in a thread that you follow calls you"
+          class="flex-none rounded-lg px-2.5 py-1 text-sm text-muted hover:bg-hover pointer-coarse:min-h-11"
+          title="Each reply in a thread that you follow notifies you"
           onClick={() => run(followThread, thread().id, !thread().following)}
         >
           {thread().following ? "Unfollow" : "Follow"}

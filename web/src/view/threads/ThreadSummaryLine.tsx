@@ -1,10 +1,11 @@
 /** The line below the first message of a thread: how many replies it has, and from whom. It opens the thread. */
-import { For, type JSX } from "solid-js";
+import { For, type JSX, Show } from "solid-js";
 import { isIgnored } from "../../machine/attention/ignoring";
 import { openThread } from "../../machine/threads/threads";
 import type { Message, Room } from "../../machine/model/state";
 import { useChat } from "../context";
 import { Avatar } from "../parts/Avatar";
+import { formatMoment } from "../parts/displayTime";
 import { joinNames } from "../parts/noticeText";
 import { countText } from "../rooms/UnreadBadge";
 
@@ -12,7 +13,7 @@ export function repliesText(count: number): string {
   return count === 0 ? "No replies yet" : count === 1 ? "1 reply" : `${countText(count)} replies`;
 }
 
-export function ThreadSummaryLine(props: { room: Room; message: Message }): JSX.Element {
+export function ThreadSummaryLine(props: { room: Room; message: Message; replies: number }): JSX.Element {
   const { state, run } = useChat();
   const summary = () => props.room.threads.summaries[props.message.id];
   const unread = () => state.calls.unreadThreads.find(({ id }) => id === props.message.id)?.unread ?? 0;
@@ -22,20 +23,23 @@ export function ThreadSummaryLine(props: { room: Room; message: Message }): JSX.
       .map((person) => state.directory.byUid(person.uid) ?? person);
   return (
     <button
-      class="group -ml-1 flex min-h-7 max-w-full items-center gap-2 rounded-lg px-1 text-[13px] hover:bg-hover pointer-coarse:min-h-9"
+      class="group -ml-1 flex min-h-7 max-w-full items-center gap-2 rounded-lg px-1 text-xs hover:bg-hover pointer-coarse:min-h-9"
       title="Open the thread"
       onClick={() => run(openThread, props.message.id)}
     >
-      <span class="flex gap-0.5">
+      <span class="flex gap-0.5 empty:hidden">
         <For each={people()}>
-          {({ name, uid }) => <Avatar uid={uid} name={name} class="size-5 text-[10px] leading-5" />}
+          {({ name, uid }) => <Avatar uid={uid} name={name} class="size-5 text-2xs leading-5" />}
         </For>
       </span>
       <span class="flex-none font-semibold text-accent group-hover:underline">
-        {repliesText(summary()?.replies ?? 0)}
+        {repliesText(props.replies)}
       </span>
       {unread() > 0 && <span class="count">{countText(unread())} new</span>}
-      <span class="remote truncate text-muted">
+      <Show when={summary()}>
+        {(it) => <span class="truncate text-muted">Last reply {formatMoment(it().last)}</span>}
+      </Show>
+      <span class="sr-only">
         {joinNames(people().map(({ name, uid }) => state.directory.markedName(name, uid)))}
       </span>
     </button>

@@ -33,14 +33,14 @@ export function ThreadsPanel(): JSX.Element {
         version={version()}
         losses={state.lossCount}
         problem={problem()}
-        empty="You follow the threads that you begin, write in or are mentioned in. They appear here."
+        empty="You follow the threads that you start, write in or are mentioned in. They appear here."
       >
         {(thread) => (
           <button
             class={`block w-full rounded-lg px-3 py-2 text-left ${thread.unread > 0 ? "to-me" : "hover:bg-hover"}`}
             onClick={() => run(openThreadIn, thread.room, thread.id)}
           >
-            <span class="remote block truncate text-[13px] text-muted">
+            <span class="remote block truncate text-xs text-muted">
               <span class="font-semibold text-ink">
                 {sanitizeLine(state.directory.markedName(thread.from, thread.id.split(".")[0]))}
               </span>{" "}
@@ -52,7 +52,7 @@ export function ThreadsPanel(): JSX.Element {
             >
               {sanitizeLine(thread.text) || "The first message was deleted."}
             </span>
-            <span class="mt-0.5 flex items-center gap-2 text-[13px]">
+            <span class="mt-0.5 flex items-center gap-2 text-xs">
               <span class="font-semibold text-accent">{repliesText(thread.replies)}</span>
               {thread.unread > 0 && <span class="count">{countText(thread.unread)} new</span>}
               <span class="ml-auto text-xs text-muted">{formatMoment(thread.last)}</span>

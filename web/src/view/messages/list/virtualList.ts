@@ -71,15 +71,20 @@ export function createVirtualList(source: ListSource): VirtualList {
     if (timeline === syncedTimeline) return;
     const splices = syncedTimeline && timeline.splicesSince(syncedTimeline);
     syncedTimeline = timeline;
-    const estimate = meanHeight();
+    const mean = meanHeight();
+    const estimates = (from: number, length: number) =>
+      Array.from({ length }, (_, i) => {
+        const item = timeline.at(from + i);
+        return !item || source.isShown(item) ? mean : 0;
+      });
     if (!splices) {
-      heights.splice(0, heights.length, new Array<number>(timeline.length).fill(estimate));
+      heights.splice(0, heights.length, estimates(0, timeline.length));
       anchor = null;
       shift = 0;
       return;
     }
     for (const { at, removed, added } of splices) {
-      heights.splice(at, removed, new Array<number>(added).fill(estimate));
+      heights.splice(at, removed, estimates(at, added));
       if (!anchor || at > anchor.index) continue;
       anchor.index = at + removed <= anchor.index ? anchor.index + added - removed : at + added;
     }
@@ -87,7 +92,7 @@ export function createVirtualList(source: ListSource): VirtualList {
   };
 
   const meanHeight = (): number => {
-    const length = renderedRange.end - renderedRange.first;
+    const { length } = indexes;
     if (length < FIRST_ITEMS || renderedRange.end > heights.length) return ROW_PX;
     return (heights.sumBefore(renderedRange.end) - heights.sumBefore(renderedRange.first)) / length;
   };
@@ -121,6 +126,10 @@ export function createVirtualList(source: ListSource): VirtualList {
     const entries = new Map<string, RowEntry>();
     indexes = [];
     for (const { index, ...entry } of collectRows(timeline, renderedRange, pinned, source.isShown)) {
+      if (!source.isShown(entry.item)) {
+        heights.set(index, 0);
+        continue;
+      }
       if (entries.has(keyOf(entry.item))) continue;
       entries.set(keyOf(entry.item), entry);
       indexes.push(index);
@@ -133,19 +142,15 @@ export function createVirtualList(source: ListSource): VirtualList {
     if (focused && !focused.isConnected) focusArticle(rows()[Math.min(focusedAt, rows().length - 1)]);
   };
 
-  /** Measures the rendered rows, and returns whether any height has changed. */
-  const measure = (): boolean => {
-    let hasChanged = false;
+  /** Measures the rendered rows. */
+  const measure = (): void => {
     // While the list is hidden, the browser reports a height of 0 for all rows.
-    if (view?.clientHeight === 0) return false;
+    if (view?.clientHeight === 0) return;
     rows().forEach((row, i) => {
       const index = indexes[i] ?? 0;
       const height = row.getBoundingClientRect().height;
-      if (Math.abs(height - heights.at(index)) < 0.01) return;
-      heights.set(index, height);
-      hasChanged = true;
+      if (Math.abs(height - heights.at(index)) >= 0.01) heights.set(index, height);
     });
-    return hasChanged;
   };
 
   const contentTop = (): number =>
@@ -208,7 +213,8 @@ export function createVirtualList(source: ListSource): VirtualList {
           renderedRange = rowsToRender(heights, viewport());
           draw(timeline);
           updateSpacing();
-          if (!measure() || coversViewport(renderedRange, heights, viewport())) break;
+          measure();
+          if (coversViewport(renderedRange, heights, viewport())) break;
         }
         restorePosition();
       } else {
@@ -355,7 +361,7 @@ function focusArticle(row: HTMLElement | undefined): void {
 }
 
 /**
- * Returns the rows of a range, each with the last non-ignored item above it. `pinned` is the index of a row to include
+ * Returns the rows of a range, each with the last shown item above it. `pinned` is the index of a row to include
  * even if it is outside the range, or -1.
  */
 function collectRows(

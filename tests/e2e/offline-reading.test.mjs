@@ -1,0 +1,122 @@
+// Tests reading in the browser while all servers are down, and that stored messages leave the device.
+
+import assert from "node:assert/strict";
+import { test } from "node:test";
+
+import { assert_accessible } from "./support/axe.mjs";
+import { room_is_open, say_and_wait, worker_is_active } from "./support/browser.mjs";
+import { account, article, in_settings, is, room_menu } from "./support/page-checks.mjs";
+import { until } from "./support/programs.mjs";
+import { empty_team, room_link } from "./support/team.mjs";
+
+const RUNBOOK = "promote db2";
+
+/** Returns all that the page keeps in IndexedDB and in local storage. */
+const stored = async (page) => JSON.stringify(await page.context().storageState({ indexedDB: true }));
+const keeps = (page, text) => until(`${text} is stored`, async () => (await stored(page)).includes(text));
+const drops = (page, text) => until(`${text} is gone`, async () => !(await stored(page)).includes(text));
+
+/** Starts a chat whose room #ops has an old pin. ann's page shows the lobby. */
+async function with_runbook(t) {
+  const team = await empty_team(t, { is_restartable: true });
+  const [ann, bob] = [await team.member("ann", "ops"), await team.member("bob", "ops")];
+  const { id } = await bob.send(`**Failover**\n${"- check\n".repeat(20)}- ${RUNBOOK}`);
+  await bob.ask({ type: "react", room: "ops", id, emoji: "📌", on: true });
+  await ann.ask({ type: "save", id: (await bob.send("the vendor's number")).id });
+  for (let n = 0; n < 70; n++) await bob.send(`line ${n}`);
+  const page = await team.sign_in("ann");
+  await keeps(page, RUNBOOK);
+  return { team, ann, bob, page, id };
+}
+
+test("after a restart without servers a pin of another room is read, and its deletion reaches the device", async (t) => {
+  const { team, bob, page, id } = await with_runbook(t);
+  const question = await bob.send("is the disk full?");
+  await bob.send("yes, since noon", { reply_to: question.id });
+  await Promise.all([keeps(page, "since noon"), worker_is_active(page)]);
+  await team.stop_servers();
+  await page.reload();
+  await page.getByText(/Messages as of \d/).waitFor();
+  await room_link(page, "ops").click();
+  await article(page, "line 55").waitFor();
+  await page.getByRole("button", { name: "1 reply" }).click();
+  await article(page, "since noon").waitFor();
+  await page.getByRole("button", { name: "Saved" }).click();
+  await page.getByText("the vendor's number").waitFor();
+  await room_menu(page, "Pinned messages");
+  await page.getByText(RUNBOOK).waitFor();
+  await assert_accessible(page, "the offline copy");
+  await room_link(page, "lobby").click();
+
+  await team.start_servers(async () => {
+    const again = await team.writer("bob", "ops", { token: bob.token });
+    assert.equal((await again.ask({ type: "delete", room: "ops", id })).type, "ok");
+    again.close();
+  });
+  await drops(page, RUNBOOK);
+  await keeps(page, "line 69");
+  await room_link(page, "ops").getByText("73 unread").waitFor();
+});
+
+test("an acknowledgement waits for the servers, also through a reload", async (t) => {
+  const { team, bob, page } = await with_runbook(t);
+  await bob.ask({ type: "urgent", id: (await bob.send("@ann the shop is down")).id });
+  const button = page.getByRole("button", { name: "Acknowledge" });
+  await Promise.all([button.waitFor(), worker_is_active(page)]);
+  await team.stop_servers();
+  await is(page, "offline");
+  assert.ok(await page.getByText("No connection.").isHidden(), "one banner shows at a time");
+  await button.click();
+  await page.reload();
+  await team.start_servers();
+  const again = await team.writer("bob", "ops", { token: bob.token });
+  t.after(again.close);
+  await until("bob sees it", async () => (await again.ask({ type: "urgent_messages" })).messages[0].state === "acknowledged");
+});
+
+test("the copy goes when the person or the owner turns it off, and at each kind of sign-out", async (t) => {
+  const { team, ann, page } = await with_runbook(t);
+  const switches = [
+    (on) => in_settings(page, () => page.getByLabel("Offline copy").setChecked(on)),
+    (on) => team.people("team", "set", "--offline-copies", on ? "on" : "off", "--yes"),
+  ];
+  for (const turn of switches) {
+    await turn(false);
+    await drops(page, RUNBOOK);
+    await turn(true);
+    await keeps(page, RUNBOOK);
+  }
+  await account(page, "Sign out");
+  await drops(page, RUNBOOK);
+
+  const lost = await team.sign_in("ann");
+  await keeps(lost, RUNBOOK);
+  await lost.goto("about:blank");
+  await ann.ask({ type: "sign_out", others: true });
+  await lost.goto(team.url);
+  await lost.getByLabel("Password", { exact: true }).waitFor();
+  await drops(lost, RUNBOOK);
+});
+
+test("a damaged copy is replaced, and a full storage keeps no old one", async (t) => {
+  const { team, page } = await with_runbook(t);
+  await page.goto(`${team.url}favicon.svg`);
+  await page.evaluate(async () => {
+    const done = (request) => new Promise((resolve) => (request.onsuccess = () => resolve(request.result)));
+    const database = await done(indexedDB.open("chat.offline"));
+    await done(database.transaction("records", "readwrite").objectStore("records").put('{"messages":7}', "ops"));
+    database.close();
+  });
+  await drops(page, RUNBOOK);
+  await page.goto(team.url);
+  await room_is_open(page);
+  await keeps(page, RUNBOOK);
+
+  await page.evaluate(() => {
+    IDBObjectStore.prototype.put = () => {
+      throw new DOMException("full", "QuotaExceededError");
+    };
+  });
+  await say_and_wait(page, "still writing");
+  await drops(page, RUNBOOK);
+});

@@ -1,0 +1,41 @@
+/** Fetches the messages to which links lead. They stay in memory only, so no preview outlives a deletion. */
+import type { ServerFrame } from "../../protocol/frames";
+import { TRANSIENT_ERRORS } from "../model/outboxEntry";
+import { findRoom, hasNode, type State } from "../model/state";
+import { UpdateContext } from "../model/updateContext";
+import { changeOf } from "../model/wireMessages";
+
+const LINKED_MAX = 200;
+/** A room that the user is not in sends no changes, so a preview on the screen is fetched again after this time. */
+export const LINKED_FRESH_MS = 60_000;
+
+export function requestLinked(context: UpdateContext, id: string): void {
+  const { state, now } = context;
+  const known = state.linked[id];
+  const getsChanges = known?.askedAt && findRoom(state, known.message?.room ?? "")?.joined;
+  if (!hasNode(state) || getsChanges || now - (known?.askedAt ?? 0) < LINKED_FRESH_MS) return;
+  const ids = Object.keys(state.linked);
+  if (!known && ids.length >= LINKED_MAX) delete state.linked[ids[0] ?? ""];
+  state.linked[id] = { message: known?.message ?? null, askedAt: now };
+  context.ask({ type: "linked_message", id }, (answer, { state }) => {
+    const entry = state.linked[id];
+    if (!entry) return;
+    if (!answer || (answer.type === "error" && TRANSIENT_ERRORS.has(answer.code))) entry.askedAt = 0;
+    else entry.message = answer.type === "linked_message" ? answer.message : null;
+  });
+}
+
+export function updateLinked({ linked }: State, frame: ServerFrame): void {
+  if (frame.type === "message_update") {
+    const entry = linked[frame.id];
+    const { text, edited = 0 } = changeOf(frame);
+    if (entry?.message && text !== undefined && edited >= (entry.message.edited ?? 0))
+      Object.assign(entry.message, { text, edited });
+    if (entry && frame.deleted) entry.message = null;
+  } else if (frame.type === "session") for (const entry of Object.values(linked)) entry.askedAt = 0;
+  else if (frame.type === "expired")
+    for (const entry of Object.values(linked)) {
+      const { room, ts = Infinity } = entry.message ?? {};
+      if (ts < frame.before && room === (frame.room ?? room)) entry.message = null;
+    }
+}
