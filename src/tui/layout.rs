@@ -30,8 +30,8 @@ const THREAD_BESIDE_FROM_COLUMNS: u16 = 140;
 const SWITCHER_COLUMNS_MAX: u16 = 90;
 const SWITCHER_ROWS_MAX: u16 = 24;
 
-/// The cells of a row in the room list beside its title: the number, a short count and the border.
-const ROOM_MARGIN_CELLS: u16 = 8;
+/// The cells of a row in the room list beside its title: the number, a short count, a space and the border.
+const ROOM_MARGIN_CELLS: u16 = 9;
 
 /// The parts of the screen. If a part has no space, it is empty.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]

@@ -150,8 +150,8 @@ pub async fn run_with(config: Config, options: StartOptions) -> Result<(), Termi
     // Restore the terminal first, because closing the connection may take a moment.
     drop(guard);
     let kept = runtime.save_all();
-    if let Some(file) = runtime.offline_file.take() {
-        file.close(&mut runtime.state).await;
+    if let Some(file) = &mut runtime.offline_file {
+        file.flush(&mut runtime.state).await;
     }
     // An unfinished download removes its file when its task ends.
     runtime.files.tasks.shutdown().await;
@@ -313,7 +313,7 @@ impl Runtime {
                 return Err(TerminalError::Panicked);
             }
             self.start_editor(guard, &keyboard)?;
-            self.suspend_if_wanted(guard, &keyboard)?;
+            self.suspend_if_wanted(guard, &keyboard).await?;
             if self.needs_draw && self.drawn_at.elapsed() >= DRAW_INTERVAL {
                 self.draw()?;
             }
@@ -351,7 +351,7 @@ impl Runtime {
                 _ = goes_on.recv() => if !self.editor.is_running() {
                     self.take_terminal_again(guard)?;
                 },
-                _ = stop.recv() => self.suspend(Pid::this(), guard, &keyboard)?,
+                _ = stop.recv() => self.suspend(Pid::this(), guard, &keyboard).await?,
                 _ = terminate.recv() => self.quit = true,
                 _ = hang_up.recv() => self.quit = true,
                 // The terminal sends the editor's Ctrl+C to the client too.

@@ -52,7 +52,7 @@ async fn after_a_break_the_client_shows_what_was_missed_and_opens_where_it_begin
         rooms.any(|it| it.trim_end().ends_with("#ops"))
     });
     ann.press(ALT_A);
-    ann.wait_for_text("↳ 1 new reply to ann: is the build red?");
+    ann.wait_for_text("↳ 1 new reply in the thread above");
     ann.wait_for_text("new ↓");
     ann.press(END);
     ann.wait_for_text("line 39.");

@@ -75,6 +75,7 @@ pub(super) fn offline(state: &mut State, arguments: &str) -> Outcome {
         _ => return reject("use /offline on or /offline off"),
     };
     if !arguments.is_empty() {
+        offline.has_unsaved_choice = true;
         offline.copy.mark(Unsaved::Urgent);
     }
     let text = if state.ssh.is_in_use {

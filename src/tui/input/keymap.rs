@@ -433,4 +433,14 @@ mod tests {
             );
         }
     }
+
+    #[test]
+    fn a_setting_takes_alt_q_from_suspending() {
+        let map = Keymap::rebound(&[Rebinding::parse("quit=alt-q").unwrap()]).unwrap();
+        assert_eq!(map.first(Action::Quit).unwrap(), "Alt+Q");
+        assert_eq!(
+            map.first_key(KeyAction::Feature(FeatureAction::Suspend)),
+            None
+        );
+    }
 }

@@ -29,6 +29,8 @@ pub(crate) struct DeviceSettings {
     pub has_moved_muted: bool,
     /// The room or conversation that each number leads to.
     pub room_numbers: BTreeMap<u8, String>,
+    /// The numbers that the user has given with `/number`.
+    pub chosen_numbers: BTreeSet<u8>,
     pub folded_sections: BTreeSet<RoomSection>,
     /// Whether the list leaves out the rooms in which nothing is unread.
     pub lists_only_unread: bool,

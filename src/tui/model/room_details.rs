@@ -5,6 +5,8 @@ use std::collections::{HashMap, HashSet};
 use chat_protocol::requests::{NamedUser, ThreadSummary};
 use chat_protocol::{MessageId, Ts};
 
+use super::timeline::ItemPosition;
+
 #[derive(Clone, Debug, Default)]
 pub(crate) struct RoomDetails {
     /// The members of an open room, by name. Those of a private room are in `TuiRoom::members`.
@@ -21,6 +23,8 @@ pub(crate) struct RoomDetails {
     pub threads: Threads,
     /// The loaded messages up to this time come from the offline copy, and go when a node answers again.
     pub copied_until: Option<Ts>,
+    /// The top item and its row at the time when the copied messages left, until the room has messages again.
+    pub resume_at: Option<(ItemPosition, usize)>,
 }
 
 /// The threads of the loaded messages.
@@ -35,7 +39,7 @@ pub(crate) struct Threads {
     pub is_current: bool,
     /// The replies that have mentioned the user since the room was opened.
     pub live_mentions: HashSet<MessageId>,
-    /// For each thread that the user has opened since then, the time of its newest message.
+    /// For each thread that the user has read to its end since then, the time of its newest message.
     pub seen: HashMap<MessageId, Ts>,
     /// The message whose thread opens as soon as the client has joined.
     pub opens_after_join: Option<MessageId>,

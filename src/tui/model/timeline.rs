@@ -137,6 +137,8 @@ pub struct Timeline {
     /// The number of ignored messages dropped since the user last scrolled or opened the room.
     skipped: usize,
     pub(crate) folded: folded::FoldedReplies,
+    /// Whether the next read marker may pass replies, which have to stay unread in their threads.
+    pub(crate) may_have_unread_replies: bool,
     /// Whether ignored messages were dropped. If the user stops ignoring their authors, the client must load these
     /// messages again.
     has_dropped_ignored: bool,
@@ -302,6 +304,7 @@ impl Timeline {
             older,
             newer,
             outside: std::mem::take(&mut self.outside),
+            may_have_unread_replies: self.may_have_unread_replies,
             ignored: std::mem::take(&mut self.ignored),
             ..Timeline::default()
         };

@@ -11,10 +11,11 @@ use chat_protocol::Ts;
 use crate::conversation::{self, OtherUser};
 use crate::dialogs::message_list;
 use crate::model::offline_copy::Unsaved;
-use crate::model::room::JoinPlan;
-use crate::model::state::{ConnectionState, State};
+use crate::model::room::{JoinPlan, ScrollPosition};
+use crate::model::state::{ConnectionState, Me, State};
 use crate::model::timeline::HistoryEdge;
 use crate::model::unread::Opening;
+use crate::reading::reader;
 use crate::threads::pane;
 
 /// The copy appears after this many microseconds without a node, so that a usual start or failover does not flicker.
@@ -28,7 +29,7 @@ pub(crate) fn follow_up(state: &mut State) {
         if state.offline.lost_at.take().is_some() {
             withdraw(state);
         }
-        return;
+        return resume_reading(state);
     }
     let offline = &mut state.offline;
     let lost_at = *offline.lost_at.get_or_insert(state.now);
@@ -43,11 +44,13 @@ pub(crate) fn follow_up(state: &mut State) {
             offline.copy.mark(Unsaved::Urgent);
         }
         if state.me.is_none() {
+            restore_reader(state);
             open_conversations(state);
         }
         pane::refresh_copied(state);
     }
     fill_shown_room(state);
+    resume_reading(state);
 }
 
 /// Takes all copied messages off the screen, because a node answers again or the copy has lost some.
@@ -60,6 +63,9 @@ pub(super) fn withdraw(state: &mut State) {
         };
         room.timeline.drop_before(Ts(until.0.saturating_add(1)));
         room.timeline.older = HistoryEdge::More;
+        if let ScrollPosition::At { top, row } = &room.position {
+            room.details.resume_at = Some((top.clone(), *row));
+        }
         room.to_newest();
         room.details.mark_stale();
         (room.first_unread, room.count.opening) = (None, Opening::Due);
@@ -68,6 +74,43 @@ pub(super) fn withdraw(state: &mut State) {
     }
     pane::refresh_copied(state);
     message_list::refresh_copied(state);
+}
+
+/// Scrolls back to where the user was reading the copy, once a node or the copy has filled the room again.
+fn resume_reading(state: &mut State) {
+    let has_node = state.has_node();
+    if let Some(room) = state.rooms.get_mut(state.active)
+        && room.details.resume_at.is_some()
+        && !room.is_loading()
+        && (room.is_entered() || !has_node)
+        && let Some((top, row)) = room.details.resume_at.take()
+        && room.position == ScrollPosition::Newest
+        && room.timeline.from(&top).next().is_some()
+    {
+        reader::put_row_at_top(room, &top, row);
+    }
+}
+
+/// Lets a client without a session recognize the user's mentions.
+fn restore_reader(state: &mut State) {
+    let copy = &state.offline.copy;
+    let (Some(stamp), Some(name)) = (&copy.stamp, &copy.user_name) else {
+        return;
+    };
+    state.calls.groups.clone_from(&copy.groups);
+    state.offline.reader = Some(Me {
+        name: name.clone(),
+        uid: stamp.uid.clone(),
+        away: false,
+        member: true,
+        admin: false,
+        words: state
+            .words
+            .iter()
+            .chain(&state.device.words)
+            .cloned()
+            .collect(),
+    });
 }
 
 fn fill_shown_room(state: &mut State) {

@@ -23,6 +23,8 @@ use crate::model::unread::CountSource;
 /// A request waits this many microseconds, so that the screen loads first and several reasons share one request.
 const DELAY_US: i64 = 2_000_000;
 const RETRY_US: i64 = 15_000_000;
+/// The time between two requests, in microseconds, while live frames cannot keep the whole copy current.
+const POLL_US: i64 = 300_000_000;
 const CHECK_INTERVAL_US: i64 = 1_000_000;
 /// After a pause of this many microseconds between two checks, the machine has slept, and the connection may be dead.
 const ASLEEP_US: i64 = 20_000_000;
@@ -248,8 +250,8 @@ fn ask(state: &mut State) {
 
 fn failed(state: &mut State, failure: &Failure) {
     state.offline.sync.overlapped = None;
-    // A copy that the node will not check may hold deleted texts.
-    if !failure.is_passing() {
+    // A copy that the node cannot check may hold deleted texts.
+    if failure.is_too_old() {
         forget(state);
     }
     state.offline.sync.is_unsupported = failure.is_too_old();
@@ -258,7 +260,7 @@ fn failed(state: &mut State, failure: &Failure) {
         if failure.is_passing() {
             RETRY_US
         } else {
-            DAY_US
+            POLL_US
         },
     );
 }
@@ -273,12 +275,21 @@ fn apply(state: &mut State, answer: CopyPage) {
         uid: me.uid.clone(),
         contact: state.now,
     });
+    offline.synced_at = Some(state.now);
+    offline.copy.user_name = Some(me.name.clone());
+    let groups = state
+        .calls
+        .groups
+        .iter()
+        .filter(|group| group.members.iter().any(|it| it.uid == me.uid));
+    offline.copy.groups = groups.cloned().collect();
     offline.copy.apply(answer);
     overlapped.into_iter().for_each(|it| change(state, it));
     state.offline.copy.expire(state.now);
     copy_headings(state);
     message_list::refresh_copied(state);
-    schedule(state, DAY_US);
+    let is_live = state.offline.unjoined_rooms().next().is_none();
+    schedule(state, if is_live { DAY_US } else { POLL_US });
 }
 
 fn copy_headings(state: &mut State) {

@@ -31,11 +31,14 @@ pub(crate) fn is_wanted(state: &State, at: usize, message: &Message) -> bool {
 }
 
 /// Notifies the user of a message, except during "do not disturb" and the quiet hours, or while the user reads the
-/// message's room.
+/// message in its room.
 pub fn ring(state: &mut State, at: usize, message: &Message) -> Vec<Effect> {
     let passes =
         state.personal.preferences.alarms_when_quiet == Some(true) && is_alarm_message(&message.id);
-    if visibility::is_reading(state, at) || (state.is_silenced_at(message.ts) && !passes) {
+    let is_folded = message.reply_to.is_some() && state.folds_replies_in(&state.rooms[at]);
+    if (visibility::is_reading(state, at) && !is_folded)
+        || (state.is_silenced_at(message.ts) && !passes)
+    {
         return Vec::new();
     }
     let unconfirmed = &mut state.notifications.unconfirmed;
@@ -61,6 +64,7 @@ pub fn ring(state: &mut State, at: usize, message: &Message) -> Vec<Effect> {
         state.held_back = Some(HeldBack {
             room,
             notice,
+            is_folded,
             earlier_count: others,
         });
         return Vec::new();
@@ -77,7 +81,9 @@ pub fn catch_up(state: &mut State) -> Vec<Effect> {
         return Vec::new();
     };
     let at = state.index_of(&held.room);
-    if at.is_none_or(|at| visibility::is_reading(state, at)) || state.is_silenced_at(state.now) {
+    if at.is_none_or(|at| visibility::is_reading(state, at) && !held.is_folded)
+        || state.is_silenced_at(state.now)
+    {
         return Vec::new();
     }
     let mut notice = held.notice;

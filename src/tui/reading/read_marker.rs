@@ -91,7 +91,8 @@ pub fn send_marker(state: &mut State, at: usize) -> Option<Effect> {
     let frame = marker_frame(room)?;
     (room.read_lost, room.count.was_read_since_asked) = (false, true);
     let name = room.name.clone();
-    if reads_folded(state, &state.rooms[at]) {
+    // `read_up_to` costs the node more than `read`.
+    if state.reads_folded(&state.rooms[at]) {
         send_folded(state, at);
         return None;
     }
@@ -99,13 +100,9 @@ pub fn send_marker(state: &mut State, at: usize) -> Option<Effect> {
     Some(state.send_request(RoomRequest::Read.in_room(name), frame))
 }
 
-fn reads_folded(state: &State, room: &TuiRoom) -> bool {
-    state.folds_replies_in(room) && state.calls.support != Support::No
-}
-
 /// Returns whether the user has read more of the room than the node's marker says.
 pub(crate) fn is_ahead_of(state: &State, room: &TuiRoom, stored: &VersionVector) -> bool {
-    if !reads_folded(state, room) {
+    if !state.folds_replies_in(room) {
         return !stored.includes(&room.read);
     }
     // `read_up_to` covers only messages, and the client's own marker covers all events.
@@ -126,11 +123,14 @@ fn send_folded(state: &mut State, at: usize) {
             folded: Some(true),
         };
         let name = room.name.clone();
+        state.rooms[at].timeline.may_have_unread_replies =
+            room.unread > 0 || !room.read.includes(&room.held);
         let asking = state.ask_node(request).on_failure(move |state, failure| {
             if failure.is_too_old() {
                 state.calls.support = Support::No;
             }
             if let Some(room) = state.find(&name) {
+                room.timeline.may_have_unread_replies = true;
                 room.read_lost |= failure.is_passing() || failure.is_too_old();
             }
         });

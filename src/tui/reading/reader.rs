@@ -78,7 +78,11 @@ pub fn scroll_to(state: &mut State, place: &ItemPosition) {
 
 /// Puts this message or notice at the top of the view, even if that leaves empty rows at the bottom.
 pub fn put_at_top(room: &mut TuiRoom, place: &ItemPosition) {
-    room.position = position_at(place, 0);
+    put_row_at_top(room, place, 0);
+}
+
+pub(crate) fn put_row_at_top(room: &mut TuiRoom, place: &ItemPosition, row: usize) {
+    room.position = position_at(place, row);
 }
 
 /// Scrolls only as far as necessary to show this message.

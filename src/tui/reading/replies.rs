@@ -10,6 +10,7 @@ use chat_protocol::health::ALARMS_APP_UID;
 use chat_protocol::requests::{NamedUser, ThreadSummary, URGENT_SIGN};
 use chat_protocol::server::Message;
 
+use crate::layout;
 use crate::model::room::TuiRoom;
 use crate::model::state::State;
 use crate::model::timeline::folded::{FoldInputs, FoldedReplies, ThreadPointer};
@@ -23,7 +24,13 @@ pub(crate) fn fold(state: &mut State) {
     let Some(room) = state.rooms.get(state.active) else {
         return;
     };
+    let beside = state
+        .thread
+        .as_ref()
+        .filter(|_| layout::has_thread_column(state.size));
+    let open_thread = beside.map(|pane| &pane.root);
     let inputs = FoldInputs {
+        open_thread: open_thread.cloned(),
         is_on: state.folds_replies_in(room),
         first_unread: room.first_unread.clone(),
         urgent_messages: state.calls.urgent.len(),
@@ -50,7 +57,9 @@ pub(crate) fn fold(state: &mut State) {
             .hidden
             .extend(replies.iter().map(|reply| reply.id.clone()));
         replies.retain(|reply| !reply.deleted && !state.ignored.hides(&reply.uid, &reply.from));
-        if let Some((last, pointer)) = replies.last().zip(pointer(state, room, root, &replies)) {
+        if open_thread != Some(root)
+            && let Some((last, pointer)) = replies.last().zip(pointer(state, room, root, &replies))
+        {
             folded.hidden.remove(&last.id);
             folded.pointers.insert(last.id.clone(), pointer);
         }
@@ -131,15 +140,16 @@ fn pointer(
             .iter()
             .filter(|reply| !state.is_me(&reply.uid)),
     );
-    let mentions_me = new.iter().any(|reply| state.is_named_in(reply, true));
+    let mentions = new.iter().filter(|reply| state.is_named_in(reply, true));
+    let mentions = Vec::from_iter(mentions.map(|reply| reply.id.clone()));
     let first = room.timeline.post(root).filter(|post| !post.ignored);
-    let is_needed =
-        mentions_me || first.is_none_or(|first| !new.is_empty() && !is_unread(&first.message));
+    let is_needed = !mentions.is_empty()
+        || first.is_none_or(|first| !new.is_empty() && !is_unread(&first.message));
     is_needed.then(|| ThreadPointer {
         root: root.clone(),
         new_replies: new.len() as u32,
         first_new: new.first().map(|reply| reply.id.clone()),
-        mentions_me,
+        mentions,
     })
 }
 

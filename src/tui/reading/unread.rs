@@ -49,6 +49,8 @@ pub fn set(
 ) {
     let count = &mut room.count;
     (count.unread, count.mentions, count.first) = (unread, mentions, first);
+    // The node counts the replies in followed threads as mentions, and these may not be loaded.
+    room.timeline.may_have_unread_replies |= mentions > 0;
     remove_live(room, includes);
 }
 

@@ -120,6 +120,11 @@ pub(crate) fn set_number(state: &mut State, typed: &str) -> Outcome {
         .get(state.active)
         .ok_or("no room is open: /join ROOM opens one")?;
     let (title, own) = (room.title(), state.number_of(state.active));
+    state
+        .device
+        .chosen_numbers
+        .retain(|chosen| Some(*chosen) != own);
+    state.device.chosen_numbers.insert(number);
     let numbers = &mut state.device.room_numbers;
     let other = numbers.insert(number, room.name.clone());
     match (own.filter(|own| *own != number), other) {

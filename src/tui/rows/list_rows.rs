@@ -36,6 +36,7 @@ fn whole_text(state: &State, shown: &MessageList) -> Option<Vec<Line<'static>>> 
         .filter(|_| matches!(shown.kind, ListKind::Pins(_) | ListKind::Saved))?;
     let (theme, area) = (state.theme, layout::search(state.size).list);
     let renderer = TextRenderer {
+        calls_me: &|_| false,
         theme,
         base: theme.plain(),
         me: None,

@@ -62,14 +62,16 @@ pub(super) fn linked(
     rows
 }
 
-/// Returns a row such as `↳ 3 new replies to ann: Who has the key?`. `last` is the time of the last reply.
+/// Returns a row such as `↳ 3 new replies to ann: Who has the key?`, and below it the replies that mention the user.
+/// `last` is the time of the last reply, and `above` the message above the row.
 pub(super) fn pointer(
     state: &State,
     room: &TuiRoom,
     pointer: &ThreadPointer,
     last: Ts,
+    above: Option<&MessageId>,
     cells: usize,
-) -> Line<'static> {
+) -> Vec<Line<'static>> {
     let (theme, threads) = (state.theme, &room.details.threads);
     let is_new = pointer.new_replies > 0
         && threads
@@ -85,21 +87,32 @@ pub(super) fn pointer(
     } else {
         (all, "")
     };
-    let (mention, style) = match (is_new, pointer.mentions_me) {
+    let (mention, style) = match (is_new, !pointer.mentions.is_empty()) {
         (true, true) => (" (mentions you)", theme.accent()),
         (true, false) => ("", theme.strong()),
         (false, _) => ("", theme.quiet()),
     };
     let noun = if count == 1 { "reply" } else { "replies" };
     let head = truncate(&format!("↳ {count} {new}{noun}{mention}"), cells);
-    let first = truncate(
-        &format!(" to {}", describe(state, room, &pointer.root)),
-        cells.saturating_sub(width(&head)),
-    );
-    Line::from(vec![
+    let thread = match above == Some(&pointer.root) {
+        true => " in the thread above".to_owned(),
+        false => format!(" to {}", describe(state, room, &pointer.root)),
+    };
+    let thread = truncate(&thread, cells.saturating_sub(width(&head)));
+    let mut rows = vec![Line::from(vec![
         Span::styled(head, style),
-        Span::styled(first, theme.quiet()),
-    ])
+        Span::styled(thread, theme.quiet()),
+    ])];
+    for id in pointer.mentions.iter().filter(|_| is_new) {
+        for mut row in wrap(
+            &[(&describe(state, room, id), theme.plain())],
+            cells.saturating_sub(2).max(2),
+        ) {
+            row.spans.insert(0, Span::styled("▎ ", theme.accent()));
+            rows.push(row);
+        }
+    }
+    rows
 }
 
 fn describe(state: &State, room: &TuiRoom, id: &MessageId) -> String {

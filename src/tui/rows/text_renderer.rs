@@ -35,6 +35,8 @@ pub struct TextRenderer<'a> {
     pub is_room: &'a dyn Fn(&str) -> bool,
     /// Returns whether the mention at the start of a text calls somebody. Only then is it highlighted.
     pub calls_somebody: &'a dyn Fn(&str) -> bool,
+    /// Returns whether a mention, such as `@room` or that of a group, includes the user.
+    pub calls_me: &'a dyn Fn(&str) -> bool,
     pub links: &'a Hyperlinks,
     /// The width of a row in cells.
     pub cells: usize,
@@ -202,6 +204,7 @@ impl TextRenderer<'_> {
             TextKind::Link => base.patch(theme.link()),
             TextKind::Address => theme.quiet(),
             TextKind::Warning => theme.warning(),
+            TextKind::Mention if (self.calls_me)(text) => base.patch(theme.accent()),
             TextKind::Mention if (self.calls_somebody)(text) => base.patch(theme.strong()),
             TextKind::Room if (self.is_room)(text.trim_start_matches('#')) => {
                 base.patch(theme.strong())

@@ -25,9 +25,6 @@ use crate::text::sanitize::{expand_tabs, pad, truncate, width};
 use crate::text::theme::Theme;
 use crate::text::wrap::wrap;
 
-/// Consecutive messages of one author show the name only once, unless they are at least this many microseconds apart.
-const SAME_AUTHOR_US: i64 = 300_000_000;
-
 /// Maximum number of names to show with a reaction.
 const REACTION_NAMES_MAX: usize = 3;
 
@@ -86,6 +83,10 @@ impl<'a> TimelineView<'a> {
     pub fn item_rows(&self, context: ItemContext<'_>, topmost: bool) -> Vec<Line<'static>> {
         let (before, place) = (context.before, context.place);
         let mut rows = Vec::new();
+        let id_above = before.and_then(|(_, above)| Some(&above.post()?.message.id));
+        if let Some(root) = id_above.filter(|id| self.is_own_root(id)) {
+            rows.extend(self.replies_rule(root));
+        }
         if before.is_none_or(|(above, _)| self.day(above.ts) != self.day(place.ts)) {
             rows.push(self.separator(&self.day(place.ts), self.theme.quiet()));
         }
@@ -110,17 +111,18 @@ impl<'a> TimelineView<'a> {
                 let above = before.map(|(_, above)| above).filter(is_whole);
                 let continued = !topmost
                     && rows.is_empty()
-                    && above.is_some_and(|above| is_continuation(above, &post.message));
+                    && above.is_some_and(|above| above.is_continued_by(&post.message));
                 let first = rows.len();
                 if let Some(pointer) = timeline.pointer(&post.message.id) {
-                    let line = quote_rows::pointer(
+                    let lines = quote_rows::pointer(
                         self.state,
                         self.room,
                         pointer,
                         place.ts,
+                        id_above,
                         self.text_cells(),
                     );
-                    self.push_body(Some(place.ts), None, vec![line], false, &mut rows);
+                    self.push_body(Some(place.ts), None, lines, false, &mut rows);
                 } else {
                     self.push_post(post, above, continued, &mut rows);
                 }
@@ -248,16 +250,12 @@ impl<'a> TimelineView<'a> {
     ) {
         let theme = self.theme;
         let message = &post.message;
-        let mentioned = self.state.me.as_ref();
+        let mentioned = self.state.reader();
         let mentioned = mentioned.filter(|_| match &message.reply_to {
             Some(id) if self.is_own_root(id) => self.state.is_named_in(message, true),
             _ => self.state.is_addressed_by(message, true),
         });
-        let text_style = if mentioned.is_some() {
-            theme.accent()
-        } else {
-            theme.plain()
-        };
+
         let mut tail = Vec::new();
         if message.edited.is_some() {
             tail.push((" (edited)", theme.quiet()));
@@ -287,7 +285,7 @@ impl<'a> TimelineView<'a> {
         let mut tail = &tail[..];
         if !words.is_empty() || files.is_empty() {
             let style = if message.text.is_some() {
-                text_style
+                theme.plain()
             } else {
                 theme.quiet()
             };
@@ -389,6 +387,9 @@ impl<'a> TimelineView<'a> {
             me,
             is_room: &|name| self.state.rooms.iter().any(|room| room.name == name),
             calls_somebody: &|mention| self.state.calls_somebody(self.room, mention),
+            calls_me: &|mention| {
+                me.is_some() && self.state.calls_in(mention) != chat_markup::Calls::default()
+            },
             links: &self.state.links.on_screen,
             cells: self.text_cells(),
         };
@@ -487,6 +488,17 @@ impl<'a> TimelineView<'a> {
         }
     }
 
+    /// Renders the line between a thread's first message and its replies.
+    fn replies_rule(&self, root: &MessageId) -> Option<Line<'static>> {
+        let messages = self.room.timeline.messages_newest_first();
+        let label = match messages.filter(|it| it.id != *root && !it.deleted).count() {
+            0 => return None,
+            1 => "1 reply".to_owned(),
+            count => format!("{count} replies"),
+        };
+        Some(self.separator(&label, self.theme.quiet()))
+    }
+
     /// Renders a horizontal line with a word in the middle.
     fn separator(&self, word: &str, style: Style) -> Line<'static> {
         let word = truncate(word, self.cells.saturating_sub(4));
@@ -533,31 +545,6 @@ fn join_names(names: &[String], named_max: usize) -> String {
             format!("{} and {others} others", many[..named_max].join(", "))
         }
     }
-}
-
-/// Returns whether the message follows a message of the same author within a short time. Such a message is shown
-/// without the author's name.
-fn is_continuation(above: &Item, message: &Message) -> bool {
-    match above {
-        Item::Post(post) => {
-            !is_me_action(message)
-                && post.message.uid == message.uid
-                && post.message.from == message.from
-                && message.ts.0 - post.message.ts.0 < SAME_AUTHOR_US
-        }
-        Item::Presence { .. } | Item::Note(_) => false,
-    }
-}
-
-/// Returns whether the whole text is in italics, as the command `/me` sends it. Such a message always shows its
-/// author's name.
-fn is_me_action(message: &Message) -> bool {
-    let text = message.text.as_deref().unwrap_or_default();
-    let within = |mark| {
-        let inner = text.strip_prefix(mark)?.strip_suffix(mark)?;
-        (!inner.is_empty() && !inner.contains(mark) && !inner.contains('\n')).then_some(())
-    };
-    within('*').or_else(|| within('_')).is_some()
 }
 
 fn prepend_spans(mut head: Vec<Span<'static>>, row: Line<'static>) -> Line<'static> {

@@ -9,7 +9,7 @@ use std::path::{Path, PathBuf};
 use std::time::{Duration, Instant};
 
 use chat_common::private_file;
-use chat_protocol::Uid;
+use chat_protocol::{Ts, Uid};
 use tokio::task::JoinSet;
 
 use super::now;
@@ -21,11 +21,13 @@ use crate::model::state::State;
 pub const OFFLINE_FOLDER: &str = "offline";
 /// A longer file cannot have been written by this client.
 const BYTES_MAX: u64 = 256 * 1024 * 1024;
+/// A client whose last contact is older, in microseconds, has been asleep or suspended and may have missed deletions.
+const CURRENT_US: i64 = 5_000_000;
 
 pub(super) struct OfflineFile {
     path: PathBuf,
-    /// The setting as it is on the disk.
-    is_turned_off: bool,
+    /// Whether the last write included `/offline on` or `off`.
+    writes_choice: bool,
     written_at: Option<Instant>,
     /// At most one write is under way.
     writing: JoinSet<io::Result<()>>,
@@ -39,6 +41,9 @@ struct Job {
     /// A client without a node must not bring back a file that a sign-out has removed.
     may_create: bool,
     turns_off: Option<bool>,
+    /// In these rooms, another client may know of deletions after `synced_at`.
+    unjoined_rooms: Vec<String>,
+    synced_at: Option<Ts>,
 }
 
 /// Deletes the offline copies in a chat's state folder that have expired, are damaged, or whose user is signed out.
@@ -74,7 +79,7 @@ impl OfflineFile {
         offline.copy.expire(state.now);
         OfflineFile {
             path,
-            is_turned_off,
+            writes_choice: false,
             written_at: None,
             writing: JoinSet::new(),
             has_failed: false,
@@ -83,12 +88,10 @@ impl OfflineFile {
 
     /// Starts the write that is due, if any. Returns whether it has put an error on the screen.
     pub(super) fn save_if_due(&mut self, state: &mut State) -> bool {
-        if let Some(Ok(result)) = self.writing.try_join_next() {
-            let had_failed = std::mem::replace(&mut self.has_failed, result.is_err());
-            if let (Err(error), false) = (result, had_failed) {
-                state.flash_news(format!("cannot save the offline copy: {error}"));
-                return true;
-            }
+        if let Some(Ok(result)) = self.writing.try_join_next()
+            && self.finish(result, state)
+        {
+            return true;
         }
         let pause = match state.offline.copy.unsaved {
             Unsaved::Nothing => return false,
@@ -102,24 +105,55 @@ impl OfflineFile {
         false
     }
 
-    /// Writes the last changes. A failure loses only what the nodes have too, so the program ends normally.
-    pub(super) async fn close(mut self, state: &mut State) {
-        self.writing.join_next().await;
+    /// Writes the last changes, and returns when the folder's lock is free.
+    pub(super) async fn flush(&mut self, state: &mut State) {
+        self.wait(state).await;
         if state.offline.copy.unsaved != Unsaved::Nothing {
             self.start(state);
-            self.writing.join_next().await;
+            self.wait(state).await;
         }
     }
 
+    async fn wait(&mut self, state: &mut State) {
+        if let Some(Ok(result)) = self.writing.join_next().await {
+            self.finish(result, state);
+        }
+    }
+
+    /// Makes a failed write due again. Returns whether it has put an error on the screen.
+    fn finish(&mut self, result: io::Result<()>, state: &mut State) -> bool {
+        let had_failed = std::mem::replace(&mut self.has_failed, result.is_err());
+        let Err(error) = result else { return false };
+        state.offline.has_unsaved_choice |= self.writes_choice;
+        let turns_off = self.writes_choice && state.offline.is_turned_off;
+        state.offline.copy.mark(if turns_off {
+            Unsaved::Urgent
+        } else {
+            Unsaved::Messages
+        });
+        if !had_failed {
+            state.flash_news(format!("cannot save the offline copy: {error}"));
+        }
+        !had_failed
+    }
+
     fn start(&mut self, state: &mut State) {
+        self.writes_choice = std::mem::take(&mut state.offline.has_unsaved_choice);
         let offline = &state.offline;
+        let is_awake = offline
+            .copy
+            .stamp
+            .as_ref()
+            .is_some_and(|it| it.contact.is_within(CURRENT_US, now()));
         let job = Job {
             path: self.path.clone(),
             copy: (offline.may_persist && !offline.is_turned_off).then(|| offline.copy.clone()),
-            may_create: offline.sync.is_current && state.has_node(),
-            turns_off: Some(offline.is_turned_off).filter(|now| *now != self.is_turned_off),
+            may_create: offline.sync.is_current && state.has_node() && is_awake,
+            turns_off: self.writes_choice.then_some(offline.is_turned_off),
+            unjoined_rooms: offline.unjoined_rooms().cloned().collect(),
+            synced_at: offline.synced_at,
         };
-        (self.is_turned_off, self.written_at) = (offline.is_turned_off, Some(Instant::now()));
+        self.written_at = Some(Instant::now());
         state.offline.copy.unsaved = Unsaved::Nothing;
         // After a failure, the old file may hold texts that have been deleted since.
         self.writing
@@ -146,8 +180,9 @@ impl Job {
         let Some((stamp, copy)) = stamped.filter(|_| !off.exists()) else {
             return remove(&self.path);
         };
-        let is_wanted = match read_stamp(&self.path) {
-            Some((stored, _)) => {
+        let stored = read_stamp(&self.path).map(|(stamp, _)| stamp);
+        let is_wanted = match &stored {
+            Some(stored) => {
                 self.may_create || (stored.uid == stamp.uid && stored.contact <= stamp.contact)
             }
             None => self.may_create || self.turns_off.is_some(),
@@ -155,7 +190,16 @@ impl Job {
         if !is_wanted {
             return Ok(());
         }
-        let (stamp, rooms) = (serde_json::to_string(stamp)?, serde_json::to_string(copy)?);
+        let mut copy = copy.clone();
+        if !self.unjoined_rooms.is_empty()
+            && stored.is_some_and(|it| it.uid == stamp.uid && Some(it.contact) > self.synced_at)
+            && let Some(newer) = read(&self.path)
+        {
+            for name in &self.unjoined_rooms {
+                copy.drop_missing_from(&newer, name);
+            }
+        }
+        let (stamp, rooms) = (serde_json::to_string(stamp)?, serde_json::to_string(&copy)?);
         private_file::replace(&self.path, &format!("{stamp}\n{rooms}\n"))
     }
 }
@@ -191,11 +235,9 @@ fn remove(path: &Path) -> io::Result<()> {
 
 #[cfg(test)]
 mod tests {
-    use chat_protocol::Ts;
-
     use super::*;
     use crate::model::offline_copy::DAY_US;
-    use crate::test_support::uid;
+    use crate::test_support::{TestClient, message, uid};
 
     fn job(folder: &Path, user: &str, days_old: i64, may_create: bool) -> Job {
         let stamp = Some(Stamp {
@@ -210,6 +252,8 @@ mod tests {
             }),
             may_create,
             turns_off: None,
+            unjoined_rooms: Vec::new(),
+            synced_at: None,
         }
     }
 
@@ -245,6 +289,45 @@ mod tests {
         prune_offline_copies(folder.path(), |_| true);
         other.run().unwrap();
         assert!(!other.path.exists());
+    }
+
+    #[test]
+    fn a_second_client_does_not_write_back_a_removed_text() {
+        let folder = tempfile::tempdir().unwrap();
+        let mut second = job(folder.path(), "ann", 0, true);
+        let room = serde_json::json!({
+            "scope": {"key": "k", "from": 0, "saved": []}, "heading": {"topic": ""}, "messages": [message(1, "bob", "secret")],
+        });
+        second
+            .copy
+            .as_mut()
+            .unwrap()
+            .rooms
+            .insert("ops".to_owned(), serde_json::from_value(room).unwrap());
+        second.unjoined_rooms.push("ops".to_owned());
+        let writes_text = || {
+            second.run().unwrap();
+            fs::read_to_string(&second.path).unwrap().contains("secret")
+        };
+        assert!(writes_text());
+        job(folder.path(), "ann", 0, true).run().unwrap();
+        assert!(!writes_text());
+    }
+
+    #[tokio::test]
+    async fn turning_off_writes_its_marker_each_time_and_after_a_failure() {
+        let folder = tempfile::tempdir().unwrap();
+        let (path, mut alice) = (folder.path().join("alice"), TestClient::new(80, 24));
+        let marker = sibling_path(&path, "off");
+        let mut file = OfflineFile::open(path, true, &mut alice.state);
+        for _ in 0..2 {
+            fs::create_dir(&marker).unwrap();
+            alice.submit("/offline off");
+            file.flush(&mut alice.state).await;
+            fs::remove_dir(&marker).unwrap();
+            file.flush(&mut alice.state).await;
+            fs::remove_file(&marker).expect("the marker exists");
+        }
     }
 
     #[test]

@@ -13,19 +13,19 @@ use crate::tty::terminal::Guard;
 
 impl Runtime {
     /// Handles the key. Like a terminal's Ctrl+Z, it also stops a script that has started the client.
-    pub(super) fn suspend_if_wanted(
+    pub(super) async fn suspend_if_wanted(
         &mut self,
         guard: &Guard,
         keyboard: &Keyboard,
     ) -> io::Result<()> {
         match std::mem::take(&mut self.state.shell.wants_suspend) {
-            true => self.suspend(Pid::from_raw(0), guard, keyboard),
+            true => self.suspend(Pid::from_raw(0), guard, keyboard).await,
             false => Ok(()),
         }
     }
 
     /// Stops `target`, which includes this process, and returns when it continues.
-    pub(super) fn suspend(
+    pub(super) async fn suspend(
         &mut self,
         target: Pid,
         guard: &Guard,
@@ -37,6 +37,10 @@ impl Runtime {
                 .show_flash("cannot suspend: there is no shell to return to");
             self.needs_draw = true;
             return Ok(());
+        }
+        // A stopped process would keep the lock, and block the other clients.
+        if let Some(file) = &mut self.offline_file {
+            file.flush(&mut self.state).await;
         }
         // The editor restores the terminal itself.
         if self.editor.is_running() {

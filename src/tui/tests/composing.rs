@@ -435,13 +435,13 @@ fn mentions_are_counted_separately_from_other_unread_messages() {
             .trim_end()
             .to_owned()
     };
-    assert_eq!(row(&alice, "1 #lobby"), "1 #lobby       !2 5");
+    assert_eq!(row(&alice, "1 #lobby"), "1 #lobby      !2 5");
     // On another device, the user reads some of these messages, among them one of the two mentions.
     alice.receive_frame(ServerFrame::Read(chat_protocol::server::ReadMoved {
         room: "lobby".to_owned(),
         since: [(origin(), 4)].into_iter().collect(),
     }));
-    assert_eq!(row(&alice, "1 #lobby"), "1 #lobby       !1 3");
+    assert_eq!(row(&alice, "1 #lobby"), "1 #lobby      !1 3");
     // A narrower screen shows only the number of mentions, not that of unread messages, to leave space for the room's
     // name.
     crate::conversation::rename(&mut alice.state, 0, "operations");

@@ -10,7 +10,7 @@ use ratatui::style::{Color, Modifier, Style};
 use super::markup::TokenKind;
 
 /// The colours for names among 256: mid-tones that are readable on black and on white, and unlike any accent.
-const MUTED_NAMES: [u8; 7] = [30, 31, 64, 65, 67, 100, 130];
+const MUTED_NAMES: [u8; 7] = [28, 30, 32, 62, 67, 130, 131];
 
 static HAS_256_COLOURS: AtomicBool = AtomicBool::new(false);
 
@@ -192,6 +192,11 @@ impl Theme {
 
     pub fn strong(self) -> Style {
         Style::new().add_modifier(Modifier::BOLD)
+    }
+
+    /// The style of the row above a pane.
+    pub(crate) fn heading(self) -> Style {
+        Style::new().add_modifier(Modifier::UNDERLINED)
     }
 
     pub fn good(self) -> Style {

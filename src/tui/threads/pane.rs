@@ -6,11 +6,11 @@ use chat_protocol::{MessageId, RoomRef, Ts, request};
 use crate::conversation;
 use crate::model::event::Effect;
 use crate::model::outcome::Outcome;
-use crate::model::room::{Membership, TuiRoom};
+use crate::model::room::{Membership, ScrollPosition, TuiRoom};
 use crate::model::state::State;
 use crate::model::state::thread_panes::ThreadPane;
 use crate::model::timeline::HistoryEdge;
-use crate::reading::{navigation, replies};
+use crate::reading::{navigation, replies, visibility};
 use crate::reading::{reader, selection};
 use crate::rooms::membership;
 
@@ -76,6 +76,9 @@ pub fn open_in(state: &mut State, room: &str, id: MessageId) -> Vec<Effect> {
 pub fn follow_up(state: &mut State) -> Vec<Effect> {
     load_if_due(state);
     if let Some(pane) = &state.thread
+        && pane.room.position == ScrollPosition::Newest
+        && !pane.room.holes
+        && visibility::is_watching(state)
         && let (Some(newest), Some(room)) = (
             pane.room.timeline.newest_ts(),
             state.rooms.get_mut(state.active),

@@ -33,6 +33,7 @@ pub(super) fn room_entered(state: &mut State, frame: RoomFrame) -> Vec<Effect> {
     // previously connected node may have failed to replicate the marker.
     let untold = room.read_lost || read_marker::is_ahead_of(state, &state.rooms[at], &frame.read);
     let room = &mut state.rooms[at];
+    room.timeline.may_have_unread_replies |= untold;
     room.read.merge(&frame.read);
     room.holes = !room.fresh && frame.more;
     let is_new = room.fresh && frame.created && !frame.private && frame.room != FIRST_ROOM;

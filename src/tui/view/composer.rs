@@ -16,6 +16,7 @@ use crate::text::sanitize::{pad, truncate, width};
 
 /// The composer shows a counter of the remaining characters once this many or fewer are left.
 const CHARS_LEFT_SHOWN_FROM: usize = 300;
+const WRITE_HERE: &str = "write here";
 
 /// Draws the composer, or only the rows around the cursor if the text does not fit. Returns the cursor's position on
 /// the screen.
@@ -57,11 +58,14 @@ pub fn draw(state: &State, area: Rect, buffer: &mut Buffer) -> Option<Position> 
             },
             Some(_) if state.attached().is_some() => "add a text, or just send",
             Some(_) if state.thread.is_some() => "reply in this thread",
-            Some(_) => "write here",
+            Some(_) => WRITE_HERE,
             None if state.is_external() => "commands only",
             None => "/join ROOM",
         };
         let hint = match state.keys.first(Action::Help) {
+            _ if here == WRITE_HERE && state.offline.is_shown => {
+                format!("{here}; sent when a server is back")
+            }
             Some(key) => format!("{here}, {key} for help"),
             None => format!("{here}, /help lists the keys"),
         };

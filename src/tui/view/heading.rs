@@ -20,10 +20,13 @@ use crate::text::theme::Theme;
 
 /// The smallest width, in cells, at which the heading says how many people are here, and names the key for the pins.
 const DETAILS_FROM_CELLS: usize = 60;
+/// The space between the topic and its neighbours.
+const GAP_CELLS: usize = 2;
 
 pub fn draw(state: &State, area: Rect, buffer: &mut Buffer) {
     let Some(room) = state.room() else { return };
     let theme = state.theme;
+    buffer.set_style(area, theme.heading());
     let threads = calls::thread_count_area(state, area);
     draw_lines(
         [Line::from(Span::styled(
@@ -42,13 +45,20 @@ pub fn draw(state: &State, area: Rect, buffer: &mut Buffer) {
         unread if unread.is_empty() => Span::styled(details(state, room, cells), theme.quiet()),
         unread => Span::styled(unread, theme.count(total_attention(&state.rooms).1)),
     };
-    let cells = cells.saturating_sub(width(&aside.content) + 1);
+    let gap = if aside.content.is_empty() {
+        1
+    } else {
+        GAP_CELLS
+    };
+    let cells = cells.saturating_sub(width(&aside.content) + gap);
     Line::from(aside).right_aligned().render(area, buffer);
-    let line = match (&state.thread, &room.with) {
+    let mut line = match (&state.thread, &room.with) {
         (Some(_), _) => thread_line(state, room, cells),
         (None, Some(other)) => topic_line(room, &state.beside_name(other), theme, cells),
         (None, None) => topic_line(room, &room.topic, theme, cells),
     };
+    // The title marks the pane that has the focus.
+    line.spans[0].style = theme.strong().patch(theme.chosen());
     draw_lines([line], area, buffer);
 }
 
@@ -61,6 +71,8 @@ pub fn draw_beside_thread(state: &State, area: Rect, buffer: &mut Buffer) {
             .map_or_else(|| room.topic.clone(), |other| state.beside_name(other));
         let cells = usize::from(area.width).saturating_sub(2);
         draw_lines([topic_line(room, &topic, state.theme, cells)], area, buffer);
+        let row = Rect::new(area.x, area.y, area.width.saturating_sub(1), 1);
+        buffer.set_style(row, state.theme.heading().patch(state.theme.quiet()));
     }
 }
 
@@ -104,9 +116,21 @@ fn topic_line(room: &TuiRoom, topic: &str, theme: Theme, cells: usize) -> Line<'
     Line::from(spans)
 }
 
-/// Returns the number of pins, and that of the people if the screen has no list of them.
+/// Returns the text at the right end, without the hints if they would shorten the topic.
 fn details(state: &State, room: &TuiRoom, cells: usize) -> String {
-    let (is_wide, pins) = (cells >= DETAILS_FROM_CELLS, room.details.pins.len());
+    let full = counts(state, room, cells >= DETAILS_FROM_CELLS);
+    let needed =
+        topic_line(room, &room.topic, state.theme, cells).width() + GAP_CELLS + width(&full);
+    if needed <= cells {
+        full
+    } else {
+        counts(state, room, false)
+    }
+}
+
+/// Returns the number of pins, and that of the people if the screen has no list of them.
+fn counts(state: &State, room: &TuiRoom, is_wide: bool) -> String {
+    let pins = room.details.pins.len();
     let key = state
         .keys
         .first_key(KeyAction::Feature(FeatureAction::Pins));
@@ -116,11 +140,8 @@ fn details(state: &State, room: &TuiRoom, cells: usize) -> String {
     let more = if room.details.has_more_pins { "+" } else { "" };
     let pins = (pins > 0).then(|| format!("{pins}{more} pinned{key}"));
     let has_list = screen_regions(state).people.width > 0;
-    let lacks_list = is_wide
-        && !has_list
-        && !room.is_direct()
-        && state.thread.is_none()
-        && !state.offline.is_shown;
+    let lacks_list =
+        is_wide && !has_list && !room.is_direct() && state.thread.is_none() && state.has_node();
     let parts: Vec<String> = pins
         .into_iter()
         .chain(lacks_list.then(|| people::count(state, room)))

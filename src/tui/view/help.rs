@@ -1,7 +1,7 @@
 //! Help, generated from the tables of keys and commands.
 
 use ratatui::buffer::Buffer;
-use ratatui::layout::{Constraint, Rect};
+use ratatui::layout::{Constraint, Margin, Rect};
 use ratatui::text::{Line, Span};
 
 use super::drawing::BORDER;
@@ -18,6 +18,8 @@ use crate::text::wrap::wrap;
 /// The columns that the help takes at most: on a usual screen, and on one that is wider than the second number.
 const COLUMNS: u16 = 80;
 const WIDE_COLUMNS: u16 = 120;
+/// The columns between the frame and the text, on each side.
+const PADDING: u16 = 1;
 
 /// The column with keys or commands takes the help's width divided by this number.
 const CELLS_PER_LABEL_CELL: usize = 3;
@@ -81,7 +83,7 @@ struct Entry {
 pub fn last_row(state: &State) -> usize {
     let cells = area(Rect::new(0, 0, state.size.0, state.size.1))
         .width
-        .saturating_sub(BORDER);
+        .saturating_sub(BORDER + 2 * PADDING);
     text(state, usize::from(cells))
         .len()
         .saturating_sub(page_rows(state))
@@ -118,12 +120,16 @@ pub fn draw(state: &State, row: usize, screen: Rect, buffer: &mut Buffer) {
     let on = key(Action::PageDown, "for more");
     let off = key(Action::Cancel, "closes");
     let title = format!(" help{on}{off} ");
-    let inner = draw_panel(&title, state.theme.quiet(), area, buffer);
+    let inner =
+        draw_panel(&title, state.theme.quiet(), area, buffer).inner(Margin::new(PADDING, 0));
     let lines = text(state, usize::from(inner.width));
     let last = lines.len().saturating_sub(page_rows(state));
     let search = match state.help_query.as_str() {
         _ if state.monitor.open => Line::default(),
-        "" => Line::styled("Type to search all keys and commands", state.theme.quiet()),
+        "" => Line::from(vec![
+            Span::styled("Search: ▏", state.theme.strong()),
+            Span::styled("a key, command or word", state.theme.quiet()),
+        ]),
         query => Line::styled(
             truncate(&format!("Search: {query}▏"), usize::from(inner.width)),
             state.theme.strong(),
@@ -185,9 +191,11 @@ fn essentials(state: &State, cells: usize) -> Vec<Line<'static>> {
         let label = binding.map_or(name.to_owned(), |(_, keys)| {
             keys.first().map_or("no key".to_owned(), Key::label)
         });
+        let is_second_key = binding.is_some_and(|(it, _)| it.topic == HelpSection::Selecting);
+        let indent = if is_second_key { "   " } else { " " };
         [
             Span::styled(
-                pad(&format!(" {label}"), ESSENTIAL_CELLS),
+                pad(&format!("{indent}{label}"), ESSENTIAL_CELLS),
                 theme.inline_code(),
             ),
             Span::raw(pad(help, (cells / columns).saturating_sub(ESSENTIAL_CELLS))),
@@ -213,13 +221,12 @@ fn essentials(state: &State, cells: usize) -> Vec<Line<'static>> {
         }
     }
     lines.push(Line::default());
-    lines.extend(wrap(
-        &[(
-            "Below: all commands, and all keys with their names for [tui.keys]",
-            theme.quiet(),
-        )],
-        cells,
-    ));
+    let key = state.keys.first(Action::PageDown);
+    let footer = format!(
+        "{}: all keys and commands",
+        key.as_deref().unwrap_or("Below")
+    );
+    lines.extend(wrap(&[(&footer, theme.quiet())], cells));
     lines
 }
 

@@ -32,11 +32,9 @@ pub fn draw(state: &State, area: Rect, buffer: &mut Buffer) {
         return;
     };
     let cells = usize::from(inner.width);
-    let heading = truncate(&format!(" {}", count(state, room)), cells);
-    let heading = if state.offline.is_shown {
-        " offline".to_owned()
-    } else {
-        heading
+    let heading = match state.has_node() {
+        true => truncate(&format!(" {}", count(state, room)), cells),
+        false => " people".to_owned(),
     };
     let heading = Line::from(Span::styled(heading, state.theme.quiet()));
     let people = members::listed(state, room);

@@ -5,7 +5,7 @@ use ratatui::buffer::Buffer;
 use ratatui::layout::Rect;
 use ratatui::style::Style;
 use ratatui::text::{Line, Span};
-use ratatui::widgets::{Block, Borders, Widget};
+use ratatui::widgets::{Block, Borders, Padding, Widget};
 
 use super::drawing::draw_lines;
 use crate::model::device_settings::RoomSection;
@@ -23,6 +23,8 @@ const TAB_TITLE_CELLS: usize = 16;
 
 /// The width in cells of the number of rooms that have no tab, such as ` +120 `.
 const OTHERS_CELLS: usize = 6;
+/// A narrower list needs every cell for the names.
+const PADDED_FROM_COLUMNS: u16 = 20;
 
 pub fn draw(state: &State, area: Rect, buffer: &mut Buffer) {
     if area.width < 4 {
@@ -30,6 +32,7 @@ pub fn draw(state: &State, area: Rect, buffer: &mut Buffer) {
     }
     let block = Block::new()
         .borders(Borders::RIGHT)
+        .padding(Padding::right(u16::from(area.width >= PADDED_FROM_COLUMNS)))
         .border_style(state.theme.quiet());
     let inner = block.inner(area);
     block.render(area, buffer);

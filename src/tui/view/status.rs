@@ -253,7 +253,7 @@ fn connection_text(state: &State) -> (&'static str, Vec<String>, Style) {
                 let middle = words.len() / 2;
                 words.insert(middle, format!("{what}: {short}; /whoami says more"));
             }
-            ("○", words, theme.wrong())
+            ("○", words, theme.plain())
         }
         ConnectionState::Closed { reason } => {
             let words = vec![format!("closed: {reason}"), "closed".to_owned()];

@@ -4,6 +4,7 @@ use std::cmp::Reverse;
 use std::collections::BTreeMap;
 use std::sync::Arc;
 
+use chat_protocol::requests::Group;
 use chat_protocol::requests::offline_copy::{
     CopyPage, CopyScope, EXPIRY_DAYS, NEWEST_MAX, PINS_MAX,
 };
@@ -23,6 +24,10 @@ pub(crate) struct OfflineCopy {
     #[serde(skip)]
     pub stamp: Option<Stamp>,
     pub since: Option<VersionVector>,
+    pub user_name: Option<String>,
+    /// The groups that the user is in.
+    #[serde(default)]
+    pub groups: Vec<Group>,
     pub rooms: BTreeMap<String, Arc<RoomCopy>>,
     #[serde(skip)]
     pub unsaved: Unsaved,
@@ -152,6 +157,25 @@ impl OfflineCopy {
         }
         self.mark(change);
         change != Unsaved::Nothing
+    }
+
+    /// Drops the texts of a room that `other` lacks. The next synchronization then loads everything again.
+    pub fn drop_missing_from(&mut self, other: &OfflineCopy, name: &str) {
+        let Some(room) = self.rooms.get_mut(name).map(Arc::make_mut) else {
+            return;
+        };
+        let (count, theirs) = (
+            room.messages.len(),
+            other.rooms.get(name).map_or(&[][..], |it| &it.messages),
+        );
+        room.messages.retain(|own| {
+            theirs
+                .iter()
+                .any(|it| it.id == own.id && it.text == own.text)
+        });
+        if room.messages.len() < count {
+            self.since = None;
+        }
     }
 
     pub fn drop_room(&mut self, name: &str) {

@@ -52,7 +52,7 @@ impl State {
 
     /// Returns the ways in which a text calls the user.
     pub(crate) fn calls_in(&self, text: &str) -> Calls {
-        let Some(me) = &self.me else {
+        let Some(me) = self.reader() else {
             return Calls::default();
         };
         let mut names = self.directory.own_former_names.clone();
@@ -95,7 +95,7 @@ impl State {
         let text = message
             .text
             .as_deref()
-            .filter(|_| !self.is_me(&message.uid));
+            .filter(|_| self.reader().is_some_and(|me| !me.is_author_of(message)));
         let calls = text.map(|text| self.calls_in(text));
         calls.is_some_and(|calls| calls.word || calls.room || (calls.here && was_online))
     }

@@ -5,7 +5,7 @@ use std::collections::BTreeSet;
 use chat_protocol::Ts;
 use chat_protocol::server::{Message, MessageUpdate};
 
-use super::State;
+use super::{Me, State};
 use crate::model::offline_copy::{OfflineCopy, RoomCopy};
 use crate::model::room::TuiRoom;
 
@@ -17,6 +17,12 @@ pub(crate) struct Offline {
     pub may_persist: bool,
     /// Whether the user has typed `/offline off` on this device.
     pub is_turned_off: bool,
+    /// Whether the disk lacks the last `/offline on` or `off`.
+    pub has_unsaved_choice: bool,
+    /// The copy's user, if the client has started without a server.
+    pub reader: Option<Me>,
+    /// When a node last checked the copy for this client.
+    pub synced_at: Option<Ts>,
     /// Whether the client is connected to a bridge that reaches no node.
     pub bridge_lacks_node: bool,
     /// Since when no node answers.
@@ -47,7 +53,22 @@ pub(crate) enum CopyChange {
     RoomLost(String),
 }
 
+impl Offline {
+    /// Returns the copied rooms whose edits and deletions do not arrive live.
+    pub(crate) fn unjoined_rooms(&self) -> impl Iterator<Item = &String> {
+        self.copy
+            .rooms
+            .keys()
+            .filter(|name| !name.starts_with('@') && !self.sync.rooms.contains(*name))
+    }
+}
+
 impl State {
+    /// Returns the user whose mentions are highlighted, even without a session.
+    pub(crate) fn reader(&self) -> Option<&Me> {
+        self.me.as_ref().or(self.offline.reader.as_ref())
+    }
+
     /// Returns whether requests reach a node.
     pub(crate) fn has_node(&self) -> bool {
         self.is_online() && !self.offline.bridge_lacks_node

@@ -21,6 +21,10 @@ impl State {
     /// Gives the free numbers to the rooms that have none, from the top down. A room keeps its number until the user
     /// leaves it. The shown room also takes the number of one that is not open, such as a conversation of an earlier run.
     pub(crate) fn number_rooms(&mut self) {
+        let device = &mut self.device;
+        device
+            .chosen_numbers
+            .retain(|number| device.room_numbers.contains_key(number));
         let free = |state: &State| {
             let numbers = &state.device.room_numbers;
             ROOM_NUMBERS
@@ -56,9 +60,11 @@ impl State {
         }
     }
 
-    /// A favourite without a number takes the highest one from a room that is neither a favourite nor shown.
+    /// A favourite without a number takes the highest one from a room that is neither a favourite nor shown,
+    /// unless the user has chosen that number.
     fn number_favourites(&mut self) {
         let (favourites, numbers) = (&self.device.favourites, &mut self.device.room_numbers);
+        let chosen = &self.device.chosen_numbers;
         let shown = self.rooms.get(self.active).map(|room| &room.name);
         for room in self
             .rooms
@@ -67,7 +73,8 @@ impl State {
         {
             if !numbers.values().any(|name| *name == room.name)
                 && let Some(name) = numbers
-                    .values_mut()
+                    .iter_mut()
+                    .filter_map(|(number, name)| (!chosen.contains(number)).then_some(name))
                     .rfind(|name| !favourites.contains(*name) && Some(&**name) != shown)
             {
                 name.clone_from(&room.name);

@@ -3,6 +3,7 @@
 use chat_protocol::{MessageId, Ts};
 
 use super::State;
+use super::calls::Support;
 use crate::model::room::TuiRoom;
 use crate::model::unread::CountSource;
 
@@ -26,8 +27,15 @@ pub(crate) struct ThreadPane {
 impl State {
     /// Returns whether the replies of this room appear only in their threads.
     pub(crate) fn folds_replies_in(&self, room: &TuiRoom) -> bool {
-        let has_threads = self.requests.are_sent && self.counting.source != CountSource::RoomList;
+        let has_threads = self.requests.are_sent
+            && self.counting.source != CountSource::RoomList
+            && self.calls.support != Support::No;
         has_threads && !self.device.shows_replies && !room.is_conversation()
+    }
+
+    /// Returns whether the room's next read marker has to leave replies unread.
+    pub(crate) fn reads_folded(&self, room: &TuiRoom) -> bool {
+        room.timeline.may_have_unread_replies && self.folds_replies_in(room)
     }
 
     /// Returns whether a reply to a message on the screen belongs into a thread that is not open.

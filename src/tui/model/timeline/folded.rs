@@ -27,6 +27,8 @@ pub(crate) struct FoldInputs {
     pub first_unread: Option<ItemPosition>,
     pub urgent_messages: usize,
     pub groups: usize,
+    /// The thread that is open beside the room, and so needs no pointer.
+    pub open_thread: Option<MessageId>,
 }
 
 /// A line that leads to replies which the user would otherwise miss.
@@ -35,7 +37,8 @@ pub(crate) struct ThreadPointer {
     pub root: MessageId,
     pub new_replies: u32,
     pub first_new: Option<MessageId>,
-    pub mentions_me: bool,
+    /// The new replies that mention the user. The pointer quotes them, because reading the room may read them too.
+    pub mentions: Vec<MessageId>,
 }
 
 impl Timeline {

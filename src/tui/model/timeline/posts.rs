@@ -6,12 +6,16 @@ use chat_protocol::server::{Message, MessageUpdate};
 use super::live_buffer::LiveChange;
 use super::{HistoryEdge, InsertResult, Item, Post, Timeline, position_of};
 
+/// Consecutive messages of one author show the name only once, unless they are at least this many microseconds apart.
+const SAME_AUTHOR_US: i64 = 300_000_000;
+
 impl Timeline {
     /// Inserts a message that has just arrived, or that the client had missed while it was offline. If the message lies
     /// outside the loaded part of the history, inserting it could leave a gap, so it goes to the live buffer instead.
     /// This can even happen to a loaded message. If several nodes have accepted it, the earliest timestamp wins, so a
     /// late copy can move the message before the loaded part.
     pub fn insert_live(&mut self, message: Message) -> InsertResult {
+        self.may_have_unread_replies |= message.reply_to.is_some();
         let known = self.positions.contains_key(&message.id);
         let is_newest = self
             .newest_position()
@@ -46,6 +50,7 @@ impl Timeline {
     /// Inserts a message at its position. If it is loaded already, merges the two copies.
     pub fn insert(&mut self, message: Message) -> InsertResult {
         self.folded.inputs = None;
+        self.may_have_unread_replies |= message.reply_to.is_some();
         let place = position_of(&message);
         let Some(held_at) = self.positions.get(&message.id).cloned() else {
             self.positions.insert(message.id.clone(), place.clone());
@@ -95,6 +100,33 @@ impl Timeline {
             self.folded.inputs = None;
         }
     }
+}
+
+impl Item {
+    /// Returns whether the message follows a message of the same author within a short time. Such a message is shown
+    /// without the author's name.
+    pub(crate) fn is_continued_by(&self, message: &Message) -> bool {
+        match self {
+            Item::Post(post) => {
+                !is_me_action(message)
+                    && post.message.uid == message.uid
+                    && post.message.from == message.from
+                    && message.ts.0 - post.message.ts.0 < SAME_AUTHOR_US
+            }
+            Item::Presence { .. } | Item::Note(_) => false,
+        }
+    }
+}
+
+/// Returns whether the whole text is in italics, as the command `/me` sends it. Such a message always shows its
+/// author's name.
+fn is_me_action(message: &Message) -> bool {
+    let text = message.text.as_deref().unwrap_or_default();
+    let within = |mark| {
+        let inner = text.strip_prefix(mark)?.strip_suffix(mark)?;
+        (!inner.is_empty() && !inner.contains(mark) && !inner.contains('\n')).then_some(())
+    };
+    within('*').or_else(|| within('_')).is_some()
 }
 
 /// Merges another copy of a message into `held`. The copy may be older, because it may come from a node that lags.

@@ -45,15 +45,15 @@ fn unread_replies_to_an_old_message_get_one_line_that_opens_the_thread() {
 fn a_live_mention_is_pointed_to_and_urgent_replies_and_alarms_are_shown_whole() {
     let mut alice = Alice::with_calls(vec![question()]);
     alice.receive_message(answer(2, "@oncall do you?"));
-    alice.sees("↳ 1 new reply (mentions you) to bob");
-    alice.does_not_see("do you?");
+    alice.sees("↳ 1 new reply (mentions you) in the thread above");
+    alice.sees("▎ lena: @oncall do you?");
     alice.hear(update(
         &answer(2, ""),
         9,
         "reactions",
         json!({"🚨": ["lena"]}),
     ));
-    alice.sees("do you?");
+    alice.sees("lena │ @oncall do you?");
     alice.receive_message(Message {
         uid: chat_protocol::Uid::parse("alarms").unwrap(),
         ..answer(10, "Nobody has acknowledged")
@@ -138,4 +138,58 @@ fn a_full_width_sign_mentions_a_known_person_except_in_code() {
         alice.pending_messages(0)[0].text(),
         "@bobさん ＠home `＠bob`"
     );
+}
+
+#[test]
+fn the_marker_is_folded_only_while_it_may_pass_replies() {
+    let mut alice = Alice::with_calls(vec![question()]);
+    alice.receive_message(answer(2, "in the vault"));
+    alice.wait(2);
+    alice.refuse("read_up_to", "unavailable", "busy");
+    alice.wait(2);
+    assert_eq!(
+        alice.answer("read_up_to", json!({"type": "done"}))["folded"],
+        true
+    );
+    assert!(!alice.has_sent_read());
+    alice.receive_message(message(3, "bob", "lunch?"));
+    alice.wait(2);
+    assert_eq!(alice.request("read_up_to"), None);
+    assert!(alice.has_sent_read());
+}
+
+#[test]
+fn a_folded_mention_rings_in_the_shown_room_unless_its_thread_is_open() {
+    let mut alice = Alice::with_calls(vec![question()]);
+    alice.receive_message(answer(2, "@alice?"));
+    alice.receive_message(answer(3, "@alice!"));
+    alice.wait(3);
+    assert_eq!(alice.bells(), 2);
+    alice.alt(KeyCode::Char('t'));
+    load_thread(&mut alice, &[]);
+    alice.receive_message(answer(4, "@alice"));
+    alice.wait(3);
+    assert_eq!(alice.bells(), 0);
+}
+
+#[test]
+fn a_pointer_goes_beside_its_thread_and_stays_new_if_nobody_was_looking() {
+    let mut alice = Alice::with_calls(vec![question()]);
+    alice.state.size = (200, 50);
+    alice.submit("/thread");
+    load_thread(&mut alice, &[]);
+    alice.looks_away();
+    alice.receive_message(answer(2, "@alice?"));
+    alice.sees("─ 1 reply ─");
+    alice.does_not_see("thread above");
+    alice.state.close_thread();
+    alice.wait(1);
+    alice.sees("1 new reply (mentions you)");
+}
+
+#[test]
+fn a_node_without_followed_threads_gets_no_folding() {
+    let mut alice = Alice::in_lobby(vec![question(), answer(2, "in the vault")]);
+    alice.refuse("preferences", "unknown_type", "unknown");
+    alice.sees("in the vault");
 }

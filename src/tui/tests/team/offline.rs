@@ -143,3 +143,66 @@ fn an_import_makes_the_room_load_again() {
     alice.hear(json!({"type": "history_changed"}));
     assert_eq!(alice.history_requests().len(), 1);
 }
+
+#[test]
+fn an_unjoined_room_is_checked_every_five_minutes_even_after_an_error() {
+    let mut alice = Alice::with_calls(Vec::new());
+    alice.wait(2);
+    let room =
+        json!({"room": "ops", "reset": {"key": "k", "from": 0, "saved": []}, "messages": []});
+    alice.answer(
+        "offline_copy",
+        json!({"type": "offline_copy", "persist": true, "rooms": [room], "since": {}}),
+    );
+    for _ in 0..2 {
+        (0..29).for_each(|_| alice.wait(10));
+        assert_eq!(alice.request("offline_copy"), None);
+        alice.wait(10);
+        alice.refuse("offline_copy", "forbidden", "no");
+        assert_eq!(alice.state.offline.copy.rooms.len(), 1);
+    }
+}
+
+#[test]
+fn the_monitor_does_not_extend_the_copy() {
+    let before = with_copy(None);
+    let mut alice = restarted(&before);
+    alice.state.monitor.is_whole_program = true;
+    alice.online("n1");
+    alice.wait(5);
+    assert_eq!(
+        alice.state.offline.copy.stamp,
+        before.state.offline.copy.stamp
+    );
+}
+
+#[test]
+fn after_a_restart_mentions_are_recognized_and_can_be_acknowledged() {
+    let (mut before, urgent) = (with_copy(None), message(6, "bob", "@oncall help"));
+    before.receive_message(urgent.clone());
+    before.hear(update(&urgent, 7, "reactions", json!({"🚨": ["bob"]})));
+    let mut alice = restarted(&before);
+    assert!(alice.state.is_named_in(&urgent, true));
+    alice.alt(KeyCode::Char('m'));
+    alice.press(KeyCode::Char('a'));
+    assert!(alice.state.is_acknowledging(&urgent.id));
+}
+
+#[test]
+fn a_reader_of_the_copy_stays_in_place_when_servers_come_and_go() {
+    let mut before = with_copy(None);
+    let messages = Vec::from_iter((6..55).map(|n| message(n, "bob", "more")));
+    for message in &messages {
+        before.receive_message(message.clone());
+    }
+    let mut alice = restarted(&before);
+    alice.press(KeyCode::PageUp);
+    let top = alice.state.rooms[0].top_item().cloned().unwrap();
+    alice.online("n1");
+    alice.offline();
+    alice.wait(2);
+    assert_eq!(alice.state.rooms[0].top_item(), Some(&top));
+    alice.online("n1");
+    alice.joined("lobby", messages, true);
+    assert_eq!(alice.state.rooms[0].top_item(), Some(&top));
+}

@@ -88,3 +88,14 @@ fn in_a_long_list_conversations_stay_in_sight_and_a_favourite_gets_a_number() {
     alice.sees("9 #infra-kubernetes-30");
     alice.sees("#infra-kubernetes-48");
 }
+
+#[test]
+fn a_favourite_does_not_take_a_chosen_number() {
+    let mut alice = with_60_rooms();
+    alice.submit("/number 9");
+    alice.submit("/join team-50");
+    alice.state.device.favourites.insert("team-42".to_owned());
+    alice.wait(1);
+    let numbers = &alice.state.device.room_numbers;
+    assert_eq!([&numbers[&8], &numbers[&9]], ["team-42", "lobby"]);
+}
