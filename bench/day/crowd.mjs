@@ -1,6 +1,7 @@
 // @ts-check
 // The simulated clients of a whole team.
 
+import { setTimeout as sleep } from "node:timers/promises";
 import { Page } from "./clients/page.mjs";
 import { Tally } from "./clients/session.mjs";
 import { Terminal } from "./clients/terminal.mjs";
@@ -59,6 +60,8 @@ export class Crowd {
       }
     };
     await Promise.all(range(STARTING_AT_ONCE).map(admit));
+    // A device has fetched its first offline copy on an earlier day.
+    while (now_s() < deadline_s && !this.clients.every(({ copy }) => copy.is_current)) await sleep(100);
     clearTimeout(watchdog);
     if (now_s() >= deadline_s) throw new Error(`the clients have not arrived within ${ARRIVAL_MAX_S} s`);
   }

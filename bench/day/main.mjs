@@ -32,6 +32,7 @@ const { values: options, positionals } = parseArgs({
   options: {
     programs: { type: "string", default: join(target, "release") },
     released: { type: "string" },
+    "without-copy": { type: "boolean" },
     people: { type: "string", default: "30,300" },
   },
 });

@@ -4,6 +4,7 @@
 import { setTimeout as sleep } from "node:timers/promises";
 
 import { nonce } from "../texts.mjs";
+import { OfflineCopy } from "./offline-copy.mjs";
 import { Room } from "./room.mjs";
 import { Session } from "./session.mjs";
 
@@ -43,6 +44,7 @@ export class Client extends Session {
   /** @type {{ room: string, id: string }[]} The followed threads with unread replies. */
   unread_threads = [];
   are_threads_due = false;
+  copy = new OfflineCopy(this);
 
   /**
    * The client knows its rooms from an earlier visit, and shows the first.
@@ -102,8 +104,13 @@ export class Client extends Session {
   }
 
   /** @param {string} text */
-  reply(text) {
-    return this.write(text, { reply_to: this.shown.messages.at(-1)?.id });
+  async reply(text) {
+    const id = this.shown.messages.at(-1)?.id;
+    if (!id) return;
+    this.ask({ type: "thread", room: this.shown.name, id });
+    this.ask({ type: "thread_state", id });
+    await this.write(text, { reply_to: id });
+    await this.request({ type: "read_thread", id: this.last_sent_id });
   }
 
   react() {
@@ -194,6 +201,7 @@ export class Client extends Session {
       if (since) for (const frame of answer.messages) this.add_message(room, frame);
       else
         [room.messages, room.has_older] = [answer.messages.map((one) => this.message_of(one)), answer.more];
+      room.may_have_unread_replies ||= answer.messages.some(({ reply_to }) => reply_to);
       room.forget_summaries();
       this.on_joined(room, answer);
     });
@@ -213,6 +221,7 @@ export class Client extends Session {
     this.ask({ type: "groups" });
     this.ask_unread_threads();
     this.ask({ type: "urgent_messages" });
+    this.copy.sync_soon();
   }
 
   ask_unread_threads() {
@@ -261,6 +270,7 @@ export class Client extends Session {
     if ((is_all_due || this.stale.size > 0) && now >= this.recount_from && !this.is_asking("unread"))
       this.count(is_all_due ? undefined : this.stale.values().next().value);
     if (this.are_threads_due && !this.is_asking("followed_threads")) this.ask_unread_threads();
+    void this.copy.sync_if_due(now);
     const room = this.shown;
     if (room.phase !== "live") return;
     if (room.messages.length < this.limits.screenful && room.has_older) this.load_older(room);
@@ -277,6 +287,9 @@ export class Client extends Session {
     if (room.unread === 0 && room.is_all_read()) return;
     [room.marker, room.read_at] = [{ ...room.since }, now];
     room.set_counts();
+    const id = room.may_have_unread_replies && room.messages.at(-1)?.id;
+    room.may_have_unread_replies = false;
+    if (id) return this.ask({ type: "read_up_to", room: room.name, id, folded: true });
     this.ask({ type: "read", room: room.name, since: room.since });
     this.recount_threads(room.name);
   }
@@ -378,6 +391,9 @@ export class Client extends Session {
       case "unread_changed":
         this.recount_threads(frame.room);
         return this.recount(frame.room);
+      case "saved_changed":
+      case "retention":
+        return this.copy.sync_soon();
       case "gap":
         return this.recount(frame.room);
     }
@@ -400,6 +416,7 @@ export class Client extends Session {
   add_message(room, frame) {
     const message = this.message_of(frame);
     room.messages.push(message);
+    room.may_have_unread_replies ||= message.is_reply;
     this.note_summary(room, message);
     if (message.uid === this.account.uid) return;
     room.unread++;

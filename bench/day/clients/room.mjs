@@ -17,6 +17,7 @@ export class Room {
   mentions = 0;
   first_unread_ts = Infinity;
   is_read_due = false;
+  may_have_unread_replies = false;
   read_at = -Infinity;
   /** @type {Record<string, number>} */
   marker = {};
@@ -50,5 +51,6 @@ export class Room {
   /** @param {Frame} [entry] Of an answer to `unread`. */
   set_counts({ count = 0, mentions = 0, first } = {}) {
     [this.unread, this.mentions, this.first_unread_ts] = [count, mentions, first?.ts ?? Infinity];
+    this.may_have_unread_replies ||= mentions > 0;
   }
 }

@@ -1,0 +1,40 @@
+// @ts-check
+// The requests by which a simulated client keeps its offline copy current. The copy outlasts a restart of the client.
+
+const IS_WANTED = !process.argv.includes("--without-copy");
+
+export class OfflineCopy {
+  /** @type {Map<string, string>} By room. */
+  keys = new Map();
+  since = {};
+  sync_at = Infinity;
+  is_current = !IS_WANTED;
+
+  /** @param {import("./client.mjs").Client} client */
+  constructor(client) {
+    this.client = client;
+  }
+
+  sync_soon() {
+    if (IS_WANTED) this.sync_at = Math.min(this.sync_at, performance.now() + 2000);
+  }
+
+  /** @param {number} now */
+  async sync_if_due(now) {
+    const { client } = this;
+    if (now < this.sync_at || client.is_asking("offline_copy")) return;
+    this.sync_at = Infinity;
+    const request = {
+      type: "offline_copy",
+      rooms: [...client.rooms.keys()],
+      have: [...this.keys.values()],
+      since: this.since,
+    };
+    const pages = [await client.request(request)];
+    for (let after; (after = pages.at(-1)?.next);) pages.push(await client.request({ ...request, after }));
+    if (!pages.at(-1)) return this.sync_soon();
+    for (const { room, reset } of pages.flatMap((page) => page?.rooms ?? []))
+      if (reset) this.keys.set(room, reset.key);
+    [this.since, this.is_current] = [pages[0]?.since, true];
+  }
+}
