@@ -63,9 +63,7 @@ const EXEMPT = {
     "src/view/search/SearchPanel.tsx",
   ],
   "typescript/no-this-alias": ["src/view/messages/list/virtualList.test.ts"],
-  "unicorn/no-new-array": [
-    "src/view/messages/list/prefixSums.test.ts",
-  ],
+  "unicorn/no-new-array": ["src/view/messages/list/prefixSums.test.ts"],
   "unicorn/no-useless-spread": [
     "../tests/e2e/navigation.test.mjs",
     "../tests/e2e/support/hostile-server.mjs",

@@ -8,7 +8,7 @@ import { assert_accessible } from "./support/axe.mjs";
 import { press } from "./support/administration.mjs";
 import { FULL_CHROMIUM, join_as, launch, say, say_and_wait } from "./support/browser.mjs";
 import { account, in_settings, message_action, new_private_room, type_room } from "./support/page-checks.mjs";
-import { program, root, start, until, workspace } from "./support/programs.mjs";
+import { program, start, until, workspace } from "./support/programs.mjs";
 import { each_security_view } from "./support/second-factor.mjs";
 import { DESKTOP, each_team_view, team_at_work, TOUCH_PHONE } from "./support/team.mjs";
 import { each_welcome_view, new_team } from "./support/welcome.mjs";

@@ -135,7 +135,7 @@ test("hostile names, rooms, topics and texts run no scripts and load nothing", {
   }
   // The page can open a direct conversation with a user whose name is one of the hostile texts.
   await page.getByRole("button", { name: "Show rooms" }).click();
-  await page.getByRole("navigation", { name: "Rooms" }).getByRole("link").last().click();
+  await page.getByRole("navigation", { name: "Rooms" }).getByRole("link").first().click();
   await page.getByRole("heading").first().waitFor();
   assert.deepEqual(await broken(page), []);
   assert.deepEqual(seen, []);

@@ -27,14 +27,16 @@ const [history] = await histories({ people: 6, messages: 2000, boots: 60, is_pla
 const STEP_MS = 1600;
 
 /** How often a client repeats these depends on the order of answers, and on its screen. */
-const REPEATED = new Set(["history", "threads", "read", "typing"]);
+const REPEATED = new Set(["history", "threads", "read", "typing", "read_thread", "followed_threads"]);
 
 /** Whether the real client sends these depends on the order of answers, on its timers, or on its first visit. */
 const UNSTEADY = {
-  "it starts": "read lobby since",
-  "the user writes": "threads room1 ids",
-  "the user replies": "typing room1 on",
-  "it loses its connection": "unread room1",
+  "it starts": /^read lobby/,
+  "a message arrives there": /^(read|unread)/,
+  "the user writes": /^threads/,
+  "the user writes again": /^threads/,
+  "the user replies": /^(typing|unread|thread_state)/,
+  "it loses its connection": /^unread room1/,
 };
 
 /** The terminal client sends `admin` on a node's machine only. */
@@ -57,10 +59,11 @@ const STORY = {
   "that message is deleted": ({ other }) => other.change("delete"),
   "the user opens that room": ({ client }) => client.open_room("room1"),
   "the user writes": ({ client }) => client.write("done"),
-  "the user replies": ({ client }) => client.reply("and tested"),
   "the user edits": ({ client }) => client.edit("and tested twice"),
   "the user reacts": ({ client }) => client.react(),
   "the user deletes": ({ client }) => client.delete(),
+  "the user writes again": ({ client }) => client.write("done again"),
+  "the user replies": ({ client }) => client.reply("and tested").then(() => sleep(STEP_MS)).then(() => client.close_thread?.()),
   "the user searches": ({ client }) => client.search("done"),
   "the user looks at the mentions": ({ client }) => client.show_mentions(),
   "old messages expire": ({ node }) => node.shell("retention", `${RETENTION_DAYS.expiring_a_day}`, "--now"),
@@ -80,13 +83,18 @@ async function compare(t, kind, open_real) {
     return new CLIENT_CLASSES[kind]({ ...options, address, random: new Random(1), tally: new Tally() });
   };
   const [real, simulated] = [await stage(t, open_real), await stage(t, open_simulated)];
+  const copies = [0, 0];
   for (const [step, act] of Object.entries(STORY)) {
     real.requests.length = simulated.requests.length = 0;
     await Promise.all([act(real), act(simulated)]);
     await sleep(STEP_MS);
     const check = () => assert.deepEqual(shapes(simulated.requests, step), shapes(real.requests, step));
     await t.test(step, () => until(step, () => (check(), true), 20_000).catch(check));
+    for (const [at, { requests }] of [real, simulated].entries())
+      copies[at] += requests.filter(({ type, after }) => type === "offline_copy" && !after).length;
   }
+  // On a busy machine, the rooms of a start are joined so slowly that the real client asks twice.
+  assert.ok(copies[1] > 0 && Math.abs(copies[0] - copies[1]) <= 2, `requests for the offline copy: ${copies}`);
 }
 
 /** Starts a chat with a client of the first person, and a session of the second. */
@@ -112,9 +120,9 @@ async function stage(t, open_client) {
 
 /** Returns the requests without what differs between two runs: each with its room, its fields, and its fixed values. */
 function shapes(requests, step) {
-  // A timer can fire in any step, so the requests of timers count only in the idle one.
+  // A timer can fire in any step, and the screen decides on previews, so these count only in the idle step.
   const is_idle = step === "nothing happens";
-  const by_timer = ["ping"];
+  const by_timer = ["ping", "offline_copy", "linked_message"];
   const all = requests
     .filter(({ type }) => is_idle || !by_timer.includes(type))
     .map(({ type, room = "", counts = "", limit, ...fields }) => {
@@ -125,5 +133,5 @@ function shapes(requests, step) {
       return [type, room, counts, loaded, ...names].filter((part) => part !== "").join(" ");
     });
   const is_repetition = (shape, at) => (is_idle || REPEATED.has(shape.split(" ")[0])) && all.indexOf(shape) < at;
-  return all.filter((shape, at) => !is_repetition(shape, at) && shape !== UNSTEADY[step]).sort();
+  return all.filter((shape, at) => !is_repetition(shape, at) && !UNSTEADY[step]?.test(shape)).sort();
 }

@@ -2,7 +2,7 @@
 // their rooms, and replaces a subscription that the browser has lost. It stores no messages.
 
 /** The build replaces this line: see `listFilesInWorker` in vite.config.ts. */
-const BUILD = {"hash":"53acc084911dbb77","script":"assets/index-B5RdjZZE.js","assets":["assets/ClosedLinks-Dvovh9mf.js","assets/CodeForm-DA6OXpLl.js","assets/Dialogs-D2_-lYsH.js","assets/EmojiPicker-809kQNe5.js","assets/ListPanels-CAKqQe_I.js","assets/NewPersonForm-U66xa_wZ.js","assets/SearchPanel-DRRUt40g.js","assets/SetupSteps-DNYgdErm.js","assets/ShortcutsHelp-CseQc9w_.js","assets/Switcher-0OF1WN8a.js","assets/TrialGuide-C87MzwdW.js","assets/codeHighlight-DIQW8qjk.js","assets/commandHelp-kMH3acMf.js","assets/emoji-C9ImELW1.js","assets/index-B5RdjZZE.js","assets/index-BEUDKR6t.css","assets/qrCode-uTFMRd6U.js","assets/rolldown-runtime-XKyaHtl9.js"]};
+const BUILD = {"hash":"0fbb82910314c47c","script":"assets/index-CPO1UMNV.js","assets":["assets/ClosedLinks-CmkLXiyP.js","assets/CodeForm-FqCSdlV3.js","assets/Dialogs-BvyFpDFZ.js","assets/EmojiPicker-CGPvSonG.js","assets/ListPanels-N4huuWr0.js","assets/NewPersonForm-BPUvTVgl.js","assets/SearchPanel-Bi9_Vy-k.js","assets/SetupSteps-CaU4jNNf.js","assets/ShortcutsHelp-DFacRYVG.js","assets/Switcher-BRqdGWan.js","assets/TrialGuide-CvviuhaT.js","assets/codeHighlight-DIQW8qjk.js","assets/commandHelp-kMH3acMf.js","assets/emoji-CmVHk9-B.js","assets/index-BEUDKR6t.css","assets/index-CPO1UMNV.js","assets/qrCode-uTFMRd6U.js","assets/rolldown-runtime-XKyaHtl9.js"]};
 
 /** The page's address. A proxy may serve the chat below a path, beside other chats that share the browser's caches. */
 const PAGE = new URL("./", location.href);

@@ -259,6 +259,8 @@ export function hostile_lines() {
   const lines = Object.keys(message).flatMap((key) => wrong.map((value) => ({ ...message, id: `m.${key}`, [key]: value })));
   const golden = readFileSync(new URL("../../golden/server.jsonl", import.meta.url), "utf8");
   const odd = new Set(golden.trim().split("\n").map((line) => JSON.parse(line).type));
+  // It has no fields that could be wrong, and makes the page load a history that this server does not keep.
+  odd.delete("history_changed");
   for (const type of odd) {
     // With a room, `expelled` is valid, and would take the page out of the room in which the test looks.
     lines.push({ type }, { type, room: type === "expelled" ? "elsewhere" : "lobby" }, { type, room: null, users: "x", messages: {}, since: [], re: {} });

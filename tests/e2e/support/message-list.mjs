@@ -17,6 +17,7 @@ export const text = (n) =>
 export async function open_list(browser, t, script, { fed = false, opens_at } = {}) {
   const server = await scripted(script);
   const context = await browser.newContext({ viewport: { width: 1200, height: 800 } });
+  await context.addInitScript(() => localStorage.setItem("chat.fold", "off"));
   if (fed) await context.addInitScript(server.feed);
   const page = await join_in(context, server.url, "mia");
   t.after(async () => {

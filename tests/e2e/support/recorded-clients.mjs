@@ -7,7 +7,6 @@ import { join } from "node:path";
 import { createInterface } from "node:readline";
 
 import { launch, room_is_open } from "./browser.mjs";
-import { composer } from "./stack.mjs";
 import { DESKTOP, room_link } from "./team.mjs";
 import { terminals } from "./tmux.mjs";
 
@@ -67,10 +66,19 @@ export async function real_page({ bridge, account, rooms, record }) {
     start: () => page.goto(`http://${proxy.address}/`).then(() => room_is_open(page)),
     open_room: (room) => room_link(page, room).click(),
     write: say,
-    reply: (text) => click_on_newest("Reply in thread").then(() => page.locator("[data-thread-composer]").waitFor()).then(() => say(text)).then(() => sleep(2000)).then(() => page.keyboard.press("Escape")),
+    async reply(text) {
+      await click_on_newest("Reply in thread");
+      await page.getByRole("button", { name: /follow$/i }).waitFor();
+      await say(text);
+    },
+    close_thread: () => page.getByRole("button", { name: "Close thread" }).click(),
     edit: (text) => click_on_newest("Edit").then(() => say(text)),
     react: () => click_on_newest("React with thumbs up"),
-    delete: () => click_on_newest("More actions").then(() => page.getByRole("menuitem", { name: "Delete" }).click()).then(() => page.getByRole("button", { name: "Delete permanently" }).click()),
+    async delete() {
+      await click_on_newest("More actions");
+      await page.getByRole("menuitem", { name: "Delete" }).click();
+      await page.getByRole("button", { name: "Delete permanently" }).click();
+    },
     async search(query) {
       await page.keyboard.press("Control+Shift+f");
       await page.getByRole("textbox", { name: "Words to find" }).fill(query);
@@ -130,6 +138,7 @@ export async function real_terminal({ servers, node, account, rooms, record }) {
     open_room: (room) => window.say(`/join ${room}`),
     write: (text) => window.say(text),
     reply: (text) => press_on_newest("r").then(() => window.say(text)),
+    close_thread: () => window.press("Escape"),
     edit: (text) => press_on_newest("e", "C-u").then(() => window.say(text)),
     react: () => press_on_newest("+", "Enter", "Escape"),
     delete: () => press_on_newest("d", "C-y", "Escape"),

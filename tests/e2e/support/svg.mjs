@@ -130,14 +130,13 @@ export function svg(captured, { columns, rows, title }) {
       const y = MARGIN + row * CELL.height;
       const wide = round(run.width * CELL.width);
       if (ground) grounds.push(`<rect x="${round(x)}" y="${round(y)}" width="${wide}" height="${CELL.height}" fill="${ground}"/>`);
+      if (run.style.underline) grounds.push(`<rect x="${round(x)}" y="${round(y + 16)}" width="${wide}" height="1" fill="${ink}"/>`);
       const look = [
         ink === INK ? "" : ` fill="${ink}"`,
         run.style.bold ? ' font-weight="bold"' : "",
         run.style.dim ? ' opacity="0.65"' : "",
         run.style.italic ? ' font-style="italic"' : "",
-        run.style.underline || run.style.struck
-          ? ` text-decoration="${run.style.underline ? "underline" : "line-through"}"`
-          : "",
+        run.style.struck ? ' text-decoration="line-through"' : "",
       ].join("");
       for (const piece of pieces(run)) {
         const at = round(x + piece.column * CELL.width);

@@ -14,10 +14,9 @@ import { initialConnection, type Connection, type PendingRequest } from "./conne
 import { Directory } from "./directory";
 import { type Offline, OfflineCopy } from "./offlineCopy";
 import type { OutboxEntry, UnreplicatedMessage } from "./outboxEntry";
-import { isGroup, mentionCount, newRoom, signedName, titleOf, type Room } from "./room";
+import { isConversation, isGroup, mentionCount, newRoom, signedName, titleOf, type Room } from "./room";
 import { initialRoomStates, type RoomStates } from "./roomStates";
 import { noneOnDemand, type OnDemand } from "./onDemand";
-import { isConversation } from "./state";
 
 export type { NotifySetting } from "./alertState";
 export type * from "./connection";

@@ -54,6 +54,6 @@ export function continueWithSession(
  */
 export function reloadConversations(context: UpdateContext): void {
   if (context.state.connection.phase !== "up") return;
-  context.state.needsConversations = true;
-  context.request({ type: "rooms" }, { kind: "rooms" });
+  // An earlier list that is still on its way must not use the flag up.
+  context.ask({ type: "rooms" }, (_answer, { state }) => void (state.needsConversations = true));
 }

@@ -1,6 +1,7 @@
 /** The text above a room's first loaded message. */
 import { type JSX, Match, Show, Switch } from "solid-js";
 import { DEFAULT_ROOM, hasNode, type Room } from "../../machine/model/state";
+import { describeStoring } from "../../machine/offline/storing";
 import { setPanel } from "../../machine/panels/ui";
 import { useChat } from "../context";
 import { lazyView } from "../lazyView";
@@ -19,6 +20,9 @@ export function HistoryStart(props: { room: Room; rendersAll: boolean }): JSX.El
           <p class="pulse pb-6" hidden={state.connection.phase === "ended"}>
             {state.connection.phase === "up" ? "Opening the room…" : "Waiting for the connection…"}
           </p>
+          <Show when={state.connection.tries > 0 && !state.isMember}>
+            <p class="pb-6">{describeStoring(state)}</p>
+          </Show>
         </Match>
         <Match when={props.room.hasOlder}>
           <p classList={{ pulse: hasNode(state) }} hidden={!props.rendersAll}>

@@ -46,8 +46,9 @@ export function useLinkedMessage(id: () => string | null): () => WireMessage | u
     const { copy, isShown } = state.offline;
     return isShown ? [...copy.rooms.keys()].map((room) => copy.find(room, one)).find(Boolean) : undefined;
   };
-  return () => {
+  const linked = () => {
     const message = state.linked[wanted() ?? ""]?.message ?? copied(wanted() ?? "");
     return message && !isIgnored(state, message.from, message.uid) ? message : undefined;
   };
+  return linked;
 }

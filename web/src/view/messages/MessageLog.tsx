@@ -28,6 +28,7 @@ import { HistoryStart } from "./HistoryStart";
 import type { NavigableList } from "./list/keyboard";
 import { createVirtualList } from "./list/virtualList";
 import type { RowEntry, VirtualList, RenderedRows } from "./list/types";
+import { movesToolbar } from "./MessageActions";
 import { MessageRow } from "./MessageRow";
 import { createJumpEffect } from "./jumpToMessage";
 import { createStagedRender } from "./stagedRender";
@@ -173,8 +174,8 @@ export function MessageLog(props: { room: Room }): JSX.Element {
           onListKey(event, toNavigableList(props.room, list, view, run, isMessage));
           leadToComposer(event);
         }}
-        onPointerOver={(event) => event.pointerType === "mouse" && setActiveId(messageIdOf(event.target))}
-        onPointerLeave={(event) => event.pointerType === "mouse" && setActiveId(null)}
+        onPointerOver={(event) => movesToolbar(event) && setActiveId(messageIdOf(event.target))}
+        onPointerLeave={(event) => movesToolbar(event) && setActiveId(null)}
         onClick={(event) => {
           // A tap on a button or a link has its own effect, and does not open the message's toolbar too.
           if (!event.target.closest("button, a")) setActiveId(messageIdOf(event.target));

@@ -22,7 +22,7 @@ export function usePersonItems(person: () => CurrentUser): () => MenuItem[] {
     const member = room?.members.find(({ uid }) => uid === person().uid);
     return room && member && !member.manager && isManager(state, room) ? room.name : null;
   });
-  return () => {
+  const entries = () => {
     const { name, uid } = person();
     const items = [
       dialogItem("Show profile", { kind: "person", name, uid }),
@@ -42,4 +42,5 @@ export function usePersonItems(person: () => CurrentUser): () => MenuItem[] {
       items.push(dialogItem("Manage or ban…", { kind: "admin", list: "people", row: `=${uid}` }));
     return items;
   };
+  return entries;
 }

@@ -20,6 +20,7 @@ import { loadThread } from "../../machine/threads/threads";
 import { sanitizeLine } from "../../text/sanitize";
 import { Composer } from "../composer/Composer";
 import { useChat } from "../context";
+import { movesToolbar } from "../messages/MessageActions";
 import { MessageRow } from "../messages/MessageRow";
 import { formatDay, isNewDay } from "../parts/displayTime";
 import { SidePanel } from "../parts/SidePanel";
@@ -32,7 +33,8 @@ const END_SLACK_PX = 48;
 
 export function ThreadPanel(props: { thread: Room }): JSX.Element {
   const { state, run } = useChat();
-  createEffect(on([() => state.sessionCount, createMemo(() => hasNode(state))], () => run(loadThread)));
+  const isConnected = createMemo(() => hasNode(state));
+  createEffect(on([() => state.sessionCount, isConnected], () => run(loadThread)));
   createEffect(
     on(
       () => [state.sessionCount, state.calls.isSupported, state.calls.threadChanges],
@@ -114,8 +116,8 @@ export function ThreadPanel(props: { thread: Room }): JSX.Element {
         data-messages
         class="relative min-h-0 flex-1 overflow-x-hidden overflow-y-auto"
         onScroll={noteEnd}
-        onPointerOver={(event) => event.pointerType === "mouse" && activate(event)}
-        onPointerLeave={(event) => event.pointerType === "mouse" && setActiveId(null)}
+        onPointerOver={(event) => movesToolbar(event) && activate(event)}
+        onPointerLeave={(event) => movesToolbar(event) && setActiveId(null)}
         onClick={(event) => event.target.closest("button, a") || activate(event)}
         onFocusIn={(event) => event.target.matches(":focus-visible") && activate(event)}
         onKeyDown={moveFocus}

@@ -2,7 +2,7 @@
  * Handles pasted text. Links, lists and tables become Markdown, and a button above the composer takes that back. For lines
  * of a log or of code, the button makes a code block, so that their `*` and `_` are not parsed.
  */
-import { createMemo, createSignal, type JSX, onCleanup, Show } from "solid-js";
+import { createMemo, createSignal, type JSX, onCleanup, onMount, Show } from "solid-js";
 import { messageTextOf } from "../../../machine/messages/composer";
 import type { Room } from "../../../machine/model/state";
 import { fenceFor, isInCodeBlock, looksLikeCode } from "../../../text/pastedCode";
@@ -23,7 +23,7 @@ export function PasteBar(props: { room: Room; area: () => HTMLTextAreaElement })
     setPasted({ text, plain });
   };
   // The window gets the event after the handler for pasted files.
-  addEventListener("paste", onPaste);
+  onMount(() => window.addEventListener("paste", onPaste));
   onCleanup(() => removeEventListener("paste", onPaste));
   /** The position of the pasted text in the draft, or -1 if that text is gone or is already inside a code block. */
   const place = createMemo(() => {
