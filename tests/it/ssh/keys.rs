@@ -81,7 +81,7 @@ async fn signing_out_a_new_password_and_a_ban_each_end_the_session_and_the_key()
         };
         accepted(client, request).await;
         terminal.wait_until("the end of the session", |screen| {
-            ["signed out", "removed"]
+            ["signed out", "banned you"]
                 .iter()
                 .any(|words| screen.contains(words))
         });

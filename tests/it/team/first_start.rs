@@ -309,7 +309,7 @@ fn a_restart_without_its_options_says_what_is_missing_and_how_scripts_get_in() {
     std::fs::create_dir_all(&authority).unwrap();
     std::fs::write(authority.join("chat.example.pem"), "").unwrap();
     let (text, _) = Up::spawn(&space, "0", &[]).started();
-    for words in ["only with --https chat.example", "chat app NAME"] {
+    for words in ["only with --https chat.example", "chat app create NAME"] {
         assert!(text.contains(words), "{text}");
     }
 }

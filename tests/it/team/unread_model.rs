@@ -1,7 +1,10 @@
 //! Plays sends, edits, deletions, expiry, replies in threads, changes of a group, reads on two devices, outages and changes of node, and compares the counts of
 //! two real nodes with a simple model. `CHAT_UNREAD_SEED` repeats one run.
 
-use chat::protocol::{RoomKey, RoomName, Ts};
+use std::collections::HashMap;
+
+use chat::node::store::SoftRow;
+use chat::protocol::{Origin, RoomKey, RoomName, Seq, Ts, Uid};
 use serde_json::{Value, json};
 
 use crate::cluster::{ClusterNode, cut_link, linked_pair, wait_until};
@@ -62,6 +65,25 @@ async fn enter(node: &ClusterNode, claim: Value) -> Client {
         client.join(room).await;
     }
     client
+}
+
+/// Returns the read markers that have changed on a node after this revision.
+async fn markers_since(node: &ClusterNode, rev: u64) -> HashMap<(Uid, RoomKey, Origin), Seq> {
+    let store = &node.node.shared().store;
+    let page = store
+        .read(move |reader| reader.soft_since(rev, 1000))
+        .await
+        .unwrap();
+    let marker = |row| match row {
+        SoftRow::Read {
+            uid,
+            room,
+            origin,
+            seq,
+        } => Some(((uid, room, origin), seq)),
+        _ => None,
+    };
+    page.rows.into_iter().filter_map(marker).collect()
 }
 
 impl Run {
@@ -193,7 +215,16 @@ impl Run {
         let Written { sent, room, .. } = &self.messages[at];
         self.marked[usize::from(*room == ROOMS[1])] = sent["ts"].as_i64();
         let request = json!({"type": "mark_unread", "room": room, "id": sent["id"]});
+        let before = *self.nodes[node].node.shared().store.soft_rev().borrow();
         accepted(&mut self.devices[node], request).await;
+        // Reading ends only a mark that its node knows of, and a mark need not change the counts that `check` waits for.
+        let mark = markers_since(&self.nodes[node], before).await;
+        wait_until("the other node has the mark", async || {
+            let known = markers_since(&self.nodes[1 - node], 0).await;
+            mark.iter()
+                .all(|(marker, seq)| known.get(marker) >= Some(seq))
+        })
+        .await;
     }
 
     /// Lets the messages of a room expire that are older than a chosen one.
