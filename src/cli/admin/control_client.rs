@@ -72,7 +72,9 @@ impl ControlClient {
         };
         match timeout(ANSWER_WAIT, exchanging).await {
             Ok(Ok(1..)) => Ok(line),
-            Ok(Ok(0) | Err(_)) => Err(failure("the node has closed the connection")),
+            Ok(Ok(0) | Err(_)) => Err(failure(
+                "the node has closed the connection without an answer; it may still run the command",
+            )),
             Err(_) => Err(failure(format!(
                 "{}; it may still run the command when it recovers",
                 no_answer(ANSWER_WAIT)

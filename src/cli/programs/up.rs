@@ -15,6 +15,16 @@ use crate::cli::process::ready_notice::{ReadyNotifier, ServingInfo};
 use crate::cli::process::stop_signal;
 use crate::cli::settings::secret;
 
+fn features(options: &FileOptions) -> Features {
+    Features {
+        files: options.up.settings(None),
+        notify: options.up_notify.options(),
+        health: options.up_health.options(),
+        team: options.up_team.team.clone(),
+        password_min: options.up_team.password_min,
+    }
+}
+
 pub(crate) async fn run(
     args: &Up,
     newer: &FileOptions,
@@ -47,14 +57,8 @@ pub(crate) async fn run(
     port_check::check_free(&wanted).await?;
     let stop = stop_signal::stop_signal()?;
     tls::reload_on_hangup(setup.tls.as_ref(), &stop)?;
-    let features = Features {
-        files: newer.up.settings(None),
-        notify: newer.up_notify.options(),
-        health: newer.up_health.options(),
-        team: newer.up_team.team.clone(),
-        password_min: newer.up_team.password_min,
-    };
-    let nodes = node::start_nodes(configs, &[], features, &newer.source).await?;
+
+    let nodes = node::start_nodes(configs, &[], features(newer), &newer.source).await?;
     let addresses = nodes.iter().map(|node| node.listen.to_string()).collect();
     let is_public = has_bridge && setup.is_public();
     for node in &nodes {

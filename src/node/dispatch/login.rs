@@ -244,7 +244,7 @@ pub(super) async fn check_password(
         shared.note_wrong_password(&key, &password);
         return Err(Refusal::new(
             ErrorCode::BadPassword,
-            format!("wrong name or password"),
+            "wrong name or password",
         ));
     };
     shared.end_sign_in(&key);

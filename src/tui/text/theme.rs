@@ -10,7 +10,7 @@ use ratatui::style::{Color, Modifier, Style};
 use super::markup::TokenKind;
 
 /// The colours for names among 256: mid-tones that are readable on black and on white, and unlike any accent.
-const MUTED_NAMES: [u8; 7] = [28, 30, 32, 62, 67, 130, 131];
+const MUTED_NAMES: [u8; 7] = [30, 32, 64, 67, 98, 130, 131];
 
 static HAS_256_COLOURS: AtomicBool = AtomicBool::new(false);
 

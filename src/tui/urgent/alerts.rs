@@ -80,6 +80,12 @@ pub fn acknowledge(state: &mut State, id: Option<MessageId>) -> Outcome {
         (Some(urgent), ..) => (urgent.room.clone(), urgent.id.clone()),
         (_, Some(message), _) => (message.room.clone(), message.id.clone()),
         (.., Some(_)) => return Err("this message does not wait for you".to_owned()),
+        (.., None) if state.me.is_none() => {
+            return Err(
+                "no server has answered yet; select the urgent message to acknowledge it"
+                    .to_owned(),
+            );
+        }
         (.., None) => return Err("no urgent message waits for you".to_owned()),
     };
     if !state.has_node() {

@@ -183,6 +183,8 @@ fn after_a_restart_mentions_are_recognized_and_can_be_acknowledged() {
     before.hear(update(&urgent, 7, "reactions", json!({"🚨": ["bob"]})));
     let mut alice = restarted(&before);
     assert!(alice.state.is_named_in(&urgent, true));
+    alice.alt(KeyCode::Char('y'));
+    assert!(alice.screen().contains("select the urgent message"));
     alice.alt(KeyCode::Char('m'));
     alice.press(KeyCode::Char('a'));
     assert!(alice.state.is_acknowledging(&urgent.id));
