@@ -76,11 +76,11 @@ test("ann takes the offer and closes the page; a mention is pushed and shown, an
   const offer = page.getByRole("region", { name: "Offer of notifications" });
   assert.equal(await offer.count(), 0);
   await bob.send("hello", { room: "@ann" });
-  await offer.getByText("even while this page is closed").waitFor();
+  await offer.getByText("even when the app is closed").waitFor();
   await room_link(page, /bob/).click();
   await article(page, "hello").waitFor();
   await page.reload();
-  await offer.getByText("even while this page is closed").waitFor();
+  await offer.getByText("even when the app is closed").waitFor();
   assert.equal(service.subscriptions.length, 0, "only a click subscribes");
   await offer.getByRole("button", { name: "Turn on notifications" }).click();
   await in_settings(page, is_pushing);
