@@ -93,6 +93,7 @@ test("messages of an ignored user are hidden and return when ignoring ends", asy
   await article(page, "noise before").first().waitFor();
   await article(page, "noise after").hover();
   await article(page, "noise after").getByRole("button", { name: "More actions" }).click();
+  await page.keyboard.press("ArrowDown");
   await page.getByRole("menuitem", { name: "Ignore lars" }).press("Enter");
   await article(page, "noise after").waitFor({ state: "detached" });
   await until("the composer has the focus", () => has_focus(composer(page)));

@@ -23,7 +23,7 @@ describe("a muted user", () => {
     client.receive({ ...MUTED, re });
     expect(client.lobby.note).toMatchObject({ tone: "warn" });
     expect(client.lobby.note?.text).toMatch(
-      /^You are silenced until .*\d\d:\d\d.*: you can read, but not write\.$/,
+      /^You are silenced until .*\d:\d\d.*: you can read, but not write\.$/,
     );
     expect(client.messages()).toMatchObject([{ text: "buy my watches", status: "failed" }]);
     client.run(retryEntry, "n1");

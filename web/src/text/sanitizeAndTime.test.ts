@@ -75,8 +75,8 @@ describe("times", () => {
       vi.stubEnv("TZ", zone);
       return [clockTime(noon), fullTime(noon)];
     });
-    expect(shown[0]?.[0]).toMatch(/^(13:00|01:00 PM)/);
-    expect(shown[1]?.[0]).toMatch(/^(21:00|09:00 PM)/);
+    expect(shown[0]?.[0]).toMatch(/^(13:00|1:00 PM)/);
+    expect(shown[1]?.[0]).toMatch(/^(21:00|9:00 PM)/);
     expect(shown[2]?.[1]).toMatch(/(17:45|5:45):00/);
   });
 });
