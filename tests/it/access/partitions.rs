@@ -310,7 +310,11 @@ async fn a_new_end_date_lifts_no_ban_at_any_node() {
             set_end_date("cleo", 3600),
         )
         .await;
-        assert_says(&try_join(node, by_token(&cleo)).await, "banned you");
+        // Version 0.4.0 goes on with "removed you", and later versions with "banned you".
+        assert_says(
+            &try_join(node, by_token(&cleo)).await,
+            "an administrator has",
+        );
     }
 }
 
