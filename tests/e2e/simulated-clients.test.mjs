@@ -27,12 +27,14 @@ const [history] = await histories({ people: 6, messages: 2000, boots: 60, is_pla
 const STEP_MS = 1600;
 
 /** How often a client repeats these depends on the order of answers, and on its screen. */
-const REPEATED = new Set(["history", "threads", "read", "typing", "read_thread", "followed_threads"]);
+const REPEATED = new Set(["history", "threads", "typing", "read_thread", "followed_threads"]);
+
+/** The page also moves its read marker when its layout changes, and sends it by a timer. So only the totals are compared. */
+const READ_MARKERS = ["read", "read_up_to"];
 
 /** Whether the real client sends these depends on the order of answers, on its timers, or on its first visit. */
 const UNSTEADY = {
-  "it starts": /^read lobby/,
-  "a message arrives there": /^(read|unread)/,
+  "a message arrives there": /^unread/,
   "the user writes": /^threads/,
   "the user writes again": /^threads/,
   "the user replies": /^(typing|unread|thread_state)/,
@@ -84,15 +86,19 @@ async function compare(t, kind, open_real) {
   };
   const [real, simulated] = [await stage(t, open_real), await stage(t, open_simulated)];
   const copies = [0, 0];
+  const marking_steps = [0, 0];
   for (const [step, act] of Object.entries(STORY)) {
     real.requests.length = simulated.requests.length = 0;
     await Promise.all([act(real), act(simulated)]);
     await sleep(STEP_MS);
     const check = () => assert.deepEqual(shapes(simulated.requests, step), shapes(real.requests, step));
     await t.test(step, () => until(step, () => (check(), true), 20_000).catch(check));
-    for (const [at, { requests }] of [real, simulated].entries())
+    for (const [at, { requests }] of [real, simulated].entries()) {
       copies[at] += requests.filter(({ type, after }) => type === "offline_copy" && !after).length;
+      if (requests.some(({ type }) => READ_MARKERS.includes(type))) marking_steps[at]++;
+    }
   }
+  assert.ok(Math.min(...marking_steps) > Math.max(...marking_steps) / 2, `steps with a read marker: ${marking_steps}`);
   // On a busy machine, the rooms of a start are joined so slowly that the real client asks twice.
   assert.ok(copies[1] > 0 && Math.abs(copies[0] - copies[1]) <= 2, `requests for the offline copy: ${copies}`);
 }
@@ -122,7 +128,7 @@ async function stage(t, open_client) {
 function shapes(requests, step) {
   // A timer can fire in any step, and the screen decides on previews, so these count only in the idle step.
   const is_idle = step === "nothing happens";
-  const by_timer = ["ping", "offline_copy", "linked_message"];
+  const by_timer = ["ping", "offline_copy", "linked_message", ...READ_MARKERS];
   const all = requests
     .filter(({ type }) => is_idle || !by_timer.includes(type))
     .map(({ type, room = "", counts = "", limit, ...fields }) => {
