@@ -3,6 +3,7 @@
 pub mod authorities;
 pub mod backoff;
 pub mod crashes;
+pub mod debounce;
 mod deprecated_aliases;
 pub mod dial;
 pub mod host;

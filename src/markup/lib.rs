@@ -11,7 +11,9 @@ mod extract;
 mod inline;
 mod links;
 mod mention_match;
+mod quoted_text;
 pub mod slack_markup;
+mod spans;
 mod table;
 #[cfg(test)]
 mod tests;
@@ -25,6 +27,7 @@ use chat_protocol::limits::TEXT_CHARS_MAX;
 pub use extract::{excerpt, link_addresses, plain_text, prose};
 pub use inline::{Inline, Link, Mark};
 pub use mention_match::{is_unspaced, mentions_in, name_prefix};
+pub use quoted_text::{convert_guarding_bots, without_bot_mentions};
 pub use table::{Alignment, Table};
 pub use word_index::WordIndex;
 

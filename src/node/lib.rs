@@ -17,6 +17,7 @@
 //! [`rooms`], `accounts`, `online`, `jobs`, [`replicator`] (the interface to other nodes), [`cluster`].
 
 pub mod accounts;
+mod apps;
 pub mod clock;
 pub mod cluster;
 pub mod config;

@@ -1,5 +1,6 @@
 //! Starts a node: binds the port, opens the data folder, loads the users, and starts the node's tasks.
 
+use super::jobs::apps;
 use std::io;
 use std::net::SocketAddr;
 use std::path::PathBuf;
@@ -124,6 +125,7 @@ pub(super) async fn start(
     shared
         .health
         .prepare(features.health, &shared.config.data, shared.now());
+    apps::restore_progress(&shared);
     let tasks = TaskTracker::new();
     tasks.spawn_boxed(health::answer_peers(Arc::clone(&shared)));
     start_engine(&shared, engine, opened.incarnation).await?;
@@ -157,10 +159,14 @@ pub(super) async fn start(
     })
 }
 
-/// Starts the jobs that look after health, rooms, old messages and files.
+/// Starts the jobs that look after health, apps, rooms, old messages and files.
 fn start_upkeep(shared: &Arc<Shared>) {
     // The engine has to outlast it, so it is among the short tasks, which end first.
     shared.tasks.spawn_boxed(health::run(Arc::clone(shared)));
+    shared
+        .tasks
+        .spawn_boxed(apps::keep_progress_saved(Arc::clone(shared)));
+    start_job(shared, "app rates", apps::watch_rates);
     start_job(shared, "housekeeping", housekeeping::run);
     start_job(shared, "unused rooms", unused_rooms::run);
     start_job(shared, "room changes", room_changes::run);

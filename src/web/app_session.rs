@@ -1,11 +1,12 @@
 //! The session in which the bridge acts for an app's token: for a webhook, a call of Slack's API, or `POST /send`.
 
+use std::sync::atomic::{AtomicBool, Ordering};
 use std::time::Duration;
 
 use chat_gateway::switchboard::BrowserSession;
-use chat_protocol::requests::{TypedRequest, decode_answer};
+use chat_protocol::requests::{AnyRequest, Rate, TypedRequest, decode_answer};
 use chat_protocol::server::Session;
-use chat_protocol::{ErrorCode, Refusal, request};
+use chat_protocol::{ErrorCode, MessageId, Refusal, answer, request};
 use tokio::time::{Instant, sleep};
 
 use super::app::App;
@@ -27,6 +28,7 @@ pub enum Presence {
 pub struct AppSession {
     pub session: BrowserSession,
     pub user: Session,
+    has_written: AtomicBool,
 }
 
 impl AppSession {
@@ -39,23 +41,42 @@ impl AppSession {
         presence: Presence,
     ) -> Result<AppSession, HttpError> {
         let session = open_session(app, caller)?;
-        let join = by_token(token, None, presence == Presence::Hidden);
+        let join = by_token(bare_token(token), None, presence == Presence::Hidden);
         let answer = ask_first(&session, &encode(join))
             .await
             .map_err(as_passing)?;
         let user = decode_answer(&answer)?;
-        Ok(AppSession { session, user })
+        Ok(AppSession {
+            session,
+            user,
+            has_written: AtomicBool::new(false),
+        })
     }
 
-    /// Waits if the node asks for that, because a retry of the whole HTTP request would reach the rate at the same write again.
+    /// Returns whether the message exists or has existed. An app that cannot read may still ask for the unknown names in its
+    /// own message.
+    pub async fn has_sent(&self, id: MessageId) -> Result<bool, Refusal> {
+        match self.ask(request::Uncalled { id }).await {
+            Err(error) if error.code.is_passing() => Err(error),
+            answer => Ok(answer.is_ok()),
+        }
+    }
+
+    /// Only the first write fails at a rate limit, which is then the app's. Other requests wait, because a retry of the whole
+    /// HTTP request would reach the limit at the same write again.
     pub async fn ask<R: TypedRequest>(&self, request: R) -> Result<R::Answer, Refusal> {
+        let is_write = matches!(
+            Into::<AnyRequest>::into(request.clone()).rule().rate,
+            Rate::Write
+        );
+        let may_wait = !is_write || self.has_written.swap(true, Ordering::Relaxed);
         let (line, deadline) = (encode(request), Instant::now() + RATE_WAIT_MAX);
         loop {
             let answer = ask_first(&self.session, &line)
                 .await
                 .map_err(|it| as_passing(it).refusal())?;
             let refusal = match decode_answer(&answer) {
-                Err(refusal) if refusal.code == ErrorCode::RateLimited => refusal,
+                Err(refusal) if refusal.code == ErrorCode::RateLimited && may_wait => refusal,
                 answer => return answer,
             };
             match refusal
@@ -72,6 +93,25 @@ impl AppSession {
 impl Drop for AppSession {
     fn drop(&mut self) {
         let _ = self.session.send_unanswered(&encode(request::Quit {}));
+    }
+}
+
+/// Removes the prefix by which Slack's libraries tell the kind of a token.
+pub fn bare_token(token: &str) -> &str {
+    let bare = ["xoxb-", "xapp-"]
+        .iter()
+        .find_map(|prefix| token.strip_prefix(prefix));
+    bare.unwrap_or(token)
+}
+
+/// Returns the names of the bots that quoted text must not mention. A node of version 0.4.0 names none.
+pub async fn bot_names(session: &BrowserSession) -> Result<Vec<String>, Refusal> {
+    let answer = ask_first(session, &encode(request::Bots {}))
+        .await
+        .map_err(|it| as_passing(it).refusal())?;
+    match decode_answer::<answer::Bots>(&answer) {
+        Err(refusal) if refusal.code == ErrorCode::UnknownType => Ok(Vec::new()),
+        answer => Ok(answer?.names),
     }
 }
 

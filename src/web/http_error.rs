@@ -77,10 +77,10 @@ impl HttpError {
 
 impl HttpError {
     /// Returns the error as plain text, for webhook senders, which expect Slack-style responses. A temporary error gets
-    /// status 503 with `Retry-After`, because most senders retry only on 503.
+    /// status 503 with `Retry-After`, because most senders retry only on 503. A rate limit keeps its 429.
     pub fn into_text_response(mut self) -> Response<Body> {
         let Refusal { code, message, .. } = self.refusal();
-        if code.is_passing() {
+        if code.is_passing() && code != ErrorCode::RateLimited {
             self.status = StatusCode::SERVICE_UNAVAILABLE;
             self.retry_after = self.retry_after.or(Some(HOOK_RETRY_AFTER));
         }

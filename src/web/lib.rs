@@ -235,6 +235,9 @@ impl Bridge {
     /// Tells the browsers that the web bridge is shutting down, waits until they have received the notice, and ends all
     /// tasks.
     pub async fn stop(self) {
+        if let Some(api) = &self.app.slack_api {
+            api.close_sockets().await;
+        }
         reporting::say_goodbye(&self.app).await;
         self.app.stop.cancel();
         self.app.gateway.switchboard.end_all();

@@ -7,6 +7,7 @@ use std::time::Duration;
 
 use chat_common::lock::lock;
 use chat_gateway::switchboard::{BrowserSession, add_field, without_token};
+use chat_markup::without_bot_mentions;
 use chat_protocol::outgoing_text::verbatim;
 use chat_protocol::requests::decode_answer;
 use chat_protocol::{
@@ -17,6 +18,7 @@ use serde::Deserialize;
 use tokio::time::Instant;
 
 use super::app::App;
+use super::app_session::bot_names;
 use super::http_error::HttpError;
 use super::send::{
     ask_first, by_token, encode, error_to_result, joining, open_session, relay, sign_in_briefly,
@@ -99,7 +101,7 @@ pub async fn send_one_shot(
     let made_the_room =
         !room.is_direct() && is_new_room(&relay(&session, joining(room.clone())).await?);
     let text = match call.plain {
-        true => verbatim(&call.text),
+        true => without_bot_mentions(&verbatim(&call.text), &bot_names(&session).await?),
         false => call.text,
     };
     let send = request::Send {

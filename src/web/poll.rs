@@ -252,7 +252,9 @@ pub fn session_bearer(headers: &HeaderMap) -> Option<&str> {
 pub fn authorization_bearer(headers: &HeaderMap) -> Option<&str> {
     let value = headers.get(header::AUTHORIZATION)?.to_str().ok()?;
     let (scheme, token) = value.split_once(' ')?;
-    scheme.eq_ignore_ascii_case("bearer").then(|| token.trim())
+    scheme
+        .eq_ignore_ascii_case("bearer")
+        .then(|| crate::app_session::bare_token(token.trim()))
 }
 
 /// Returns the error for a session that does not exist or has ended.

@@ -2,7 +2,7 @@
 // their rooms, and replaces a subscription that the browser has lost. It stores no messages.
 
 /** The build replaces this line: see `listFilesInWorker` in vite.config.ts. */
-const BUILD = {"hash":"0fbb82910314c47c","script":"assets/index-CPO1UMNV.js","assets":["assets/ClosedLinks-CmkLXiyP.js","assets/CodeForm-FqCSdlV3.js","assets/Dialogs-BvyFpDFZ.js","assets/EmojiPicker-CGPvSonG.js","assets/ListPanels-N4huuWr0.js","assets/NewPersonForm-BPUvTVgl.js","assets/SearchPanel-Bi9_Vy-k.js","assets/SetupSteps-CaU4jNNf.js","assets/ShortcutsHelp-DFacRYVG.js","assets/Switcher-BRqdGWan.js","assets/TrialGuide-CvviuhaT.js","assets/codeHighlight-DIQW8qjk.js","assets/commandHelp-kMH3acMf.js","assets/emoji-CmVHk9-B.js","assets/index-BEUDKR6t.css","assets/index-CPO1UMNV.js","assets/qrCode-uTFMRd6U.js","assets/rolldown-runtime-XKyaHtl9.js"]};
+const BUILD = {"hash":"505a5043a5dcbea7","script":"assets/index-CaHpRh2X.js","assets":["assets/ClosedLinks-CBwKlZu0.js","assets/CodeForm-shzUMH8f.js","assets/Dialogs-B2g0Wxuy.js","assets/EmojiPicker-p7byYq4x.js","assets/ListPanels-BQsbjirt.js","assets/NewPersonForm-J_4KA9HV.js","assets/SearchPanel-vlwVsTvU.js","assets/SetupSteps-C_HZ1R6B.js","assets/ShortcutsHelp-vet_m3Ia.js","assets/Switcher-CYRydfy3.js","assets/TrialGuide-DvMPjAev.js","assets/codeHighlight-DIQW8qjk.js","assets/commandHelp-kMH3acMf.js","assets/emoji-CKgppryn.js","assets/index-BEUDKR6t.css","assets/index-CaHpRh2X.js","assets/qrCode-uTFMRd6U.js","assets/rolldown-runtime-XKyaHtl9.js"]};
 
 /** The page's address. A proxy may serve the chat below a path, beside other chats that share the browser's caches. */
 const PAGE = new URL("./", location.href);

@@ -50,8 +50,8 @@ pub struct NodeArgs {
     /// it is acknowledged anyway within a quarter of a second
     #[arg(long, value_name = "COUNT", default_value_t = 2, value_parser = clap::value_parser!(u32).range(1..=7))]
     pub copies: u32,
-    /// Messages a second for a session, in bursts of four times that; 0 turns off this limit, and also the limits on
-    /// other requests and on connections
+    /// Messages a second for a session, in bursts of four times that, and for an app, in bursts of 200 times that; 0 turns
+    /// off these limits, and also those on other requests and on connections
     #[arg(long, value_name = "COUNT", default_value_t = 5)]
     pub rate: u32,
     /// Serve GET /metrics for Prometheus at this address: the metrics of all nodes, as this node knows them

@@ -4,7 +4,7 @@ use std::io::IsTerminal;
 use std::time::Duration;
 
 use chat_client::ClientEvent;
-use chat_markup::signed_mentions;
+use chat_markup::{signed_mentions, without_bot_mentions};
 use chat_protocol::accounts::AccountAnswer;
 use chat_protocol::outgoing_text::{messages, verbatim};
 use chat_protocol::printed::printed;
@@ -17,7 +17,7 @@ use super::files::upload;
 use super::script_client::{ScriptClient, SignIn};
 use super::stdin;
 use crate::cli::args::{Send, SendFiles};
-use crate::cli::process::asking::Ask;
+use crate::cli::process::asking::{Ask, unless_too_old};
 use crate::cli::process::exit_error::{ExitError, failure, print_notice};
 
 const PROGRAM: &str = "chat send";
@@ -39,12 +39,39 @@ pub(crate) async fn run(args: &Send, options: &SendFiles) -> Result<(), ExitErro
     }
     let sign_in = args.token_file.clone().map_or(SignIn::Brief, SignIn::App);
     let mut script = ScriptClient::connect(PROGRAM, &args.person, sign_in).await?;
+    if !is_markdown(args)
+        && texts
+            .iter()
+            .any(|it| !signed_mentions(it.as_str()).is_empty())
+    {
+        guard_bots(&mut script, &mut texts).await?;
+    }
     upload::check_links(&mut script, args, &texts).await?;
     let mut last_nonce = None;
     if has_files {
         last_nonce = Some(upload::attach(&mut script, args, &files, options, &mut texts).await?);
     }
     deliver(script, &args.room, texts, last_nonce, options.urgent).await
+}
+
+/// Plain text often quotes other people, as the title of a commit does, so it must not command a bot.
+async fn guard_bots(script: &mut ScriptClient, texts: &mut [Text]) -> Result<(), ExitError> {
+    let asked = timeout(SEND_TIMEOUT, script.ask(request::Bots {})).await;
+    let answer = asked.map_err(|_| failure("no node answers any more; nothing was sent"))??;
+    let bots = unless_too_old(answer)?
+        .map(|it| it.names)
+        .unwrap_or_default();
+    for text in texts {
+        let guarded = without_bot_mentions(text.as_str(), &bots);
+        if guarded != text.as_str() {
+            print_notice(
+                PROGRAM,
+                "plain or piped text mentions no bot; to give a bot a command, use --markdown",
+            );
+            *text = Text::parse(&guarded).map_err(failure)?;
+        }
+    }
+    Ok(())
 }
 
 pub(crate) fn nothing_to_send() -> ExitError {
@@ -134,11 +161,7 @@ fn read_markdown(args: &Send, is_urgent: bool) -> Result<String, ExitError> {
         Some(text) if !from_input => text.clone(),
         Some(_) | None => stdin::read(args.encoding)?,
     };
-    let is_markdown = if from_input {
-        args.markdown || by_hand
-    } else {
-        !args.plain
-    };
+    let is_markdown = is_markdown(args);
     // Within a block of code, the names would call nobody.
     Ok(
         match text
@@ -151,6 +174,13 @@ fn read_markdown(args: &Send, is_urgent: bool) -> Result<String, ExitError> {
             None => as_markdown(&text, is_markdown),
         },
     )
+}
+
+fn is_markdown(args: &Send) -> bool {
+    match args.text.as_deref() {
+        None | Some("-") => args.markdown || std::io::stdin().is_terminal(),
+        Some(_) => !args.plain,
+    }
 }
 
 /// Converts a text that is not Markdown so that it looks as in a terminal.

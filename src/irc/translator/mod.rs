@@ -31,12 +31,13 @@ mod service;
 mod sign_in;
 mod updates;
 
-use std::collections::VecDeque;
+use std::collections::{HashMap, VecDeque};
 use std::net::IpAddr;
-use std::sync::Arc;
 use std::sync::atomic::AtomicBool;
+use std::sync::{Arc, Mutex};
 use std::time::Instant;
 
+use chat_common::debounce::Debouncer;
 use chat_protocol::fact::Rank;
 use chat_protocol::requests::PrintedUrgent;
 use chat_protocol::{MessageId, RoomRef, Ts, Uid};
@@ -81,6 +82,7 @@ pub struct Shared {
     pub frames: FrameCache,
     pub people: Arc<People>,
     pub receipts: Receipts,
+    pub is_app_by_author: Mutex<HashMap<Uid, bool>>,
     /// Whether the bridge has had no node for longer than a change of nodes takes.
     pub is_link_lost: AtomicBool,
 }
@@ -133,6 +135,7 @@ pub struct Translator {
     quits: Option<Box<Quits>>,
     keep_alive: KeepAlive,
     printed_urgent: PrintedUrgent,
+    held_edits: Debouncer<MessageId, updates::edits::Edit>,
     out: Output,
     is_closed: bool,
 }
@@ -189,6 +192,7 @@ impl Translator {
             are_rooms_stale: false,
             requests: Requests::default(),
             quits: None,
+            held_edits: Debouncer::default(),
             printed_urgent: PrintedUrgent::default(),
             keep_alive: KeepAlive::new(now.instant),
             out: Output::default(),
@@ -201,6 +205,7 @@ impl Translator {
         self.now = now;
         if now.instant >= self.deadline() && !self.is_closed {
             self.retry_if_due();
+            self.show_rested_edits();
             self.settle_quits_if_due();
             self.keep_alive_if_due();
         }
@@ -208,7 +213,11 @@ impl Translator {
 
     /// Returns when [`Translator::tick`] has something to do.
     pub fn deadline(&self) -> Instant {
-        let others = [self.requests.retry_at(), self.quits_deadline()];
+        let others = [
+            self.requests.retry_at(),
+            self.quits_deadline(),
+            self.held_edits.deadline(),
+        ];
         let keep_alive = self.keep_alive_deadline();
         others.into_iter().flatten().fold(keep_alive, Instant::min)
     }

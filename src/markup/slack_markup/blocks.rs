@@ -1,4 +1,4 @@
-//! Converts the blocks of Slack's Block Kit. Controls that cannot become a link, such as menus, are left out.
+//! Converts the blocks of Slack's Block Kit. Controls that cannot become a link, such as menus, show only their labels.
 
 use serde_json::Value;
 
@@ -69,14 +69,46 @@ pub(super) fn buttons(controls: &[Value]) -> Styled {
     Styled::joined(controls.iter().map(button), " · ")
 }
 
+/// Returns whether a block or an attachment has something that people are meant to press or fill in, other than a link.
+pub fn has_controls(part: &Value) -> bool {
+    let actions = if part["type"] == "actions" {
+        &part["elements"]
+    } else {
+        &part["actions"]
+    };
+    elements(actions)
+        .iter()
+        .chain([&part["accessory"], &part["element"]])
+        .any(is_control)
+        || elements(&part["blocks"]).iter().any(has_controls)
+}
+
+fn is_control(element: &Value) -> bool {
+    element.is_object() && element["type"] != "image" && string(&element["url"]).is_empty()
+}
+
 fn button(control: &Value) -> Styled {
-    let address = string(&control["url"]);
-    if address.is_empty() {
-        return Styled::default();
+    // In an attachment, a label is a string.
+    let words = |label: &Value| string(label.get("text").unwrap_or(label)).to_owned();
+    if !is_control(control) {
+        return plain_text(&words(&control["text"])).linked(string(&control["url"]));
     }
-    // In an attachment, the label is a string.
-    let label = control["text"].get("text").unwrap_or(&control["text"]);
-    plain_text(string(label)).linked(address)
+    let options = Vec::from_iter(
+        elements(&control["options"])
+            .iter()
+            .map(|it| words(&it["text"])),
+    );
+    let labels = [
+        words(&control["text"]),
+        words(&control["placeholder"]),
+        options.join(" / "),
+        words(&control["name"]),
+        words(&control["type"]),
+    ];
+    let label = labels.iter().find(|it| !it.trim().is_empty());
+    label
+        .map(|label| plain_text(&format!("[{label}]")))
+        .unwrap_or_default()
 }
 
 fn context(parts: &[Value], names: &dyn Names) -> Document {

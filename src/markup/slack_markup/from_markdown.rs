@@ -1,4 +1,4 @@
-//! Converts a message to Slack's markup, for bots.
+//! Converts a message for bots: to Slack's markup, or only as far as Slack changes what people type.
 //!
 //! Invariant: each `<` of the result begins a link, a mention or a room that the message has too. Slack's markup has no
 //! other way to write these, so a bot cannot take a user's text for one.
@@ -6,26 +6,60 @@
 #[cfg(test)]
 mod tests;
 
-use chat_protocol::text::clean;
+use chat_protocol::text::{clean, clean_to_edit};
 
+use crate::spans::{SpanKind, spans};
 use crate::{
-    Block, Calls, Inline, Link, ListItem, Mark, fold_name, mentions_in, parse_blocks, signed_names,
+    Block, Calls, Inline, ListItem, Mark, fold_name, mentions_in, parse_blocks, signed_names,
 };
 
 /// Finds Slack's ids of users and channels. Names have no `@` or `#`.
 pub trait Ids {
     fn user(&self, name: &str) -> Option<String>;
     fn channel(&self, name: &str) -> Option<String>;
+
+    /// A quote, such as a forwarded message, mentions no app.
+    fn is_app(&self, _name: &str) -> bool {
+        false
+    }
+}
+
+/// Replaces only mentions, rooms, links, `&`, `<` and `>`, because any other character may belong to a command.
+pub fn as_typed(text: &str, ids: &dyn Ids) -> String {
+    let text = &clean_to_edit(text);
+    let (mut result, mut copied) = (String::new(), 0);
+    for span in spans(text) {
+        let piece = &text[span.range.clone()];
+        result += &escaped(&text[copied..span.range.start]);
+        result += &match span.kind {
+            SpanKind::Mention { is_in_quote } => Converter {
+                text,
+                ids,
+                is_in_quote,
+            }
+            .mention(piece),
+            SpanKind::Room => room(piece, ids),
+            SpanKind::Link { address, label } => link(&address, &escaped(&text[label])),
+        };
+        copied = span.range.end;
+    }
+    result + &escaped(&text[copied..])
 }
 
 pub fn from_markdown(text: &str, ids: &dyn Ids) -> String {
     let text = clean(text, true);
-    Converter { text: &text, ids }.blocks(&parse_blocks(&text))
+    Converter {
+        text: &text,
+        ids,
+        is_in_quote: false,
+    }
+    .blocks(&parse_blocks(&text))
 }
 
 struct Converter<'a> {
     text: &'a str,
     ids: &'a dyn Ids,
+    is_in_quote: bool,
 }
 
 impl Converter<'_> {
@@ -35,7 +69,12 @@ impl Converter<'_> {
             Block::Heading { text, .. } => format!("*{}*", self.inlines(text)),
             Block::Code { text, .. } => format!("```{}```", escaped(text)),
             Block::Quote(blocks) => {
-                format!("&gt; {}", self.blocks(blocks).replace('\n', "\n&gt; "))
+                let quoted = Converter {
+                    is_in_quote: true,
+                    ..*self
+                }
+                .blocks(blocks);
+                format!("&gt; {}", quoted.replace('\n', "\n&gt; "))
             }
             Block::List(items) => {
                 Vec::from_iter(items.iter().map(|item| self.item(item))).join("\n")
@@ -83,26 +122,11 @@ impl Converter<'_> {
             }
             Inline::Code(code) if code.contains('`') => format!("```{}```", escaped(code)),
             Inline::Code(code) => format!("`{}`", escaped(code)),
-            Inline::Link(link) => self.link(link),
+            Inline::Link(it) => link(&it.address, &self.inlines(&it.label).replace('\n', " ")),
             Inline::Mention(text) => self.mention(text),
-            Inline::Room(text) => match self.ids.channel(&text[1..]) {
-                Some(id) => format!("<#{id}|{}>", escaped(&text[1..])),
-                None => escaped(text),
-            },
+            Inline::Room(text) => room(text, self.ids),
         });
         pieces.collect()
-    }
-
-    fn link(&self, link: &Link) -> String {
-        let (address, label) = (
-            escaped(&link.address),
-            self.inlines(&link.label).replace('\n', " "),
-        );
-        let target = address.replace('|', "%7C");
-        match label == address {
-            true => format!("<{target}>"),
-            false => format!("<{target}|{label}>"),
-        }
     }
 
     /// In a script without spaces, `text` may go on after the name. The longest name that calls somebody counts.
@@ -112,6 +136,7 @@ impl Converter<'_> {
             let calls = || Calls::of(self.text, &names, &[]);
             match (folded.as_str(), self.ids.user(word)) {
                 _ if mentions_in(text, word).is_empty() => None,
+                _ if self.is_in_quote && self.ids.is_app(word) => None,
                 (_, Some(id)) => calls().signed_name.then(|| format!("@{id}")),
                 ("here", None) => calls().here.then(|| "!here".to_owned()),
                 ("room" | "channel" | "all" | "everyone", None) => {
@@ -125,6 +150,23 @@ impl Converter<'_> {
             Some((reference, word)) => format!("<{reference}>{}", escaped(&text[1 + word.len()..])),
             None => escaped(text),
         }
+    }
+}
+
+fn room(text: &str, ids: &dyn Ids) -> String {
+    match ids.channel(&text[1..]) {
+        Some(id) => format!("<#{id}|{}>", escaped(&text[1..])),
+        None => escaped(text),
+    }
+}
+
+/// `label` is escaped already.
+fn link(address: &str, label: &str) -> String {
+    let address = escaped(address);
+    let target = address.replace('|', "%7C");
+    match label == address {
+        true => format!("<{target}>"),
+        false => format!("<{target}|{label}>"),
     }
 }
 

@@ -22,13 +22,18 @@ use serde_json::Value;
 use crate::compose::Document;
 use attachments::Dialect;
 
+pub use blocks::has_controls;
 pub use emoji::{emoji, emoji_name};
-pub use from_markdown::{Ids, from_markdown};
+pub use from_markdown::{Ids, as_typed, from_markdown};
 
 /// Finds the names of users and channels by Slack's ids. Names have no `@` or `#`.
 pub trait Names {
     fn user(&self, id: &str) -> Option<String>;
     fn channel(&self, id: &str) -> Option<String>;
+
+    fn group(&self, _id: &str) -> Option<String> {
+        None
+    }
 }
 
 /// For webhooks, which come without a list of users and channels.

@@ -97,7 +97,7 @@ fn reference(target: &str, label: Option<&str>, names: &dyn Names) -> Option<Ref
     } else if let Some(id) = id_after("#") {
         Some(mention('#', id, names.channel(id)))
     } else if let Some(id) = id_after("!subteam^") {
-        Some(mention('@', id, None))
+        Some(mention('@', id, names.group(id)))
     } else if let Some(all @ ("here" | "channel" | "everyone" | "group")) = id_after("!") {
         Some(mention('@', all, None))
     } else if let Some(date) = target.strip_prefix("!date^") {

@@ -157,7 +157,11 @@ impl<'a> RichText<'a> {
                 field("channel_id"),
                 self.names.channel(field("channel_id")),
             ),
-            "usergroup" => self.mention('@', field("usergroup_id"), None),
+            "usergroup" => self.mention(
+                '@',
+                field("usergroup_id"),
+                self.names.group(field("usergroup_id")),
+            ),
             "broadcast" => format!("@{}", field("range")),
             "emoji" => emoji_of(piece),
             "date" if field("fallback").is_empty() => piece["timestamp"]

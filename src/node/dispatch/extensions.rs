@@ -96,7 +96,7 @@ async fn run(
             OfflineCopy(it) => offline_copy::page(context()?, it).await?,
             LinkedMessage(it) => message_links::read(context()?, it.id).await?,
             Locate(it) => message_links::locate(context()?, it.id).await?,
-            MessageAt(it) => message_links::message_at(context()?, &it.room, it.ts).await?,
+            MessageAt(it) => message_links::message_at(context()?, &it.room, it.ts, it.deleted == Some(true)).await?,
             Find(it) => search::wide(context()?, &it.query, it.room, it.before, it.limit).await?,
             RoomFiles(it) => search::files(context()?, &it.room, it.before).await?,
 
@@ -144,6 +144,10 @@ async fn run(
             AdminItem(it) => admin(&it.zone).item(it.list, &it.id).await?,
             AdminChange(it) => admin(&it.zone).change(it).await?,
 
+            AppTurn(it) => bots::turn(context()?, it)?,
+            AppConversations(it) => bots::conversations(context()?, it.after).await?,
+            FindRoles(it) => bots::roles(context()?, &it.users)?,
+            Bots(_) => bots::names(context()?),
             AppRooms(_) => bots::rooms(context()?).await?,
             AppEvents(it) => bots::events(context()?, it.after, it.since.unwrap_or_default(), it.done).await?,
             NodeState(_) => shared.node_state(),

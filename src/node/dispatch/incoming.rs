@@ -170,12 +170,21 @@ fn admit(
         Rate::Other => Kind::Request,
     };
     let checked = match session.check_limit(kind) {
-        Verdict::Pass => check_rights(session, rule),
+        Verdict::Pass => check_rights(session, rule).and_then(|()| check_app_rate(session, kind)),
         Verdict::Refuse(_) if revokes => check_rights(session, rule),
         Verdict::Refuse(refusal) => Err(refusal),
         Verdict::Flood => return Err(end_flood(session)),
     };
     checked.map_err(|refusal| refuse(session, re.clone(), refusal))
+}
+
+fn check_app_rate(session: &NodeSession, kind: Kind) -> Result<(), Refusal> {
+    match session.user() {
+        Some(user) if kind == Kind::Message && matches!(user.rights, Rights::App { .. }) => {
+            session.shared().check_app_rate(&user.uid)
+        }
+        _ => Ok(()),
+    }
 }
 
 /// Checks that the session may make this request: an app, for example, may only use the rooms that it was granted.

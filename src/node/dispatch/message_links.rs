@@ -10,8 +10,16 @@ pub(super) async fn locate(
     context: &RequestContext,
     id: MessageId,
 ) -> Result<answer::Located, RequestError> {
+    location(context, id, false).await
+}
+
+async fn location(
+    context: &RequestContext,
+    id: MessageId,
+    finds_deleted: bool,
+) -> Result<answer::Located, RequestError> {
     let (room, message) = readable_message(context, &id).await?;
-    if message.deleted {
+    if message.deleted && !finds_deleted {
         return Err(no_such_message().into());
     }
     Ok(answer::Located {
@@ -43,6 +51,7 @@ pub(super) async fn message_at(
     context: &RequestContext,
     room: &RoomRef,
     ts: Ts,
+    finds_deleted: bool,
 ) -> Result<answer::Located, RequestError> {
     let rooms = context.stored_rooms(&context.authorize_room(room)?);
     let (store, held) = (&context.shared.store, context.shared.store.held());
@@ -51,7 +60,12 @@ pub(super) async fn message_at(
         .await?;
     let own = ids.iter().find(|id| id.uid() == context.user.uid);
     let other = ids.first().filter(|_| !context.user.rights.only_sends());
-    locate(context, own.or(other).ok_or_else(no_such_message)?.clone()).await
+    location(
+        context,
+        own.or(other).ok_or_else(no_such_message)?.clone(),
+        finds_deleted,
+    )
+    .await
 }
 
 /// Returns a message, which may be deleted, and its room. The refusal is the same for a message that does not exist and

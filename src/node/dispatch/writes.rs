@@ -3,6 +3,7 @@
 //! Each event is queued in the store immediately, so a session's events are stored in the order of its requests. The
 //! response is sent once enough nodes have written the event to disk.
 
+use chat_common::lock::lock;
 use chat_protocol::accounts::AccountAnswer;
 use chat_protocol::fact::{Author, Change};
 use chat_protocol::limits::{REACTIONS_BYTES_MAX, REACTIONS_MAX};
@@ -14,7 +15,7 @@ use chat_protocol::{
 use super::{RequestContext, RequestError, deleter};
 use crate::accounts::facts::{DeviceSignIn, SignedOut};
 use crate::online::names::Stay;
-use crate::session::{Answer, Handling};
+use crate::session::{Answer, Handling, Rights};
 use crate::store::{NewEvent, StoreError, WriteReceipt};
 
 /// The response that a write gets. `Message` and `Topic` hold the value that is echoed back to the client.
@@ -355,6 +356,10 @@ async fn respond(
         Ok(placed) => placed,
         Err(error) => return context.store_failure(error),
     };
+    if matches!(context.user.rights, Rights::App { .. }) && !placed.repeated {
+        let (user, now) = (&context.user, context.shared.steady());
+        lock(&context.shared.app_limits).count(&user.uid, (user.session, placed.id.clone()), now);
+    }
     let copies = context.shared.copies(&placed).await;
     let WriteReceipt {
         id, room, place, ..

@@ -100,6 +100,8 @@ impl PeerReports {
                 | NodeFrame::AskLoad { .. }
                 | NodeFrame::ProbeDisk {}
                 | NodeFrame::Paging(_)
+                | NodeFrame::App(_)
+                | NodeFrame::AppWrites(_)
                 | NodeFrame::AskFigures {} => drop(self.requests.try_send((from, frame))),
             }
         });

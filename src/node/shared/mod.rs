@@ -2,6 +2,7 @@
 //! in an [`Arc`].
 
 pub(super) mod account_changes;
+mod apps;
 mod candidates;
 pub(super) mod catching_up;
 mod directory;
@@ -46,6 +47,7 @@ use chat_protocol::{RoomKey, RoomName, ServerFrame, Ts, Uid, VersionVector};
 use tokio_util::sync::CancellationToken;
 use tokio_util::task::TaskTracker;
 
+use crate::apps::{AppFeeds, RateLimits};
 use crate::online::receipts::Receipts;
 use crate::store::RoomIndex;
 
@@ -129,6 +131,8 @@ pub struct Shared {
     pub(crate) receipts: Mutex<Receipts>,
     /// Messages of which this node has only changes, with the time since which a bot waits for them.
     pub(crate) awaited_messages: Mutex<HashMap<MessageId, Instant>>,
+    pub(crate) app_feeds: Mutex<AppFeeds>,
+    pub(crate) app_limits: Mutex<RateLimits>,
     pub(super) team: team::TeamSetup,
     pub(super) watchers: watchers::Watchers,
     pub(crate) room_index: RoomIndex,
@@ -189,6 +193,8 @@ impl Shared {
             weak_self: me.clone(),
             tokens: Tokens::new(&config.secret),
             files: Files::new(&config, store.clone()),
+            app_feeds: Mutex::default(),
+            app_limits: Mutex::new(RateLimits::new(config.rate)),
             marked: marked::Marked,
             metrics: Metrics::new(&config.name),
             bridge_warnings: Warnings::default(),

@@ -83,6 +83,7 @@ pub enum AlarmKind {
     NobodyPaged,
     NotificationsFail,
     WebhookStopped,
+    AppRateLimited,
     LinkUsedTwice,
     IssuerChanged,
     CertificateExpires,
@@ -228,6 +229,7 @@ impl AlarmKind {
             K::SignOnFails => "single sign-on fails",
             K::NotificationsFail => "notifications fail",
             K::WebhookStopped => "webhook stopped",
+            K::AppRateLimited => "app sends too fast",
             K::LinkUsedTwice => "link used twice",
             K::IssuerChanged => "sign-on provider changed",
             K::TooOld => "version too old",
@@ -299,6 +301,10 @@ impl AlarmKind {
             K::TooOld => "upgrade it, or stop it: see \"Upgrade\" in OPERATING.md",
             K::LinkUsedTwice => "chat audit-log",
             K::IssuerChanged => "chat signon",
+            K::AppRateLimited => {
+                "slow the sender down, or raise --rate on all nodes\n\
+                 chat app revoke NAME     # stops an app that is out of control"
+            }
             K::DuplicateName => "give each node its own --name, and restart it",
             K::LogRolledBack => "systemctl restart chat-node     # on that machine, ends the alarm",
             K::TooManyOrigins => "keep /dev/shm between the starts of the nodes",

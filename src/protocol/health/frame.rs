@@ -7,8 +7,8 @@ use serde::{Deserialize, Serialize};
 use super::report::{LoadSample, NodeReport};
 use crate::extra_figures::ExtraFigures;
 use crate::fact::targets::TargetId;
-use crate::requests::RoomReceipts;
-use crate::{MessageId, Ts, Uid};
+use crate::requests::{AppDelivery, RoomReceipts, TurnState};
+use crate::{MessageId, Nonce, Ts, Uid, VersionVector};
 
 /// The name of each variant on the wire begins with one of these.
 const STARTS: [&[u8]; 2] = [br#"{"node_"#, br#"{"file_figures"#];
@@ -41,11 +41,33 @@ pub enum NodeFrame {
         client: String,
         rooms: RoomReceipts,
     },
+    #[serde(rename = "node_app")]
+    App(AppNews),
+    /// How many writes of each app the sender has stored since its last such frame.
+    #[serde(rename = "node_app_writes")]
+    AppWrites(Vec<(Uid, u32)>),
     /// Version 0.3.0 sends no reports, but exchanges these two.
     #[serde(rename = "file_figures")]
     Figures(ExtraFigures),
     #[serde(rename = "file_figures_ask")]
     AskFigures {},
+}
+
+/// The progress of an app's events; see the request `app_turn`. News can be merged in any order.
+#[derive(Clone, Debug, PartialEq, Serialize, Deserialize)]
+pub struct AppNews {
+    pub app: Uid,
+    pub done: VersionVector,
+    pub deliveries: Vec<AppDelivery>,
+    pub connection: Option<AppConnection>,
+}
+
+#[derive(Clone, Debug, PartialEq, Serialize, Deserialize)]
+pub struct AppConnection {
+    pub id: Nonce,
+    /// The node that it asks.
+    pub node: String,
+    pub state: TurnState,
 }
 
 /// The progress of an urgent message. The databases carry the same, but not to or from a node whose disk fails.

@@ -17,7 +17,7 @@ mod verdict;
 
 pub use self::alarm::{Alarm, AlarmCount, AlarmKey, AlarmKind, AlarmLevel};
 pub use self::fitness::Fitness;
-pub use self::frame::{NodeFrame, PagedTarget, PagingNews};
+pub use self::frame::{AppConnection, AppNews, NodeFrame, PagedTarget, PagingNews};
 pub use self::judge::judge;
 pub use self::limits::{
     CERTIFICATE_WARNING_S, COMMIT_P99_WARNING_US, CPU_WARNING, DELIVERY_P99_WARNING_US,

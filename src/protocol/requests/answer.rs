@@ -329,6 +329,15 @@ extension_frames! {
         since: VersionVector,
         more: bool,
     },
+    AppTurn { state: super::TurnState },
+    AppConversations {
+        users: Vec<Uid>,
+        #[serde(skip_serializing_if = "Option::is_none", default)]
+        next: Option<String>,
+    },
+    /// The owners are among the administrators too.
+    Roles { administrators: Vec<Uid>, owners: Vec<Uid> },
+    Bots { names: Vec<String> },
     LinkedMessage {
         message: Box<Message>,
     },

@@ -5,10 +5,13 @@ use std::ops::Not;
 use serde::{Deserialize, Serialize};
 
 use crate::server::Message;
-use crate::{Ts, Uid};
+use crate::{Origin, Seq, Ts, Uid};
 
 /// An app that comes back gets the events of this many minutes.
 pub const APP_REPLAY_MINUTES: i64 = 10;
+
+/// Maximum deliveries of one `app_turn`, so that it fits into a line.
+pub const REPORTED_DELIVERIES_MAX: usize = 200;
 
 /// Maximum users of one `find_users`, so that the answer fits into a line.
 pub const FOUND_USERS_MAX: usize = 200;
@@ -46,6 +49,45 @@ pub struct AppEvent {
     pub thread: Option<Ts>,
     #[serde(skip_serializing_if = "Option::is_none", default)]
     pub emoji: Option<String>,
+    /// For a reply, the author of its thread's first message.
+    #[serde(skip_serializing_if = "Option::is_none", default)]
+    pub thread_uid: Option<Uid>,
+    /// Absent from a node of version 0.4.0.
+    #[serde(skip_serializing_if = "Option::is_none", default)]
+    pub position: Option<EventPosition>,
+    /// What `app_turn` has reported about this event.
+    #[serde(skip_serializing_if = "Vec::is_empty", default)]
+    #[cfg_attr(test, ts(optional, as = "Option<Vec<AppDelivery>>"))]
+    pub deliveries: Vec<AppDelivery>,
+}
+
+#[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord, Serialize, Deserialize)]
+#[cfg_attr(test, derive(ts_rs::TS))]
+pub struct EventPosition {
+    pub origin: Origin,
+    pub seq: Seq,
+}
+
+/// How often an app was sent an event, and whether it has confirmed it.
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+#[cfg_attr(test, derive(ts_rs::TS))]
+pub struct AppDelivery {
+    pub position: EventPosition,
+    /// The sender chooses it. An event can have several, as a mention has in Slack's API.
+    pub id: String,
+    pub attempts: u32,
+    pub confirmed: bool,
+}
+
+/// The state of an app's connection. It only moves forward, in this order.
+#[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Serialize, Deserialize)]
+#[serde(rename_all = "snake_case")]
+#[cfg_attr(test, derive(ts_rs::TS))]
+pub enum TurnState {
+    Waiting,
+    /// The connection gets the app's events.
+    Active,
+    Closed,
 }
 
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize)]

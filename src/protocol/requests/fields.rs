@@ -4,12 +4,14 @@ use std::collections::BTreeMap;
 
 use serde_json::value::RawValue;
 
-use super::{FactorAction, Hidden, InvitationAction, RoomCounts, RoomReceipts};
+use super::{
+    AppDelivery, FactorAction, Hidden, InvitationAction, RoomCounts, RoomReceipts, TurnState,
+};
 use crate::accounts::UserRef;
 use crate::admin::{ClientZone, FormValues, ListName};
 use crate::decode::{not_json, required, time};
 use crate::notify::{NotifyLevel, TargetKind, TargetText};
-use crate::{MessageId, Refusal, RoomRef, Ts, VersionVector};
+use crate::{MessageId, Nonce, Refusal, RoomRef, Ts, VersionVector};
 
 /// The fields of a line, with their values still unparsed.
 pub struct Fields<'a>(BTreeMap<String, Option<&'a RawValue>>);
@@ -74,6 +76,9 @@ fields! {
     ListName: |name, value| required(name, value);
     InvitationAction: |name, value| required(name, value);
     FactorAction: |name, value| required(name, value);
+    AppDelivery: |name, value| required(name, value);
+    TurnState: |name, value| required(name, value);
+    Nonce: |name, value| Nonce::parse(&required::<String>(name, value)?);
     Hidden: |name, value| required(name, value);
     NotifyLevel: |name, value| required(name, value);
     RoomCounts: |name, value| required(name, value);

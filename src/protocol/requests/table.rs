@@ -8,8 +8,8 @@ use super::Relay::Forward;
 use super::RoomUse::{Joined, Names, NoRoom};
 use super::fields::{Field, Fields};
 use super::{
-    AnyRequest, Either, FactorAction, Hidden, InvitationAction, Page, Paged, Rate, Relay, Right,
-    RoomCounts, RoomReceipts, Rule, TypedRequest,
+    AnyRequest, AppDelivery, Either, FactorAction, Hidden, InvitationAction, Page, Paged, Rate,
+    Relay, Right, RoomCounts, RoomReceipts, Rule, TurnState, TypedRequest,
 };
 use crate::accounts::{self, AccountRequest, SessionToken, TicketCode, UserRef};
 use crate::admin::{ClientZone, FormValues, ListName};
@@ -195,7 +195,7 @@ requests! {
         /// Marks this message alone as read.
         "read_message" ReadMessage { id: MessageId } -> Done => Person, Other, NoRoom, Forward;
         /// Lists the groups.
-        "groups" Groups {} -> Groups => Person, Other, NoRoom, Forward;
+        "groups" Groups {} -> Groups => AppReads, Other, NoRoom, Forward;
         /// Replaces a group's members. Without any, the group is gone.
         "set_group" SetGroup { name: String, users: Vec<UserRef> } -> Groups => Person, Other, NoRoom, Forward;
         /// Lists the words with `@` that call nobody in a message of the user.
@@ -232,12 +232,12 @@ requests! {
         "locate" Locate { id: MessageId } -> Located => AppReads, Other, NoRoom, Forward;
         /// Reads one message of any room that the user may read, for the preview of its link.
         "linked_message" LinkedMessage { id: MessageId }
-            -> LinkedMessage => Person, Other, NoRoom, Forward;
+            -> LinkedMessage => AppReads, Other, NoRoom, Forward;
         /// Reads the pins and newest messages of these rooms, and the saved messages; with `have` and `since`, their changes.
         "offline_copy" OfflineCopy { rooms: Vec<String>, have: Option<Vec<String>>, since: Option<VersionVector>, after: Option<String> }
             -> OfflineCopy, paged by after => Person, Other, NoRoom, Forward;
         /// Finds a message by its time, and answers as `locate` does. An app that only sends finds only its own.
-        "message_at" MessageAt { room: RoomRef, ts: Ts } -> Located => AppSends, Other, Joined(room), Forward;
+        "message_at" MessageAt { room: RoomRef, ts: Ts, deleted: Option<bool> } -> Located => AppSends, Other, Joined(room), Forward;
         /// Describes these people and apps. Leaves out those that do not exist. With `watch`, the user hears of their
         /// changes, and the session no longer hears who comes and goes in crowded rooms.
         "find_users" FindUsers { users: Vec<UserRef>, watch: Option<bool> }
@@ -247,6 +247,15 @@ requests! {
         /// Reads an app's next events. `after` and `since` are those of the last answer. Events that `done` covers never come again.
         "app_events" AppEvents { after: Option<Ts>, since: Option<VersionVector>, done: Option<VersionVector> }
             -> AppEvents => AppReads, Other, NoRoom, Forward;
+        /// Asks whether one of an app's connections gets the events, and reports its progress.
+        "app_turn" AppTurn { connection: Nonce, state: TurnState, done: VersionVector, deliveries: Vec<AppDelivery> }
+            -> AppTurn => AppReads, Other, NoRoom, Forward;
+        /// Lists the people with whom an app has direct conversations.
+        "app_conversations" AppConversations { after: Option<String> } -> AppConversations => AppReads, Other, NoRoom, Forward;
+        /// Finds the administrators and the owners among these users.
+        "find_roles" FindRoles { users: Vec<UserRef> } -> Roles => AppReads, Other, NoRoom, Forward;
+        /// Lists the names of the bots in the user's rooms, so that a sender can keep quoted text from mentioning them.
+        "bots" Bots {} -> Bots => AppSends, Other, NoRoom, Forward;
         /// Lists the messages of a room that have files, the newest first.
         "room_files" RoomFiles { room: RoomRef, before: Option<Ts> }
             -> RoomFiles, paged by before => Person, Other, Joined(room), Forward;

@@ -26,6 +26,7 @@ use futures_util::{StreamExt, TryStreamExt, stream};
 
 use super::app::App;
 use super::http_error::HttpError;
+use super::poll::authorization_bearer;
 use super::trusted_proxies::Caller;
 
 /// The headers of a client that the node gets.
@@ -111,6 +112,10 @@ impl FileRequest {
         }
         let is_secure = self.caller.is_secure(self.app.tls.is_some());
         for (name, value) in [
+            (
+                "authorization",
+                authorization_bearer(&self.head.headers).map(|token| format!("Bearer {token}")),
+            ),
             ("x-forwarded-for", Some(self.caller.address.to_string())),
             (
                 PAGE_HEADER,

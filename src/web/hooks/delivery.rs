@@ -13,7 +13,7 @@ use super::memory::Memory;
 use super::urgency::Paged;
 use super::{HookNotice, incidents};
 use crate::app::App;
-use crate::app_session::{AppSession, Presence};
+use crate::app_session::{AppSession, Presence, bot_names};
 use crate::http_error::HttpError;
 use crate::send::joining;
 use crate::trusted_proxies::Caller;
@@ -38,6 +38,8 @@ pub(super) struct Hook<'a> {
     pub(super) opened: Ts,
     pub(super) paged: Paged,
     pub(super) session: AppSession,
+    /// The names that quoted text must not mention.
+    pub(super) bots: Vec<String>,
     token: &'a str,
     /// The first of the rooms that were assigned to the app at its creation.
     room: RoomRef,
@@ -59,6 +61,7 @@ impl<'a> Hook<'a> {
             room.ok_or_else(|| HttpError::new(ErrorCode::BadToken, "no_service: that is no hook"))?;
         Ok(Hook {
             memory: &app.hooks.memory,
+            bots: bot_names(&session.session).await?,
             opened,
             paged,
             session,
@@ -135,14 +138,9 @@ impl<'a> Hook<'a> {
         }
     }
 
-    /// Returns whether a message with this nonce exists or has existed. An app that cannot read may still ask for the
-    /// unknown names in its own message.
+    /// Returns whether a message with this nonce exists or has existed.
     pub(super) async fn has_sent(&self, message: Hash) -> Result<bool, HttpError> {
-        let id = self.id_of(message);
-        match self.session.ask(request::Uncalled { id }).await {
-            Err(error) if error.code.is_passing() => Err(error.into()),
-            answer => Ok(answer.is_ok()),
-        }
+        Ok(self.session.has_sent(self.id_of(message)).await?)
     }
 
     pub(super) fn id_of(&self, message: Hash) -> MessageId {
@@ -159,6 +157,11 @@ impl<'a> Hook<'a> {
         }
         hasher.finalize()
     }
+}
+
+/// Returns whether an app's message with this nonce has come from a webhook.
+pub fn is_hook_nonce(nonce: &Nonce) -> bool {
+    nonce.as_str().len() == NONCE_CHARS && nonce.as_str().bytes().all(|it| it.is_ascii_hexdigit())
 }
 
 fn as_nonce(hash: Hash) -> Nonce {

@@ -12,6 +12,7 @@ mod critical;
 use std::sync::Arc;
 
 use blake3::Hash;
+use chat_markup::without_bot_mentions;
 use chat_protocol::ErrorCode;
 
 use super::delivery::Hook;
@@ -76,7 +77,8 @@ impl Incident<'_> {
         let text = self.compose(move |report| report.message(Some(&news), &earlier));
         let mut group = memory.group(&self.group);
         // A new alert that is left out shows only in the count.
-        let last_text = (report.left_out > group.left_out).then(|| report.continued_message());
+        let last_text = (report.left_out > group.left_out)
+            .then(|| without_bot_mentions(&report.continued_message(), &self.hook.bots));
         if leading.is_critical() && !self.hook.paged.is_empty() {
             self.show_critical(leading, text.await?, last_text.as_deref())
                 .await?;
@@ -137,7 +139,7 @@ impl Incident<'_> {
         let group = hook.memory.group(&self.group);
         let whole = self.compose(|report| report.message(None, &[])).await?;
         if group.was_truncated || report.left_out > 0 {
-            let continued = report.continued_message();
+            let continued = without_bot_mentions(&report.continued_message(), &self.hook.bots);
             let is_listed = |key: &Hash| report.newest_first().any(|it| self.key(it) == *key);
             for key in group.with_message.into_iter().rev() {
                 if !is_listed(&key) {
@@ -171,8 +173,9 @@ impl Incident<'_> {
         &self,
         write: impl FnOnce(&Report) -> String + Send + 'static,
     ) -> Result<String, HttpError> {
-        let report = Arc::clone(&self.report);
-        let text = tokio::task::spawn_blocking(move || write(&report)).await;
+        let (report, bots) = (Arc::clone(&self.report), self.hook.bots.clone());
+        let text =
+            tokio::task::spawn_blocking(move || without_bot_mentions(&write(&report), &bots)).await;
         text.map_err(|_| HttpError::new(ErrorCode::Internal, "the alerts could not be shown"))
     }
 }

@@ -72,11 +72,12 @@ impl<'a> Upload<'a> {
         mut self,
         budget: &Budget,
         markup: Markup,
+        bots: Vec<String>,
     ) -> Result<(HookNotice, blake3::Hash), HttpError> {
         let is_whole = self.bytes.len() <= LINE_BYTES_MAX;
         let is_packed = self.headers.contains_key(header::CONTENT_ENCODING);
         if is_whole && !is_packed {
-            return self.convert(markup, None).await;
+            return self.convert(markup, bots, None).await;
         }
         let length = self.announced_length().unwrap_or(BODY_BYTES_MAX);
         let share = if is_packed {
@@ -96,13 +97,14 @@ impl<'a> Upload<'a> {
             let deadline = self.deadline * length.div_ceil(SHARE_BYTES) as u32;
             self.read_past(BODY_BYTES_MAX, deadline).await?;
         }
-        self.convert(markup, Some(turn)).await
+        self.convert(markup, bots, Some(turn)).await
     }
 
     /// Converts the body on a blocking thread, because even a small one can take long enough to delay other requests.
     async fn convert(
         self,
         markup: Markup,
+        bots: Vec<String>,
         turn: Option<OwnedSemaphorePermit>,
     ) -> Result<(HookNotice, blake3::Hash), HttpError> {
         let (headers, bytes) = (self.headers.clone(), self.bytes);
@@ -111,7 +113,7 @@ impl<'a> Upload<'a> {
             let _turn = turn;
             let text = body::text(BODY_BYTES_MAX, &headers, bytes)?;
             let hash = blake3::hash(text.as_bytes());
-            Ok((formats::notice(&headers, text, markup)?, hash))
+            Ok((formats::notice(&headers, text, markup, &bots)?, hash))
         });
         let failed = |_| HttpError::new(ErrorCode::Internal, "the body could not be read");
         parsed.await.map_err(failed)?

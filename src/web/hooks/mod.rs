@@ -24,6 +24,7 @@ use axum::http::{HeaderMap, Response, StatusCode, Uri};
 use axum::response::IntoResponse;
 use chat_protocol::Text;
 use delivery::Hook;
+pub use delivery::is_hook_nonce;
 use formats::Markup;
 use formats::alerts::Report;
 use intake::Upload;
@@ -69,7 +70,9 @@ pub async fn receive(
         // The token is checked before a large body is read, so that only a hook's own senders can use up the budget.
         let upload = Upload::begin(&headers, body, app.tuning.body).await?;
         let hook = Hook::sign_in(&app, &caller, &token, Paged::of_query(uri.query())?).await?;
-        let (notice, body_hash) = upload.finish(&app.hooks.budget, markup).await?;
+        let (notice, body_hash) = upload
+            .finish(&app.hooks.budget, markup, hook.bots.clone())
+            .await?;
         hook.deliver(&headers, body_hash, notice).await
     };
     // Clients of Discord add `wait`, and then parse the answer.

@@ -5,7 +5,7 @@ use std::time::Duration;
 use axum::body::{Body, to_bytes};
 use axum::http::request::Parts;
 use axum::http::{HeaderMap, header};
-use chat_protocol::Ts;
+use chat_protocol::{Ts, Uid};
 use multer::Multipart;
 use serde_json::{Map, Value};
 use tokio::time::timeout;
@@ -96,6 +96,27 @@ impl Arguments {
             ids::parse_ts(&text).ok_or_else(|| ApiError::invalid(message))
         };
         self.text(name).map(parse).transpose()
+    }
+
+    /// Reads the `next_cursor` of the previous page.
+    pub(super) fn cursor<T>(
+        &self,
+        parse: impl Fn(&str) -> Option<T>,
+    ) -> Result<Option<T>, ApiError> {
+        let invalid = || {
+            ApiError::new(
+                "invalid_cursor",
+                "send the next_cursor of the previous answer unchanged",
+            )
+        };
+        self.text("cursor")
+            .map(|text| parse(&text).ok_or_else(invalid))
+            .transpose()
+    }
+
+    /// Reads the cursor of a list of people.
+    pub(super) fn user_cursor(&self) -> Result<Option<String>, ApiError> {
+        self.cursor(|text| Some(Uid::parse(text).ok()?.to_string()))
     }
 
     pub(super) fn required_ts(&self, name: &str) -> Result<Ts, ApiError> {

@@ -2,6 +2,7 @@
 
 use std::sync::Arc;
 
+use axum::http::HeaderMap;
 use chat_gateway::switchboard::outbox::BrowserOutbox;
 use chat_protocol::accounts::APP_TOKEN_PREFIX;
 use chat_protocol::names::PRIVATE_PREFIX;
@@ -12,12 +13,9 @@ use super::error::ApiError;
 use super::ids;
 use super::people::People;
 use crate::app::App;
-use crate::app_session::{AppSession, Presence};
+use crate::app_session::{AppSession, Presence, bare_token};
 use crate::send::joining;
 use crate::trusted_proxies::Caller;
-
-/// Libraries tell the kind of a token by these, so one may stand before the app's token.
-const SLACK_PREFIXES: [&str; 2] = ["xoxb-", "xapp-"];
 
 pub(super) struct Bot {
     pub(super) app: Arc<App>,
@@ -25,7 +23,8 @@ pub(super) struct Bot {
     pub(super) token: String,
     pub(super) rooms: Vec<AppRoom>,
     pub(super) may_read: bool,
-    session: AppSession,
+    pub(super) session: Arc<AppSession>,
+    page: Option<String>,
 }
 
 /// A room that the session has joined, or a direct conversation.
@@ -45,13 +44,11 @@ impl Bot {
     pub(super) async fn sign_in(
         app: Arc<App>,
         caller: Caller,
+        headers: &HeaderMap,
         token: String,
         presence: Presence,
     ) -> Result<Bot, ApiError> {
-        let bare = SLACK_PREFIXES
-            .iter()
-            .find_map(|prefix| token.strip_prefix(prefix));
-        let token = bare.unwrap_or(&token).to_owned();
+        let token = bare_token(&token).to_owned();
         if !token.starts_with(APP_TOKEN_PREFIX) {
             let message =
                 "that is no token of an app: `chat app create NAME --room ROOM --read` makes one";
@@ -59,12 +56,13 @@ impl Bot {
         }
         let session = AppSession::sign_in(&app, &caller, &token, presence).await?;
         let mut bot = Bot {
+            page: app.page_of(&caller, headers),
             app,
             caller,
             token,
             rooms: Vec::new(),
             may_read: false,
-            session,
+            session: Arc::new(session),
         };
         bot.read_rooms().await?;
         Ok(bot)
@@ -84,6 +82,13 @@ impl Bot {
         &self.session.user.user
     }
 
+    /// Returns the page's address as the app has reached it.
+    pub(super) fn page(&self) -> Result<&str, ApiError> {
+        self.page
+            .as_deref()
+            .ok_or_else(|| ApiError::invalid("this call needs the header `Host`"))
+    }
+
     pub(super) fn outbox(&self) -> &BrowserOutbox {
         &self.session.session.outbox
     }
@@ -97,6 +102,17 @@ impl Bot {
 
     pub(super) async fn ask<R: TypedRequest>(&self, request: R) -> Result<R::Answer, ApiError> {
         Ok(self.session.ask(request).await?)
+    }
+
+    /// Returns `None` if the node is too old for the request.
+    pub(super) async fn ask_if_known<R: TypedRequest>(
+        &self,
+        request: R,
+    ) -> Result<Option<R::Answer>, ApiError> {
+        match self.session.ask(request).await {
+            Err(refusal) if refusal.code == ErrorCode::UnknownType => Ok(None),
+            answer => Ok(Some(answer?)),
+        }
     }
 
     pub(super) async fn join(&self, room: &AppRoom) -> Result<(), ApiError> {
@@ -115,11 +131,12 @@ impl Bot {
     /// Finds a channel by its id or its name, or a conversation by the other user's. The error is the same for a room
     /// that does not exist and for one that is not the app's.
     pub(super) async fn channel(&self, asked: &str) -> Result<Channel, ApiError> {
+        // Ansible puts a `#` before every id that does not begin with `C0`.
         let name = asked.strip_prefix('#').unwrap_or(asked);
         let by_id = self
             .rooms
             .iter()
-            .find(|room| ids::channel(&room.id) == asked);
+            .find(|room| ids::channel(&room.id) == name);
         let by_name = || {
             self.room_named(name)
                 .or_else(|| self.room_named(&format!("{PRIVATE_PREFIX}{name}")))
@@ -133,7 +150,7 @@ impl Bot {
                 kind,
             });
         }
-        let by_id = ids::parse_user(asked, &['U', 'D']).map(|uid| format!("={uid}"));
+        let by_id = ids::parse_user(name, &['U', 'D']).map(|uid| format!("={uid}"));
         if let Some(user) = by_id.or_else(|| Some(asked.strip_prefix('@')?.to_owned())) {
             self.check_reads()?;
             if let Some(uid) = People::find(self, [user]).await?.first() {
@@ -171,14 +188,27 @@ impl Bot {
         ts: Ts,
     ) -> Result<(MessageId, Option<String>), ApiError> {
         let room = channel.room.clone();
-        let found = self.ask(request::MessageAt { room, ts }).await?;
+        let found = self
+            .ask(request::MessageAt {
+                room,
+                ts,
+                deleted: None,
+            })
+            .await?;
         Ok((found.id, found.url))
     }
 
+    /// A thread stays when its first message is deleted.
     pub(super) async fn thread_at(&self, channel: &Channel, ts: Ts) -> Result<MessageId, ApiError> {
-        let found = self.message_at(channel, ts).await;
+        let found = self
+            .ask(request::MessageAt {
+                room: channel.room.clone(),
+                ts,
+                deleted: Some(true),
+            })
+            .await;
         Ok(found
             .map_err(|error| error.naming(ErrorCode::NoSuchMessage, "thread_not_found"))?
-            .0)
+            .id)
     }
 }

@@ -1,16 +1,16 @@
-//! The methods `conversations.…`. A channel is one of the app's rooms, or its direct conversation with somebody.
+//! The methods `conversations.history` and `conversations.replies`.
 
 use std::collections::{BTreeMap, HashMap};
 
 use chat_protocol::limits::HISTORY_MAX;
-use chat_protocol::names::PRIVATE_PREFIX;
-use chat_protocol::requests::{AppRoom, ThreadSummary};
+use chat_protocol::requests::ThreadSummary;
 use chat_protocol::server::Message;
 use chat_protocol::{ErrorCode, HistoryRange, MessageId, Refusal, Ts, answer, request};
 use serde_json::{Value, json};
 
 use super::arguments::Arguments;
-use super::bot::{Bot, Channel, ChannelKind};
+use super::bot::{Bot, Channel};
+use super::channels::readable_channel;
 use super::error::ApiError;
 use super::messages::MessageView;
 use super::{Call, ids};
@@ -31,80 +31,11 @@ struct Threads {
     roots_of_replies: BTreeMap<String, MessageId>,
 }
 
-pub(super) async fn list(call: &Call) -> Result<Value, ApiError> {
-    let types = call
-        .arguments
-        .text("types")
-        .unwrap_or_else(|| "public_channel".to_owned());
-    let has_type = |name| types.split(',').any(|asked| asked.trim() == name);
-    let (open, private) = (has_type("public_channel"), has_type("private_channel"));
-    if !open && !private {
-        return Err(ApiError::new(
-            "invalid_types",
-            "only public_channel and private_channel can be listed",
-        ));
-    }
-    let without_archived = call.arguments.flag("exclude_archived") == Some(true);
-    let is_asked = |room: &&AppRoom| {
-        (if is_private(room) { private } else { open }) && !(without_archived && room.archived)
-    };
-    let channels = Vec::from_iter(call.bot.rooms.iter().filter(is_asked).map(describe_room));
-    Ok(json!({"channels": channels, "response_metadata": {"next_cursor": ""}}))
-}
-
-pub(super) async fn info(call: &Call) -> Result<Value, ApiError> {
-    Ok(describe(
-        &call
-            .bot
-            .channel(&call.arguments.required("channel")?)
-            .await?,
-    ))
-}
-
-pub(super) async fn open(call: &Call) -> Result<Value, ApiError> {
-    let asked = call
-        .arguments
-        .text("channel")
-        .map_or_else(|| call.arguments.required("users"), Ok)?;
-    if asked.contains(',') {
-        return Err(ApiError::new(
-            "too_many_users",
-            "an app has conversations with one person each",
-        ));
-    }
-    Ok(describe(
-        &call
-            .bot
-            .channel(asked.trim_matches(['[', '"', ']']))
-            .await?,
-    ))
-}
-
-pub(super) async fn members(call: &Call) -> Result<Value, ApiError> {
-    let (channel, limit) = (readable_channel(call).await?, call.arguments.limit()?);
-    let (room, after) = (channel.room, call.arguments.text("cursor"));
-    let page = call
-        .bot
-        .ask(request::RoomMembers {
-            room,
-            after,
-            bounded: None,
-        })
-        .await?;
-    let (mut members, mut next) = (page.members, page.next);
-    if members.len() > limit {
-        members.truncate(limit);
-        next = members.last().map(|member| member.uid.to_string());
-    }
-    let members = Vec::from_iter(members.iter().map(|member| ids::user(&member.uid)));
-    Ok(json!({"members": members, "response_metadata": {"next_cursor": next.unwrap_or_default()}}))
-}
-
 /// Lists the messages that are no replies, the newest first.
 pub(super) async fn history(call: &Call) -> Result<Value, ApiError> {
     let (bot, channel) = (&call.bot, readable_channel(call).await?);
     let (range, limit) = (Range::of(&call.arguments)?, call.arguments.limit()?);
-    let mut before = call.arguments.ts("cursor")?.or(range.latest);
+    let mut before = call.arguments.cursor(ids::parse_ts)?.or(range.latest);
     let (mut found, mut threads, mut more) = (Vec::new(), Threads::default(), true);
     for _ in 0..PAGES_MAX {
         let request = request::History {
@@ -165,7 +96,10 @@ pub(super) async fn replies(call: &Call) -> Result<Value, ApiError> {
         return Err(Refusal::new(ErrorCode::Internal, "the node has sent an empty thread").into());
     }
     let first = replies.remove(0);
-    let after = call.arguments.ts("cursor")?.unwrap_or(range.oldest);
+    let after = call
+        .arguments
+        .cursor(ids::parse_ts)?
+        .unwrap_or(range.oldest);
     if after >= first.ts {
         (replies, more) = read(Some(after)).await?;
     }
@@ -181,49 +115,20 @@ pub(super) async fn replies(call: &Call) -> Result<Value, ApiError> {
         .read(bot, &channel, std::slice::from_ref(&first))
         .await?;
     let view = MessageView::of(bot, replies.iter().chain([&first])).await?;
-    let replies = replies
-        .iter()
-        .map(|reply| view.message(reply, Some(first.ts)));
+    let replies = replies.iter().map(|reply| {
+        let mut shown = view.message(reply, Some(first.ts));
+        shown["parent_user_id"] = ids::user(&first.uid).into();
+        shown
+    });
     Ok(page(
         std::iter::once(threads.first_message(&view, &first)).chain(replies),
         next,
     ))
 }
 
-pub(super) fn is_private(room: &AppRoom) -> bool {
-    room.room.starts_with(PRIVATE_PREFIX)
-}
-
-async fn readable_channel(call: &Call) -> Result<Channel, ApiError> {
-    call.bot.check_reads()?;
-    call.bot.channel(&call.arguments.required("channel")?).await
-}
-
 fn page(messages: impl Iterator<Item = Value>, next: Option<Ts>) -> Value {
     let cursor = next.map(ids::ts).unwrap_or_default();
     json!({"messages": Vec::from_iter(messages), "has_more": next.is_some(), "response_metadata": {"next_cursor": cursor}})
-}
-
-fn describe(channel: &Channel) -> Value {
-    match &channel.kind {
-        ChannelKind::Room(room) => json!({"channel": describe_room(room)}),
-        ChannelKind::Direct(uid) => {
-            json!({"channel": {"id": channel.id, "is_im": true, "user": ids::user(uid)}})
-        }
-    }
-}
-
-fn describe_room(room: &AppRoom) -> Value {
-    json!({
-        "id": ids::channel(&room.id),
-        "name": room.room.trim_start_matches(PRIVATE_PREFIX),
-        "is_channel": true,
-        "is_im": false,
-        "is_member": true,
-        "is_private": is_private(room),
-        "is_archived": room.archived,
-        "topic": {"value": room.topic},
-    })
 }
 
 impl Range {

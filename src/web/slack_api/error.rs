@@ -54,7 +54,7 @@ impl From<Refusal> for ApiError {
             E::LineTooLong => "request_too_large",
             E::RateLimited | E::TooManyConnections => "ratelimited",
             E::UnknownType => {
-                let message = "this API needs nodes of version 0.4.0: upgrade them";
+                let message = "this call needs nodes of the bridge's version: upgrade them";
                 refusal = Refusal::new(E::Unavailable, message);
                 "service_unavailable"
             }

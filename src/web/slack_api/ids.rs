@@ -1,11 +1,17 @@
 //! Slack's forms of ids and times. Libraries tell the kind of an id by its first letter, and expect upper case.
 
-use chat_protocol::{Ts, Uid};
+use chat_protocol::{Ts, Uid, UserName};
 
 /// A bridge serves one team.
 pub(super) const TEAM: &str = "TCHAT";
 
 const MICROSECOND_DIGITS: usize = 6;
+
+/// A longer number is a time in milliseconds or microseconds, and so a mistake.
+const SECOND_DIGITS_MAX: usize = 12;
+
+/// Scripts write a row of nines for "no end". Nodes take no time that JavaScript cannot hold exactly.
+const SECONDS_MAX: i64 = 9_000_000_000;
 
 pub(super) fn user(uid: &Uid) -> String {
     with_prefix('U', uid.as_str())
@@ -26,6 +32,34 @@ pub(super) fn channel(room_id: &str) -> String {
 /// Returns the id of the app's conversation with a user.
 pub(super) fn direct(uid: &str) -> String {
     with_prefix('D', uid)
+}
+
+/// The id holds the group's name, so that an app that only sends can mention the group by it too.
+pub(super) fn group(name: &str) -> String {
+    format!("S{}", to_hex(name))
+}
+
+pub(super) fn parse_group(id: &str) -> Option<String> {
+    Some(
+        UserName::parse(&from_hex(id.strip_prefix('S')?)?)
+            .ok()?
+            .to_string(),
+    )
+}
+
+pub(super) fn to_hex(text: &str) -> String {
+    text.bytes().map(|byte| format!("{byte:02X}")).collect()
+}
+
+pub(super) fn from_hex(digits: &str) -> Option<String> {
+    let byte = |at| u8::from_str_radix(digits.get(at..at + 2)?, 16).ok();
+    String::from_utf8(
+        (0..digits.len())
+            .step_by(2)
+            .map(byte)
+            .collect::<Option<_>>()?,
+    )
+    .ok()
 }
 
 /// Returns the user of an id that begins with one of these letters.
@@ -50,9 +84,13 @@ pub(super) fn parse_ts(text: &str) -> Option<Ts> {
     {
         return None;
     }
+    let seconds = seconds
+        .parse::<i64>()
+        .ok()
+        .filter(|_| seconds.len() <= SECOND_DIGITS_MAX)?;
     let micros = format!("{decimals:0<MICROSECOND_DIGITS$.MICROSECOND_DIGITS$}");
     Some(Ts(
-        i64::from(seconds.parse::<u32>().ok()?) * 1_000_000 + micros.parse::<i64>().ok()?
+        seconds.min(SECONDS_MAX) * 1_000_000 + micros.parse::<i64>().ok()?
     ))
 }
 
@@ -72,6 +110,7 @@ mod tests {
             ("1798507240.5", Some(1_798_507_240_500_000)),
             ("1798507240.1234567", Some(1_798_507_240_123_456)),
             ("0", Some(0)),
+            ("9999999999", Some(SECONDS_MAX * 1_000_000)),
             ("1798507240000498", None),
             ("-1", None),
             ("1.é", None),

@@ -2,16 +2,19 @@
 
 use std::cell::RefCell;
 
-use chat_markup::signed_mentions;
-use chat_markup::slack_markup::{Ids, Names, emoji_name, from_markdown, slack_message};
+use chat_markup::slack_markup::{Ids, Names, as_typed, emoji_name, from_markdown, slack_message};
+use chat_markup::{convert_guarding_bots, signed_mentions};
 use chat_protocol::Ts;
 use chat_protocol::server::Message;
 use serde_json::{Value, json};
 
 use super::bot::Bot;
 use super::error::ApiError;
-use super::ids;
 use super::people::People;
+use super::posting::NONCE_PREFIX;
+use super::{files, ids};
+use crate::app_session::bot_names;
+use crate::hooks::is_hook_nonce;
 
 /// The people and rooms that some messages name.
 pub(super) struct MessageView<'a> {
@@ -41,7 +44,11 @@ impl<'a> MessageView<'a> {
         let user = ids::user(&message.uid);
         let mut shown =
             json!({"type": "message", "user": user, "ts": ids::ts(message.ts), "team": ids::TEAM});
-        shown["text"] = from_markdown(message.text.as_deref().unwrap_or_default(), self).into();
+        shown["text"] = self.text(message).into();
+        let files = files::of_message(self.bot, message);
+        if !files.is_empty() {
+            shown["files"] = files.into();
+        }
         if message.deleted {
             shown["subtype"] = "tombstone".into();
         }
@@ -63,9 +70,27 @@ impl<'a> MessageView<'a> {
         }
         shown
     }
+
+    /// Text that was converted to Markdown is converted back. All other text stays as it was typed.
+    fn text(&self, message: &Message) -> String {
+        let text = message.text.as_deref().unwrap_or_default();
+        let was_converted =
+            message.nonce.as_str().starts_with(NONCE_PREFIX) || is_hook_nonce(&message.nonce);
+        match message.uid == *self.bot.uid() || (was_converted && self.people.is_app(&message.uid))
+        {
+            true => from_markdown(text, self),
+            false => as_typed(text, self),
+        }
+    }
 }
 
 impl Ids for MessageView<'_> {
+    fn is_app(&self, name: &str) -> bool {
+        self.people
+            .named(name)
+            .is_some_and(|uid| self.people.is_app(uid))
+    }
+
     fn user(&self, name: &str) -> Option<String> {
         self.people.named(name).map(ids::user)
     }
@@ -84,6 +109,10 @@ impl Names for MessageView<'_> {
         )
     }
 
+    fn group(&self, id: &str) -> Option<String> {
+        ids::parse_group(id)
+    }
+
     /// A private room's name stays out of texts, which people outside it may read.
     fn channel(&self, id: &str) -> Option<String> {
         let room = self
@@ -91,7 +120,7 @@ impl Names for MessageView<'_> {
             .rooms
             .iter()
             .find(|room| ids::channel(&room.id) == id)?;
-        (!super::conversations::is_private(room)).then(|| room.room.clone())
+        (!super::channels::is_private(room)).then(|| room.room.clone())
     }
 }
 
@@ -118,5 +147,11 @@ pub(super) async fn to_markdown(bot: &Bot, message: &Value) -> Result<String, Ap
     slack_message(message, &mentioned);
     let users = mentioned.0.into_inner();
     let people = People::find(bot, users).await?;
-    Ok(slack_message(message, &MessageView { bot, people }))
+    let (view, bots) = (
+        MessageView { bot, people },
+        bot_names(&bot.session.session).await?,
+    );
+    Ok(convert_guarding_bots(message, &bots, |message| {
+        slack_message(message, &view)
+    }))
 }

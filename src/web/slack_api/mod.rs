@@ -1,24 +1,29 @@
 //! `/api/METHOD`: the part of Slack's Web API that scripts use, so that Slack's libraries work with an app's token.
 //!
-//! A call reads its `arguments`, signs in as a `bot`, and runs a method of `posting`, `conversations`, `people` or
-//! `uploads`. `socket` is Socket Mode. `ids` and `messages` give the chat's data Slack's forms. The node decides what
+//! A call reads its `arguments`, signs in as a `bot`, and runs one of the `METHODS`.
+//! `socket` is Socket Mode. `ids` and `messages` give the chat's data Slack's forms. The node decides what
 //! the app may do, as for any session.
 //!
-//! A socket does not translate live frames. They only make it read the node's log again (`src/node/dispatch/bots.rs`),
+//! A socket does not translate live frames. They only make it read the node's log again (`src/node/dispatch/bots/`),
 //! so a backlog and a failover take the same path. The nodes keep unfinished uploads and the app's confirmations, so
 //! any bridge can continue.
 
 mod arguments;
 mod bot;
+mod channels;
 mod conversations;
+mod editing;
 mod error;
+mod files;
 mod ids;
 mod messages;
 mod people;
 mod posting;
 mod socket;
+mod team;
 mod tickets;
 mod uploads;
+mod warnings;
 
 use std::sync::Arc;
 
@@ -29,10 +34,11 @@ use axum::response::IntoResponse;
 use axum::routing::{get, post};
 use axum::{Extension, Router};
 use chat_protocol::cluster_secret::Secret;
-use chat_protocol::request;
 use futures_util::FutureExt;
 use futures_util::future::BoxFuture;
-use serde_json::{Value, json};
+use serde_json::Value;
+use tokio_util::sync::CancellationToken;
+use tokio_util::task::TaskTracker;
 
 use self::arguments::Arguments;
 use self::bot::Bot;
@@ -46,53 +52,48 @@ use super::trusted_proxies::Caller;
 /// Returns the fields of the answer beside `ok`.
 type Method = for<'a> fn(&'a Call) -> BoxFuture<'a, Result<Value, ApiError>>;
 
+#[rustfmt::skip]
 const METHODS: &[(&str, Method)] = &[
-    ("apps.connections.open", |call| {
-        socket::address(call).boxed()
-    }),
-    ("auth.test", |call| auth_test(call).boxed()),
-    ("chat.delete", |call| posting::delete(call).boxed()),
+    ("apps.connections.open", |call| socket::address(call).boxed()),
+    ("auth.test", |call| team::auth_test(call).boxed()),
+    ("bots.info", |call| people::bot_info(call).boxed()),
+    ("chat.delete", |call| editing::delete(call).boxed()),
     ("chat.getPermalink", |call| posting::permalink(call).boxed()),
     ("chat.postMessage", |call| posting::post(call).boxed()),
-    ("chat.update", |call| posting::update(call).boxed()),
-    ("conversations.history", |call| {
-        conversations::history(call).boxed()
-    }),
-    ("conversations.info", |call| {
-        conversations::info(call).boxed()
-    }),
-    ("conversations.list", |call| {
-        conversations::list(call).boxed()
-    }),
-    ("conversations.members", |call| {
-        conversations::members(call).boxed()
-    }),
-    ("conversations.open", |call| {
-        conversations::open(call).boxed()
-    }),
-    ("conversations.replies", |call| {
-        conversations::replies(call).boxed()
-    }),
-    ("files.completeUploadExternal", |call| {
-        uploads::complete(call).boxed()
-    }),
-    ("files.getUploadURLExternal", |call| {
-        uploads::address(call).boxed()
-    }),
+    ("chat.update", |call| editing::update(call).boxed()),
+    ("conversations.history", |call| conversations::history(call).boxed()),
+    ("conversations.info", |call| channels::info(call).boxed()),
+    ("conversations.join", |call| channels::info(call).boxed()),
+    ("conversations.list", |call| channels::list(call).boxed()),
+    ("conversations.members", |call| channels::members(call).boxed()),
+    ("conversations.open", |call| channels::open(call).boxed()),
+    ("conversations.replies", |call| conversations::replies(call).boxed()),
+    ("files.completeUploadExternal", |call| uploads::complete(call).boxed()),
+    ("files.getUploadURLExternal", |call| uploads::address(call).boxed()),
+    ("files.info", |call| files::info(call).boxed()),
     ("reactions.add", |call| posting::react(call, true).boxed()),
-    ("reactions.remove", |call| {
-        posting::react(call, false).boxed()
-    }),
+    ("reactions.remove", |call| posting::react(call, false).boxed()),
+    ("team.info", |call| team::info(call).boxed()),
+    ("usergroups.list", |call| team::groups(call).boxed()),
+    ("users.conversations", |call| channels::of_user(call).boxed()),
     ("users.info", |call| people::info(call).boxed()),
     ("users.list", |call| people::list(call).boxed()),
+    ("users.profile.get", |call| people::profile(call).boxed()),
 ];
+
+/// Slack's names for what every app may do, and for what one with `--read` may do too. Libraries tell the kind of a token by them.
+const SENDING_SCOPES: &str = "channels:read,chat:write,files:write,groups:read,team:read";
+const READING_SCOPES: &str = "app_mentions:read,channels:history,connections:write,files:read,groups:history,im:history,im:read,\
+                              im:write,reactions:read,reactions:write,usergroups:read,users.profile:read,users:read";
 
 /// The state that all calls at one bridge share.
 #[derive(Debug)]
 pub struct SlackApi {
     tickets: tickets::Tickets,
     unconfirmed: posting::UnconfirmedPosts,
-    turns: socket::Turns,
+    /// The connections of Socket Mode that have not passed their turn on.
+    sockets: TaskTracker,
+    closing: CancellationToken,
 }
 
 struct Call {
@@ -106,22 +107,22 @@ impl SlackApi {
         SlackApi {
             tickets: tickets::Tickets::new(secret),
             unconfirmed: Default::default(),
-            turns: Default::default(),
+            sockets: TaskTracker::new(),
+            closing: CancellationToken::new(),
         }
+    }
+
+    /// Lets the bots' connections report their progress and end. Call it while their sessions are still open.
+    pub async fn close_sockets(&self) {
+        self.closing.cancel();
+        self.sockets.close();
+        self.sockets.wait().await;
     }
 
     fn of(app: &App) -> &SlackApi {
         app.slack_api
             .as_ref()
             .expect("a bridge has it before it serves")
-    }
-}
-
-impl Call {
-    /// Returns the page's address as the caller has reached it.
-    fn page(&self) -> Result<String, ApiError> {
-        let page = self.bot.app.page_of(&self.bot.caller, &self.headers);
-        page.ok_or_else(|| ApiError::invalid("this call needs the header `Host`"))
     }
 }
 
@@ -141,13 +142,7 @@ async fn handle(
     Extension(caller): Extension<Caller>,
     request: Request,
 ) -> Response<Body> {
-    match run(app, caller, &method, request).await {
-        Ok(mut answer) => {
-            answer["ok"] = true.into();
-            json_response(StatusCode::OK, answer.to_string())
-        }
-        Err(error) => error.into_response(),
-    }
+    run(app, caller, &method, request).await.into_response()
 }
 
 async fn run(
@@ -155,7 +150,7 @@ async fn run(
     caller: Caller,
     name: &str,
     request: Request,
-) -> Result<Value, ApiError> {
+) -> Result<Response<Body>, ApiError> {
     let Some((_, method)) = METHODS.iter().find(|(known, _)| *known == name) else {
         let known = Vec::from_iter(METHODS.iter().map(|(name, _)| *name)).join(", ");
         return Err(ApiError::new(
@@ -174,25 +169,29 @@ async fn run(
             "send an app's token in `Authorization: Bearer`",
         )
     };
-    let bot = Bot::sign_in(app, caller, token.ok_or_else(no_token)?, Presence::Hidden).await?;
-    method(&Call {
+    let bot = Bot::sign_in(
+        app,
+        caller,
+        &head.headers,
+        token.ok_or_else(no_token)?,
+        Presence::Hidden,
+    )
+    .await?;
+    let scopes = match bot.may_read {
+        true => format!("{SENDING_SCOPES},{READING_SCOPES}"),
+        false => SENDING_SCOPES.to_owned(),
+    };
+    let call = Call {
         bot,
         arguments,
         headers: head.headers,
-    })
-    .await
-}
-
-async fn auth_test(call: &Call) -> Result<Value, ApiError> {
-    let bot = &call.bot;
-    let name = bot.ask(request::Team {}).await?.name;
-    Ok(json!({
-        "url": call.page()?,
-        "team": name.as_deref().unwrap_or("chat"),
-        "team_id": ids::TEAM,
-        "user": bot.name(),
-        "user_id": ids::user(bot.uid()),
-        "bot_id": ids::bot(bot.uid()),
-        "is_enterprise_install": false,
-    }))
+    };
+    let mut answer = method(&call).await?;
+    answer["ok"] = true.into();
+    warnings::add(&call.arguments, &mut answer);
+    Ok((
+        [("x-oauth-scopes", scopes)],
+        json_response(StatusCode::OK, answer.to_string()),
+    )
+        .into_response())
 }

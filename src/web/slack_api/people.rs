@@ -1,4 +1,4 @@
-//! `users.info` and `users.list`, and the people that a message names.
+//! The methods that describe users and bots, and the people that a message names.
 
 use std::collections::{BTreeSet, HashMap};
 
@@ -64,29 +64,80 @@ impl People {
         people.chain(self.apps.iter().map(|it| (&it.uid, it.name.as_str())))
     }
 
-    fn into_users(self) -> Vec<Value> {
-        self.people
-            .iter()
-            .map(person)
-            .chain(self.apps.iter().map(app))
-            .collect()
+    async fn into_users(self, bot: &Bot) -> Result<Vec<Value>, ApiError> {
+        let mut all = Vec::new();
+        for people in self.people.chunks(FOUND_USERS_MAX) {
+            let users = people
+                .iter()
+                .map(|it| UserRef::Uid(it.uid.clone()))
+                .collect();
+            let roles = bot.ask_if_known(request::FindRoles { users }).await?;
+            all.extend(people.iter().map(|it| person(it, roles.as_ref())));
+        }
+        all.extend(self.apps.iter().map(app));
+        Ok(all)
     }
 }
 
 pub(super) async fn info(call: &Call) -> Result<Value, ApiError> {
-    call.bot.check_reads()?;
-    let asked = call.arguments.required("user")?;
+    Ok(json!({"user": find_user(&call.bot, call.arguments.required("user")?).await?}))
+}
+
+pub(super) async fn profile(call: &Call) -> Result<Value, ApiError> {
+    let asked = call
+        .arguments
+        .text("user")
+        .unwrap_or_else(|| ids::user(call.bot.uid()));
+    Ok(json!({"profile": find_user(&call.bot, asked).await?["profile"]}))
+}
+
+/// An app that only sends finds only itself.
+pub(super) async fn bot_info(call: &Call) -> Result<Value, ApiError> {
+    let (bot, unknown) = (&call.bot, || {
+        ApiError::new("bot_not_found", "there is no such app")
+    });
+    let asked = call
+        .arguments
+        .text("bot")
+        .unwrap_or_else(|| ids::bot(bot.uid()));
+    let uid = ids::parse_user(&asked, &['B']).ok_or_else(unknown)?;
+    let name = match uid == *bot.uid() {
+        true => bot.name().to_owned(),
+        false => {
+            People::find(bot, [format!("={uid}")])
+                .await?
+                .apps
+                .pop()
+                .ok_or_else(unknown)?
+                .name
+        }
+    };
+    Ok(json!({"bot": {
+        "id": asked,
+        "name": name,
+        "user_id": ids::user(&uid),
+        "app_id": ids::app(&uid),
+        "deleted": false,
+        "updated": 0,
+        "icons": {},
+    }}))
+}
+
+async fn find_user(bot: &Bot, asked: String) -> Result<Value, ApiError> {
+    bot.check_reads()?;
     let user = ids::parse_user(&asked, &['U']).map_or(asked, |uid| format!("={uid}"));
-    let user = People::find(&call.bot, [user]).await?.into_users().pop();
-    Ok(
-        json!({"user": user.ok_or_else(|| ApiError::new("user_not_found", "there is no such user"))?}),
-    )
+    let user = People::find(bot, [user])
+        .await?
+        .into_users(bot)
+        .await?
+        .pop();
+    user.ok_or_else(|| ApiError::new("user_not_found", "there is no such user"))
 }
 
 /// The apps follow the people of the first page.
 pub(super) async fn list(call: &Call) -> Result<Value, ApiError> {
     call.bot.check_reads()?;
-    let after = call.arguments.text("cursor");
+    let after = call.arguments.user_cursor()?;
     let page = call
         .bot
         .ask(request::Directory {
@@ -105,22 +156,28 @@ pub(super) async fn list(call: &Call) -> Result<Value, ApiError> {
         people.truncate(limit);
         next = people.last().map(|person| person.uid.to_string());
     }
-    let mut members = Vec::from_iter(people.iter().map(person));
-    members.extend(
-        People::find(&call.bot, apps.iter().map(|uid| format!("={uid}")))
-            .await?
-            .into_users(),
-    );
+    let apps = People::find(
+        &call.bot,
+        Vec::from_iter(apps.iter().map(|uid| format!("={uid}"))),
+    )
+    .await?;
+    let members = People { people, ..apps }.into_users(&call.bot).await?;
     Ok(json!({"members": members, "response_metadata": {"next_cursor": next.unwrap_or_default()}}))
 }
 
-fn person(person: &Person) -> Value {
+fn person(person: &Person, roles: Option<&answer::Roles>) -> Value {
     let mut user = user(
         &person.uid,
         &person.name,
         person.full_name.as_ref().unwrap_or(&person.name),
     );
     user["deleted"] = (person.presence == PersonPresence::Removed).into();
+    user["is_admin"] = roles
+        .is_some_and(|it| it.administrators.contains(&person.uid))
+        .into();
+    user["is_owner"] = roles
+        .is_some_and(|it| it.owners.contains(&person.uid))
+        .into();
     user["is_restricted"] = (person.external || person.guest).into();
     user["profile"]["status_text"] = person.status.as_deref().unwrap_or_default().into();
     user
@@ -141,6 +198,19 @@ fn user(uid: &Uid, name: &str, full_name: &str) -> Value {
         "real_name": full_name,
         "deleted": false,
         "is_bot": false,
-        "profile": {"display_name": name, "real_name": full_name},
+        "is_app_user": false,
+        "is_admin": false,
+        "is_owner": false,
+        "updated": 0,
+        "profile": {
+            "display_name": name,
+            "display_name_normalized": name,
+            "real_name": full_name,
+            "real_name_normalized": full_name,
+            "avatar_hash": "",
+            "status_text": "",
+            "status_emoji": "",
+            "team": ids::TEAM,
+        },
     })
 }

@@ -1,4 +1,4 @@
-//! The methods `chat.…` and `reactions.…`. A long post becomes several messages, which are updated and deleted as one.
+//! The methods `chat.postMessage`, `chat.getPermalink` and `reactions.…`. A long post becomes several messages.
 
 use std::collections::HashMap;
 use std::sync::Mutex;
@@ -6,11 +6,12 @@ use std::time::Duration;
 
 use chat_client::connection::new_nonce;
 use chat_common::lock::lock;
+use chat_markup::convert_guarding_bots;
 use chat_markup::slack_markup::emoji;
 use chat_protocol::message_link::link_to;
 use chat_protocol::outgoing_text::messages;
 use chat_protocol::server::Sent;
-use chat_protocol::{ErrorCode, MessageId, Nonce, Text, request};
+use chat_protocol::{MessageId, Nonce, Text, request};
 use serde_json::{Value, json};
 use tokio::time::Instant;
 
@@ -18,12 +19,16 @@ use super::bot::{Bot, Channel};
 use super::error::ApiError;
 use super::messages::to_markdown;
 use super::{Call, SlackApi, ids};
+use crate::app_session::bot_names;
 
 /// Maximum number of messages for one post. At a node's default rate they take less than three seconds.
-const PARTS_MAX: usize = 32;
+pub(super) const PARTS_MAX: usize = 32;
+
+/// Tells the messages of this API from those that an app has sent as Markdown in another way.
+pub(super) const NONCE_PREFIX: &str = "api";
 
 /// In the nonce of a post's first message, the number of its messages follows this mark, if there are several.
-const COUNT_MARK: &str = "~parts";
+pub(super) const COUNT_MARK: &str = "~parts";
 
 /// How long after a failed post the same call counts as its retry.
 const RETRY_WITHIN: Duration = Duration::from_secs(60);
@@ -88,48 +93,6 @@ pub(super) async fn send_parts(
     first.ok_or_else(|| ApiError::new("no_text", "the message has no text"))
 }
 
-/// A post cannot gain messages, because they would stand far from it. Slack too updates no more than one message holds.
-pub(super) async fn update(call: &Call) -> Result<Value, ApiError> {
-    let (channel, mut ids) = own_post(call, "cant_update_message").await?;
-    let parts = texts(call).await?;
-    let too_long = || {
-        ApiError::new(
-            "msg_too_long",
-            "the new text needs more messages than the post has: post it anew",
-        )
-    };
-    let surplus = ids.split_off(
-        Some(parts.len())
-            .filter(|count| *count <= ids.len())
-            .ok_or_else(too_long)?,
-    );
-    // The last message goes first, so that nothing changes if an earlier update has deleted it.
-    for (at, (id, text)) in ids.iter().zip(&parts).enumerate().rev() {
-        let edit = request::Edit {
-            room: channel.room.clone(),
-            id: id.clone(),
-            text: text.clone(),
-            nonce: None,
-            after: None,
-        };
-        match call.bot.ask(edit).await {
-            Err(error) if at > 0 && error.refusal.code == ErrorCode::NoSuchMessage => {
-                return Err(too_long());
-            }
-            edited => drop(edited?),
-        }
-    }
-    delete_all(&call.bot, &channel, &surplus).await?;
-    let (ts, message) = (call.arguments.required("ts")?, own_message(call));
-    Ok(json!({"channel": channel.id, "ts": ts, "text": message["text"], "message": message}))
-}
-
-pub(super) async fn delete(call: &Call) -> Result<Value, ApiError> {
-    let (channel, ids) = own_post(call, "cant_delete_message").await?;
-    delete_all(&call.bot, &channel, &ids).await?;
-    Ok(json!({"channel": channel.id, "ts": call.arguments.required("ts")?}))
-}
-
 pub(super) async fn permalink(call: &Call) -> Result<Value, ApiError> {
     let channel = call
         .bot
@@ -141,7 +104,7 @@ pub(super) async fn permalink(call: &Call) -> Result<Value, ApiError> {
         .await?;
     let url = match url {
         Some(url) => url,
-        None => call.page()? + &link_to(None, &id),
+        None => call.bot.page()?.to_owned() + &link_to(None, &id),
     };
     Ok(json!({"channel": channel.id, "permalink": url}))
 }
@@ -171,16 +134,24 @@ pub(super) async fn react(call: &Call, on: bool) -> Result<Value, ApiError> {
     Ok(json!({}))
 }
 
-async fn texts(call: &Call) -> Result<Vec<Text>, ApiError> {
+pub(super) async fn texts(call: &Call) -> Result<Vec<Text>, ApiError> {
     let arguments = &call.arguments;
-    let message = json!({
+    let mut message = json!({
         "text": arguments.text("text"),
         "blocks": arguments.list("blocks")?,
         "attachments": arguments.list("attachments")?,
         "mrkdwn": arguments.flag("mrkdwn"),
+        "link_names": arguments.flag("link_names"),
+        "parse": arguments.text("parse"),
     });
     let markdown = match arguments.text("markdown_text") {
-        Some(markdown) => markdown,
+        Some(markdown) => {
+            message["text"] = markdown.into();
+            let bots = bot_names(&call.bot.session.session).await?;
+            convert_guarding_bots(&message, &bots, |it| {
+                it["text"].as_str().unwrap_or_default().to_owned()
+            })
+        }
         None => to_markdown(&call.bot, &message).await?,
     };
     match split(&markdown)? {
@@ -204,7 +175,7 @@ pub(super) fn split(markdown: &str) -> Result<Vec<Text>, ApiError> {
         .ok_or_else(too_long)
 }
 
-fn own_message(call: &Call) -> Value {
+pub(super) fn own_message(call: &Call) -> Value {
     let (uid, text) = (
         call.bot.uid(),
         call.arguments.text("text").unwrap_or_default(),
@@ -212,37 +183,7 @@ fn own_message(call: &Call) -> Value {
     json!({"type": "message", "user": ids::user(uid), "bot_id": ids::bot(uid), "text": text})
 }
 
-/// Returns the ids of all messages of the post at `ts`. `refusal` names the error for another user's message.
-async fn own_post(
-    call: &Call,
-    refusal: &'static str,
-) -> Result<(Channel, Vec<MessageId>), ApiError> {
-    let Call { bot, arguments, .. } = call;
-    let channel = bot
-        .writable_channel(&arguments.required("channel")?)
-        .await?;
-    let (first, _) = bot
-        .message_at(&channel, arguments.required_ts("ts")?)
-        .await?;
-    if first.uid() != *bot.uid() {
-        return Err(ApiError::new(
-            refusal,
-            "an app changes only its own messages",
-        ));
-    }
-    let nonce = first.nonce();
-    let marked = nonce.as_str().split_once(COUNT_MARK);
-    let marked = marked.and_then(|(nonce, count)| Some((nonce, count.parse().ok()?)));
-    let (nonce, count) = marked
-        .filter(|(_, count)| (2..=PARTS_MAX).contains(count))
-        .unwrap_or((nonce.as_str(), 1));
-    let ids = part_nonces(nonce, count)
-        .into_iter()
-        .map(|nonce| Nonce::parse(&nonce).map(|it| MessageId::new(bot.uid(), &it)));
-    Ok((channel, ids.collect::<Result<_, _>>()?))
-}
-
-fn part_nonces(nonce: &str, count: usize) -> Vec<String> {
+pub(super) fn part_nonces(nonce: &str, count: usize) -> Vec<String> {
     let first = match count {
         1 => nonce.to_owned(),
         _ => format!("{nonce}{COUNT_MARK}{count}"),
@@ -252,29 +193,15 @@ fn part_nonces(nonce: &str, count: usize) -> Vec<String> {
         .collect()
 }
 
-/// The first message goes last, so that a retry still finds the post.
-async fn delete_all(bot: &Bot, channel: &Channel, ids: &[MessageId]) -> Result<(), ApiError> {
-    for id in ids.iter().rev() {
-        let delete = request::Delete {
-            room: channel.room.clone(),
-            id: id.clone(),
-            nonce: None,
-            after: None,
-        };
-        match bot.ask(delete).await {
-            Err(error) if error.refusal.code != ErrorCode::NoSuchMessage => return Err(error),
-            _ => {}
-        }
-    }
-    Ok(())
-}
-
 impl UnconfirmedPosts {
     fn begin(&self, call: blake3::Hash) -> Attempt<'_> {
         let earlier = lock(&self.0)
             .remove(&call)
             .filter(|(at, _)| at.elapsed() < RETRY_WITHIN);
-        let nonce = earlier.map_or_else(|| new_nonce().to_string(), |(_, nonce)| nonce);
+        let nonce = earlier.map_or_else(
+            || format!("{NONCE_PREFIX}{}", new_nonce()),
+            |(_, nonce)| nonce,
+        );
         Attempt {
             posts: self,
             call,

@@ -24,7 +24,7 @@ use super::error::ApiError;
 use super::messages::to_markdown;
 use super::posting::{send_parts, split};
 use super::tickets::{self, Ticket};
-use super::{Call, SlackApi};
+use super::{Call, SlackApi, ids};
 use crate::app::App;
 use crate::app_session::Presence;
 use crate::files::for_apps::AppUpload;
@@ -39,9 +39,9 @@ const FILES_MAX: usize = 10;
 
 /// A file's id is `F`, the nonce of its message, `X`, and its name in hexadecimal digits: nodes store no names, and the
 /// last call has none.
-struct UploadId {
-    nonce: String,
-    name: FileName,
+pub(super) struct UploadId {
+    pub(super) nonce: String,
+    pub(super) name: FileName,
 }
 
 pub(super) async fn address(call: &Call) -> Result<Value, ApiError> {
@@ -68,9 +68,7 @@ pub(super) async fn address(call: &Call) -> Result<Value, ApiError> {
     let ticket = SlackApi::of(&bot.app)
         .tickets
         .issue(&ticket, tickets::now())?;
-    Ok(
-        json!({"upload_url": format!("{}api/upload/{ticket}", call.page()?), "file_id": id.encode()}),
-    )
+    Ok(json!({"upload_url": format!("{}api/upload/{ticket}", bot.page()?), "file_id": id.encode()}))
 }
 
 /// Takes the bytes as they are, or as the file of a form. Libraries read only the status of this answer.
@@ -90,7 +88,7 @@ pub(super) async fn receive(
         UploadId::decode(&file).ok_or_else(tickets::expired)?,
         app.tuning.body,
     );
-    let bot = Bot::sign_in(app, caller, token, Presence::Hidden)
+    let bot = Bot::sign_in(app, caller, &headers, token, Presence::Hidden)
         .await
         .map_err(|error| error.refusal)?;
     let bytes = match boundary(&headers) {
@@ -264,24 +262,16 @@ fn exactly(
 }
 
 impl UploadId {
-    fn encode(&self) -> String {
-        let name = String::from_iter(self.name.as_str().bytes().map(|byte| format!("{byte:02X}")));
-        format!("F{}X{name}", self.nonce)
+    pub(super) fn encode(&self) -> String {
+        format!("F{}X{}", self.nonce, ids::to_hex(self.name.as_str()))
     }
 
-    fn decode(id: &str) -> Option<UploadId> {
+    pub(super) fn decode(id: &str) -> Option<UploadId> {
         let id = id
             .strip_prefix('F')
             .filter(|id| id.bytes().all(|byte| byte.is_ascii_alphanumeric()))?;
         let (nonce, digits) = id.rsplit_once('X')?;
-        let byte = |at| u8::from_str_radix(digits.get(at..at + 2)?, 16).ok();
-        let name = String::from_utf8(
-            (0..digits.len())
-                .step_by(2)
-                .map(byte)
-                .collect::<Option<_>>()?,
-        )
-        .ok()?;
+        let name = ids::from_hex(digits)?;
         Some(UploadId {
             nonce: nonce.to_owned(),
             name: FileName::nearest(&name),

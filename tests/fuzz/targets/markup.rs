@@ -20,6 +20,7 @@ pub fn markdown(input: &[u8]) {
         );
     }
     slack_markup::from_markdown(text, &NamesAsIds);
+    slack_markup::as_typed(text, &NamesAsIds);
 }
 
 /// Takes the JSON of a message, or a text.

@@ -1,6 +1,9 @@
 //! Tests apps as bots: their rights at a node, Slack's Web API and Socket Mode. `tests/e2e/bots.test.mjs` runs Slack's
 //! own libraries.
 
+mod commands;
+mod delivery;
+mod look_ups;
 mod rights;
 mod socket_mode;
 mod uploads;
@@ -33,6 +36,7 @@ struct Api {
 impl Team {
     async fn start() -> Team {
         let (node, bridge) = node_and_bridge().await;
+
         let mut ann = ranked(&node, "ann", "owner").await;
         for room in ["ops", "finance"] {
             ann.join(room).await;

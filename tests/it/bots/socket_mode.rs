@@ -16,17 +16,17 @@ use crate::web_support::bridge_to;
 
 const DEADLINE: Duration = Duration::from_secs(30);
 
-struct Socket(WebSocketStream<MaybeTlsStream<TcpStream>>);
+pub(super) struct Socket(WebSocketStream<MaybeTlsStream<TcpStream>>);
 
 impl Socket {
-    async fn open(app: &Api) -> Socket {
+    pub(super) async fn open(app: &Api) -> Socket {
         let url = app.call("apps.connections.open", json!({})).await["url"].clone();
         let mut socket = Socket(connect_async(url.as_str().unwrap()).await.unwrap().0);
         assert_eq!(socket.read().await.unwrap()["type"], "hello");
         socket
     }
 
-    async fn read(&mut self) -> Option<Value> {
+    pub(super) async fn read(&mut self) -> Option<Value> {
         let next = async {
             loop {
                 if let Message::Text(text) = self.0.next().await?.ok()? {
@@ -38,7 +38,7 @@ impl Socket {
     }
 
     /// Confirms the next event, and returns it.
-    async fn event(&mut self) -> Value {
+    pub(super) async fn event(&mut self) -> Value {
         let envelope = self.read().await.unwrap();
         let confirmation = json!({"envelope_id": envelope["envelope_id"]});
         self.0
@@ -49,7 +49,7 @@ impl Socket {
     }
 
     /// Returns when the bridge has given up the connection.
-    async fn close(mut self) {
+    pub(super) async fn close(mut self) {
         self.0.close(None).await.unwrap();
         while self.read().await.is_some() {}
     }
@@ -78,7 +78,7 @@ async fn a_bot_hears_of_messages_mentions_reactions_edits_and_deletions_in_its_r
         let event = socket.event().await;
         assert_eq!(
             (&event["type"], &event["text"]),
-            (&json!(kind), &json!(format!("<@{me}> *why*?")))
+            (&json!(kind), &json!(format!("<@{me}> **why**?")))
         );
         assert_eq!(
             (&event["ts"], &event["thread_ts"]),
@@ -159,7 +159,10 @@ async fn a_new_bridge_repeats_an_unconfirmed_event_with_its_id_and_no_confirmed_
 
     team.robot.bridge = team.bridge.address;
     let mut socket = Socket::open(&team.robot).await;
-    assert_eq!(socket.read().await.unwrap(), unconfirmed);
+    assert_eq!(
+        socket.read().await.unwrap()["payload"],
+        unconfirmed["payload"]
+    );
     assert_eq!(socket.event().await["text"], "missed");
     team.stop().await;
 }

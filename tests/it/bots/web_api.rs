@@ -70,16 +70,16 @@ async fn a_long_post_is_updated_and_deleted_as_one() {
         .await;
     let update = |text: String| json!({"channel": "ops", "ts": posted["ts"], "text": text});
     cron.call("chat.update", update(text("b", 2))).await;
-    for messages in [3, 4] {
+    assert_eq!(team.messages().await.len(), 2);
+    for (letter, count) in [("c", 4), ("d", 4), ("e", 1), ("f", 3)] {
+        cron.call("chat.update", update(text(letter, count))).await;
         assert_eq!(
-            cron.error("chat.update", update(text("c", messages))).await,
-            "msg_too_long"
+            column(&json!(team.messages().await), "text"),
+            json!(vec![text(letter, 1); count])
         );
     }
-    assert_eq!(
-        column(&json!(team.messages().await), "text"),
-        json!([text("b", 1), text("b", 1)])
-    );
+    let messages = team.messages().await;
+    assert_eq!(messages[2]["reply_to"], messages[0]["id"]);
     cron.call("chat.delete", update(String::new())).await;
     assert_eq!(team.messages().await.len(), 0);
     team.stop().await;

@@ -168,6 +168,15 @@ export type AlarmCount = { kind: string, level: AlarmLevel, count: number, };
  */
 export type AlarmLevel = "alarm" | "warning" | "advice";
 
+/**
+ * How often an app was sent an event, and whether it has confirmed it.
+ */
+export type AppDelivery = { position: EventPosition, 
+/**
+ * The sender chooses it. An event can have several, as a mention has in Slack's API.
+ */
+id: string, attempts: number, confirmed: boolean, };
+
 export type AppEvent = { 
 /**
  * The same at every node, and each time that the event is read.
@@ -188,7 +197,19 @@ message: Message,
 /**
  * For a reply, the time of its thread's first message.
  */
-thread?: Ts, emoji?: string, };
+thread?: Ts, emoji?: string, 
+/**
+ * For a reply, the author of its thread's first message.
+ */
+thread_uid?: Uid, 
+/**
+ * Absent from a node of version 0.4.0.
+ */
+position?: EventPosition, 
+/**
+ * What `app_turn` has reported about this event.
+ */
+deliveries?: Array<AppDelivery>, };
 
 export type AppEventKind = "message" | "edit" | "deletion" | "reaction_added" | "reaction_removed";
 
@@ -497,6 +518,8 @@ suggestion?: string,
  */
 member?: boolean, };
 
+export type EventPosition = { origin: Origin, seq: number, };
+
 /**
  * The type and the fields of a frame that came after version 0.2.0. Older clients ignore it.
  */
@@ -628,7 +651,7 @@ setup?: FactorSetup, } | { "type": "users", people: Array<Person>, apps: Array<N
 /**
  * Older events are left out.
  */
-after: Ts, since: VersionVector, more: boolean, } | { "type": "linked_message", message: Message, } | { "type": "offline_copy" } & CopyPage | { "type": "offline_copy_changed", } | { "type": "history_changed", } | { "type": "located", room: string, id: MessageId, 
+after: Ts, since: VersionVector, more: boolean, } | { "type": "app_turn", state: TurnState, } | { "type": "app_conversations", users: Array<Uid>, next?: string, } | { "type": "roles", administrators: Array<Uid>, owners: Array<Uid>, } | { "type": "bots", names: Array<string>, } | { "type": "linked_message", message: Message, } | { "type": "offline_copy" } & CopyPage | { "type": "offline_copy_changed", } | { "type": "history_changed", } | { "type": "located", room: string, id: MessageId, 
 /**
  * The link to the message; absent if no bridge has told the nodes the page's address.
  */
@@ -637,7 +660,7 @@ url?: string, };
 /**
  * A request that came after version 0.2.0. An older node answers it with `unknown_type`.
  */
-export type ExtensionRequest = { "type": "list_rooms", after?: string, } | { "type": "browse_rooms", counts: RoomCounts, after?: string, bounded?: boolean, prefix?: string, } | { "type": "list_people", after?: string, guests?: boolean, } | { "type": "list_devices", after?: string, } | { "type": "keep_alive", } | { "type": "fitness", } | { "type": "node_state", } | { "type": "erase", user: UserRef, confirm?: boolean, } | { "type": "unread", room?: RoomRef, after?: string, words?: Array<string>, ignore?: Array<UserRef>, } | { "type": "mark_unread", room: RoomRef, id: MessageId, } | { "type": "mark_read", room?: RoomRef, } | { "type": "mentions", before?: Ts, words?: Array<string>, ignore?: Array<UserRef>, } | { "type": "notify", words?: Array<string>, ignore?: Array<UserRef>, room?: RoomRef, level?: NotifyLevel, pause?: number, quiet?: string, zone?: string, } | { "type": "notify_target", kind?: TargetKind, url?: string, p256dh?: string, auth?: string, key?: string, page?: string, token?: string, to?: string, text?: TargetText, id?: string, code?: string, on?: boolean, test?: boolean, } | { "type": "seen", room: RoomRef, since: VersionVector, } | { "type": "team", } | { "type": "set_team", name?: string, rooms?: Array<RoomRef>, welcomed?: boolean, } | { "type": "team_invitation", action?: InvitationAction, } | { "type": "directory", after?: string, bounded?: boolean, prefix?: string, } | { "type": "profile", full_name?: string, status?: string, } | { "type": "room_members", room: RoomRef, after?: string, bounded?: boolean, } | { "type": "add_member", room: RoomRef, user?: UserRef, } | { "type": "conversation", users: Array<UserRef>, } | { "type": "rename_room", room: RoomRef, name: string, } | { "type": "archive_room", room: RoomRef, on?: boolean, confirm?: boolean, } | { "type": "archived_rooms", after?: string, } | { "type": "invite_external", rooms: Array<RoomRef>, days?: number, uses?: number, until?: Ts, } | { "type": "external_members", after?: string, } | { "type": "set_external", user: UserRef, on?: boolean, until?: Ts, add?: Array<RoomRef>, remove?: Array<RoomRef>, } | { "type": "threads", room: RoomRef, ids: Array<MessageId>, } | { "type": "thread", room: RoomRef, id: MessageId, after?: Ts, } | { "type": "thread_state", id: MessageId, } | { "type": "follow_thread", id: MessageId, on: boolean, } | { "type": "read_thread", id: MessageId, } | { "type": "followed_threads", before?: Ts, unread?: boolean, } | { "type": "read_up_to", room: RoomRef, id: MessageId, folded?: boolean, } | { "type": "read_message", id: MessageId, } | { "type": "groups", } | { "type": "set_group", name: string, users: Array<UserRef>, } | { "type": "uncalled", id: MessageId, } | { "type": "urgent", id: MessageId, on?: boolean, } | { "type": "urgent_messages", } | { "type": "acknowledge", id?: MessageId, } | { "type": "find", query: string, room?: RoomRef, before?: Ts, limit?: number, } | { "type": "preferences", room?: RoomRef, favourite?: boolean, muted?: boolean, bare_names?: boolean, urgent_when_quiet?: boolean, alarms_when_quiet?: boolean, } | { "type": "save", id: MessageId, on?: boolean, remind_at?: Ts, } | { "type": "saved", before?: Ts, } | { "type": "set_picture", data?: string, } | { "type": "picture", user: UserRef, } | { "type": "pins", room: RoomRef, before?: Ts, } | { "type": "unpin", room: RoomRef, id: MessageId, } | { "type": "locate", id: MessageId, } | { "type": "linked_message", id: MessageId, } | { "type": "offline_copy", rooms: Array<string>, have?: Array<string>, since?: VersionVector, after?: string, } | { "type": "message_at", room: RoomRef, ts: Ts, } | { "type": "find_users", users: Array<UserRef>, watch?: boolean, } | { "type": "app_rooms", } | { "type": "app_events", after?: Ts, since?: VersionVector, done?: VersionVector, } | { "type": "room_files", room: RoomRef, before?: Ts, } | { "type": "extra_figures", } | { "type": "receipts", client: string, rooms?: { [key in string]: VersionVector }, } | { "type": "health", } | { "type": "load_history", node: string, } | { "type": "audit_log", room?: RoomRef, before?: Ts, limit?: number, } | { "type": "alarm_counts", } | { "type": "ban", user: UserRef, why?: string, } | { "type": "rename", user: UserRef, name: string, keep_former: boolean, } | { "type": "ways_in", after?: string, } | { "type": "end_access", id?: string, } | { "type": "second_factor", action?: FactorAction, setup?: string, code?: Hidden, password?: Hidden, } | { "type": "one_time_code", code: Hidden, setup?: string, } | { "type": "second_factor_policy", required?: boolean, reset?: UserRef, } | { "type": "admin_list", list: ListName, filter?: string, after?: string, limit?: number, zone?: ClientZone, } | { "type": "admin_item", list: ListName, id: string, zone?: ClientZone, } | { "type": "admin_change", change: FormValues, confirm?: boolean, zone?: ClientZone, };
+export type ExtensionRequest = { "type": "list_rooms", after?: string, } | { "type": "browse_rooms", counts: RoomCounts, after?: string, bounded?: boolean, prefix?: string, } | { "type": "list_people", after?: string, guests?: boolean, } | { "type": "list_devices", after?: string, } | { "type": "keep_alive", } | { "type": "fitness", } | { "type": "node_state", } | { "type": "erase", user: UserRef, confirm?: boolean, } | { "type": "unread", room?: RoomRef, after?: string, words?: Array<string>, ignore?: Array<UserRef>, } | { "type": "mark_unread", room: RoomRef, id: MessageId, } | { "type": "mark_read", room?: RoomRef, } | { "type": "mentions", before?: Ts, words?: Array<string>, ignore?: Array<UserRef>, } | { "type": "notify", words?: Array<string>, ignore?: Array<UserRef>, room?: RoomRef, level?: NotifyLevel, pause?: number, quiet?: string, zone?: string, } | { "type": "notify_target", kind?: TargetKind, url?: string, p256dh?: string, auth?: string, key?: string, page?: string, token?: string, to?: string, text?: TargetText, id?: string, code?: string, on?: boolean, test?: boolean, } | { "type": "seen", room: RoomRef, since: VersionVector, } | { "type": "team", } | { "type": "set_team", name?: string, rooms?: Array<RoomRef>, welcomed?: boolean, } | { "type": "team_invitation", action?: InvitationAction, } | { "type": "directory", after?: string, bounded?: boolean, prefix?: string, } | { "type": "profile", full_name?: string, status?: string, } | { "type": "room_members", room: RoomRef, after?: string, bounded?: boolean, } | { "type": "add_member", room: RoomRef, user?: UserRef, } | { "type": "conversation", users: Array<UserRef>, } | { "type": "rename_room", room: RoomRef, name: string, } | { "type": "archive_room", room: RoomRef, on?: boolean, confirm?: boolean, } | { "type": "archived_rooms", after?: string, } | { "type": "invite_external", rooms: Array<RoomRef>, days?: number, uses?: number, until?: Ts, } | { "type": "external_members", after?: string, } | { "type": "set_external", user: UserRef, on?: boolean, until?: Ts, add?: Array<RoomRef>, remove?: Array<RoomRef>, } | { "type": "threads", room: RoomRef, ids: Array<MessageId>, } | { "type": "thread", room: RoomRef, id: MessageId, after?: Ts, } | { "type": "thread_state", id: MessageId, } | { "type": "follow_thread", id: MessageId, on: boolean, } | { "type": "read_thread", id: MessageId, } | { "type": "followed_threads", before?: Ts, unread?: boolean, } | { "type": "read_up_to", room: RoomRef, id: MessageId, folded?: boolean, } | { "type": "read_message", id: MessageId, } | { "type": "groups", } | { "type": "set_group", name: string, users: Array<UserRef>, } | { "type": "uncalled", id: MessageId, } | { "type": "urgent", id: MessageId, on?: boolean, } | { "type": "urgent_messages", } | { "type": "acknowledge", id?: MessageId, } | { "type": "find", query: string, room?: RoomRef, before?: Ts, limit?: number, } | { "type": "preferences", room?: RoomRef, favourite?: boolean, muted?: boolean, bare_names?: boolean, urgent_when_quiet?: boolean, alarms_when_quiet?: boolean, } | { "type": "save", id: MessageId, on?: boolean, remind_at?: Ts, } | { "type": "saved", before?: Ts, } | { "type": "set_picture", data?: string, } | { "type": "picture", user: UserRef, } | { "type": "pins", room: RoomRef, before?: Ts, } | { "type": "unpin", room: RoomRef, id: MessageId, } | { "type": "locate", id: MessageId, } | { "type": "linked_message", id: MessageId, } | { "type": "offline_copy", rooms: Array<string>, have?: Array<string>, since?: VersionVector, after?: string, } | { "type": "message_at", room: RoomRef, ts: Ts, deleted?: boolean, } | { "type": "find_users", users: Array<UserRef>, watch?: boolean, } | { "type": "app_rooms", } | { "type": "app_events", after?: Ts, since?: VersionVector, done?: VersionVector, } | { "type": "app_turn", connection: Nonce, state: TurnState, done: VersionVector, deliveries: Array<AppDelivery>, } | { "type": "app_conversations", after?: string, } | { "type": "find_roles", users: Array<UserRef>, } | { "type": "bots", } | { "type": "room_files", room: RoomRef, before?: Ts, } | { "type": "extra_figures", } | { "type": "receipts", client: string, rooms?: { [key in string]: VersionVector }, } | { "type": "health", } | { "type": "load_history", node: string, } | { "type": "audit_log", room?: RoomRef, before?: Ts, limit?: number, } | { "type": "alarm_counts", } | { "type": "ban", user: UserRef, why?: string, } | { "type": "rename", user: UserRef, name: string, keep_former: boolean, } | { "type": "ways_in", after?: string, } | { "type": "end_access", id?: string, } | { "type": "second_factor", action?: FactorAction, setup?: string, code?: Hidden, password?: Hidden, } | { "type": "one_time_code", code: Hidden, setup?: string, } | { "type": "second_factor_policy", required?: boolean, reset?: UserRef, } | { "type": "admin_list", list: ListName, filter?: string, after?: string, limit?: number, zone?: ClientZone, } | { "type": "admin_item", list: ListName, id: string, zone?: ClientZone, } | { "type": "admin_change", change: FormValues, confirm?: boolean, zone?: ClientZone, };
 
 export type ExternalInvitation = { ticket: TicketInfo, rooms: Array<string>, until?: Ts, };
 
@@ -1654,6 +1677,11 @@ node: string, };
  */
 export type Ts = number;
 
+/**
+ * The state of an app's connection. It only moves forward, in this order.
+ */
+export type TurnState = "waiting" | "active" | "closed";
+
 export type Typing = { room: string, 
 /**
  * The user's name.
@@ -1818,14 +1846,17 @@ export type AnswerTypes = {
   admin_list: "admin_table";
   alarm_counts: "alarm_counts";
   app: "app" | "ok";
+  app_conversations: "app_conversations";
   app_events: "app_events";
   app_rooms: "app_rooms";
+  app_turn: "app_turn";
   archive_room: "room_archived";
   archived_rooms: "rooms_page";
   audit: "audit";
   audit_log: "audit_log";
   away: "ok";
   ban: "banned";
+  bots: "bots";
   browse_rooms: "rooms_page";
   conversation: "conversation";
   create: "room";
@@ -1838,6 +1869,7 @@ export type AnswerTypes = {
   external_members: "external_members";
   extra_figures: "extra_figures";
   find: "found";
+  find_roles: "roles";
   find_users: "users";
   fitness: "fitness";
   follow_thread: "thread_state";
@@ -1977,7 +2009,9 @@ const isCredential = check.objectOf({ label: check.text, value: check.text, path
 const isWayIn = check.objectOf({ id: check.text, kind: check.text, text: check.text, until: check.optional(check.number), can_end: check.boolean });
 const isFactorSetup = check.objectOf({ id: check.text, key: check.text, url: check.text, recovery_codes: check.arrayOf(check.text) });
 const isAppRoom = check.objectOf({ room: check.text, id: check.text, former: check.arrayOf(check.text), topic: check.text, archived: check.optional(check.boolean) });
-const isAppEvent = check.objectOf({ id: check.text, kind: check.text, ts: check.number, uid: check.text, room_id: check.text, message: isMessage, thread: check.optional(check.number), emoji: check.optional(check.text) });
+const isEventPosition = check.objectOf({ origin: check.text, seq: check.number });
+const isAppDelivery = check.objectOf({ position: isEventPosition, id: check.text, attempts: check.number, confirmed: check.boolean });
+const isAppEvent = check.objectOf({ id: check.text, kind: check.text, ts: check.number, uid: check.text, room_id: check.text, message: isMessage, thread: check.optional(check.number), emoji: check.optional(check.text), thread_uid: check.optional(check.text), position: check.optional(isEventPosition), deliveries: check.optional(check.arrayOf(isAppDelivery)) });
 const isSavedMark = check.objectOf({ id: check.text, saved_at: check.number });
 const isCopyScope = check.objectOf({ key: check.text, from: check.number, saved: check.arrayOf(isSavedMark), retention: check.optional(check.number) });
 const isCopiedRoom = check.objectOf({ room: check.text, reset: check.optional(isCopyScope), messages: check.arrayOf(isMessage) });
@@ -2085,6 +2119,10 @@ export const FRAME_CHECKS = {
   users: check.objectOf({ people: check.arrayOf(isPerson), apps: check.arrayOf(isNamedUser), re: check.optional(isRe) }),
   app_rooms: check.objectOf({ rooms: check.arrayOf(isAppRoom), read: check.boolean, re: check.optional(isRe) }),
   app_events: check.objectOf({ events: check.arrayOf(isAppEvent), after: check.number, since: isVersionVector, more: check.boolean, re: check.optional(isRe) }),
+  app_turn: check.objectOf({ state: check.text, re: check.optional(isRe) }),
+  app_conversations: check.objectOf({ users: check.arrayOf(check.text), next: check.optional(check.text), re: check.optional(isRe) }),
+  roles: check.objectOf({ administrators: check.arrayOf(check.text), owners: check.arrayOf(check.text), re: check.optional(isRe) }),
+  bots: check.objectOf({ names: check.arrayOf(check.text), re: check.optional(isRe) }),
   linked_message: check.objectOf({ message: isMessage, re: check.optional(isRe) }),
   offline_copy: check.objectOf({ persist: check.boolean, rooms: check.arrayOf(isCopiedRoom), since: isVersionVector, next: check.optional(check.text), re: check.optional(isRe) }),
   offline_copy_changed: check.objectOf({ re: check.optional(isRe) }),

@@ -2,7 +2,7 @@ use proptest::collection::vec;
 use proptest::prelude::*;
 use proptest::sample::select;
 
-use super::{Ids, from_markdown};
+use super::{Ids, as_typed, from_markdown};
 use crate::slack_markup::property_tests::config;
 use crate::slack_markup::references::decoded;
 use crate::slack_markup::{Names, emoji, emoji_name, mrkdwn};
@@ -84,6 +84,26 @@ fn a_bot_gets_what_slack_would_send() {
 }
 
 #[test]
+fn a_command_arrives_as_it_was_typed() {
+    for text in [
+        r#"!silence job=~".*api.*""#,
+        "!sql select count(*), max(*) from t",
+        r"!find *prod* **/x ~~y~~ _z_ \*a\* C:\[b]",
+        "!apply\n- name: a\n\t* b\n\n\n# Title\n1.  one\n```yaml\n@ann: #ops\n```\n",
+        "a | b\n--|--\nc \\| d |  e",
+    ] {
+        assert_eq!(as_typed(text, &Team), text);
+    }
+    assert_eq!(
+        as_typed(
+            "`@ann` **@ann** a<b&c\n1. [X] #ops [*a* [b]](https://a.example/) https://b.example/*x",
+            &Team
+        ),
+        "`@ann` **<@UANN>** a&lt;b&amp;c\n1. [X] <#COPS|ops> <https://a.example/|*a* [b]> <https://b.example/*x>"
+    );
+}
+
+#[test]
 fn reactions_have_slacks_names_which_lead_back_to_them() {
     for (reaction, name) in [
         ("👍", "+1"),
@@ -125,6 +145,15 @@ proptest! {
             prop_assert!(was_there, "{:?}", converted);
         }
         prop_assert!(link_addresses(&text).iter().all(|it| links.contains(it)), "{:?}", converted);
+    }
+
+    #[test]
+    fn typed_text_has_the_same_references_and_no_other_change(pieces in vec(select(NOISE), 1..20)) {
+        let targets = |text: &str| Vec::from_iter(text.split('<').skip(1).map(|it| it.split(['|', '>']).next().map(str::to_owned)));
+        let text = pieces.concat();
+        let typed = as_typed(&text, &Team);
+        prop_assert_eq!(targets(&typed), targets(&from_markdown(&text, &Team)), "{:?}", typed);
+        prop_assert!(typed.contains('<') || decoded(&typed) == text, "{:?}", typed);
     }
 
     #[test]

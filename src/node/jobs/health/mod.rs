@@ -62,6 +62,17 @@ pub async fn answer_peers(shared: Arc<Shared>) {
                 lock(&shared.notifier.pager).hear(news, now);
                 continue;
             }
+            NodeFrame::App(news) => {
+                shared.hear_app_news(from, news);
+                continue;
+            }
+            NodeFrame::AppWrites(writes) => {
+                let now = shared.steady();
+                for (app, count) in writes {
+                    lock(&shared.app_limits).spend(app, count, now);
+                }
+                continue;
+            }
             NodeFrame::ProbeDisk {} => {
                 shared.health.probe_wanted.notify_one();
                 continue;

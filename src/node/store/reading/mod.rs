@@ -10,6 +10,7 @@ pub(super) mod missed_events;
 pub(super) mod missed_messages;
 pub(super) mod pages;
 mod pins;
+mod reaction_changes;
 pub(super) mod reader;
 pub(super) mod reader_pool;
 pub(super) mod room_index;

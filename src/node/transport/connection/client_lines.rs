@@ -149,7 +149,8 @@ impl Mode {
         if let Mode::Text(text) = self {
             let lines = output.split_off(start);
             let is_guest = |uid: &Uid| shared.accounts.look(|accounts| accounts.is_guest(uid));
-            text.frame_lines(&lines, is_guest, output);
+            let is_app = |uid: &Uid| shared.accounts.look(|accounts| accounts.is_app(uid));
+            text.frame_lines(&lines, is_guest, is_app, output);
         }
     }
 }

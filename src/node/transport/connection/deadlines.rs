@@ -54,7 +54,11 @@ impl Connection {
             self.pong_at
                 .get_or_insert_with(|| Instant::now() + BUSY_PONG_EVERY);
         }
-        let while_open = [hello, stats, self.pong_at].into_iter().flatten();
+        let edit = match &self.mode {
+            Mode::Text(text) => text.next_edit_at().map(Instant::from_std),
+            Mode::Json | Mode::Unknown => None,
+        };
+        let while_open = [hello, stats, self.pong_at, edit].into_iter().flatten();
         let while_open = while_open.filter(|_| self.phase == ConnectionPhase::Open);
         let pause = self.join_deadline.as_ref().and_then(|hello| hello.pause);
         while_open.chain(pause.map(|(_, at)| at)).min()
@@ -93,6 +97,9 @@ impl Connection {
             && hello.pause.take_if(|(_, at)| *at <= now).is_some()
         {
             text.pause_is_over(self.output.buffer());
+        }
+        if let Mode::Text(text) = &mut self.mode {
+            text.show_rested_edits(now.into_std(), self.output.buffer());
         }
         if self.pong_at.take_if(|at| *at <= now).is_some() {
             self.send_response(Answer::frame(dispatch::pong_frame(&self.shared, None)));

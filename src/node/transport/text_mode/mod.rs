@@ -17,6 +17,7 @@
 
 mod extensions;
 pub(crate) mod greeting;
+mod held_edits;
 mod input;
 mod line_editing;
 mod line_parts;
@@ -31,12 +32,14 @@ mod unanswered_texts;
 
 use std::collections::{BTreeMap, VecDeque};
 
+use chat_common::debounce::Debouncer;
 pub use chat_protocol::FIRST_ROOM;
 use chat_protocol::MessageId;
 use chat_protocol::accounts::Access;
 use chat_protocol::names::RoomRef;
 use chat_protocol::requests::PrintedUrgent;
 use chat_protocol::requests::{AnyFrame, TeamInfo};
+use chat_protocol::server::MessageUpdate;
 use chat_protocol::{ClientFrame, Re, Refusal, Request, ServerFrame, Ts, Uid};
 pub use greeting::HINT;
 use jiff::civil::Date;
@@ -84,6 +87,7 @@ pub struct TextMode {
     unanswered: UnansweredTexts,
     /// The latest messages on the screen.
     recent: RecentMessages,
+    held_edits: Debouncer<MessageId, MessageUpdate>,
     /// Where `/history more` continues: in this room, with the messages before this time.
     older_than: Option<(String, Ts)>,
     /// The date of the latest line on the screen. If the next message has a different date, text mode prints that date
@@ -151,6 +155,7 @@ impl TextMode {
             awaited: None,
             unanswered: UnansweredTexts::default(),
             recent: RecentMessages::default(),
+            held_edits: Debouncer::default(),
             older_than: None,
             last_renamed: None,
             sign_on_until: None,
@@ -235,7 +240,7 @@ impl TextMode {
 
     /// Writes a frame to `out` as plain text, like [`TextMode::frame`]. The frame is already encoded as a line of JSON.
     pub fn frame_line(&mut self, line: &[u8], out: &mut Vec<u8>) {
-        self.frame_lines(line, |_| true, out);
+        self.frame_lines(line, |_| true, |_| false, out);
     }
 
     /// Writes lines of JSON to `out` as plain text. Only guests get a notice when they come or go.
@@ -243,11 +248,17 @@ impl TextMode {
         &mut self,
         lines: &[u8],
         is_guest: impl Fn(&Uid) -> bool,
+        is_app: impl Fn(&Uid) -> bool,
         out: &mut Vec<u8>,
     ) {
         let lines = std::str::from_utf8(lines).unwrap_or_default().lines();
         for frame in lines.filter_map(|line| AnyFrame::decode(line).ok()) {
             match frame {
+                AnyFrame::Released(ServerFrame::MessageUpdate(update))
+                    if is_app(&update.id.uid()) =>
+                {
+                    self.update_of_app(update, tokio::time::Instant::now().into_std(), out);
+                }
                 AnyFrame::Released(frame) => {
                     if let Some(frame) = presence::of_guests_only(frame, &is_guest) {
                         self.frame(&frame, out);

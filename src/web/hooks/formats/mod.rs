@@ -11,6 +11,7 @@ mod message;
 
 use axum::http::HeaderMap;
 use chat_markup::compose::{Document, Styled};
+use chat_markup::{convert_guarding_bots, without_bot_mentions};
 use chat_protocol::ErrorCode;
 use chat_protocol::outgoing_text::messages;
 use serde_json::Value;
@@ -51,6 +52,7 @@ pub(super) fn notice(
     headers: &HeaderMap,
     mut body: String,
     markup: Markup,
+    bots: &[String],
 ) -> Result<HookNotice, HttpError> {
     if body::is_form(headers, &body) {
         body = form::to_json(body);
@@ -67,7 +69,10 @@ pub(super) fn notice(
     if let Some(report) = alerts::Report::read(&parsed) {
         return match report.can_be_followed() {
             true => Ok(HookNotice::Alerts(report)),
-            false => text_notice(&report.message(None, &[]), false),
+            false => text_notice(
+                &without_bot_mentions(&report.message(None, &[]), bots),
+                false,
+            ),
         };
     }
     // Gitea sends its header with the formats of Slack, Discord and Teams too, and GitLab with any template.
@@ -78,11 +83,20 @@ pub(super) fn notice(
     if is_event && let Some(event) = &event {
         return text_notice(event, false);
     }
+    // In any format, a Git server only quotes what others have written. A card holds data too.
+    let convert = |json: &Value| {
+        let convert = |json: &Value| message::convert(json, markup).unwrap_or_default();
+        let text = match event.is_some() || !cards::teams(json).is_empty() {
+            true => without_bot_mentions(&convert(json), bots),
+            false => convert_guarding_bots(json, bots, convert),
+        };
+        Some(text).filter(|text| !text.is_empty())
+    };
     // The form of Slack's webhooks is accepted as JSON too.
     if let Some(payload) = parsed.json["payload"]
         .as_str()
         .and_then(|payload| json::parse(payload, MESSAGE_LIMITS).ok())
-        && let Some(text) = message::convert(&payload.json, markup)
+        && let Some(text) = convert(&payload.json)
     {
         return text_notice(&text, payload.used.is_cut).map(|it| with_priority(it, &payload.json));
     }
@@ -90,9 +104,7 @@ pub(super) fn notice(
         true => json::parse(&body, MESSAGE_LIMITS).map_err(|_| no_text())?,
         false => parsed,
     };
-    let text = message::convert(&json, markup)
-        .or(event)
-        .unwrap_or_default();
+    let text = convert(&json).or(event).unwrap_or_default();
     text_notice(&text, used.is_cut).map(|it| with_priority(it, &json))
 }
 

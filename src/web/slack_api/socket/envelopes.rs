@@ -2,7 +2,7 @@
 
 use chat_markup::slack_markup::emoji_name;
 use chat_protocol::RoomRef;
-use chat_protocol::requests::{AppEvent, AppEventKind};
+use chat_protocol::requests::{AppDelivery, AppEvent, AppEventKind, EventPosition};
 use serde_json::{Value, json};
 
 use crate::slack_api::bot::Bot;
@@ -12,7 +12,37 @@ use crate::slack_api::messages::MessageView;
 
 pub(super) struct Envelope {
     pub(super) id: String,
-    pub(super) json: String,
+    /// As JSON.
+    pub(super) payload: String,
+    pub(super) position: Option<EventPosition>,
+    /// How often any connection of the app has been sent it.
+    pub(super) attempts: u32,
+    pub(super) is_confirmed: bool,
+}
+
+impl Envelope {
+    /// Returns the text for the next attempt.
+    pub(super) fn text(&self) -> String {
+        let Envelope {
+            id,
+            payload,
+            attempts,
+            ..
+        } = self;
+        let reason = if *attempts == 0 { "" } else { "timeout" };
+        format!(
+            r#"{{"type":"events_api","envelope_id":"{id}","accepts_response_payload":false,"retry_attempt":{attempts},"retry_reason":"{reason}","payload":{payload}}}"#
+        )
+    }
+
+    pub(super) fn delivery(&self) -> Option<AppDelivery> {
+        Some(AppDelivery {
+            position: self.position.clone()?,
+            id: self.id.clone(),
+            attempts: self.attempts,
+            confirmed: self.is_confirmed,
+        })
+    }
 }
 
 pub(super) async fn envelopes(bot: &Bot, events: &[AppEvent]) -> Result<Vec<Envelope>, ApiError> {
@@ -54,10 +84,20 @@ fn describe(view: &MessageView<'_>, event: &AppEvent) -> Value {
         Ok(RoomRef::Private(_)) => (ids::channel(&event.room_id), "group"),
         _ => (ids::direct(&event.room_id), "im"),
     };
-    let (message, ts) = (
+    let (mut message, ts) = (
         view.message(&event.message, event.thread),
         ids::ts(event.ts),
     );
+    if let Some(uid) = &event.thread_uid {
+        message["parent_user_id"] = ids::user(uid).into();
+    }
+    // The nodes erase a replaced text.
+    let mut previous = json!({"type": "message", "text": ""});
+    for field in ["user", "bot_id", "ts", "thread_ts"] {
+        if let Some(value) = message.get(field) {
+            previous[field] = value.clone();
+        }
+    }
     let reaction = |kind: &str| {
         json!({
             "type": kind,
@@ -68,7 +108,7 @@ fn describe(view: &MessageView<'_>, event: &AppEvent) -> Value {
             "event_ts": ts,
         })
     };
-    let change = |subtype: &str, field: &str, value: &Value| json!({"type": "message", "subtype": subtype, "hidden": true, "ts": ts, field: value});
+    let change = |subtype: &str, field: &str, value: &Value| json!({"type": "message", "subtype": subtype, "hidden": true, "ts": ts, "previous_message": previous, field: value});
     let mut shown = match event.kind {
         AppEventKind::ReactionAdded => return reaction("reaction_added"),
         AppEventKind::ReactionRemoved => return reaction("reaction_removed"),
@@ -93,9 +133,12 @@ fn wrap(bot: &Bot, id: String, event: &AppEvent, shown: &Value) -> Envelope {
         "event": shown,
         "authorizations": [authorization],
     });
-    let json = json!({"type": "events_api", "envelope_id": id, "accepts_response_payload": false, "payload": payload});
+    let earlier = event.deliveries.iter().find(|it| it.id == id);
     Envelope {
         id,
-        json: json.to_string(),
+        payload: payload.to_string(),
+        position: event.position.clone(),
+        attempts: earlier.map_or(0, |it| it.attempts),
+        is_confirmed: earlier.is_some_and(|it| it.confirmed),
     }
 }

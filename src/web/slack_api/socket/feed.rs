@@ -1,17 +1,14 @@
 //! Reads an app's events from the node's log. Live frames only say that there is something to read, so catching up, a
 //! change of node and a slow app need no code of their own.
 
-use std::collections::HashMap;
-use std::sync::{Arc, Mutex, Weak};
 use std::time::Duration;
 
-use chat_common::lock::lock;
-use chat_protocol::{ServerFrame, Ts, Uid, VersionVector, answer, request};
-use tokio::sync::{OwnedSemaphorePermit, Semaphore, mpsc, watch};
+use chat_protocol::{ServerFrame, Ts, VersionVector, request};
+use tokio::sync::mpsc;
 use tokio::time::{Instant, sleep, sleep_until};
 
-use super::envelopes::{Envelope, envelopes};
-use crate::slack_api::SlackApi;
+use super::deliveries::Batch;
+use super::envelopes::envelopes;
 use crate::slack_api::bot::Bot;
 use crate::slack_api::error::ApiError;
 
@@ -21,19 +18,8 @@ const REFRESH_EVERY: Duration = Duration::from_secs(10);
 
 const RETRY_AFTER: Duration = Duration::from_secs(1);
 
-/// Of an app's connections to this bridge, one gets the events. The others wait until it is gone.
-#[derive(Debug, Default)]
-pub(in crate::slack_api) struct Turns(Mutex<HashMap<Uid, Weak<Semaphore>>>);
-
-/// Some events, and the position after them.
-pub(super) struct Batch {
-    pub(super) envelopes: Vec<Envelope>,
-    pub(super) since: VersionVector,
-}
-
 pub(super) struct Feed {
     bot: Bot,
-    turn: Option<OwnedSemaphorePermit>,
     /// The ids of the rooms whose live frames come.
     joined: Vec<String>,
     refresh_at: Instant,
@@ -41,30 +27,21 @@ pub(super) struct Feed {
     after: Option<Ts>,
     /// The position up to which the feed has read.
     since: VersionVector,
-    /// The position up to which the app has confirmed.
-    done: watch::Receiver<VersionVector>,
-    /// The last `done` that the node has got.
-    saved: VersionVector,
 }
 
 impl Feed {
-    pub(super) fn new(bot: Bot, done: watch::Receiver<VersionVector>) -> Feed {
+    pub(super) fn new(bot: Bot) -> Feed {
         Feed {
             bot,
-            turn: None,
             joined: Vec::new(),
             refresh_at: Instant::now(),
             after: None,
             since: VersionVector::new(),
-            done,
-            saved: VersionVector::new(),
         }
     }
 
     /// Returns when the session has ended, as after the token was revoked.
     pub(super) async fn run(&mut self, batches: mpsc::Sender<Batch>) {
-        let turn = SlackApi::of(&self.bot.app).turns.of(self.bot.uid());
-        self.turn = turn.acquire_owned().await.ok();
         while !self.bot.outbox().has_ended() {
             match self.read(&batches).await {
                 Ok(true) => {}
@@ -78,19 +55,20 @@ impl Feed {
         }
     }
 
-    pub(super) async fn save_progress(&mut self) {
-        if *self.done.borrow() != self.saved {
-            let _ = self.ask_for_events().await;
-        }
-    }
-
     /// Returns whether more events wait.
     async fn read(&mut self, batches: &mpsc::Sender<Batch>) -> Result<bool, ApiError> {
         if Instant::now() >= self.refresh_at {
             self.join_rooms().await?;
             self.refresh_at = Instant::now() + REFRESH_EVERY;
         }
-        let page = self.ask_for_events().await?;
+        let page = self
+            .bot
+            .ask(request::AppEvents {
+                after: self.after,
+                since: Some(self.since.clone()),
+                done: None,
+            })
+            .await?;
         let since = page.since;
         self.after = Some(page.after);
         let envelopes = envelopes(&self.bot, &page.events).await?;
@@ -99,19 +77,6 @@ impl Feed {
             let _ = batches.send(Batch { envelopes, since }).await;
         }
         Ok(page.more)
-    }
-
-    async fn ask_for_events(&mut self) -> Result<answer::AppEvents, ApiError> {
-        let done = self.done.borrow_and_update().clone();
-        let news = Some(&done).filter(|done| **done != self.saved);
-        let request = request::AppEvents {
-            after: self.after,
-            since: Some(self.since.clone()),
-            done: news.cloned(),
-        };
-        let answer = self.bot.ask(request).await?;
-        self.saved = done;
-        Ok(answer)
     }
 
     async fn join_rooms(&mut self) -> Result<(), ApiError> {
@@ -152,22 +117,8 @@ impl Feed {
             tokio::select! {
                 () = outbox.changed.notified(), if !taken.ended => {}
                 () = std::future::ready(()), if taken.ended => return,
-                _ = self.done.changed() => return,
                 () = sleep_until(self.refresh_at) => return,
             }
         }
-    }
-}
-
-impl Turns {
-    fn of(&self, app: &Uid) -> Arc<Semaphore> {
-        let mut turns = lock(&self.0);
-        turns.retain(|_, turn| turn.strong_count() > 0);
-        let turn = turns
-            .get(app)
-            .and_then(Weak::upgrade)
-            .unwrap_or_else(|| Arc::new(Semaphore::new(1)));
-        turns.insert(app.clone(), Arc::downgrade(&turn));
-        turn
     }
 }

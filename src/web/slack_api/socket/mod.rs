@@ -1,14 +1,13 @@
-//! Socket Mode: sends an app its events over a WebSocket. `feed` reads them from the node, and `envelopes` gives them
-//! Slack's form. This module writes them, and `unconfirmed` finds out which ones the app has handled.
+//! Socket Mode: sends an app its events over a WebSocket. A connection waits for its `turn`. Then `feed` reads the events
+//! from the node, `envelopes` gives them Slack's form, and `deliveries` tracks confirmations and retries.
 //!
-//! Invariant: the nodes learn that an event is handled only after the app has confirmed it, or a later one. Until then, the app's next
-//! connection gets it again, at any bridge.
+//! Invariant: a connection passes its turn on only after it has stopped sending, and has reported all confirmations.
 
+mod deliveries;
 mod envelopes;
 mod feed;
-mod unconfirmed;
+mod turn;
 
-use std::collections::VecDeque;
 use std::sync::Arc;
 use std::time::Duration;
 
@@ -16,21 +15,20 @@ use axum::Extension;
 use axum::body::Body;
 use axum::extract::{Path, Request, State};
 use axum::http::Response;
+use chat_common::lock::lock;
 use chat_common::spawn::SpawnBoxed;
-use chat_protocol::VersionVector;
 use futures_util::{SinkExt, StreamExt};
 use hyper_util::rt::TokioIo;
 use serde::Deserialize;
 use serde_json::{Value, json};
-use tokio::sync::{mpsc, watch};
-use tokio::time::{Instant, MissedTickBehavior, interval, timeout};
+use tokio::sync::mpsc;
+use tokio::time::{Instant, MissedTickBehavior, interval, sleep_until, timeout, timeout_at};
 use tokio_tungstenite::tungstenite::Message;
 use tokio_tungstenite::tungstenite::protocol::{Role, WebSocketConfig};
 
-use self::envelopes::Envelope;
-pub(super) use self::feed::Turns;
-use self::feed::{Batch, Feed};
-use self::unconfirmed::Unconfirmed;
+use self::deliveries::Batch;
+use self::feed::Feed;
+use self::turn::Turn;
 use super::bot::Bot;
 use super::error::ApiError;
 use super::tickets::{self, Ticket};
@@ -54,7 +52,12 @@ const WINDOW_PING: &str = "window";
 /// An app sends only confirmations, which may carry a message's blocks.
 const MESSAGE_BYTES_MAX: usize = 256 * 1024;
 
-/// How long the last progress and the closing may each take.
+/// Slack gives an app this long to confirm an event.
+const CONFIRMATION_WAIT: Duration = Duration::from_secs(3);
+
+/// Allows for a change of nodes.
+const HANDOVER_DEADLINE: Duration = Duration::from_secs(3);
+
 const CLOSE_DEADLINE: Duration = Duration::from_secs(1);
 
 /// `apps.connections.open`
@@ -67,7 +70,9 @@ pub(super) async fn address(call: &Call) -> Result<Value, ApiError> {
         .tickets
         .issue(&ticket, tickets::now())?;
     // Slack's address has a query, and its libraries append to that.
-    Ok(json!({"url": format!("{}api/socket/{ticket}?v=1", call.page()?.replacen("http", "ws", 1))}))
+    Ok(
+        json!({"url": format!("{}api/socket/{ticket}?v=1", call.bot.page()?.replacen("http", "ws", 1))}),
+    )
 }
 
 pub(super) async fn connect(
@@ -81,9 +86,15 @@ pub(super) async fn connect(
         return Err(tickets::expired());
     };
     let (upgraded, response) = ws::accept(&app, &caller, &mut request)?;
-    let bot = Bot::sign_in(Arc::clone(&app), caller, token, Presence::Online)
-        .await
-        .map_err(|error| error.refusal)?;
+    let bot = Bot::sign_in(
+        Arc::clone(&app),
+        caller,
+        request.headers(),
+        token,
+        Presence::Online,
+    )
+    .await
+    .map_err(|error| error.refusal)?;
     app.tasks.spawn_boxed(async move {
         if let Ok(upgraded) = upgraded.await {
             let size = Some(MESSAGE_BYTES_MAX);
@@ -103,18 +114,26 @@ pub(super) async fn connect(
 
 async fn serve(bot: Bot, mut socket: WebSocket) {
     let app = Arc::clone(&bot.app);
-    let _open = app.counts.websocket();
+    let (api, _open) = (SlackApi::of(&app), app.counts.websocket());
+    let handing_over = api.sockets.token();
     let hello = json!({"type": "hello", "num_connections": 1, "connection_info": {"app_id": ids::app(bot.uid())}});
     let (batches, to_write) = mpsc::channel(1);
-    let (done, progress) = watch::channel(VersionVector::new());
-    let mut feed = Feed::new(bot, progress);
+    let turn = Turn::new(Arc::clone(&bot.session));
+    let feed = async {
+        turn.begun().await;
+        Feed::new(bot).run(batches).await;
+    };
     tokio::select! {
-        _ = exchange(&mut socket, hello, to_write, &done) => {}
-        () = feed.run(batches) => {}
-        () = app.stop.cancelled() => {}
+        _ = exchange(&mut socket, hello, to_write, &turn) => {}
+        () = feed => {}
+        () = turn.keep() => {}
+        () = api.closing.cancelled() => {}
     }
-    let _ = timeout(CLOSE_DEADLINE, feed.save_progress()).await;
-    drop(feed);
+    read_last_confirmations(&mut socket, &turn).await;
+    if timeout(HANDOVER_DEADLINE, turn.pass_on()).await.is_err() {
+        tracing::warn!("no node has taken a bot's progress, so it may get its last events again");
+    }
+    drop((turn, handing_over));
     let _ = timeout(CLOSE_DEADLINE, socket.close(None)).await;
 }
 
@@ -123,57 +142,67 @@ async fn exchange(
     socket: &mut WebSocket,
     hello: Value,
     mut batches: mpsc::Receiver<Batch>,
-    done: &watch::Sender<VersionVector>,
+    turn: &Turn,
 ) -> Option<()> {
-    #[derive(Deserialize)]
-    struct Confirmation {
-        envelope_id: String,
-    }
     write(socket, Message::text(hello.to_string())).await?;
-    let (mut unconfirmed, mut heard_at, mut pings) =
-        (Unconfirmed::default(), Instant::now(), interval(PING_EVERY));
+    let (mut heard_at, mut pings, mut window) = (Instant::now(), interval(PING_EVERY), 0);
     pings.set_missed_tick_behavior(MissedTickBehavior::Delay);
-    let (mut waiting, mut window) = (VecDeque::new(), 0);
-    let mut since = VersionVector::new();
+    let next_text = || lock(&turn.deliveries).next_text(Instant::now());
     loop {
         while window < WINDOW_BYTES
-            && let Some(Envelope { id, json }) = waiting.pop_front()
+            && let Some(text) = next_text()
         {
-            window += json.len();
-            unconfirmed.add(id, waiting.is_empty().then(|| since.clone()));
-            write(socket, Message::text(json)).await?;
+            window += text.len();
+            turn.progressed.notify_one();
+            write(socket, Message::text(text)).await?;
             if window >= WINDOW_BYTES {
                 write(socket, Message::Ping(WINDOW_PING.into())).await?;
             }
         }
+        let wants_batch = lock(&turn.deliveries).wants_batch();
+        let retry_at = lock(&turn.deliveries)
+            .next_retry_at()
+            .filter(|_| window < WINDOW_BYTES);
         tokio::select! {
-            batch = batches.recv(), if waiting.is_empty() && !unconfirmed.is_full() => {
-                let batch = batch?;
-                (waiting, since) = (batch.envelopes.into(), batch.since);
-            }
-            message = socket.next() => {
+            () = sleep_until(retry_at.unwrap_or(heard_at)), if retry_at.is_some() => {}
+            batch = batches.recv(), if wants_batch => lock(&turn.deliveries).add(batch?),
+            message = read(socket, turn) => {
                 heard_at = Instant::now();
-                match message?.ok()? {
-                    Message::Text(text) if let Ok(Confirmation { envelope_id }) = serde_json::from_str(&text) => {
-                        unconfirmed.confirm(&envelope_id);
-                    }
-                    Message::Pong(text) if text == WINDOW_PING => window = 0,
-                    Message::Pong(number) if let Ok(number) = String::from_utf8_lossy(&number).parse() => {
-                        unconfirmed.note_pong(number);
-                    }
-                    Message::Close(_) => return None,
-                    _ => {}
-                }
-                if let Some(since) = unconfirmed.take_done() {
-                    done.send_replace(since);
+                if matches!(message?, Message::Pong(text) if text == WINDOW_PING) {
+                    window = 0;
                 }
             }
             _ = pings.tick() => {
                 (heard_at.elapsed() < SILENCE_MAX).then_some(())?;
-                write(socket, Message::Ping(unconfirmed.next_ping().to_string().into())).await?;
+                write(socket, Message::Ping("alive".into())).await?;
             }
         }
     }
+}
+
+/// The app may just have begun to handle the events that it has not confirmed yet.
+async fn read_last_confirmations(socket: &mut WebSocket, turn: &Turn) -> Option<()> {
+    loop {
+        let deadline = lock(&turn.deliveries).last_unconfirmed_at()? + CONFIRMATION_WAIT;
+        (Instant::now() < deadline).then_some(())?;
+        timeout_at(deadline, read(socket, turn)).await.ok()??;
+    }
+}
+
+/// Reads the app's next message, and records it if it is a confirmation. Returns `None` if the app is gone.
+async fn read(socket: &mut WebSocket, turn: &Turn) -> Option<Message> {
+    #[derive(Deserialize)]
+    struct Confirmation {
+        envelope_id: String,
+    }
+    let message = socket.next().await?.ok().filter(|it| !it.is_close())?;
+    if let Message::Text(text) = &message
+        && let Ok(Confirmation { envelope_id }) = serde_json::from_str(text)
+    {
+        lock(&turn.deliveries).confirm(&envelope_id);
+        turn.progressed.notify_one();
+    }
+    Some(message)
 }
 
 async fn write(socket: &mut WebSocket, message: Message) -> Option<()> {

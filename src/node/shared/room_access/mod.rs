@@ -77,7 +77,9 @@ impl Shared {
     /// Takes the people and rooms that do not exist for an external member out of a frame that is the same for all others.
     pub(crate) fn restrict(&self, body: &mut ExtensionBody, uid: &Uid) {
         match body {
-            _ if !self.is_external(uid) => {}
+            _ if !self
+                .accounts
+                .look(|it| it.is_external(it.maker_or_self(uid))) => {}
             ExtensionBody::Directory { people, .. } => {
                 people.retain(|it| self.may_know(uid, &it.uid))
             }

@@ -1,4 +1,4 @@
-//! The requests `app_rooms` and `app_events`. An app's events are read from the log each time, so it gets the same ones
+//! The requests `app_turn` and `app_events`. An app's events are read from the log each time, so it gets the same ones
 //! at any node, whether it was connected or not.
 
 use std::collections::HashMap;
@@ -8,14 +8,16 @@ use std::time::{Duration, Instant};
 use chat_common::lock::lock;
 use chat_protocol::limits::SERVER_LINE_BYTES_MAX;
 use chat_protocol::register::Register;
-use chat_protocol::requests::{APP_REPLAY_MINUTES, AppEvent, AppEventKind, AppRoom};
+use chat_protocol::requests::{
+    APP_REPLAY_MINUTES, AppEvent, AppEventKind, EventPosition, REPORTED_DELIVERIES_MAX,
+};
 use chat_protocol::server::Message;
 use chat_protocol::{
-    Body, ErrorCode, Event, MessageId, Refusal, RoomKey, RoomName, Ts, Uid, VersionVector, answer,
+    Body, Event, MessageId, Refusal, RoomKey, Ts, Uid, VersionVector, answer, request,
 };
 
-use super::{RequestContext, RequestError};
-use crate::session::Rights;
+use super::{check_is_app, no_app, room_id, short_hash};
+use crate::dispatch::{RequestContext, RequestError};
 use crate::shared::Shared;
 use crate::store::{Reader, StoreError, message_bytes};
 
@@ -23,52 +25,37 @@ use crate::store::{Reader, StoreError, message_bytes};
 const PAGE_BYTES_MAX: usize = SERVER_LINE_BYTES_MAX / 4;
 
 /// More than the fields of an event beside its message take.
-const EVENT_BYTES: usize = 512;
+const EVENT_BYTES: usize = 1024;
 
 /// A change can reach a node before its message. It holds its log up for this long, and is left out then, because the
 /// message may have expired.
 const WAIT_FOR_MESSAGE: Duration = Duration::from_secs(60);
 
-const ROOM_ID_CHARS: usize = 12;
 const EVENT_ID_CHARS: usize = 20;
 
-pub(super) async fn rooms(context: &RequestContext) -> Result<answer::AppRooms, RequestError> {
-    let (shared, uid) = (&context.shared, &context.user.uid);
-    let Rights::App { rooms, read } = shared.accounts.look(|it| super::login::rights_of(it, uid))
-    else {
-        return Err(no_app().into());
-    };
-    let with_topics = shared.store.read(move |reader| {
-        let with_topic = |room: RoomName| Ok((reader.topic(&RoomKey::Room(room.clone()))?, room));
-        rooms
-            .into_iter()
-            .map(with_topic)
-            .collect::<Result<Vec<_>, StoreError>>()
-    });
-    let rooms = with_topics.await?.into_iter().filter_map(|(topic, name)| {
-        let room = shared.visible_channel(&name, uid)?.room_label()?;
-        let labels = shared.channels_for(&name, uid).into_iter();
-        Some(AppRoom {
-            id: room_id(&name),
-            former: labels
-                .filter_map(|it| it.room_label())
-                .filter(|it| *it != room)
-                .collect(),
-            topic: topic
-                .filter(|_| read)
-                .map(|it| it.topic)
-                .unwrap_or_default(),
-            archived: shared.is_archived(&name),
-            room,
-        })
-    });
-    Ok(answer::AppRooms {
-        rooms: rooms.collect(),
-        read,
-    })
+const DELIVERY_ID_BYTES_MAX: usize = 32;
+
+pub(in crate::dispatch) fn turn(
+    context: &RequestContext,
+    asked: request::AppTurn,
+) -> Result<answer::AppTurn, Refusal> {
+    check_is_app(context)?;
+    if asked.deliveries.len() > REPORTED_DELIVERIES_MAX
+        || asked
+            .deliveries
+            .iter()
+            .any(|it| it.id.len() > DELIVERY_ID_BYTES_MAX)
+    {
+        let limits = format!(
+            "has up to {REPORTED_DELIVERIES_MAX} entries, with ids of up to {DELIVERY_ID_BYTES_MAX} bytes"
+        );
+        return Err(Refusal::field("deliveries", limits));
+    }
+    let state = context.shared.app_turn(&context.user.uid, asked);
+    Ok(answer::AppTurn { state })
 }
 
-pub(super) async fn events(
+pub(in crate::dispatch) async fn events(
     context: &RequestContext,
     after: Option<Ts>,
     since: VersionVector,
@@ -79,7 +66,7 @@ pub(super) async fn events(
         .accounts
         .look(|it| Some(it.app_account(uid)?.token_made_at()));
     let token_made_at = token_made_at.ok_or_else(no_app)?;
-    let progress = save_progress(shared, uid, done).await?;
+    let progress = shared.save_app_progress(uid, &done.unwrap_or_default());
     let replay_from = Ts(shared.now().0 - APP_REPLAY_MINUTES * 60_000_000);
     // A bot must not obey the commands that people gave before it was made, or had their room.
     let after = after.unwrap_or(replay_from.max(token_made_at));
@@ -97,11 +84,18 @@ pub(super) async fn events(
         more,
         ..
     } = shared.store.read(read).await?;
+    let now = shared.steady();
     let shown = events
         .into_iter()
         .filter(|(room, _)| shared.may_see(room, uid));
     let events = shown.map(|(room, mut event)| {
         context.view(&room).apply_to(&mut event.message);
+        if let Some(position) = &event.position {
+            event.deliveries = lock(&shared.app_feeds)
+                .of(uid, now)
+                .progress
+                .of_event(position);
+        }
         event
     });
     Ok(answer::AppEvents {
@@ -110,27 +104,6 @@ pub(super) async fn events(
         since,
         more,
     })
-}
-
-/// Returns all that the app has handled.
-async fn save_progress(
-    shared: &Shared,
-    app: &Uid,
-    done: Option<VersionVector>,
-) -> Result<VersionVector, StoreError> {
-    let (register, asked) = (Register::app_progress(app), Register::app_progress(app));
-    let mut progress = shared
-        .store
-        .read(move |reader| reader.register(&asked))
-        .await?;
-    if let Some(done) = done {
-        // Each log that a faulty client has made up would add a row on all nodes.
-        let done = done.restricted_to(&shared.store.held());
-        // A node with a full disk still gives out events. They may come again then.
-        shared.remember_rows(register.rows(&progress, &done)).await;
-        progress.merge(&done);
-    }
-    Ok(progress)
 }
 
 struct EventPage {
@@ -148,6 +121,7 @@ impl EventPage {
         after: Ts,
         mut start: VersionVector,
     ) -> Result<(), StoreError> {
+        start.merge(&reader.register(&Register::app_progress(&self.app))?);
         start.merge(&self.since);
         let (events, more) = reader.events_by_time(&start, after, &self.shared.store.held())?;
         let (mut bytes, mut held_up, mut visible) = (0, Vec::new(), HashMap::new());
@@ -167,7 +141,7 @@ impl EventPage {
                     }
                     continue;
                 };
-                if let Some(described) = self.describe(reader, event, message)? {
+                if let Some(described) = self.describe(reader, event, message, &start)? {
                     bytes += message_bytes(&described.message) + EVENT_BYTES;
                     self.events.push((event.room.clone(), described));
                 }
@@ -204,6 +178,7 @@ impl EventPage {
         reader: &Reader,
         event: &Event,
         mut message: Message,
+        read_before: &VersionVector,
     ) -> Result<Option<AppEvent>, StoreError> {
         let is_first = (&message.origin, message.seq) == (&event.origin, event.seq);
         let (kind, emoji) = match &event.body {
@@ -212,6 +187,16 @@ impl EventPage {
             _ if message.deleted => return Ok(None),
             Body::Message { .. } if is_first => (AppEventKind::Message, None),
             Body::Edit { .. } if message.edited == Some(event.ts) => (AppEventKind::Edit, None),
+            Body::React { id, emoji, on }
+                if !is_news(
+                    event,
+                    *on,
+                    &reader.reaction_changes(id, emoji, &event.uid)?,
+                    read_before,
+                ) =>
+            {
+                return Ok(None);
+            }
             Body::React {
                 emoji, on: true, ..
             } => (AppEventKind::ReactionAdded, Some(emoji.clone())),
@@ -246,10 +231,45 @@ impl EventPage {
             uid: event.uid.clone(),
             room_id,
             message,
-            thread: root.map(|root| root.ts),
+            thread: root.as_ref().map(|root| root.ts),
+            thread_uid: root.map(|root| root.uid),
+            position: Some(EventPosition {
+                origin: event.origin.clone(),
+                seq: event.seq,
+            }),
+            deliveries: Vec::new(),
             emoji,
         }))
     }
+}
+
+/// Returns whether a reaction's event has changed its state. `changes` has all events of that user and emoji. An added
+/// reaction has to stand still. The last removal counts in any case, so that no bot sees two approvals in a row.
+fn is_news(
+    event: &Event,
+    on: bool,
+    changes: &[(EventPosition, bool)],
+    read_before: &VersionVector,
+) -> bool {
+    let first_added = changes
+        .iter()
+        .position(|(_, on)| *on)
+        .unwrap_or(changes.len());
+    let mut runs = changes[first_added..]
+        .chunk_by(|one, other| one.1 == other.1)
+        .rev();
+    let run = if on {
+        runs.next()
+    } else {
+        runs.find(|run| !run[0].1)
+    };
+    run.is_some_and(|run| {
+        // Of two equal changes at two nodes, the earlier one may arrive later.
+        let is_known = run
+            .iter()
+            .any(|(at, _)| read_before.covers(&at.origin, at.seq));
+        (&run[0].0.origin, run[0].0.seq) == (&event.origin, event.seq) && !is_known
+    })
 }
 
 fn message_of(event: &Event) -> Option<MessageId> {
@@ -258,17 +278,4 @@ fn message_of(event: &Event) -> Option<MessageId> {
         Body::Edit { id, .. } | Body::Delete { id } | Body::React { id, .. } => Some(id.clone()),
         Body::Topic { .. } => None,
     }
-}
-
-/// A room's name in the log never changes.
-fn room_id(room: &RoomName) -> String {
-    short_hash(room.as_str(), ROOM_ID_CHARS)
-}
-
-fn short_hash(text: &str, chars: usize) -> String {
-    blake3::hash(text.as_bytes()).to_hex()[..chars].to_owned()
-}
-
-fn no_app() -> Refusal {
-    Refusal::new(ErrorCode::Forbidden, "only an app can ask this")
 }

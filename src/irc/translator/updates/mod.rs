@@ -1,4 +1,6 @@
-//! Shows edits, deletions, reactions and typing.
+//! Shows deletions, reactions and typing, and finds the edits.
+
+pub(super) mod edits;
 
 use std::sync::Arc;
 
@@ -9,7 +11,7 @@ use super::Translator;
 use crate::capabilities::Capability;
 use crate::line::Line;
 use crate::names::{format_id, mask};
-use crate::render::{Kind, Post, quote, readable, replying};
+use crate::render::{quote, replying};
 use crate::room::{KnownMessage, Reactions};
 
 /// What an update says about a message. An absent part has not changed.
@@ -49,6 +51,9 @@ impl Translator {
         update: &MessageUpdate,
         reactions: Option<Arc<Reactions>>,
     ) {
+        if update.deleted {
+            self.held_edits.take(&update.id);
+        }
         if let Some(known) = self.rooms[at].known(&update.id).cloned() {
             let text = update.text.as_deref();
             let change = Change {
@@ -201,31 +206,6 @@ impl Translator {
             changed.reactions = Some(after).filter(|after| !after.is_empty());
         }
         self.rooms[at].replace(Arc::new(changed));
-    }
-
-    /// IRC has no edits, so the new text is a reply to the message.
-    fn show_edit(&mut self, at: usize, id: &MessageId, author: &str, text: &str, ts: Ts) {
-        let uid = id.uid();
-        if self.ignores(&uid, author) {
-            return;
-        }
-        let name = self.author_name(at, id, &[]);
-        let post = Post {
-            source: mask(name.as_deref().unwrap_or(author), &uid),
-            target: &self.recipient(at, &uid),
-            kind: match Kind::of(id) {
-                Kind::Notice => Kind::Notice,
-                Kind::Plain | Kind::Action => Kind::Plain,
-            },
-            text: format!(
-                "[edited] {}",
-                readable(id, text, self.shared.page.as_deref())
-            ),
-            id: None,
-            ts,
-            reply_to: Some(id),
-        };
-        self.out.send(&post.lines(self.style()));
     }
 
     /// The log names the author as the one who deletes, also if a moderator has done it.

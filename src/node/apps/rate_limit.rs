@@ -1,0 +1,104 @@
+//! Limits the writes of each app in the whole chat. A session's limit cannot, because each HTTP request has a new session.
+
+use std::collections::{BTreeMap, VecDeque};
+use std::time::Duration;
+
+use chat_protocol::{MessageId, Ts, Uid};
+
+use crate::online::presence::SessionId;
+use crate::rota::after;
+
+/// An app may use the allowance of this time at once. At the default rate, that is a storm of 1,000 alerts, whose senders
+/// often do not retry.
+const BURST: Duration = Duration::from_secs(200);
+
+/// An app is reported for this long after a rejected write.
+const REPORTED_FOR: Duration = Duration::from_secs(600);
+
+/// Within this time, one session's writes to one message count once, because an urgent alert needs several.
+const SAME_WRITE_WITHIN: Duration = Duration::from_secs(5);
+
+/// More than the requests that one sender runs at a time.
+const RECENT_WRITES_MAX: usize = 256;
+
+pub(crate) struct RateLimits {
+    /// The time in which an app earns one write. Zero turns the limit off.
+    interval: Duration,
+    apps: BTreeMap<Uid, Allowance>,
+}
+
+#[derive(Default)]
+struct Allowance {
+    /// When the app has its whole burst again.
+    full_at: Ts,
+    /// The writes of which the other nodes do not know yet.
+    untold: u32,
+    recent: VecDeque<((SessionId, MessageId), Ts)>,
+    rejected: u64,
+    reported_until: Ts,
+}
+
+impl RateLimits {
+    /// `rate` is in writes per second.
+    pub(crate) fn new(rate: u32) -> RateLimits {
+        let interval = Duration::from_secs(1).checked_div(rate).unwrap_or_default();
+        RateLimits {
+            interval,
+            apps: BTreeMap::new(),
+        }
+    }
+
+    /// Returns the time to wait as the error, if the app may not write now.
+    pub(crate) fn check(&mut self, app: &Uid, now: Ts) -> Result<(), Duration> {
+        let Some(allowance) = self.apps.get_mut(app) else {
+            return Ok(());
+        };
+        let early_us = after(allowance.full_at, self.interval).0 - after(now, BURST).0;
+        if early_us <= 0 {
+            return Ok(());
+        }
+        allowance.rejected += 1;
+        allowance.reported_until = after(now, REPORTED_FOR);
+        Err(Duration::from_micros(early_us.unsigned_abs()))
+    }
+
+    /// Counts a stored write.
+    pub(crate) fn count(&mut self, app: &Uid, write: (SessionId, MessageId), now: Ts) {
+        let allowance = self.apps.entry(app.clone()).or_default();
+        let is_counted = allowance
+            .recent
+            .iter()
+            .any(|(earlier, at)| *earlier == write && now < after(*at, SAME_WRITE_WITHIN));
+        if self.interval.is_zero() || is_counted {
+            return;
+        }
+        allowance.recent.truncate(RECENT_WRITES_MAX - 1);
+        allowance.recent.push_front((write, now));
+        allowance.untold += 1;
+        self.spend(app.clone(), 1, now);
+    }
+
+    pub(crate) fn spend(&mut self, app: Uid, writes: u32, now: Ts) {
+        let allowance = self.apps.entry(app).or_default();
+        // A node with a higher rate must not lock the app out of this one for hours.
+        allowance.full_at =
+            after(allowance.full_at.max(now), self.interval * writes).min(after(now, 2 * BURST));
+    }
+
+    /// Returns the writes since the last call, and forgets idle apps.
+    pub(crate) fn take_untold(&mut self, now: Ts) -> Vec<(Uid, u32)> {
+        self.apps
+            .retain(|_, it| it.untold > 0 || now < it.full_at.max(it.reported_until));
+        let busy = self.apps.iter_mut().filter(|(_, it)| it.untold > 0);
+        busy.map(|(app, it)| (app.clone(), std::mem::take(&mut it.untold)))
+            .collect()
+    }
+
+    /// Returns the apps that have recently hit the limit, each with the number of its rejected writes.
+    pub(crate) fn limited(&self, now: Ts) -> Vec<(Uid, u64)> {
+        let limited = self.apps.iter().filter(|(_, it)| now < it.reported_until);
+        limited
+            .map(|(app, it)| (app.clone(), it.rejected))
+            .collect()
+    }
+}

@@ -1,0 +1,145 @@
+//! Decides which of an app's connections gets its events.
+//!
+//! A connection keeps its turn until it closes or falls silent, also if its bridge moves to another node. Only that bridge
+//! knows of the newest confirmations. A free turn goes to the node that leads the rota of all nodes with a waiting
+//! connection, for the one that has waited longest there.
+
+use std::time::Duration;
+
+use chat_protocol::health::AppConnection;
+use chat_protocol::requests::TurnState;
+use chat_protocol::{Ts, Uid};
+
+use crate::rota::{Candidate, Candidates, Order, Rota, after};
+
+/// A connection that has not asked for this long is gone. A bridge needs five seconds to notice a silent node.
+const SILENCE_MAX: Duration = Duration::from_secs(10);
+
+/// The time in which the other nodes hear of a new connection, and answer with what they know.
+const SETTLE: Duration = Duration::from_secs(1);
+
+/// Further connections wait without being recorded.
+const CONNECTIONS_MAX: usize = 100;
+
+/// In the order of their arrival.
+#[derive(Default)]
+pub(crate) struct Connections(Vec<Known>);
+
+struct Known {
+    connection: AppConnection,
+    /// When it came to its present node.
+    arrived_at: Ts,
+    heard_at: Ts,
+}
+
+impl Connections {
+    /// Returns the state of a connection that asks this node. `nodes` is `None` if the chat has no other node.
+    pub(crate) fn ask(
+        &mut self,
+        app: &Uid,
+        mut asking: AppConnection,
+        nodes: Option<&Candidates>,
+        now: Ts,
+    ) -> TurnState {
+        self.0.retain(|it| it.is_alive(now));
+        let is_known = self.0.iter().any(|it| it.connection.id == asking.id);
+        let rival = self
+            .with_state(TurnState::Active)
+            .filter(|it| !it.node.is_empty())
+            .map(|it| it.id.as_str())
+            .filter(|id| *id != asking.id.as_str())
+            .min();
+        let is_free = self.active(now).is_none();
+        // A connection that was silent has lost its turn. After a partition, the smaller id keeps it.
+        if asking.state == TurnState::Active
+            && rival.is_some_and(|id| !is_known || id < asking.id.as_str())
+        {
+            asking.state = TurnState::Closed;
+        }
+        self.hear(asking.clone(), now);
+        let is_next = is_free && self.is_next(app, &asking, nodes, now);
+        let Some(known) = self.0.iter_mut().find(|it| it.connection.id == asking.id) else {
+            return asking.state;
+        };
+        if is_next && (nodes.is_none() || after(known.arrived_at, SETTLE) <= now) {
+            known.connection.state = TurnState::Active;
+        }
+        known.connection.state
+    }
+
+    /// Returns whether the connection is new at its node.
+    pub(super) fn hear(&mut self, connection: AppConnection, now: Ts) -> bool {
+        self.0.retain(|it| it.is_alive(now));
+        let Some(known) = self
+            .0
+            .iter_mut()
+            .find(|it| it.connection.id == connection.id)
+        else {
+            let fits = self.0.len() < CONNECTIONS_MAX;
+            self.0.extend(fits.then_some(Known {
+                connection,
+                arrived_at: now,
+                heard_at: now,
+            }));
+            return fits;
+        };
+        let has_moved = known.connection.node != connection.node;
+        if has_moved {
+            (known.connection.node, known.arrived_at) = (connection.node, now);
+        }
+        known.connection.state = known.connection.state.max(connection.state);
+        known.heard_at = now;
+        has_moved
+    }
+
+    pub(crate) fn active(&self, now: Ts) -> Option<&AppConnection> {
+        let mut alive = self
+            .0
+            .iter()
+            .filter(|it| it.is_alive(now))
+            .map(|it| &it.connection);
+        alive.rfind(|it| it.state == TurnState::Active)
+    }
+
+    fn is_next(
+        &self,
+        app: &Uid,
+        asking: &AppConnection,
+        nodes: Option<&Candidates>,
+        now: Ts,
+    ) -> bool {
+        let waiting = || self.with_state(TurnState::Waiting);
+        if waiting()
+            .find(|it| it.node == asking.node)
+            .is_none_or(|first| first.id != asking.id)
+        {
+            return false;
+        }
+        let candidate = |name: &String| {
+            nodes
+                .and_then(|all| all.get(name).copied())
+                .unwrap_or(Candidate::FIT)
+        };
+        let mut rota = Rota::new(&asking.node, Duration::ZERO, now);
+        rota.observe(
+            waiting()
+                .map(|it| (it.node.clone(), candidate(&it.node)))
+                .collect(),
+            now,
+        );
+        rota.leads(Order::ForUser(app))
+    }
+
+    fn with_state(&self, state: TurnState) -> impl Iterator<Item = &AppConnection> {
+        self.0
+            .iter()
+            .map(|it| &it.connection)
+            .filter(move |it| it.state == state)
+    }
+}
+
+impl Known {
+    fn is_alive(&self, now: Ts) -> bool {
+        now < after(self.heard_at, SILENCE_MAX)
+    }
+}

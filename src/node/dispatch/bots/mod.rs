@@ -1,0 +1,121 @@
+//! The requests by which an app looks up its rooms and people. `events` has those for its events.
+
+mod events;
+
+use chat_protocol::accounts::UserRef;
+use chat_protocol::fact::Rank;
+use chat_protocol::requests::AppRoom;
+use chat_protocol::{ErrorCode, Refusal, RoomKey, RoomName, answer};
+
+pub(super) use self::events::{events, turn};
+use super::team::directory;
+use super::{RequestContext, RequestError, pages};
+use crate::session::Rights;
+use crate::store::StoreError;
+
+const ROOM_ID_CHARS: usize = 12;
+
+pub(super) async fn rooms(context: &RequestContext) -> Result<answer::AppRooms, RequestError> {
+    let (shared, uid) = (&context.shared, &context.user.uid);
+    let Rights::App { rooms, read } = shared.accounts.look(|it| super::login::rights_of(it, uid))
+    else {
+        return Err(no_app().into());
+    };
+    let with_topics = shared.store.read(move |reader| {
+        let with_topic = |room: RoomName| Ok((reader.topic(&RoomKey::Room(room.clone()))?, room));
+        rooms
+            .into_iter()
+            .map(with_topic)
+            .collect::<Result<Vec<_>, StoreError>>()
+    });
+    let rooms = with_topics.await?.into_iter().filter_map(|(topic, name)| {
+        let room = shared.visible_channel(&name, uid)?.room_label()?;
+        let labels = shared.channels_for(&name, uid).into_iter();
+        Some(AppRoom {
+            id: room_id(&name),
+            former: labels
+                .filter_map(|it| it.room_label())
+                .filter(|it| *it != room)
+                .collect(),
+            topic: topic
+                .filter(|_| read)
+                .map(|it| it.topic)
+                .unwrap_or_default(),
+            archived: shared.is_archived(&name),
+            room,
+        })
+    });
+    Ok(answer::AppRooms {
+        rooms: rooms.collect(),
+        read,
+    })
+}
+
+pub(super) async fn conversations(
+    context: &RequestContext,
+    after: Option<String>,
+) -> Result<answer::AppConversations, RequestError> {
+    let (app, asked) = (&context.user.uid, context.user.uid.clone());
+    check_is_app(context)?;
+    let rooms = context
+        .shared
+        .store
+        .read(move |reader| reader.directs(&asked))
+        .await?;
+    let users = Vec::from_iter(
+        rooms
+            .iter()
+            .filter_map(|it| it.room.other_side(app).cloned()),
+    );
+    let page = pages::page(users, after, |it| it.as_str());
+    Ok(answer::AppConversations {
+        users: page.items,
+        next: page.next,
+    })
+}
+
+pub(super) fn roles(context: &RequestContext, users: &[UserRef]) -> Result<answer::Roles, Refusal> {
+    let people = directory::find(context, users, false)?.people;
+    Ok(context.shared.accounts.look(|accounts| {
+        let at_least = |rank| {
+            let users = people.iter().map(|it| it.uid.clone());
+            users
+                .filter(|uid| accounts.rank(uid) >= rank && !accounts.is_removed(uid))
+                .collect()
+        };
+        answer::Roles {
+            administrators: at_least(Rank::Administrator),
+            owners: at_least(Rank::Owner),
+        }
+    }))
+}
+
+pub(super) fn names(context: &RequestContext) -> answer::Bots {
+    let names = context.shared.accounts.look(|it| {
+        let apps = it.apps_seen_by(&context.user.uid);
+        apps.iter()
+            .filter(|app| it.is_bot(app))
+            .map(|app| it.name_of(app))
+            .collect()
+    });
+    answer::Bots { names }
+}
+
+fn check_is_app(context: &RequestContext) -> Result<(), Refusal> {
+    matches!(context.user.rights, Rights::App { .. })
+        .then_some(())
+        .ok_or_else(no_app)
+}
+
+/// A room's name in the log never changes.
+fn room_id(room: &RoomName) -> String {
+    short_hash(room.as_str(), ROOM_ID_CHARS)
+}
+
+fn short_hash(text: &str, chars: usize) -> String {
+    blake3::hash(text.as_bytes()).to_hex()[..chars].to_owned()
+}
+
+fn no_app() -> Refusal {
+    Refusal::new(ErrorCode::Forbidden, "only an app can ask this")
+}

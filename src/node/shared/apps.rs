@@ -1,0 +1,101 @@
+//! Shares the turns and the progress of apps with the other nodes, and applies their rate limit.
+
+use std::sync::Arc;
+
+use chat_common::lock::lock;
+use chat_protocol::health::{AppConnection, AppNews, NodeFrame};
+use chat_protocol::peer::Incarnation;
+use chat_protocol::register::Register;
+use chat_protocol::requests::TurnState;
+use chat_protocol::{ErrorCode, Refusal, Uid, VersionVector, request};
+
+use super::Shared;
+
+impl Shared {
+    pub(crate) fn app_turn(self: &Arc<Self>, app: &Uid, asked: request::AppTurn) -> TurnState {
+        let nodes = (!self.replicator().nodes().is_empty()).then(|| self.candidates());
+        let mut connection = AppConnection {
+            id: asked.connection,
+            node: self.config.name.clone(),
+            state: asked.state,
+        };
+        let (done, now) = (self.save_app_progress(app, &asked.done), self.steady());
+        let mut feeds = lock(&self.app_feeds);
+        let feed = feeds.of(app, now);
+        feed.progress.merge(&done, asked.deliveries.clone());
+        let was_active = feed
+            .connections
+            .active(now)
+            .is_some_and(|it| it.id == connection.id);
+        let state = feed
+            .connections
+            .ask(app, connection.clone(), nodes.as_ref(), now);
+        connection.state = state;
+        // The successor's node may have missed earlier frames.
+        let mut news = match was_active && state == TurnState::Closed {
+            true => feed.whole_news(app, None),
+            false => Vec::new(),
+        };
+        drop(feeds);
+        news.push(AppNews {
+            app: app.clone(),
+            done,
+            deliveries: asked.deliveries,
+            connection: Some(connection),
+        });
+        for news in news {
+            self.health.peers.send_to_all(&NodeFrame::App(news));
+        }
+        state
+    }
+
+    /// Returns all that the app has handled, as far as it is in memory. It does not wait for the disk, so a node with a full
+    /// disk still gives out events.
+    pub(crate) fn save_app_progress(
+        self: &Arc<Self>,
+        app: &Uid,
+        done: &VersionVector,
+    ) -> VersionVector {
+        // Each log that a faulty client has made up would add a row on all nodes.
+        let (done, now) = (done.restricted_to(&self.store.held()), self.steady());
+        let mut feeds = lock(&self.app_feeds);
+        let progress = &mut feeds.of(app, now).progress;
+        let rows = Register::app_progress(app).rows(progress.done(), &done);
+        progress.merge(&done, Vec::new());
+        let done = progress.done().clone();
+        drop(feeds);
+        self.save_soon(rows);
+        done
+    }
+
+    pub(crate) fn hear_app_news(&self, from: Incarnation, news: AppNews) {
+        let (app, now) = (news.app.clone(), self.steady());
+        let mut feeds = lock(&self.app_feeds);
+        if !feeds.hear(news, now) {
+            return;
+        }
+        // A node speaks only for its own connections, so that a dead one is not kept alive by hearsay.
+        let feed = feeds.of(&app, now);
+        let own = feed
+            .connections
+            .active(now)
+            .filter(|it| it.node == self.config.name);
+        let answers = feed.whole_news(&app, own);
+        drop(feeds);
+        for answer in answers {
+            self.health.peers.send(from, &NodeFrame::App(answer));
+        }
+    }
+
+    pub(crate) fn check_app_rate(&self, app: &Uid) -> Result<(), Refusal> {
+        let now = self.steady();
+        lock(&self.app_limits).check(app, now).map_err(|wait| {
+            let ms = wait.as_millis() as u64 + 1;
+            let message = format!("this app sends too many messages; try again in {ms} ms");
+            Refusal {
+                retry_after_ms: Some(ms),
+                ..Refusal::new(ErrorCode::RateLimited, message)
+            }
+        })
+    }
+}

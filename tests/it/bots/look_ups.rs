@@ -1,0 +1,141 @@
+//! The methods by which ready-made bots learn about the team. `./test bots` runs the real programs.
+
+use serde_json::json;
+
+use super::{Team, column, user_id};
+use crate::people_support::{accepted, ranked};
+use crate::web_support::request;
+
+#[tokio::test]
+async fn a_bot_looks_up_roles_groups_and_only_its_own_channels() {
+    let mut team = Team::start().await;
+    let (robot, ann) = (team.robot.clone(), user_id(&team.ann));
+    let bob = user_id(&ranked(&team.node, "bob", "member").await);
+    for (user, is_admin, rooms) in [(&ann, true, json!(["ops"])), (&bob, false, json!([]))] {
+        assert_eq!(
+            robot.call("users.info", json!({"user": user})).await["user"]["is_admin"],
+            is_admin
+        );
+        assert_eq!(
+            column(
+                &robot
+                    .call("users.conversations", json!({"user": user}))
+                    .await["channels"],
+                "name_normalized"
+            ),
+            rooms
+        );
+    }
+    assert_eq!(
+        robot.call("users.profile.get", json!({"user": bob})).await["profile"]["display_name"],
+        "bob"
+    );
+    let cron = team.cron.call("auth.test", json!({})).await;
+    assert_eq!(
+        robot
+            .call("bots.info", json!({"bot": cron["bot_id"]}))
+            .await["bot"]["name"],
+        "cron"
+    );
+    assert_eq!(
+        robot.call("team.info", json!({})).await["team"]["id"],
+        cron["team_id"]
+    );
+    team.ann.say("@robot", "help").await;
+    assert_eq!(
+        column(
+            &robot
+                .call("conversations.list", json!({"types": "im"}))
+                .await["channels"],
+            "user"
+        ),
+        json!([ann])
+    );
+    assert_eq!(
+        robot.error("users.list", json!({"cursor": "?"})).await,
+        "invalid_cursor"
+    );
+
+    accepted(
+        &mut team.ann,
+        json!({"type": "set_group", "name": "oncall", "users": ["bob"]}),
+    )
+    .await;
+    let group = robot.call("usergroups.list", json!({})).await["usergroups"][0].clone();
+    assert_eq!(group["users"], json!([bob]));
+    let text = format!("<!subteam^{}>", group["id"].as_str().unwrap());
+    robot
+        .call("chat.postMessage", json!({"channel": "ops", "text": text}))
+        .await;
+    assert_eq!(team.messages().await[0]["text"], "@oncall");
+    for method in [
+        "usergroups.list",
+        "users.profile.get",
+        "users.conversations",
+        "files.info",
+    ] {
+        assert_eq!(
+            team.cron
+                .error(method, json!({"user": ann, "file": "F1"}))
+                .await,
+            "missing_scope"
+        );
+    }
+    team.stop().await;
+}
+
+#[tokio::test]
+async fn a_bot_reads_a_file_of_its_room_by_slacks_token_until_it_loses_the_room() {
+    let mut team = Team::start().await;
+    let (robot, bridge) = (team.robot.clone(), team.bridge.address);
+    let bearer = |token| format!("Bearer xoxb-{token}");
+    request(
+        bridge,
+        "PUT /files/build.txt?room=ops&send=true",
+        &[("Authorization", &bearer(&team.cron.token))],
+        "all green",
+    )
+    .await;
+    let history = robot
+        .call(
+            "conversations.history",
+            json!({"channel": "ops", "latest": "9999999999"}),
+        )
+        .await;
+    let file = &history["messages"][0]["files"][0];
+    assert_eq!(
+        json!([file["name"], file["mimetype"], file["size"]]),
+        json!(["build.txt", "text/plain", 9])
+    );
+    assert_eq!(
+        robot.call("files.info", json!({"file": file["id"]})).await["file"],
+        *file
+    );
+    let path = file["url_private"]
+        .as_str()
+        .unwrap()
+        .strip_prefix(&format!("http://{bridge}"))
+        .unwrap();
+    let download = request(
+        bridge,
+        &format!("GET {path}"),
+        &[("Authorization", &bearer(&robot.token))],
+        "",
+    )
+    .await;
+    assert_eq!(download.status, 200);
+
+    let moved = accepted(
+        &mut team.ann,
+        json!({"type": "app", "name": "robot", "rooms": ["finance"], "read": true}),
+    )
+    .await;
+    team.robot.token = moved["token"].as_str().unwrap().to_owned();
+    assert_eq!(
+        team.robot
+            .error("files.info", json!({"file": file["id"]}))
+            .await,
+        "file_not_found"
+    );
+    team.stop().await;
+}
