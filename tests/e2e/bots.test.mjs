@@ -1,13 +1,12 @@
 // Runs the bots of docs/BOTS.md as they stand there, with Slack's own libraries, while a node dies and the bridge restarts.
 
 import assert from "node:assert/strict";
-import { spawn } from "node:child_process";
 import { readFileSync } from "node:fs";
 import { dirname } from "node:path";
 import { describe, test } from "node:test";
 
-import { lasting_address, program, root, start, target, until, workspace } from "./support/programs.mjs";
-import { tcp_client } from "./support/tcp-client.mjs";
+import { bot_chat } from "./support/bot-chat.mjs";
+import { program, root, target, until } from "./support/programs.mjs";
 
 /** A library starts, or reconnects, within this time on a busy machine. */
 const BOT_MS = 60_000;
@@ -18,48 +17,20 @@ function code_of(heading) {
   return section.match(/```\w+\n(.*?)```/s)[1];
 }
 
-/** Starts two nodes, a bridge that is linked with the first, and a bot. Ann writes at the second node. */
+/** Starts a bot at the bridge of the first node. Ann writes at the second node. */
 async function chat_with_bot(t, command, heading) {
-  const space = workspace();
-  const running = [];
-  t.after(async () => {
-    await Promise.all(running.map((each) => each.kill()));
-    space.close();
-  });
-  const run = async (name, args) => {
-    running.push(await start(name, [...args, "--secret-file", space.secret], space));
-    return running.at(-1);
-  };
-  const node = (name, ...more) =>
-    run("chat-node", ["--name", name, "--listen", "127.0.0.1:0", "--peer", "127.0.0.1:0", "--data", `${space.folder}/${name}`, ...more]);
-  const n1 = await node("n1");
-  const n2 = await node("n2", "--join", n1.ready.nodes[0].peer);
-  const [web, nodes] = [await lasting_address(), [n1, n2].map((each) => each.ready.nodes[0].listen)];
-  const start_bridge = () => run("chat-web", ["--listen", web, ...nodes.flatMap((listen) => ["--node", listen])]);
-  const bridge = await start_bridge();
-  const ann = await tcp_client(nodes[1], { name: "ann" }, "ops");
-  running.push({ kill: ann.close });
-  await until("the nodes are linked", async () => (await ann.expect({ type: "stats" })).nodes.filter((each) => each.up).length === 2);
-  await ann.expect({ type: "password", new: "tea at four" });
-  const { token } = await ann.expect({ type: "app", name: "robot", rooms: ["ops"], read: true });
-
-  const env = space.env({
-    SLACK_API_URL: `http://${web}/api/`,
-    SLACK_BOT_TOKEN: `xoxb-${token}`,
-    SLACK_APP_TOKEN: token,
+  const { nodes, bridges, ann, run } = await bot_chat(t, { rate: 5 });
+  const bot = run([...command, code_of(heading)], {
+    SLACK_API_URL: `http://${bridges[0].listen}/api/`,
     NODE_PATH: `${root}/web/node_modules`,
     PATH: `${dirname(program("chat"))}:${process.env.PATH}`,
   });
-  const bot = spawn(command[0], [command[1], code_of(heading)], { env, stdio: ["ignore", "ignore", "pipe"], detached: true });
-  let output = "";
-  bot.stderr.on("data", (text) => (output += text));
-  running.push({ kill: () => bot.exitCode ?? process.kill(-bot.pid, "SIGKILL") });
   /** Waits until `find` returns something for the messages of a room. */
   const wait_for = (what, find, room = "ops") =>
     until(what, async () => find((await ann.expect({ type: "history", room })).messages), BOT_MS).catch((error) => {
-      throw new Error(`${error.message}\n${output}`);
+      throw new Error(`${error.message}\n${bot.output}`);
     });
-  return { n1, bridge, start_bridge, ann, wait_for };
+  return { n1: nodes[0], bridge: bridges[0], ann, wait_for };
 }
 
 /** Mentions the bot, and returns a function that waits for its reaction, its edited answer and its file. */
@@ -82,7 +53,7 @@ async function answers_through_failures(chat, end) {
   await (await mention(chat, "after a node's death"))();
   await chat.bridge[end]();
   const answered = await mention(chat, "while the bridge is down");
-  await chat.start_bridge();
+  await chat.bridge.start();
   await answered();
 }
 
