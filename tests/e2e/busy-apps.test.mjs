@@ -57,3 +57,12 @@ test("piped text mentions no bot, and says so", async (t) => {
   assert.match(script.output, /mentions no bot/);
   assert.equal((await ann.expect({ type: "history", room: "ops" })).messages.at(-1).text, "@ann explain ＠robot deploy");
 });
+
+test("a command that has to be split mentions no bot, which would miss its end", async (t) => {
+  const { nodes, ann, run } = await bot_chat(t);
+  const command = `@robot deploy ${"host ".repeat(900)}--dry-run`;
+  const script = run([program("chat"), "send", "--node", nodes[1].listen, "--name", "ci", "ops", command]);
+  await script.gone;
+  assert.match(script.output, /split into several messages mentions no bot/);
+  assert.match((await ann.expect({ type: "history", room: "ops" })).messages.at(-2).text, /^＠robot deploy/);
+});

@@ -39,7 +39,7 @@ pub(crate) async fn run(args: &Send, options: &SendFiles) -> Result<(), ExitErro
     }
     let sign_in = args.token_file.clone().map_or(SignIn::Brief, SignIn::App);
     let mut script = ScriptClient::connect(PROGRAM, &args.person, sign_in).await?;
-    if !is_markdown(args)
+    if (!is_markdown(args) || texts.len() > 1)
         && texts
             .iter()
             .any(|it| !signed_mentions(it.as_str()).is_empty())
@@ -54,20 +54,23 @@ pub(crate) async fn run(args: &Send, options: &SendFiles) -> Result<(), ExitErro
     deliver(script, &args.room, texts, last_nonce, options.urgent).await
 }
 
-/// Plain text often quotes other people, as the title of a commit does, so it must not command a bot.
+/// Plain text often quotes other people, as the title of a commit does, so it must not command a bot. Neither must a part of a text.
 async fn guard_bots(script: &mut ScriptClient, texts: &mut [Text]) -> Result<(), ExitError> {
     let asked = timeout(SEND_TIMEOUT, script.ask(request::Bots {})).await;
     let answer = asked.map_err(|_| failure("no node answers any more; nothing was sent"))??;
     let bots = unless_too_old(answer)?
         .map(|it| it.names)
         .unwrap_or_default();
+    let notice = match texts.len() {
+        1 => "plain or piped text mentions no bot; to give a bot a command, use --markdown",
+        _ => {
+            "a text that is split into several messages mentions no bot, which would get only a part; send it as a file"
+        }
+    };
     for text in texts {
         let guarded = without_bot_mentions(text.as_str(), &bots);
         if guarded != text.as_str() {
-            print_notice(
-                PROGRAM,
-                "plain or piped text mentions no bot; to give a bot a command, use --markdown",
-            );
+            print_notice(PROGRAM, notice);
             *text = Text::parse(&guarded).map_err(failure)?;
         }
     }

@@ -31,11 +31,23 @@ pub fn as_typed(text: &str, ids: &dyn Ids) -> String {
     for span in spans(text) {
         let piece = &text[span.range.clone()];
         result += &escaped(&text[copied..span.range.start]);
+        let (before, after) = (&text[..span.range.start], &text[span.range.end..]);
+        let line = before.rsplit('\n').next().unwrap_or_default();
         result += &match span.kind {
+            // Parts of paths, as in `@ann/package` and `feature/#ops`.
+            SpanKind::Mention { .. }
+                if after
+                    .strip_prefix('/')
+                    .is_some_and(|it| it.starts_with(char::is_alphanumeric)) =>
+            {
+                escaped(piece)
+            }
+            SpanKind::Room if before.ends_with('/') => escaped(piece),
             SpanKind::Mention { is_in_quote } => Converter {
                 text,
                 ids,
-                is_in_quote,
+                // People also quote without a space, as in e-mails.
+                is_in_quote: is_in_quote || line.trim_start().starts_with('>'),
             }
             .mention(piece),
             SpanKind::Room => room(piece, ids),

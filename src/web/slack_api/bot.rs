@@ -24,7 +24,7 @@ pub(super) struct Bot {
     pub(super) rooms: Vec<AppRoom>,
     pub(super) may_read: bool,
     pub(super) session: Arc<AppSession>,
-    page: Option<String>,
+    pub(super) page: Option<String>,
 }
 
 /// A room that the session has joined, or a direct conversation.

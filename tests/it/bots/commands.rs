@@ -67,6 +67,11 @@ async fn quoted_text_mentions_people_but_no_bot() {
             authorization,
             json!({"room": "ops", "text": format!("Forwarded from bob:\n> {title}")}),
         ),
+        (
+            "/send",
+            authorization,
+            json!({"room": "ops", "text": format!(">>{title}")}),
+        ),
         (&hook, authorization, plain),
         (
             &hook,

@@ -88,6 +88,7 @@ async fn a_bot_looks_up_roles_groups_and_only_its_own_channels() {
 async fn a_bot_reads_a_file_of_its_room_by_slacks_token_until_it_loses_the_room() {
     let mut team = Team::start().await;
     let (robot, bridge) = (team.robot.clone(), team.bridge.address);
+    let mut socket = super::socket_mode::Socket::open(&robot).await;
     let bearer = |token| format!("Bearer xoxb-{token}");
     request(
         bridge,
@@ -111,6 +112,7 @@ async fn a_bot_reads_a_file_of_its_room_by_slacks_token_until_it_loses_the_room(
         robot.call("files.info", json!({"file": file["id"]})).await["file"],
         *file
     );
+    assert_eq!(socket.event().await["files"][0], *file);
     let path = file["url_private"]
         .as_str()
         .unwrap()

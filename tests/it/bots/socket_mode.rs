@@ -7,6 +7,7 @@ use serde_json::{Value, json};
 use tokio::net::TcpStream;
 use tokio::time::timeout;
 use tokio_tungstenite::tungstenite::Message;
+use tokio_tungstenite::tungstenite::client::IntoClientRequest;
 use tokio_tungstenite::{MaybeTlsStream, WebSocketStream, connect_async};
 
 use super::{Api, Team, ts, user_id};
@@ -21,7 +22,12 @@ pub(super) struct Socket(WebSocketStream<MaybeTlsStream<TcpStream>>);
 impl Socket {
     pub(super) async fn open(app: &Api) -> Socket {
         let url = app.call("apps.connections.open", json!({})).await["url"].clone();
-        let mut socket = Socket(connect_async(url.as_str().unwrap()).await.unwrap().0);
+        let mut request = url.as_str().unwrap().into_client_request().unwrap();
+        // Slack's Python client sends no port.
+        request
+            .headers_mut()
+            .insert("host", "127.0.0.1".parse().unwrap());
+        let mut socket = Socket(connect_async(request).await.unwrap().0);
         assert_eq!(socket.read().await.unwrap()["type"], "hello");
         socket
     }

@@ -87,6 +87,7 @@ fn a_bot_gets_what_slack_would_send() {
 fn a_command_arrives_as_it_was_typed() {
     for text in [
         r#"!silence job=~".*api.*""#,
+        "!install @ann/package feature/#ops",
         "!sql select count(*), max(*) from t",
         r"!find *prod* **/x ~~y~~ _z_ \*a\* C:\[b]",
         "!apply\n- name: a\n\t* b\n\n\n# Title\n1.  one\n```yaml\n@ann: #ops\n```\n",
@@ -152,6 +153,7 @@ proptest! {
         let targets = |text: &str| Vec::from_iter(text.split('<').skip(1).map(|it| it.split(['|', '>']).next().map(str::to_owned)));
         let text = pieces.concat();
         let typed = as_typed(&text, &Team);
+        prop_assume!(!text.contains("/#"));
         prop_assert_eq!(targets(&typed), targets(&from_markdown(&text, &Team)), "{:?}", typed);
         prop_assert!(typed.contains('<') || decoded(&typed) == text, "{:?}", typed);
     }

@@ -65,6 +65,7 @@ pub(super) async fn address(call: &Call) -> Result<Value, ApiError> {
     call.bot.check_reads()?;
     let ticket = Ticket::Socket {
         token: call.bot.token.clone(),
+        page: call.bot.page.clone(),
     };
     let ticket = SlackApi::of(&call.bot.app)
         .tickets
@@ -81,12 +82,13 @@ pub(super) async fn connect(
     Extension(caller): Extension<Caller>,
     mut request: Request,
 ) -> Result<Response<Body>, HttpError> {
-    let Some(Ticket::Socket { token }) = SlackApi::of(&app).tickets.open(&ticket, tickets::now())
+    let Some(Ticket::Socket { token, page }) =
+        SlackApi::of(&app).tickets.open(&ticket, tickets::now())
     else {
         return Err(tickets::expired());
     };
     let (upgraded, response) = ws::accept(&app, &caller, &mut request)?;
-    let bot = Bot::sign_in(
+    let mut bot = Bot::sign_in(
         Arc::clone(&app),
         caller,
         request.headers(),
@@ -95,6 +97,7 @@ pub(super) async fn connect(
     )
     .await
     .map_err(|error| error.refusal)?;
+    bot.page = page.or(bot.page);
     app.tasks.spawn_boxed(async move {
         if let Ok(upgraded) = upgraded.await {
             let size = Some(MESSAGE_BYTES_MAX);
