@@ -109,7 +109,7 @@ pub fn run(program: Program) -> ExitCode {
     if ssh_session::is_called(&arguments) {
         return ssh_session::run();
     }
-    match run_program(program, arguments) {
+    match trust_encrypted_networks().and_then(|()| run_program(program, arguments)) {
         Ok(()) => ExitCode::SUCCESS,
         Err(stop) => stop.report(program.name()),
     }
@@ -295,6 +295,17 @@ fn trust_authority(file: &Option<PathBuf>) {
     if let Some(file) = file {
         bridge_stream::trust_only(file);
     }
+}
+
+fn trust_encrypted_networks() -> Result<(), ExitError> {
+    let list = std::env::var("CHAT_ENCRYPTED_NETWORK").unwrap_or_default();
+    let networks = list
+        .split([',', ' '])
+        .filter(|it| !it.is_empty())
+        .map(args::encrypted_network);
+    let invalid = |why| process::exit_error::usage_error(format!("$CHAT_ENCRYPTED_NETWORK: {why}"));
+    bridge_stream::trust_networks(networks.collect::<Result<_, _>>().map_err(invalid)?);
+    Ok(())
 }
 
 /// Reports that `--check-config` found no error.

@@ -14,6 +14,7 @@ use chat_common::starttls::address_proof::{self, CHALLENGE_HEADER, PROOF_HEADER}
 use chat_common::{dial, starttls};
 use futures_util::stream::{SplitSink, SplitStream};
 use futures_util::{SinkExt, StreamExt};
+use ipnet::IpNet;
 use rustls::pki_types::pem::PemObject;
 use rustls::pki_types::{CertificateDer, ServerName};
 use rustls::{CertificateError, ClientConfig, RootCertStore};
@@ -40,6 +41,8 @@ pub(super) const NO_NODE: &str = "the bridge reaches no node";
 /// The file with the certificate authorities that this program trusts in place of the system's.
 static AUTHORITIES: OnceLock<PathBuf> = OnceLock::new();
 
+static ENCRYPTED_NETWORKS: OnceLock<Vec<IpNet>> = OnceLock::new();
+
 /// A connection to the web bridge, with or without TLS.
 pub(super) trait Stream: AsyncRead + AsyncWrite + Send + Unpin {}
 
@@ -57,6 +60,23 @@ pub fn trust_only(file: &Path) {
     let _ = AUTHORITIES.set(file.to_owned());
 }
 
+/// Lets this program send passwords and tokens over plain http within these networks. The bridge's own word would not do,
+/// because an eavesdropper could forge it.
+pub fn trust_networks(networks: Vec<IpNet>) {
+    let _ = ENCRYPTED_NETWORKS.set(networks);
+}
+
+/// While the VPN is down, the connection leaves from another address, so both ends count.
+fn is_in_encrypted_network(socket: &TcpStream) -> bool {
+    let networks = ENCRYPTED_NETWORKS.get().map_or(&[][..], Vec::as_slice);
+    let is_inside = |end: SocketAddr| {
+        networks
+            .iter()
+            .any(|it| it.contains(&end.ip().to_canonical()))
+    };
+    socket.local_addr().is_ok_and(is_inside) && socket.peer_addr().is_ok_and(is_inside)
+}
+
 /// Returns whether the address is that of a web bridge, and not of a node.
 pub fn is_bridge(address: &str) -> bool {
     address.starts_with("https://")
@@ -65,7 +85,7 @@ pub fn is_bridge(address: &str) -> bool {
 }
 
 /// Connects to the web bridge at an `https` or `http` address. With `http`, the connection is open to eavesdropping,
-/// unless the web bridge is on this machine.
+/// unless the web bridge is on this machine or in an encrypted network.
 ///
 /// # Errors
 /// If no server answers there, if its certificate is not trusted, or if the server is not a web bridge.
@@ -144,11 +164,11 @@ pub(super) async fn open(
     socket: TcpStream,
     progress: &Progress,
 ) -> io::Result<(Box<dyn Stream>, bool)> {
-    let is_local = starttls::is_local(&socket);
+    let is_private = starttls::is_local(&socket) || is_in_encrypted_network(&socket);
     let stream = progress.watch(socket);
     Ok(match url.scheme() {
         "https" => (Box::new(start_tls(host_of(url), stream).await?), true),
-        _ => (Box::new(stream), is_local),
+        _ => (Box::new(stream), is_private),
     })
 }
 

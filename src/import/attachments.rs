@@ -1,7 +1,7 @@
 //! The files that are attached to posts. A link contains the file's hash, so each file is read before the posts, and again
 //! when the node has them. That needs no space for a copy of all files.
 
-use std::collections::HashMap;
+use std::collections::{HashMap, HashSet};
 use std::fs::File;
 use std::path::{Path, PathBuf};
 
@@ -29,6 +29,8 @@ pub(super) struct Attachments {
     bundles: Vec<Option<Bundle>>,
     /// By the keys under which posts name them. A file that is too large has no id.
     measured: HashMap<String, (Source, Option<FileId>)>,
+    /// The keys of which a bundle has a wrong copy.
+    damaged: HashSet<String>,
     linked: Vec<(FileKey, Source)>,
 }
 
@@ -69,11 +71,25 @@ impl Attachments {
         bundle: &mut Bundle,
         ahead: usize,
         files: Vec<(String, BundledFile)>,
+        is_intact: impl Fn(&str, &File) -> bool,
     ) -> Result<(), ReadError> {
         let (total, progress) = (files.len(), ProgressLine);
         for (done, (key, file)) in files.into_iter().enumerate() {
             progress.show(&format!("reading attached files: {done} of {total}"));
-            let id = prepare_bundled(bundle, &file, self.bytes_max)?.map(|(_, id)| id);
+            let unpacked = bundle
+                .unpack(&file, self.bytes_max)?
+                .filter(|_| self.bytes_max > 0);
+            if unpacked.as_ref().is_some_and(|copy| !is_intact(&key, copy)) {
+                self.damaged.insert(key);
+                continue;
+            }
+            let failed =
+                |error| ReadError::new(&bundle.path_of(&file.name), temporary_file_problem(error));
+            let id = unpacked
+                .map(prepare_import)
+                .transpose()
+                .map_err(failed)?
+                .map(|(_, id)| id);
             let source = Source::Bundled(self.bundles.len() + ahead, file);
             self.measured.insert(key, (source, id));
         }
@@ -101,7 +117,12 @@ impl Attachments {
     }
 
     pub(super) fn find(&self, key: &str, name: &str) -> Result<AttachedFile, Skipped> {
-        let (source, id) = self.measured.get(key).ok_or(Skipped::MissingFiles)?.clone();
+        let missing = if self.damaged.contains(key) {
+            Skipped::DamagedFiles
+        } else {
+            Skipped::MissingFiles
+        };
+        let (source, id) = self.measured.get(key).ok_or(missing)?.clone();
         let (id, name) = (id.ok_or(Skipped::LargeFiles)?, FileName::nearest(name));
         Ok(AttachedFile { source, id, name })
     }

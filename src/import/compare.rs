@@ -5,8 +5,9 @@ use std::collections::{HashMap, HashSet};
 use chat_protocol::control::{ControlAnswer, ControlRequest};
 use chat_protocol::{MessageId, RoomKey, Uid};
 
+use super::archive::Archive;
 use super::history::{Identity, ImportedHistory, Parent, Posts, StoredPost, Thread};
-use super::placing::{Shares, place_channels};
+use super::placing::{Shares, place_channels, place_closed_channels};
 use super::skipped::Skipped;
 use super::upload::other_version;
 use crate::host::{ImportError, Node, failure};
@@ -21,6 +22,8 @@ pub(super) async fn compare(
     format: ImportFormat,
     node: &mut impl Node,
 ) -> Result<usize, ImportError> {
+    check_other_chat(history, node).await?;
+    place_closed_channels(history, node).await?;
     let former_rooms = keep_former_ids(history, node).await?;
     let shares = match format {
         ImportFormat::Slack | ImportFormat::Mattermost => find_shares(history, node).await?,
@@ -38,6 +41,41 @@ pub(super) async fn compare(
         }),
     }
     Ok(0)
+}
+
+/// Nobody who has an account is renamed, so their mentions keep the name too.
+pub(super) async fn keep_claimed_names(
+    archive: &mut Archive,
+    node: &mut impl Node,
+) -> Result<(), ImportError> {
+    let ControlAnswer::ImportedPeople { people } =
+        node.control(&ControlRequest::ImportedPeople).await?
+    else {
+        return Err(other_version());
+    };
+    for person in people.into_iter().filter(|it| it.claimed_by.is_some()) {
+        archive.keep_name(person.uid, person.name);
+    }
+    Ok(())
+}
+
+async fn check_other_chat(
+    history: &ImportedHistory,
+    node: &mut impl Node,
+) -> Result<(), ImportError> {
+    let Some(id) = history.original_id.clone() else {
+        return Ok(());
+    };
+    match node
+        .control(&ControlRequest::FindImported { ids: vec![id] })
+        .await?
+    {
+        ControlAnswer::Found { rooms } if rooms == [None] => Ok(()),
+        ControlAnswer::Found { .. } => Err(failure(
+            "this chat has the messages of that export already, and would get them twice: import it into a new chat",
+        )),
+        _ => Err(other_version()),
+    }
 }
 
 /// Lets each post that version 0.2.0 has imported keep its id. Returns, for the rooms of these posts, where they are.

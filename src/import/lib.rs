@@ -1,4 +1,4 @@
-//! `chat import`: brings the history of another chat into this one.
+//! `chat import`: brings the history of another chat into this one. [`export`] goes the other way.
 //!
 //! A reader for each format fills an [`Archive`], which becomes a [`history::ImportedHistory`]. Its texts wait in a
 //! temporary file. Only when all files have been read does [`upload`] send it to a node, so a damaged file stores nothing.
@@ -6,6 +6,7 @@
 mod archive;
 mod attachments;
 mod compare;
+pub mod export;
 mod file_upload;
 mod files;
 mod history;
@@ -90,6 +91,7 @@ async fn read(
     let (mut archive, paths) = (Archive::default(), &args.files);
     let read: Result<(), ReadError> = match args.source {
         ImportFormat::Slack => {
+            compare::keep_claimed_names(&mut archive, &mut host.connect().await?).await?;
             let mut exports =
                 slack::Exports::open(paths, &mut archive, attachments).map_err(failure)?;
             if let Some(downloader) = downloader {

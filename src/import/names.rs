@@ -21,6 +21,10 @@ pub(super) struct ImportedNames {
 }
 
 impl ImportedNames {
+    pub(super) fn reserve(&mut self, name: &UserName) {
+        self.people.insert(name.key());
+    }
+
     pub(super) fn new_person(&mut self, original: &str) -> UserName {
         let valid = make_valid(original, NAME_CHARS_MAX, UserName::parse);
         let (mut name, mut number) = (valid.clone(), 1);

@@ -85,6 +85,50 @@ pub(super) async fn place_channels(
     Ok(())
 }
 
+/// Lets a private channel go on in the room into which it was imported as an open one. The node then makes that room private.
+pub(super) async fn place_closed_channels(
+    history: &mut ImportedHistory,
+    node: &mut impl Node,
+) -> Result<(), ImportError> {
+    let private = history
+        .listings
+        .iter_mut()
+        .filter(|it| it.access == ImportedAccess::Private);
+    let mut listings = Vec::from_iter(
+        private.filter_map(|it| Some((history.private_channels.get(&it.room)?.clone(), it))),
+    );
+    let mut moved = HashMap::new();
+    for batch in listings.chunks_mut(ROOMS_MAX) {
+        let channels = batch
+            .iter()
+            .map(|(id, it)| (id.clone(), it.as_of))
+            .collect();
+        let ControlAnswer::ClosableRooms { rooms } = node
+            .control(&ControlRequest::ClosableRooms { channels })
+            .await?
+        else {
+            return Err(other_version());
+        };
+        for ((id, listing), room) in batch.iter_mut().zip(rooms) {
+            if let Some(room) = room {
+                listing.id = id.to_string();
+                moved.insert(std::mem::replace(&mut listing.room, room.clone()), room);
+            }
+        }
+    }
+    for room in &mut history.rooms {
+        if let RoomKey::Room(name) = room
+            && let Some(earlier) = moved.get(name)
+        {
+            name.clone_from(earlier);
+        }
+    }
+    for person in &mut history.people {
+        person.rooms.retain(|(room, _)| !moved.contains_key(room));
+    }
+    Ok(())
+}
+
 /// Versions up to 0.3.0 recorded no ids, so this gives such a channel one of the rooms that have its messages: at best one
 /// that people use, then the one of its name, then the one with its newest message. Returns the rooms that have a channel.
 fn recognize(

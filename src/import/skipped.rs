@@ -22,6 +22,7 @@ pub(super) enum Skipped {
     Reactions,
     Attachments,
     MissingFiles,
+    DamagedFiles,
     LargeFiles,
     LinkedFiles,
     GoneFiles,
@@ -118,6 +119,9 @@ impl Skipped {
             Skipped::Reactions => "reactions without a valid emoji or a named person",
             Skipped::Attachments => "attached files (their names come)",
             Skipped::MissingFiles => "attached files that the export lacks (their names come)",
+            Skipped::DamagedFiles => {
+                "attached files whose copy is cut, or is Slack's sign-in page (their names come, and an earlier import may have stored the same bad copy; a new export or --download DIR fixes both)"
+            }
             Skipped::LargeFiles => "attached files above the node's --file-max (their names come)",
             Skipped::LinkPreviews => "link previews (the links come)",
             Skipped::LinkedFiles => {

@@ -44,7 +44,14 @@ pub(super) fn format(history: &ImportedHistory, counts: &UploadCounts, dry_run: 
         section(wording.renamed, &renamed_lines(&renamed)),
         section(wording.removed, &counts.report.removals),
         section(wording.skipped, &skipped_lines(history, counts)),
-        section("Notes:", &counts.report.notes),
+        section(
+            "Imported before, but not in these files. This stays until you delete it, or undo its run (`chat import list`):",
+            &counts.report.vanished,
+        ),
+        section(
+            "Notes:",
+            &[history.notes.as_slice(), &counts.report.notes].concat(),
+        ),
     ];
     let undo = counts
         .run
@@ -130,7 +137,10 @@ fn imported_lines(history: &ImportedHistory, counts: &UploadCounts) -> Vec<Strin
         ("new pins", counts.report.pins),
         ("rooms that get archived", counts.report.archived),
         (
-            "earlier messages that get their files",
+            match counts.report.renamed.is_empty() {
+                true => "earlier messages that get their files",
+                false => "earlier messages that get their files, or new names in mentions",
+            },
             counts.report.completed,
         ),
     ];

@@ -1,11 +1,13 @@
 //! The state of the web bridge that all HTTP requests share.
 
+use std::net::IpAddr;
 use std::sync::Arc;
 
 use axum::http::{HeaderMap, header};
 use chat_common::listen::Counts;
 use chat_gateway::Gateway;
 use chat_gateway::nodes::Nodes;
+use chat_protocol::ErrorCode;
 use tokio_util::sync::CancellationToken;
 use tokio_util::task::TaskTracker;
 
@@ -16,6 +18,7 @@ use super::config::{BridgeOptions, Tuning};
 use super::files::FileKeys;
 use super::health::Health;
 use super::hooks::HookState;
+use super::http_error::HttpError;
 use super::metrics::HttpCounters;
 use super::one_shot_send::OneShotUsers;
 use super::origin_guard::OriginGuard;
@@ -25,7 +28,7 @@ use super::reporting::ClusterWatch;
 use super::signon::SignOn;
 use super::slack_api::SlackApi;
 use super::tls::Tls;
-use super::trusted_proxies::{Caller, TrustedProxies};
+use super::trusted_proxies::{AddressSource, Caller, TrustedProxies};
 
 /// The shared state of the web bridge.
 #[derive(Debug)]
@@ -41,6 +44,7 @@ pub struct App {
     pub slack_api: Option<SlackApi>,
     pub ssh_host_key: Option<String>,
     pub proxies: TrustedProxies,
+    pub encrypted_networks: Vec<ipnet::IpNet>,
     pub base_path: Option<BasePath>,
     /// The number of open connections per client IP address, for the per-address limit. For a client behind a trusted
     /// proxy, it counts open requests instead.
@@ -85,6 +89,7 @@ impl App {
             slack_api: None,
             ssh_host_key: None,
             proxies: TrustedProxies::new(options.trusted_proxies),
+            encrypted_networks: Vec::new(),
             base_path: options.base_path,
             open_per_address: Counts::default(),
             proxy_warnings: ProxyWarnings::default(),
@@ -99,6 +104,39 @@ impl App {
             abort: CancellationToken::new(),
             tasks: TaskTracker::new(),
         }
+    }
+
+    /// Returns whether the caller may send passwords and tokens. A proxy's address says nothing about its clients' network.
+    pub fn is_secure(&self, caller: &Caller) -> bool {
+        caller.is_secure(self.tls.is_some())
+            || (caller.is_first_hop
+                && self
+                    .encrypted_networks
+                    .iter()
+                    .any(|it| it.contains(&caller.address)))
+    }
+
+    /// Returns the address of the proxy through which the caller seems to come, if the operator has not named it.
+    pub fn untrusted_proxy(&self, caller: &Caller) -> Option<IpAddr> {
+        Some(caller.address).filter(|it| {
+            caller.address_source == AddressSource::Unknown && !self.proxies.trusts(*it)
+        })
+    }
+
+    /// Call it before an app's token goes to a node. The node would reject it too, but cannot name the proxy.
+    pub fn check_proxy(&self, caller: &Caller) -> Result<(), HttpError> {
+        let Some(proxy) = self
+            .untrusted_proxy(caller)
+            .filter(|_| !self.is_secure(caller))
+        else {
+            return Ok(());
+        };
+        self.proxy_warnings.rejected_token(proxy);
+        let message = format!(
+            "this request has come through a proxy at {proxy}, so it counts as not encrypted: use https, and if that proxy is \
+             the chat's, start the bridge with --trusted-proxy {proxy}"
+        );
+        Err(HttpError::new(ErrorCode::Forbidden, message))
     }
 
     /// Returns the address of the page, as far as a request shows it. It ends with a slash.

@@ -40,6 +40,7 @@ impl AppSession {
         token: &str,
         presence: Presence,
     ) -> Result<AppSession, HttpError> {
+        app.check_proxy(caller)?;
         let session = open_session(app, caller)?;
         let join = by_token(bare_token(token), None, presence == Presence::Hidden);
         let answer = ask_first(&session, &encode(join))

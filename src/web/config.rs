@@ -57,6 +57,8 @@ pub struct BridgeFeatures {
     pub own_origin: Option<String>,
     /// Where people opened the page before its public address was changed.
     pub former_urls: Vec<PublicUrl>,
+    /// Clients with these addresses count as secure over plain http.
+    pub encrypted_networks: Vec<IpNet>,
     /// The same for the nodes that run in this process.
     pub process: Option<u64>,
 }

@@ -22,6 +22,7 @@ use tokio::time::{Instant, timeout};
 
 use super::app::App;
 use super::http_error::json_response;
+use super::trusted_proxies::Caller;
 
 /// How often each node is probed.
 const PROBE_EVERY: Duration = Duration::from_secs(1);
@@ -72,6 +73,11 @@ impl NodeHealth {
 #[derive(Serialize)]
 struct Report {
     status: &'static str,
+    /// The address that `--trusted-proxy` lacks, if this request has come through a proxy.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    untrusted_proxy: Option<std::net::IpAddr>,
+    #[serde(skip_serializing_if = "std::ops::Not::not")]
+    has_encrypted_network: bool,
     #[serde(skip_serializing_if = "Option::is_none")]
     message: Option<&'static str>,
     nodes: Vec<NodeHealth>,
@@ -143,7 +149,10 @@ struct ProbeResult {
 }
 
 /// Handles `GET /health`.
-pub async fn health(State(app): State<Arc<App>>) -> Response<Body> {
+pub async fn health(
+    State(app): State<Arc<App>>,
+    axum::Extension(caller): axum::Extension<Caller>,
+) -> Response<Body> {
     let nodes = app.health.nodes();
     let up = nodes.iter().filter(|seen| seen.node.up).count();
     let well = nodes.iter().filter(|seen| seen.is_healthy()).count();
@@ -161,6 +170,8 @@ pub async fn health(State(app): State<Arc<App>>) -> Response<Body> {
     };
     let message = refused.then_some("the nodes have another secret than this bridge");
     let report = Report {
+        untrusted_proxy: app.untrusted_proxy(&caller),
+        has_encrypted_network: !app.encrypted_networks.is_empty(),
         status,
         message,
         nodes,

@@ -168,6 +168,7 @@ impl Bridge {
         let learns = options.other_nodes.is_some();
         let addresses = Addresses::new(&config.secret, address, features.former_urls);
         let mut app = App::new(options, guard, addresses, &config.nodes, config.tls);
+        app.encrypted_networks = features.encrypted_networks;
         app.ssh_host_key = features.ssh_host_key;
         app.file_keys = files::FileKeys::of(&config.secret);
         app.slack_api = Some(slack_api::SlackApi::new(&config.secret));

@@ -5,12 +5,16 @@ use std::collections::HashSet;
 use std::net::IpAddr;
 use std::sync::Mutex;
 use std::sync::atomic::{AtomicBool, Ordering};
+use std::time::{Duration, Instant};
 
 use chat_common::listen::counted_address;
 use chat_common::lock::lock;
+use chat_protocol::health::{Alarm, AlarmKind};
 
 /// Maximum number of addresses to warn of. Any client can look like a proxy, and could otherwise fill the log.
 const ADDRESSES_MAX: usize = 16;
+
+const REPORTED_FOR: Duration = Duration::from_secs(3_600);
 
 /// The warnings that were already logged.
 #[derive(Debug, Default)]
@@ -18,6 +22,7 @@ pub struct ProxyWarnings {
     full: WarnedAddresses,
     unnamed: WarnedAddresses,
     without_upgrade: AtomicBool,
+    last_rejected: Mutex<Option<(IpAddr, Instant)>>,
 }
 
 #[derive(Debug, Default)]
@@ -37,11 +42,34 @@ impl ProxyWarnings {
     /// Reports that requests from this address look like those of a proxy.
     pub fn untrusted_proxy(&self, address: IpAddr) {
         if self.unnamed.insert(address) {
-            tracing::info!(
+            tracing::warn!(
                 "requests from {address} seem to come through a proxy; if it is yours, \
-                 --trusted-proxy {address} lets the bridge tell their senders apart"
+                 start the bridge with --trusted-proxy {address}, or webhooks and tokens are rejected"
             );
         }
+    }
+
+    /// Only a private address is reported to the owners, because anybody on the internet could pose as a proxy.
+    pub fn rejected_token(&self, proxy: IpAddr) {
+        let is_private = match proxy {
+            IpAddr::V4(it) => it.is_private(),
+            IpAddr::V6(it) => it.is_unique_local(),
+        };
+        if is_private || proxy.is_loopback() {
+            *lock(&self.last_rejected) = Some((proxy, Instant::now()));
+        }
+    }
+
+    pub fn alarm(&self) -> Option<Alarm> {
+        let (proxy, _) = lock(&self.last_rejected).filter(|(_, at)| at.elapsed() < REPORTED_FOR)?;
+        let text = format!(
+            "a webhook or an app was rejected, because it came through a proxy at {proxy} that is not trusted"
+        );
+        Some(
+            Alarm::new(AlarmKind::UntrustedProxy, text).with_fix(format!(
+                "if that proxy is yours, start the bridge with --trusted-proxy {proxy}"
+            )),
+        )
     }
 
     /// Warns that a proxy removed the `Upgrade` header from a WebSocket request.

@@ -135,6 +135,7 @@ fn report(app: &App) -> Option<BridgeReport> {
     let mut alarms = app.tls.as_ref().map(certificate_alarms).unwrap_or_default();
     alarms.extend(app.signon.as_ref().and_then(|signon| signon.alarm()));
     alarms.extend(crashes::alarm());
+    alarms.extend(app.proxy_warnings.alarm());
     alarms.extend_from_slice(&lock(&app.cluster.lasting_alarms));
     let tls = app.tls.as_ref().filter(|tls| has_certificate(tls));
     let order = lock(&app.cluster.order).clone();
@@ -157,7 +158,8 @@ fn report(app: &App) -> Option<BridgeReport> {
 }
 
 fn certificate_alarms(tls: &Tls) -> Vec<Alarm> {
-    let expires = has_certificate(tls).then(|| time(Certificate::expires(tls)));
+    let expires =
+        (has_certificate(tls) && !tls.is_fresh()).then(|| time(Certificate::expires(tls)));
     let alarm = |expires| certificate_alarm("the https certificate", expires, switchboard::now());
     let failure = tls.as_ordered().and_then(|ordered| ordered.failure());
     let failure = failure.map(|why| {

@@ -96,6 +96,9 @@ async fn handle_frames(
     };
     let app_token =
         authorization_bearer(headers).filter(|token| token.starts_with(APP_TOKEN_PREFIX));
+    if app_token.is_some() {
+        app.check_proxy(caller)?;
+    }
     if let Some(token) = app_token
         && poll::session_bearer(headers) == app_token
         && !["user_join", ""].contains(&first_kind.as_str())
@@ -175,7 +178,7 @@ fn frame_type(frame: &RawValue) -> String {
 
 pub fn open_session(app: &App, caller: &Caller) -> Result<BrowserSession, HttpError> {
     let message = "the bridge has too many sessions; try again later";
-    let secure = caller.is_secure(app.tls.is_some());
+    let secure = app.is_secure(caller);
     let session = app
         .gateway
         .switchboard

@@ -84,6 +84,7 @@ struct LoadedCertificate {
     key: Arc<CertifiedKey>,
     /// When the certificate or one of its issuers expires, in seconds since the epoch.
     expires_at: i64,
+    warns_at: i64,
     warnings: Vec<CertificateWarning>,
 }
 
@@ -109,6 +110,15 @@ impl Tls {
         let ordered = Arc::new(Ordered::new(host, Arc::clone(&resolver)));
         let tls = Tls::new(Source::Ordered(Arc::clone(&ordered)), resolver);
         (tls, ordered)
+    }
+
+    /// Returns whether a certificate from files is too fresh for a warning, even if it lasts only days.
+    pub(super) fn is_fresh(&self) -> bool {
+        matches!(self.source, Source::Files(_))
+            && self
+                .resolver
+                .current()
+                .is_some_and(|it| now() < it.warns_at)
     }
 
     fn new(source: Source, resolver: Arc<CertificateResolver>) -> Tls {
@@ -256,6 +266,7 @@ impl Files {
                     return Ok(LoadedCertificate {
                         key: Arc::new(CertifiedKey::new(chain.certificates, key)),
                         expires_at: chain.expires_at,
+                        warns_at: chain.warns_at,
                         warnings: chain.warnings,
                     });
                 }

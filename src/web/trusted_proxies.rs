@@ -34,6 +34,8 @@ pub struct Caller {
     /// The address of the browser or script if it is known, else that of the proxy that connected to the web bridge.
     pub address: IpAddr,
     pub address_source: AddressSource,
+    /// Whether the address is the first in the chain of forwarders, and belongs to no known proxy.
+    pub is_first_hop: bool,
     /// Whether the browser speaks https with the proxy, if the proxy reports it.
     pub is_https: Option<bool>,
     /// Whether `Origin` names an https page. The browser itself sets `Origin`, so the flag works even behind a proxy
@@ -101,19 +103,23 @@ impl TrustedProxies {
                 } else {
                     AddressSource::Connection
                 },
+                is_first_hop: !by_proxy,
                 is_https: None,
                 from_https_page,
                 asks_for_localhost,
                 browser,
             };
         }
-        let (address, told_by) = match self.first_untrusted(headers) {
+        let hops = hops(headers);
+        let (address, told_by) = match self.nearest_untrusted(&hops) {
             Some(address) => (address, AddressSource::Proxy),
             None => (peer, AddressSource::Unknown),
         };
         Caller {
             address,
             address_source: told_by,
+            is_first_hop: !self.trusts(address)
+                && hops.iter().rposition(|it| *it == Some(address)) == Some(0),
             is_https: is_https(headers),
             from_https_page,
             asks_for_localhost,
@@ -125,20 +131,7 @@ impl TrustedProxies {
     /// the client's address is the last one that belongs to no trusted proxy. The client may have forged all addresses
     /// before that one. If all addresses belong to trusted proxies, the first one counts.
     ///
-    /// If a request has both `X-Forwarded-For` and `Forwarded`, only `X-Forwarded-For` counts. Nearly all proxies write
-    /// `X-Forwarded-For`, but pass `Forwarded` through unchanged, so the client could forge it.
-    ///
     /// Returns `None` if no header names an address.
-    fn first_untrusted(&self, headers: &HeaderMap) -> Option<IpAddr> {
-        let mut hops = header_entries(headers, &FORWARDED_FOR, |entry| Some(parse_address(entry)));
-        if hops.is_empty() {
-            hops = header_entries(headers, &header::FORWARDED, |element| {
-                parameter(element, "for").map(parse_address)
-            });
-        }
-        self.nearest_untrusted(&hops)
-    }
-
     fn nearest_untrusted(&self, hops: &[Option<IpAddr>]) -> Option<IpAddr> {
         let mut nearest = None;
         for hop in hops.iter().rev() {
@@ -149,6 +142,18 @@ impl TrustedProxies {
         }
         nearest
     }
+}
+
+/// If a request has both `X-Forwarded-For` and `Forwarded`, only `X-Forwarded-For` counts. Nearly all proxies write
+/// `X-Forwarded-For`, but pass `Forwarded` through unchanged, so the client could forge it.
+fn hops(headers: &HeaderMap) -> Vec<Option<IpAddr>> {
+    let hops = header_entries(headers, &FORWARDED_FOR, |entry| Some(parse_address(entry)));
+    if !hops.is_empty() {
+        return hops;
+    }
+    header_entries(headers, &header::FORWARDED, |element| {
+        parameter(element, "for").map(parse_address)
+    })
 }
 
 /// Returns whether `Host` names the client's own machine.

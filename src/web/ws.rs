@@ -67,7 +67,7 @@ pub async fn upgrade(
     if let Ok(Some(proof)) = proof {
         response.headers_mut().insert(PROOF_HEADER, proof);
     }
-    let secure = caller.is_secure(app.tls.is_some());
+    let secure = app.is_secure(&caller);
     let framing = Framing::asked_by(request.uri());
     let session = open_session(&app, &caller)?;
     if app.stop.is_cancelled() {

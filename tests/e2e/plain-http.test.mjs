@@ -2,11 +2,13 @@
 // secure context.
 
 import assert from "node:assert/strict";
+import { spawnSync } from "node:child_process";
 import { after, before, test } from "node:test";
 
 import { join_as, launch, room_is_open, say, say_and_wait } from "./support/browser.mjs";
 import { can_make_lan, lan } from "./support/lan.mjs";
-import { start, until, workspace } from "./support/programs.mjs";
+import { program, start, until, workspace } from "./support/programs.mjs";
+import { accept, PASSWORD } from "./support/welcome.mjs";
 import { article, complaints, enter, figure, in_settings, is, shows, sign_out } from "./support/page-checks.mjs";
 
 const skip = can_make_lan() ? false : "network namespaces need root";
@@ -114,4 +116,17 @@ test("over plain http, the next tab sends a closed tab's unsent message", { skip
     process.kill(web.pid, "SIGCONT");
   }
   await other.context().close();
+});
+
+test("in an encrypted network, a command sends a password only if its user names the network too", { skip }, async (t) => {
+  const network = `${office.server}/30`;
+  const up = await start("chat", ["up", "--team", "Acme", "--ports", "0", "--web", `${office.server}:0`, "--encrypted-network", network], space);
+  t.after(up.kill);
+  const page = await (await browser.newContext()).newPage();
+  await page.goto(`http://${up.ready.web}/${/#code=\w+/.exec(up.output())[0]}`);
+  await accept(page, "olga");
+  const login = (CHAT_ENCRYPTED_NETWORK) =>
+    spawnSync(program("chat"), ["login", `http://${up.ready.web}`, "--name", "olga"], { env: space.env({ CHAT_ENCRYPTED_NETWORK }), input: PASSWORD, encoding: "utf8" });
+  for (const other of ["", "10.8.0.0/24"]) assert.match(login(other).stderr, /not sent.*CHAT_ENCRYPTED_NETWORK/s);
+  assert.equal(login(network).status, 0);
 });

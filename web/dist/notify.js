@@ -2,7 +2,7 @@
 // their rooms, and replaces a subscription that the browser has lost. It stores no messages.
 
 /** The build replaces this line: see `listFilesInWorker` in vite.config.ts. */
-const BUILD = {"hash":"505a5043a5dcbea7","script":"assets/index-CaHpRh2X.js","assets":["assets/ClosedLinks-CBwKlZu0.js","assets/CodeForm-shzUMH8f.js","assets/Dialogs-B2g0Wxuy.js","assets/EmojiPicker-p7byYq4x.js","assets/ListPanels-BQsbjirt.js","assets/NewPersonForm-J_4KA9HV.js","assets/SearchPanel-vlwVsTvU.js","assets/SetupSteps-C_HZ1R6B.js","assets/ShortcutsHelp-vet_m3Ia.js","assets/Switcher-CYRydfy3.js","assets/TrialGuide-DvMPjAev.js","assets/codeHighlight-DIQW8qjk.js","assets/commandHelp-kMH3acMf.js","assets/emoji-CKgppryn.js","assets/index-BEUDKR6t.css","assets/index-CaHpRh2X.js","assets/qrCode-uTFMRd6U.js","assets/rolldown-runtime-XKyaHtl9.js"]};
+const BUILD = {"hash":"43c851fdb6e0a1ff","script":"assets/index-DyjDbD6_.js","assets":["assets/ClosedLinks-DvhJnjEu.js","assets/CodeForm-BVy02TMI.js","assets/Dialogs-cCymc5EK.js","assets/EmojiPicker-Df6GFJ9t.js","assets/ListPanels-MvqRgSCp.js","assets/NewPersonForm-CW9j3vkf.js","assets/SearchPanel-CofRcmck.js","assets/SetupSteps-CxQxAEbs.js","assets/ShortcutsHelp-BydvIToN.js","assets/Switcher-DqHkOGxt.js","assets/TrialGuide-BP0bNmIz.js","assets/codeHighlight-DIQW8qjk.js","assets/commandHelp-kMH3acMf.js","assets/emoji-D63M23X6.js","assets/index-BEUDKR6t.css","assets/index-DyjDbD6_.js","assets/qrCode-uTFMRd6U.js","assets/rolldown-runtime-XKyaHtl9.js"]};
 
 /** The page's address. A proxy may serve the chat below a path, beside other chats that share the browser's caches. */
 const PAGE = new URL("./", location.href);

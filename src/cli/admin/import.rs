@@ -1,12 +1,15 @@
-//! `chat import`: gives the crate `chat-import` its options, the node on this machine, and the terminal.
+//! `chat import` and `chat export --all`: gives the crate `chat-import` its options, the node on this machine, and the terminal.
+
+use std::path::{Path, PathBuf};
 
 use chat_import::{Host, ImportError, Node};
 use chat_protocol::control::{ControlAnswer, ControlRequest};
+use tokio::signal::unix::{SignalKind, signal};
 
 use super::control_client::ControlClient;
 use super::printing::local_time;
 use crate::cli::args::{Import, ImportFiles, ImportFormat, UndoImport};
-use crate::cli::process::exit_error::{ExitError, print_notice, print_output};
+use crate::cli::process::exit_error::{ExitError, failure, print_notice, print_output};
 
 pub(crate) async fn run(args: &Import, files: &ImportFiles) -> Result<(), ExitError> {
     let options = chat_import::Import {
@@ -26,7 +29,7 @@ pub(crate) async fn run(args: &Import, files: &ImportFiles) -> Result<(), ExitEr
         slack_token_file: files.slack_token_file.clone(),
         allow: files.allow.clone(),
     };
-    chat_import::run(&options, &Shell(args))
+    chat_import::run(&options, &Shell(args.data.as_ref()))
         .await
         .map_err(exit_error)
 }
@@ -40,11 +43,28 @@ pub(crate) async fn undo(args: &UndoImport) -> Result<(), ExitError> {
     print_output(&text.map_err(exit_error)?).map(drop)
 }
 
-struct Shell<'a>(&'a Import);
+/// A signal drops the export, and with it the unfinished file.
+pub(crate) async fn export_all(path: &Path, data: &PathBuf) -> Result<(), ExitError> {
+    let (shell, mut terminate) = (
+        Shell(Some(data)),
+        signal(SignalKind::terminate()).map_err(failure)?,
+    );
+    tokio::select! {
+        done = chat_import::export::run(path, data, &shell) => return done.map_err(exit_error),
+        _ = tokio::signal::ctrl_c() => {}
+        _ = terminate.recv() => {}
+    }
+    Err(failure(
+        "the export was interrupted, and no file was written",
+    ))
+}
+
+/// Has the data folder, if the operator has named one.
+struct Shell<'a>(Option<&'a PathBuf>);
 
 impl Host for Shell<'_> {
     async fn connect(&self) -> Result<impl Node, ImportError> {
-        let connected = ControlClient::connect(self.0.data.as_ref()).await;
+        let connected = ControlClient::connect(self.0).await;
         connected.map_err(import_error)
     }
 

@@ -72,6 +72,10 @@ pub(crate) struct BackupFiles {
 
 #[derive(Debug, Default, Args)]
 pub(crate) struct ExportFiles {
+    /// As the operator: write the whole chat into this ZIP file, in Slack's export format, with people, private rooms,
+    /// direct messages and files. The audit log shows it
+    #[arg(long = "all", id = ExportFiles::ALL, value_name = "FILE", conflicts_with_all = ["room", "since", "format", "files_folder"])]
+    pub all: Option<PathBuf>,
     /// Save the files of the messages in this folder; HTML and Markdown then link there
     #[arg(long = "files", value_name = "DIR")]
     pub files_folder: Option<PathBuf>,
@@ -83,6 +87,9 @@ pub(crate) struct ExportFiles {
 impl ExportFiles {
     /// The id of `--data`, which no variable sets: a `$CHAT_DATA` for other commands would change whose export it is.
     pub(crate) const DATA: &str = "export_data";
+
+    /// No variable sets `--all` either.
+    pub(crate) const ALL: &str = "export_all";
 }
 
 #[derive(Debug, Default, Args)]

@@ -45,7 +45,7 @@ pub struct Import {
 
 #[derive(Clone, Copy, Debug, PartialEq, Eq, ValueEnum)]
 pub enum ImportFormat {
-    /// A workspace's export: the ZIP file, its unpacked folder, or a folder with several
+    /// A workspace's export: the ZIP file, its unpacked folder, or a folder with several; also what `chat export --all` writes
     Slack,
     /// A bulk export: the JSONL file, the ZIP file, or its unpacked folder
     Mattermost,

@@ -66,7 +66,7 @@ pub(crate) use self::ssh::SshArgs;
 pub(crate) use self::team::{AnyOwner, TeamArgs, TeamCommandArgs};
 pub(crate) use self::tui::AnyTui;
 pub use self::tui::Tui;
-pub(crate) use self::web::{AnyWeb, BridgeArgs};
+pub(crate) use self::web::{AnyWeb, BridgeArgs, encrypted_network};
 pub use self::web::{Https, Reached, Web};
 use super::settings::value_parsers::{listen_address, log_filter, node_or_bridge_address, port};
 pub use crate::deprecated_aliases::args::*;

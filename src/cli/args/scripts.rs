@@ -12,7 +12,8 @@ use crate::cli::settings::value_parsers::{date, node_or_bridge_address, room};
 
 /// Send one message, and exit once it is stored
 ///
-/// Standard input from a program is shown unchanged: as a code block, unless it is a single line without columns.
+/// Standard input from a program is shown unchanged: as a code block, unless it is a single line without columns
+/// or Markdown signs.
 /// TEXT is Markdown, as in the clients. A text over 4,000 characters becomes several messages.
 #[derive(Debug, Args)]
 pub struct Send {

@@ -67,6 +67,10 @@ pub(crate) struct BridgeArgs {
     /// repeatable
     #[arg(long, value_name = "URL", value_delimiter = ',')]
     pub former_url: Vec<PublicUrl>,
+    /// A network that is already encrypted, such as a VPN's 100.64.0.0/10; its clients may send passwords and tokens over
+    /// plain http. Never name a network from which a router or Docker forwards other clients (NAT); repeatable
+    #[arg(long, value_name = "NETWORK", value_delimiter = ',', value_parser = encrypted_network)]
+    pub encrypted_network: Vec<IpNet>,
     #[command(flatten)]
     pub acme: AcmeArgs,
     #[command(flatten)]
@@ -189,6 +193,12 @@ fn network(text: &str) -> Result<IpNet, String> {
     network.map_err(|_| {
         "that is no IP address such as 127.0.0.1, and no network such as 10.0.0.0/8".to_owned()
     })
+}
+
+pub(crate) fn encrypted_network(text: &str) -> Result<IpNet, String> {
+    let named = Some(network(text)?).filter(|it| it.prefix_len() > 0);
+    named
+        .ok_or_else(|| "that is the whole internet: name only the addresses of your VPN".to_owned())
 }
 
 /// The certificate and key for https.

@@ -61,11 +61,24 @@ pub(super) async fn check(
 ) -> Vec<Finding> {
     let page = url.to_string();
     let file_max = checkup.map_or(FileSettings::default().max, |checkup| checkup.file_max);
-    vec![
-        check_certificate(url, machine.peer, now).await,
+    let health = ask(&page, machine.peer, http::Request::get("/health"), None).await;
+    let health = health.ok().and_then(|(_, body)| body).unwrap_or_default();
+    let mut findings = vec![
+        match health["has_encrypted_network"] == true && url.origin().starts_with("http:") {
+            true => Finding::ok(
+                Topic::Certificate,
+                "none: only people in the --encrypted-network can sign in",
+            ),
+            false => check_certificate(url, machine.peer, now).await,
+        },
         check_websocket(&page, machine).await,
         check_upload(&page, machine.peer, file_max).await,
-    ]
+    ];
+    findings.extend(health["untrusted_proxy"].as_str().map(|proxy| {
+        let text = format!("{page} is behind a proxy that the bridge does not trust, so webhooks and apps are rejected");
+        Finding::problem(Topic::Address, text, format!("start the bridge with --trusted-proxy {proxy}"))
+    }));
+    findings
 }
 
 async fn ask(
@@ -172,7 +185,8 @@ async fn check_certificate(url: &PublicUrl, peer: SocketAddr, now: Ts) -> Findin
             false => Finding::problem(
                 Topic::Certificate,
                 text,
-                "start the bridge with --https HOST",
+                "start the bridge with --https HOST\n\
+                 without a public name, use tailscale serve, --tls-cert or --encrypted-network: see PRIVATE-NETWORK.md",
             ),
         };
     }

@@ -71,7 +71,13 @@ pub(super) async fn of_team(node: &Shared, wanted: &str, page: Option<&PublicUrl
             if let (Some(page), Some(Ok(code))) = (page, code) {
                 ticket.url = Some(page.link_to(&code));
             }
-            text + "\n" + &owner_link_text(&ticket, name.as_deref(), "invitation create --owner")
+            text += "\n";
+            text += &link_text(&ticket, name.as_deref(), "invitation create --owner");
+            if !ticket.url.is_some_and(|it| it.starts_with("https:")) {
+                text += "Over plain http, the link works only on this machine and in an --encrypted-network.\n\
+                         For https, use --https HOST, tailscale serve, --tls-cert, or a proxy with --public-url.\n";
+            }
+            text
         }
         Err(refusal) => format!(
             "{text}There is no link for the owner: {}. `{chat} invitation create --owner` tries again.\n",
@@ -116,22 +122,31 @@ pub(super) async fn at_bridge(is_public: bool, nodes: Vec<String>) {
     }
 }
 
+/// The output of `chat owner`.
+pub(crate) fn owner_link_text(ticket: &TicketInfo, team: Option<&str>) -> String {
+    let mut text = link_text(ticket, team, "owner");
+    if !ticket
+        .url
+        .as_ref()
+        .is_some_and(|it| it.starts_with("https:"))
+    {
+        text += "Browsers on other machines cannot use it, because passwords need https there.\n\
+                 For them, start the bridge with --https HOST, or behind a proxy with --public-url.\n";
+    }
+    text
+}
+
 /// Explains the owner's link. The link stands below its QR code, so that a small terminal still shows it.
-pub(crate) fn owner_link_text(ticket: &TicketInfo, team: Option<&str>, command: &str) -> String {
+fn link_text(ticket: &TicketInfo, team: Option<&str>, command: &str) -> String {
     let team = clean(team.unwrap_or("this chat"), false);
     let code = ticket.ticket.as_deref().unwrap_or_default();
     let (chat, until) = (chat_command(), local_time(ticket.expires));
     let placeholder = format!("ADDRESS-OF-THE-PAGE/#code={code}");
     let link = ticket.url.as_deref().unwrap_or(&placeholder);
     let picture = ticket.url.as_deref().map(qr_code::draw).unwrap_or_default();
-    let mut text = format!(
+    format!(
         "{picture}\nThe first who opens this link becomes the owner of {team}:\n\n  {link}\n\n\
          In the terminal client, type /code {code}\n\
          It works until {until}; `{chat} {command}` prints another one.\n"
-    );
-    if !link.starts_with("https:") {
-        text += "Browsers on other machines cannot use it, because passwords need https there.\n\
-                 For them, start the bridge with --https HOST, or behind a proxy with --public-url.\n";
-    }
-    text
+    )
 }

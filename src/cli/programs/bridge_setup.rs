@@ -64,6 +64,7 @@ impl BridgeSetup {
             acme,
             own_origin,
             former_urls,
+            encrypted_networks: newer.encrypted_network.clone(),
             process: process_id(),
             signon: newer.signon.settings(&reached)?,
             ssh_host_key: entrances.iter().find_map(EntranceSetup::ssh_host_key),

@@ -16,6 +16,7 @@ use super::export_as_operator as operator;
 use super::export_format::ExportWriter;
 use super::files::export::{FileExport, FileSource};
 use super::script_client::{ScriptClient, SignIn};
+use crate::cli::admin::import;
 use crate::cli::args::{Export, ExportFiles};
 use crate::cli::discovery::local_nodes;
 use crate::cli::process::asking::{Ask, refused, unless_too_old};
@@ -34,6 +35,14 @@ enum Reader {
 }
 
 pub(crate) async fn run(args: &Export, options: &ExportFiles) -> Result<(), ExitError> {
+    if let Some(path) = &options.all {
+        if !args.person.node.is_empty() && options.data.is_none() {
+            return Err(failure(
+                "--all works only on a node's machine: leave out --node, or name the node by --data DIR",
+            ));
+        }
+        return import::export_all(path, &local_nodes::node_data(options.data.as_ref())?).await;
+    }
     let mut reader = connect(args, options).await?;
     let rooms = match &mut reader {
         Reader::Session(script) => choose_rooms(script, args).await?,

@@ -325,7 +325,8 @@ impl ConfigLayers {
 
     fn variable_of(&self, arg: &Arg) -> Option<String> {
         let long = arg.get_long().filter(|long| !ONLY_TYPED.contains(long));
-        let long = long.filter(|_| arg.get_id() != ExportFiles::DATA);
+        let long = long
+            .filter(|_| ![ExportFiles::DATA, ExportFiles::ALL].contains(&arg.get_id().as_str()));
         long.map(|long| self.variable_name(long))
     }
 

@@ -8,7 +8,7 @@ const COMMON: &str = "Common options";
 /// Each heading, and how the names of its options begin.
 #[rustfmt::skip]
 const GROUPS: &[(&str, &[&str])] = &[
-    ("https and proxies", &["https", "acme-", "tls-", "no-http-", "public-url", "own-name", "former-url", "origin", "trusted-proxy", "base-path"]),
+    ("https and proxies", &["https", "acme-", "tls-", "no-http-", "public-url", "own-name", "former-url", "origin", "trusted-proxy", "encrypted-network", "base-path"]),
     ("Single sign-on", &["oidc-", "signon-"]),
     ("SSH and IRC", &["ssh", "irc"]),
     ("Files", &["file-max", "file-cache", "files-per-day", "keep-free"]),

@@ -218,8 +218,8 @@ impl Machine {
                 return self.connection_lost(NO_NODE.to_owned(), 0);
             }
             self.password = None;
-            let message =
-                "the secret was not sent, because others could read it on the way to this node";
+            let message = "the secret was not sent, because others could read it on the way to this node: use https, or in a VPN, set \
+                 CHAT_ENCRYPTED_NETWORK to the bridge's --encrypted-network";
             let refusal = Refusal::new(ErrorCode::Forbidden, message);
             return self.report_name_refused(ErrorFrame::new(None, refusal));
         }

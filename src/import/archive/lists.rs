@@ -32,6 +32,8 @@ pub(crate) struct Profile<'a> {
     pub email: &'a str,
     pub guest: bool,
     pub inactive: bool,
+    pub until: Option<Ts>,
+    pub is_administrator: bool,
 }
 
 impl Archive {
@@ -54,6 +56,8 @@ impl Archive {
             .add_at(Skipped::Addresses, usize::from(is_wrong), || {
                 name.to_string()
             });
+        self.administrators
+            .extend((profile.is_administrator && !profile.inactive).then(|| name.to_string()));
         let profile = ImportedProfile {
             uid: uid.clone(),
             name,
@@ -61,6 +65,7 @@ impl Archive {
             email: is_address.then(|| email.to_owned()),
             guest: profile.guest,
             inactive: profile.inactive,
+            until: profile.until,
         };
         self.profiles.insert(uid.clone(), profile);
     }

@@ -37,7 +37,15 @@ pub(super) struct Archive {
     used_rooms: HashMap<RoomKey, UsedRoom>,
     topics: BTreeMap<RoomKey, SourceTopic>,
     posts: Posts,
+    kept_names: HashMap<Uid, UserName>,
     pub skipped: SkippedCounts,
+    /// For the summary.
+    pub notes: Vec<String>,
+    administrators: Vec<String>,
+    /// Deleted posts that come only because their threads begin with them.
+    pub deleted_posts: HashSet<Nonce>,
+    /// If `chat export --all` has written the files, the id that one message has in its own chat.
+    pub original_id: Option<MessageId>,
 }
 
 /// A message as the source has it. Its author, and those of its reactions, must have been added as people.
@@ -107,10 +115,19 @@ impl Archive {
             .entry(uid.clone())
             .or_insert_with(|| ImportedPerson {
                 uid: uid.clone(),
-                name: self.names.new_person(name),
+                name: self
+                    .kept_names
+                    .remove(&uid)
+                    .unwrap_or_else(|| self.names.new_person(name)),
                 rooms: Vec::new(),
             });
         uid
+    }
+
+    /// Lets a person of an earlier run keep their name, whatever the files say.
+    pub(super) fn keep_name(&mut self, uid: Uid, name: UserName) {
+        self.names.reserve(&name);
+        self.kept_names.insert(uid, name);
     }
 
     pub(super) fn has_person(&self, uid: &Uid) -> bool {
@@ -251,7 +268,18 @@ impl Archive {
         let mut rooms: Vec<(RoomKey, UsedRoom)> = self.used_rooms.into_iter().collect();
         rooms.sort_unstable_by_key(|(_, used)| used.index);
         let name_of = |person: &ImportedPerson| (person.uid.clone(), person.name.clone());
+        if !self.administrators.is_empty() {
+            self.notes.push(format!("an import makes nobody an administrator; `chat user role` does. The other chat had: {}", self.administrators.join(", ")));
+        }
         let mut history = ImportedHistory {
+            notes: self.notes,
+            deleted_posts: self.deleted_posts,
+            original_id: self.original_id,
+            private_channels: self
+                .private_rooms
+                .into_iter()
+                .map(|id| (RoomName::of_private_room(&id), id))
+                .collect(),
             names: self.people.values().map(name_of).collect(),
             people: self.people.into_values().collect(),
             profiles: self.profiles.into_values().collect(),

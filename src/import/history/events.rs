@@ -136,6 +136,13 @@ impl ImportedHistory {
             };
             events.push(event(&reaction.author, nonce, body));
         }
+        if self.deleted_posts.contains(&post.nonce) {
+            events.push(event(
+                &author,
+                ids::nonce(&["deletion", id.as_str()]),
+                Body::Delete { id },
+            ));
+        }
         Ok(events)
     }
 }

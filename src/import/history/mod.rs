@@ -8,7 +8,7 @@ use std::collections::{BTreeMap, HashMap, HashSet};
 use chat_protocol::control::RoomListing;
 use chat_protocol::fact::ImportedPerson;
 use chat_protocol::fact::imports::ImportedProfile;
-use chat_protocol::{RoomKey, RoomName, Ts, Uid, UserName};
+use chat_protocol::{MessageId, Nonce, RoomKey, RoomName, Ts, Uid, UserName};
 
 pub(super) use self::posts::{Identity, ImportedReaction, Parent, Pin, Posts, StoredPost, Thread};
 use super::skipped::SkippedCounts;
@@ -33,6 +33,11 @@ pub(super) struct ImportedHistory {
     /// Each name that had to change, with its replacement.
     pub renamed: Vec<(String, String)>,
     pub skipped: SkippedCounts,
+    pub notes: Vec<String>,
+    pub deleted_posts: HashSet<Nonce>,
+    pub original_id: Option<MessageId>,
+    /// For each private room, the id that its channel would have as an open one.
+    pub private_channels: HashMap<RoomName, Uid>,
 }
 
 pub(super) struct ImportedTopic {

@@ -4,13 +4,13 @@ use serde::Deserialize;
 use serde_json::Value;
 use serde_json::value::RawValue;
 
-/// A line has at most one of these fields. Lines about teams and direct channels are not needed, because each post
-/// names its team or its members.
+/// A line has at most one of these fields. Lines about direct channels are not needed, because each post names its members.
 #[derive(Deserialize)]
 pub(super) struct MattermostLine<'a> {
     #[serde(rename = "type")]
     pub kind: Option<String>,
     pub version: Option<u32>,
+    pub team: Option<MattermostTeam>,
     pub channel: Option<MattermostChannel>,
     pub user: Option<MattermostUser>,
     pub bot: Option<MattermostUser>,
@@ -18,6 +18,16 @@ pub(super) struct MattermostLine<'a> {
     pub post: Option<MattermostPost<'a>>,
     #[serde(borrow)]
     pub direct_post: Option<MattermostPost<'a>>,
+}
+
+#[derive(Deserialize)]
+pub(super) struct MattermostTeam {
+    pub name: String,
+    /// `I` for invite-only.
+    #[serde(rename = "type")]
+    pub kind: Option<String>,
+    /// Whether anybody with an account may join.
+    pub allow_open_invite: Option<bool>,
 }
 
 #[derive(Deserialize)]

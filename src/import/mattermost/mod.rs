@@ -1,5 +1,6 @@
 //! Reads Mattermost's bulk export: lines of JSON with the version, then channels, then users, then posts.
 
+mod closed_teams;
 mod lines;
 #[cfg(test)]
 mod tests;
@@ -43,7 +44,7 @@ const TIMES_IN_SECONDS: Range<i64> = 100_000_000..100_000_000_000;
 const FILE_ENDINGS: [&str; 2] = [".jsonl", ".jsonl.gz"];
 
 /// The types of lines that hold nothing that people have written.
-const UNUSED_LINES: [&str; 5] = ["team", "direct_channel", "emoji", "role", "scheme"];
+const UNUSED_LINES: [&str; 4] = ["direct_channel", "emoji", "role", "scheme"];
 
 struct MattermostReader<'a> {
     archive: &'a mut Archive,
@@ -64,6 +65,7 @@ struct MattermostReader<'a> {
     as_of: Ts,
     /// The names within the bundle of the files that posts have.
     attached: HashSet<String>,
+    closed_teams: closed_teams::ClosedTeams,
     bots: HashSet<String>,
     occurrences: Occurrences,
 }
@@ -132,7 +134,7 @@ fn read_bundle(
         let beside = others.iter().filter(|file| !bundle.is_link(file)).cloned();
         let files = bundle.attached().into_iter().chain(beside);
         let files = files.map(|file| (file.name.clone(), file)).collect();
-        attachments.measure(bundle, 0, files)?;
+        attachments.measure(bundle, 0, files, |_, _| true)?;
     }
     for file in &exports {
         let mut reader =
@@ -168,6 +170,7 @@ impl<'a> MattermostReader<'a> {
             has_users: false,
             as_of: Ts(0),
             attached: HashSet::new(),
+            closed_teams: Default::default(),
             bots: HashSet::new(),
             occurrences: Occurrences::default(),
         }
@@ -183,6 +186,8 @@ impl<'a> MattermostReader<'a> {
                 "is not the beginning of {} in version {FORMAT_VERSION}",
                 FORMAT.name
             ));
+        } else if let Some(team) = line.team {
+            self.closed_teams.add_team(team);
         } else if let Some(channel) = line.channel {
             self.add_channel(channel);
         } else if let Some(user) = line.user {
@@ -230,7 +235,38 @@ impl<'a> MattermostReader<'a> {
         self.channels.insert(id, channel);
     }
 
+    /// Makes an open channel of a closed team a private room of that team's members. Call it after the users.
+    fn restrict_to_team(&mut self, id: &Uid) {
+        let Some(KnownChannel::Open { team, name, topic }) = self.channels.get(id) else {
+            return;
+        };
+        let Some(readers) = self.closed_teams.readers(team) else {
+            return;
+        };
+        let note = format!(
+            "the team {team} is closed, so its public channels are private rooms of its members"
+        );
+        if !self.archive.notes.contains(&note) {
+            self.archive.notes.push(note);
+        }
+        let room = self
+            .archive
+            .add_private_room(id.clone(), &room_name(&self.teams, team, name));
+        self.archive.set_topic(&room.key(), topic, None);
+        self.listings
+            .entry(id.clone())
+            .or_default()
+            .members
+            .get_or_insert_default()
+            .extend(readers.iter().cloned());
+        self.channels
+            .insert(id.clone(), KnownChannel::Private(room));
+    }
+
     fn list_channels(&mut self) {
+        for id in Vec::from_iter(self.channels.keys().cloned()) {
+            self.restrict_to_team(&id);
+        }
         for (id, channel) in &self.channels {
             let mut listing = self.listings.remove(id).unwrap_or_default();
             listing.as_of = self.as_of;
@@ -260,7 +296,12 @@ impl<'a> MattermostReader<'a> {
             email: user.email.as_deref().unwrap_or_default(),
             guest: has_role(user.roles.as_deref(), "system_guest"),
             inactive: user.delete_at > Some(0) || self.bots.contains(&user.username),
+            until: None,
+            is_administrator: has_role(user.roles.as_deref(), "system_admin"),
         };
+        if !profile.guest && !profile.inactive {
+            self.closed_teams.add_member(&uid, user);
+        }
         self.archive.add_profile(&uid, &profile);
         self.has_users = true;
         for team in user.teams.iter().flatten() {
@@ -285,6 +326,7 @@ impl<'a> MattermostReader<'a> {
     fn channel_of(&mut self, post: &MattermostPost<'_>) -> Option<PostTarget> {
         let (team, name) = (post.team.as_ref()?, post.channel.as_ref()?);
         let id = channel_id(team, name);
+        self.restrict_to_team(&id);
         let channel = self.channels.get_mut(&id)?;
         let room = match channel {
             KnownChannel::Private(room) => room.key(),

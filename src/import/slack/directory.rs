@@ -1,15 +1,16 @@
 //! The people and the names of the open channels of all exports, by Slack's ids.
 
-use std::collections::HashMap;
+use std::collections::{HashMap, HashSet};
 
 use chat_markup::slack_markup::Names;
-use chat_protocol::{RoomKey, Uid};
+use chat_protocol::{RoomKey, Uid, UserName};
 use serde::Deserialize;
 use serde_json::Value;
 
 use super::LISTS;
+use super::message::time;
 use crate::archive::{Archive, Profile};
-use crate::ids;
+use crate::{ids, names};
 
 const SLACKBOT: &str = "USLACKBOT";
 
@@ -17,6 +18,8 @@ const SLACKBOT: &str = "USLACKBOT";
 pub(super) struct Directory {
     users: HashMap<String, String>,
     channels: HashMap<String, String>,
+    /// The users who wait for their names. An older export may still list them as active.
+    inactive: HashSet<String>,
 }
 
 #[derive(Deserialize)]
@@ -30,21 +33,41 @@ struct SlackUser {
 
 impl Directory {
     /// Adds an entry of the list of users.
-    pub(super) fn add_listed(&mut self, json: &str, archive: &mut Archive) -> Result<(), String> {
+    pub(super) fn add_listed(
+        &mut self,
+        json: &str,
+        only_active: bool,
+        archive: &mut Archive,
+    ) -> Result<(), String> {
         let SlackUser { id, name, other } = LISTS.parse(json)?;
         let has = |flags: &[&str]| flags.iter().any(|flag| other[flag] == true);
         let own = &other["profile"];
         let full_names = [&own["real_name"], &other["real_name"], &own["display_name"]];
         let mut full_names = full_names.into_iter().filter_map(Value::as_str);
         let profile = Profile {
-            full_name: full_names
-                .find(|it| !it.trim().is_empty())
+            full_name: other["chat_full_name"]
+                .as_str()
+                .or_else(|| full_names.find(|it| !it.trim().is_empty()))
                 .unwrap_or_default(),
             email: own["email"].as_str().unwrap_or_default(),
             guest: has(&["is_restricted", "is_ultra_restricted", "is_stranger"]),
             inactive: id == SLACKBOT || has(&["deleted", "is_bot", "is_stranger"]),
+            until: time(&other["chat_until"]),
+            is_administrator: has(&["is_admin", "is_owner"]),
         };
-        let uid = self.add_named(&id, name.as_deref().unwrap_or(&id), archive)?;
+        if only_active && (profile.inactive || self.inactive.contains(&id)) {
+            self.inactive.insert(id);
+            return Ok(());
+        }
+        // Slack does not show `name`, which is often a part of the e-mail address.
+        let shown = own["display_name"]
+            .as_str()
+            .map(str::trim)
+            .filter(|it| it.contains(char::is_alphanumeric));
+        let shown = shown.map(|it| {
+            UserName::parse(it).map_or_else(|_| names::from_title(it), |name| name.to_string())
+        });
+        let uid = self.add_named(&id, shown.or(name).as_deref().unwrap_or(&id), archive)?;
         archive.add_profile(&uid, &profile);
         Ok(())
     }

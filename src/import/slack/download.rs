@@ -213,15 +213,16 @@ impl Downloader {
             }
             out.write_all(&data).map_err(unwritable)?;
         }
-        // Slack answers with its sign-in page, and no error, if a token is missing or has ended.
-        let is_page = [".html", ".htm"]
-            .iter()
-            .any(|it| file.name.to_lowercase().ends_with(it));
-        if header(CONTENT_TYPE).starts_with("text/html")
-            && file.size.map_or(!is_page, |it| it != size)
+        let is_page = header(CONTENT_TYPE).starts_with("text/html");
+        if (is_page && !file.may_be_page()) || !file.matches(&File::open(part).map_err(unwritable)?)
         {
             let _ = fs::remove_file(part);
-            return Err(needs_token("the server sends a page instead"));
+            return Err(match is_page {
+                true => needs_token("the server sends a page instead"),
+                false => Failure::Refused(format!(
+                    "the server sends {size} bytes, which is not the size in the export"
+                )),
+            });
         }
         out.sync_all().map_err(unwritable)?;
         Ok(size)

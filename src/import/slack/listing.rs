@@ -64,6 +64,13 @@ pub(super) struct SlackChannel {
     topic: Value,
     #[serde(default)]
     purpose: Value,
+    /// The fields from here on come from `chat export --all`.
+    chat_name: Option<String>,
+    chat_topic: Option<String>,
+    #[serde(default)]
+    chat_moderators: Vec<String>,
+    #[serde(default)]
+    chat_hidden_from: Vec<String>,
 }
 
 impl Workspace {
@@ -105,7 +112,9 @@ impl Workspace {
             if access == SlackAccess::Open {
                 directory.add_channel(&entry.id, room);
             }
-            if let Some((text, ts)) = entry
+            if let Some(topic) = &entry.chat_topic {
+                archive.set_topic(room, topic, None);
+            } else if let Some((text, ts)) = entry
                 .topic()
                 .filter(|_| access != SlackAccess::Conversation)
             {
@@ -159,12 +168,19 @@ impl SlackChannel {
             }
             SlackAccess::Private | SlackAccess::Conversation => self.add_members(archive),
         };
-        let listing = Listing {
+        let name = self.chat_name.as_deref().unwrap_or(self.folder());
+        let mut listing = Listing {
             members: self
                 .members
                 .as_ref()
                 .map(|_| members.iter().cloned().collect()),
-            moderators: self.creator.as_str().map(user_uid).into_iter().collect(),
+            moderators: self
+                .chat_moderators
+                .iter()
+                .map(String::as_str)
+                .chain(self.creator.as_str())
+                .map(user_uid)
+                .collect(),
             archived: self.is_archived == true,
             as_of,
         };
@@ -175,12 +191,24 @@ impl SlackChannel {
                 None
             }
             SlackAccess::Open => {
-                let room = archive.add_open_room(id.clone(), self.folder());
-                archive.list_open_room(&id, self.folder(), listing);
+                let room = archive.add_open_room(id.clone(), name);
+                archive.list_open_room(&id, name, listing);
                 Some(room)
             }
             SlackAccess::Private => {
-                let room = archive.add_private_room(id, self.folder());
+                let room = archive.add_private_room(id, name);
+                archive.list_private_room(&room, ImportedAccess::Private, listing);
+                Some(room.key())
+            }
+            // As a conversation, both people could read it.
+            SlackAccess::Conversation if !self.chat_hidden_from.is_empty() => {
+                let label =
+                    Vec::from_iter(members.iter().map(|it| archive.name_of(it).as_str())).join("-");
+                let room = archive.add_private_room(id, &label);
+                listing
+                    .members
+                    .get_or_insert_default()
+                    .retain(|it| self.chat_hidden_from.iter().all(|id| user_uid(id) != *it));
                 archive.list_private_room(&room, ImportedAccess::Private, listing);
                 Some(room.key())
             }

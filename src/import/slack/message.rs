@@ -12,6 +12,7 @@ use serde_json::Value;
 use super::directory::{Directory, add_user, user_uid};
 use super::download::Failure;
 use super::listing::ChannelRoom;
+use super::own_fields;
 use super::shared_file::{SharedFile, without_tokens};
 use crate::archive::{Archive, ImportedPost, push_file_name};
 use crate::attachments::{AttachedFile, Attachments};
@@ -62,6 +63,7 @@ impl MessageReader<'_> {
         let skipped = &mut self.archive.skipped;
         if let Some(subtype) = message["subtype"].as_str()
             && !WRITTEN_SUBTYPES.contains(&subtype)
+            && !own_fields::is_deleted_root(&message)
         {
             match subtype {
                 "tombstone" | "message_deleted" => skipped.add(Skipped::DeletedMessages, 1),
@@ -79,20 +81,23 @@ impl MessageReader<'_> {
             });
             return Ok(());
         };
-        let (author, mut markdown) = (self.author(&message), self.markdown(&mut message));
+        let author = self.author(&message);
+        let mut markdown = own_fields::markdown(&message)
+            .unwrap_or_else(|| without_tokens(&self.markdown(&mut message)));
         let files = self.find_files(&message, &mut markdown);
-        let post = ImportedPost {
+        let mut post = ImportedPost {
             room: self.channel.room.clone(),
             pin: self.pin(&message, ts, &author),
             author,
             nonce: self.nonce(ts),
             former_id: None,
             ts,
-            markdown: without_tokens(&markdown),
+            markdown,
             reply_to: self.thread_root(&message, ts),
             edited: time(&message["edited"]["ts"]),
             reactions: self.reactions(&message["reactions"]),
         };
+        own_fields::identify(&message, &mut post, self.archive);
         self.attachments
             .add_post(self.archive, post, files)
             .map(drop)
@@ -190,7 +195,7 @@ impl MessageReader<'_> {
                     format!("{}: {why}", file.name)
                 });
             }
-            None if why == Skipped::LargeFiles => skipped.add_at(why, 1, name),
+            None if why != Skipped::MissingFiles => skipped.add_at(why, 1, name),
             None if file.download.is_some() => skipped.add(Skipped::LinkedFiles, 1),
             None => skipped.add(Skipped::Attachments, 1),
         }
@@ -211,7 +216,10 @@ impl MessageReader<'_> {
     fn reactions(&mut self, entries: &Value) -> Vec<ImportedReaction> {
         let mut found = Vec::new();
         for entry in items(entries) {
-            let emoji = entry["name"].as_str().map(names::reaction);
+            let emoji = entry["chat_emoji"]
+                .as_str()
+                .map(str::to_owned)
+                .or_else(|| entry["name"].as_str().map(names::reaction));
             let before = found.len();
             let users = items(&entry["users"]).iter().filter_map(Value::as_str);
             found.extend(users.map(|user| ImportedReaction {

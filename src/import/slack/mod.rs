@@ -5,6 +5,7 @@ mod directory;
 mod download;
 mod listing;
 mod message;
+pub(super) mod own_fields;
 mod shared_file;
 mod survey;
 #[cfg(test)]
@@ -12,6 +13,7 @@ mod tests;
 
 use std::cmp::Reverse;
 use std::collections::{BTreeMap, BTreeSet, HashMap};
+use std::fs::File;
 use std::path::PathBuf;
 
 use jiff::civil::Date;
@@ -100,20 +102,26 @@ impl Exports {
         }
         exports.sort_by_key(|export| Reverse(export.survey.as_of));
         for at in 0..exports.len() {
-            let mut wanted = Vec::new();
+            let (mut wanted, mut entries) = (Vec::new(), HashMap::new());
             for file in exports[at].bundle.attached() {
-                let is_shared =
-                    |id: &&str| exports.iter().any(|it| it.survey.files.contains_key(*id));
-                match files::slack_file_id(&file.name).filter(is_shared) {
-                    Some(id) if attachments.has(id) => {}
-                    Some(id) => wanted.push((id.to_owned(), file)),
+                let mut own_first = std::iter::once(&exports[at]).chain(&exports);
+                match files::slack_file_id(&file.name)
+                    .and_then(|id| own_first.find_map(|it| it.survey.files.get(id)))
+                {
+                    Some(entry) if attachments.has(&entry.id) => {}
+                    Some(entry) => {
+                        entries.insert(entry.id.clone(), entry.clone());
+                        wanted.push((entry.id.clone(), file));
+                    }
                     None => {
                         let place = || exports[at].bundle.path_of(&file.name).display().to_string();
                         archive.skipped.add_at(Skipped::OtherFiles, 1, place);
                     }
                 }
             }
-            attachments.measure(&mut exports[at].bundle, at, wanted)?;
+            attachments.measure(&mut exports[at].bundle, at, wanted, |id, copy| {
+                entries[id].matches(copy)
+            })?;
         }
         let failures = HashMap::new();
         Ok(Exports { exports, failures })
@@ -135,7 +143,7 @@ impl Exports {
         let missing = wanted
             .values()
             .copied()
-            .filter(|it| !downloader.path_of(it).exists());
+            .filter(|it| !File::open(downloader.path_of(it)).is_ok_and(|copy| it.matches(&copy)));
         let fits = |file: &&SharedFile| file.size.unwrap_or(0).max(1) <= attachments.bytes_max;
         let (missing, large): (Vec<&SharedFile>, Vec<_>) = missing.partition(fits);
         self.failures.extend(
@@ -178,10 +186,15 @@ impl Exports {
         attachments: &mut Attachments,
     ) -> Result<(), ReadError> {
         let mut directory = Directory::default();
-        for export in &mut self.exports {
-            for file in &export.users {
-                let users = export.bundle.text(file)?;
-                users.for_each_object(LISTS, |json, _| directory.add_listed(json, archive))?;
+        // Display names are not unique, so the active people choose first.
+        for only_active in [true, false] {
+            for export in &mut self.exports {
+                for file in &export.users {
+                    let users = export.bundle.text(file)?;
+                    users.for_each_object(LISTS, |json, _| {
+                        directory.add_listed(json, only_active, archive)
+                    })?;
+                }
             }
         }
         for export in &self.exports {

@@ -1,5 +1,8 @@
 //! A file as a message of Slack describes it.
 
+use std::fs::File;
+use std::os::unix::fs::FileExt;
+
 use serde_json::Value;
 
 /// Slack shows files of these modes in its own editor, and has no download of them.
@@ -21,6 +24,26 @@ pub(super) struct SharedFile {
 }
 
 impl SharedFile {
+    /// Returns whether a copy can be this file. Without a valid token, Slack sends its sign-in page and no error, and tools
+    /// that export a workspace save that page under the file's name.
+    pub(super) fn matches(&self, copy: &File) -> bool {
+        if let Some(size) = self.size.filter(|size| *size > 0) {
+            return copy.metadata().is_ok_and(|it| it.len() == size);
+        }
+        let mut start = [0; 64];
+        let length = copy.read_at(&mut start, 0).unwrap_or(0);
+        let start = start[..length].trim_ascii_start().to_ascii_lowercase();
+        let is_page = start.starts_with(b"<!doctype html") || start.starts_with(b"<html");
+        !is_page || self.may_be_page()
+    }
+
+    pub(super) fn may_be_page(&self) -> bool {
+        self.size.is_some_and(|size| size > 0)
+            || [".html", ".htm"]
+                .iter()
+                .any(|it| self.name.to_lowercase().ends_with(it))
+    }
+
     pub(super) fn new(file: &Value) -> SharedFile {
         let text = |field: &str| file[field].as_str().filter(|it| !it.is_empty());
         let address = |fields: [&str; 2]| {

@@ -25,6 +25,7 @@ mod room_removal;
 mod rooms;
 mod search;
 mod team;
+pub(crate) mod team_export;
 #[cfg(test)]
 pub(super) mod tests;
 mod threads;

@@ -12,7 +12,7 @@ use chat_protocol::{AccessExt, ChangeExt, ErrorCode, Refusal, RoomName, Uid};
 
 use super::Shared;
 use crate::accounts::facts::Accounts;
-use crate::store::StoreError;
+use crate::store::{Reader, StoreError, Writers};
 
 #[derive(Default)]
 pub(super) struct SharedRooms {
@@ -85,13 +85,13 @@ impl Shared {
         })
     }
 
-    /// Reads the members of the open rooms of one external member again; without `uid`, of all of them.
+    /// Reads the members of the open rooms of one external member again; without `uid`, of all who have access.
     pub(crate) async fn read_shared_rooms(&self, uid: Option<&Uid>) -> Result<(), StoreError> {
         let rooms: BTreeSet<RoomName> = self.accounts.look(|accounts| {
             let all = accounts
                 .externals()
                 .filter(|(it, _)| uid.is_none_or(|uid| uid == *it));
-            let present = all.filter(|(it, _)| !accounts.is_removed(it));
+            let present = all.filter(|(it, _)| uid.is_some() || !accounts.is_removed(it));
             present
                 .flat_map(|(_, it)| it.rooms.iter().cloned())
                 .collect()
@@ -109,21 +109,36 @@ impl Shared {
 
     async fn read_partners(&self, only: Option<&Uid>) -> Result<(), StoreError> {
         let externals = self.accounts.look(|accounts| {
-            let all = accounts.externals().filter(|(uid, _)| {
-                only.is_none_or(|only| only == *uid) && !accounts.is_removed(uid)
-            });
+            let all = accounts
+                .externals()
+                .filter(|(uid, _)| only.map_or(!accounts.is_removed(uid), |only| only == *uid));
             Vec::from_iter(all.map(|(uid, it)| (uid.clone(), it.since)))
         });
         for (uid, since) in externals {
+            let was_guest = self
+                .accounts
+                .look(|it| it.imported.profile(&uid).is_some_and(|it| it.guest));
             let asked = uid.clone();
-            let conversations = self
-                .store
-                .read(move |reader| reader.directs(&asked))
-                .await?;
-            let recent = conversations.iter().filter(|it| it.last >= since);
-            let partners = recent
-                .filter_map(|it| it.room.other_side(&uid).cloned())
-                .collect();
+            let read = move |reader: &Reader| {
+                let mut others = Vec::new();
+                for it in reader.directs(&asked)? {
+                    // The guest of another chat has had its conversations as a guest.
+                    if it.last >= since
+                        || (was_guest && reader.writers(&it.room)? == Writers::Imports)
+                    {
+                        others.extend(it.room.other_side(&asked).cloned());
+                    }
+                }
+                Ok(others)
+            };
+            let others = self.store.read(read).await?;
+            let partners = self.accounts.look(|it| {
+                others
+                    .iter()
+                    .flat_map(|other| [other, it.imported.holder(other, it.former_users())])
+                    .cloned()
+                    .collect()
+            });
             lock(&self.shared_rooms.partners).insert(uid, partners);
         }
         Ok(())

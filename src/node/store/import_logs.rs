@@ -118,6 +118,41 @@ impl Reader {
         Ok(thread.is_some_and(|it| it.is_native))
     }
 
+    /// Includes the direct conversations.
+    pub(crate) fn rooms_with_messages(&self) -> Result<Vec<RoomKey>, StoreError> {
+        let sql = "SELECT rid FROM rooms r WHERE EXISTS (SELECT 1 FROM timeline t WHERE t.rid = r.rid) ORDER BY key";
+        let mut select = self.conn().prepare(sql)?;
+        select
+            .query_and_then([], |row| self.room(row.get(0)?))?
+            .collect()
+    }
+
+    /// Returns the time and the author of each wanted message of these logs that is not deleted, the oldest first.
+    pub(crate) fn imported_messages(
+        &self,
+        room: &RoomKey,
+        logs: &[Origin],
+        is_wanted: impl Fn(&MessageId) -> bool,
+    ) -> Result<Vec<(Ts, Uid)>, StoreError> {
+        let mut select = self.conn().prepare_cached(
+            "SELECT t.oid, t.ts, e.uid || '.' || e.nonce FROM timeline t
+             CROSS JOIN events e ON e.oid = t.oid AND e.seq = t.seq WHERE t.rid = ?1 ORDER BY t.ts",
+        )?;
+        let (mut rows, mut found) = (select.query([self.rid(room)?])?, Vec::new());
+        while let Some(row) = rows.next()? {
+            let id = MessageId::parse(&row.get::<_, String>(2)?)
+                .map_err(StoreError::damaged("a message's id"))?;
+            if logs.contains(&self.origin(row.get(0)?)?)
+                && is_wanted(&id)
+                && !message_changes(self.conn(), id.uid().as_str(), id.nonce().as_str())?
+                    .is_some_and(|it| it.deleted)
+            {
+                found.push((Ts(row.get(1)?), id.uid()));
+            }
+        }
+        Ok(found)
+    }
+
     pub(crate) fn message_count(&self, room: &RoomKey) -> Result<usize, StoreError> {
         let mut select = self
             .conn()

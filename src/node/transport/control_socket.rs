@@ -23,7 +23,7 @@ use tokio::net::{UnixListener, UnixStream};
 use tokio::time::{sleep, timeout};
 
 use crate::dispatch::files::export;
-use crate::dispatch::{self, Actor, administrate, imported_people};
+use crate::dispatch::{self, Actor, administrate, imported_people, team_export};
 use crate::files::FileImport;
 use crate::jobs::forwarding::{self, Problems};
 use crate::jobs::import::{self, ImportState, undo};
@@ -217,10 +217,13 @@ impl ControlConnection {
         })
     }
 
-    /// Executes the requests of `chat claim`.
+    /// Executes the requests that decide who gets the imported history.
     async fn hand_over(&self, request: ControlRequest) -> Result<ControlAnswer, Refusal> {
         let shared = &self.shared;
         Ok(match request {
+            ControlRequest::ClosableRooms { channels } => ControlAnswer::ClosableRooms {
+                rooms: imported_people::closable_rooms(shared, &channels),
+            },
             ControlRequest::ImportedPeople => ControlAnswer::ImportedPeople {
                 people: imported_people::imported_people(shared),
             },
@@ -273,6 +276,12 @@ impl ControlConnection {
             ControlRequest::Forwards => ControlAnswer::Forwards {
                 forwards: forwarding::list(shared, &self.problems),
             },
+            ControlRequest::BeginExport => {
+                ControlAnswer::ExportedTeam(team_export::begin(shared).await?)
+            }
+            ControlRequest::ExportMessages { rooms, after } => {
+                ControlAnswer::ExportedPage(team_export::page(shared, rooms, after).await?)
+            }
             ControlRequest::OpenRooms => export::open_rooms(shared).await?,
             ControlRequest::Messages { room, after } => {
                 export::messages(shared, room, after).await?

@@ -81,6 +81,8 @@ pub enum ExtensionChange {
     ImportUndone(UndoneImport),
     ImportedProfile(ImportedProfile),
     ImportedRoom(Box<ImportedRoom>),
+    /// Records for the audit log that the operator has begun `chat export --all`.
+    TeamExported {},
     /// Records for the audit log that a run has stored messages.
     ImportFinished {
         log: Origin,

@@ -21,13 +21,16 @@ pub struct ImportedProfile {
     /// Set for bots, deactivated accounts, and people of other workspaces.
     #[serde(default, skip_serializing_if = "std::ops::Not::not")]
     pub inactive: bool,
+    /// The end date of a guest's access.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub until: Option<Ts>,
 }
 
 /// The state of a channel or a group message of the other chat. The members are changes, because a fact has a limited
 /// size.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 pub struct ImportedRoom {
-    /// For an open room, it follows from the channel's id. Otherwise it is the same as `room`.
+    /// For a room that was first imported as open, it follows from the channel's id. Otherwise it is the same as `room`.
     pub id: String,
     /// The name in the log of the room that has the messages.
     pub room: RoomName,

@@ -84,6 +84,7 @@ pub enum AlarmKind {
     NotificationsFail,
     WebhookStopped,
     AppRateLimited,
+    UntrustedProxy,
     LinkUsedTwice,
     IssuerChanged,
     CertificateExpires,
@@ -230,6 +231,7 @@ impl AlarmKind {
             K::NotificationsFail => "notifications fail",
             K::WebhookStopped => "webhook stopped",
             K::AppRateLimited => "app sends too fast",
+            K::UntrustedProxy => "proxy not trusted",
             K::LinkUsedTwice => "link used twice",
             K::IssuerChanged => "sign-on provider changed",
             K::TooOld => "version too old",
@@ -301,6 +303,7 @@ impl AlarmKind {
             K::TooOld => "upgrade it, or stop it: see \"Upgrade\" in OPERATING.md",
             K::LinkUsedTwice => "chat audit-log",
             K::IssuerChanged => "chat signon",
+            K::UntrustedProxy => "follow \"Use a proxy\" in PROXIES.md",
             K::AppRateLimited => {
                 "slow the sender down, or raise --rate on all nodes\n\
                  chat app revoke NAME     # stops an app that is out of control"

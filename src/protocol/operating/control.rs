@@ -5,6 +5,7 @@ use std::collections::BTreeSet;
 
 use serde::{Deserialize, Serialize};
 
+pub use super::team_export::*;
 use crate::accounts::TicketInfo;
 use crate::checkup::Checkup;
 use crate::fact::ImportedPerson;
@@ -30,6 +31,9 @@ pub enum ControlRequest {
     FindRooms { channels: Vec<(String, RoomName)> },
     /// Asks which of these rooms people have written in or have set up. The answer is `UsedRooms`.
     UsedRooms { rooms: Vec<RoomName> },
+    /// Asks which of these private channels have a room from when they were open, which an import may make private. Each
+    /// time is that of the channel's list. The answer is `ClosableRooms`.
+    ClosableRooms { channels: Vec<(Uid, Ts)> },
     /// Records channels and their members, after the people. The answer is `Done`.
     ImportRooms {
         rooms: Vec<RoomListing>,
@@ -71,6 +75,10 @@ pub enum ControlRequest {
     OpenRooms,
     /// Asks for the oldest messages of an open room after a time. The answer is `Messages`.
     Messages { room: RoomName, after: Ts },
+    /// Records a whole export in the audit log. The answer is `ExportedTeam`.
+    BeginExport,
+    /// Asks for the oldest messages after a time, in the `stored` rooms of an exported room. The answer is `ExportedPage`.
+    ExportMessages { rooms: Vec<RoomKey>, after: Ts },
     /// Lists the imported people. The answer is `ImportedPeople`.
     ImportedPeople,
     /// Hands an imported person's messages to their owner. `person` is a name or `=` and an id. With `by`, the owner is
@@ -129,6 +137,11 @@ pub enum ControlAnswer {
     UsedRooms {
         rooms: Vec<RoomName>,
     },
+    ClosableRooms {
+        rooms: Vec<Option<RoomName>>,
+    },
+    ExportedTeam(ExportedTeam),
+    ExportedPage(ExportedPage),
     Unfinished,
     Settled(ImportReport),
     /// Without `owner`, only codes have ended.
@@ -278,12 +291,15 @@ pub struct ImportReport {
     pub conversations: usize,
     pub archived: usize,
     pub pins: usize,
-    /// The number of earlier messages that have got their files.
+    /// The number of earlier messages that have got their files, or the present names in their mentions.
     pub completed: usize,
     /// The number of edits and topics that would have replaced those of people in this chat.
     pub overruled: usize,
     pub renamed: Vec<(String, String)>,
     pub removals: Vec<String>,
+    /// A line for each room with messages of earlier runs that this one lacks.
+    #[serde(default)]
+    pub vanished: Vec<String>,
     pub notes: Vec<String>,
 }
 

@@ -5,3 +5,4 @@ pub mod control;
 pub mod extra_figures;
 pub mod public_url;
 pub mod stats;
+mod team_export;

@@ -120,6 +120,7 @@ pub enum Decision {
     ImportFinished {
         run: String,
     },
+    TeamExported,
     SignOnLinked {
         issuer: String,
     },
@@ -248,6 +249,9 @@ impl Decision {
             }
             Decision::ClaimUndone { person, owner } => {
                 format!("took the imported {person} back from {owner}")
+            }
+            Decision::TeamExported => {
+                "exported the whole chat, with private rooms and direct messages".to_owned()
             }
             Decision::ImportFinished { run } => format!("imported history, as the run {run}"),
             // These phrases are good sentences.

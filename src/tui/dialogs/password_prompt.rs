@@ -17,7 +17,7 @@ use crate::model::password_prompt::{PasswordPrompt, PasswordPurpose};
 use crate::model::state::{Overlay, PendingRequest, State};
 
 const NOT_SECURE: &str = "others could read a password on the way to this node; \
-    choose it on the node's own machine or in the web app over https";
+    choose it on the node's own machine or in the web app over https; in a VPN, set CHAT_ENCRYPTED_NETWORK";
 
 /// Asks for a password after a node has refused a user name. Returns false if no password can resolve the refusal; the
 /// caller must then ask for another name.
@@ -84,7 +84,7 @@ pub fn ask_after_refusal(state: &mut State, name: &UserName, error: &ErrorFrame)
 pub(crate) fn ask_to_sign_in(state: &mut State, name: UserName) -> Result<(), String> {
     if !state.is_secure {
         return Err(
-            "others could read a password on the way to this node; sign in with a code: /code CODE"
+            "others could read a password on the way to this node; sign in with a code: /code CODE; in a VPN, set CHAT_ENCRYPTED_NETWORK"
                 .to_owned(),
         );
     }

@@ -19,6 +19,7 @@ use chat_client::files::{ByteStream, FileConnection, FilesError};
 use chat_common::lock::lock;
 use chat_common::starttls::cluster_fingerprint;
 use chat_gateway::switchboard::LinkState;
+use chat_protocol::accounts::APP_TOKEN_PREFIX;
 use chat_protocol::cluster_secret::Secret;
 use chat_protocol::files::{PAGE_HEADER, SECURE_HEADER};
 use chat_protocol::{ErrorCode, SecretKeys};
@@ -75,6 +76,9 @@ pub async fn handle(
     request: Request,
 ) -> Result<Response<Body>, HttpError> {
     let (head, body) = request.into_parts();
+    if authorization_bearer(&head.headers).is_some_and(|it| it.starts_with(APP_TOKEN_PREFIX)) {
+        app.check_proxy(&caller)?;
+    }
     let body = Arc::new(Mutex::new(Some(body)));
     let mut request = FileRequest {
         app,
@@ -110,7 +114,7 @@ impl FileRequest {
                 headers.append(name.clone(), value.clone());
             }
         }
-        let is_secure = self.caller.is_secure(self.app.tls.is_some());
+        let is_secure = self.app.is_secure(&self.caller);
         for (name, value) in [
             (
                 "authorization",

@@ -38,6 +38,7 @@ impl SshDownloads for Bridge {
             let caller = Caller {
                 address,
                 address_source: AddressSource::Connection,
+                is_first_hop: true,
                 // SSH encrypts as https does.
                 is_https: Some(true),
                 from_https_page: false,

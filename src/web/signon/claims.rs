@@ -100,6 +100,12 @@ impl Rules {
             .allow
             .iter()
             .any(|rule| names_group(rule) && rule.matches(claims));
+        if self.claims_imported && claims.verified_email().is_none() {
+            tracing::info!(
+                subject,
+                "this sign-on claims no imported person: the provider has sent no email with email_verified or xms_edov"
+            );
+        }
         Ok(Person {
             subject: subject.to_owned(),
             name,
@@ -246,10 +252,12 @@ fn values_in(set: &ClaimSet, name: &str) -> Vec<String> {
     }
 }
 
-/// Some providers, such as Amazon Cognito, send the flag as a string.
+/// Some providers, such as Amazon Cognito, send the flag as a string. Microsoft Entra has `xms_edov` instead.
 fn has_verified_email(set: &ClaimSet) -> bool {
-    let flag = set.get("email_verified");
-    flag.is_some_and(|flag| flag.as_bool() == Some(true) || flag.as_str() == Some("true"))
+    let flag = set.get("email_verified").or(set.get("xms_edov"));
+    flag.is_some_and(|flag| {
+        flag.as_bool() == Some(true) || matches!(flag.as_str(), Some("true" | "1"))
+    })
 }
 
 #[cfg(test)]
@@ -257,6 +265,21 @@ mod tests {
     use serde_json::json;
 
     use super::*;
+
+    #[test]
+    fn entra_verifies_an_address_by_its_own_claim() {
+        for (set, is_verified) in [
+            (json!({"xms_edov": true}), true),
+            (json!({"xms_edov": false}), false),
+            (json!({"xms_edov": true, "email_verified": false}), false),
+        ] {
+            assert_eq!(
+                has_verified_email(set.as_object().unwrap()),
+                is_verified,
+                "{set}"
+            );
+        }
+    }
 
     fn admit(allow: &str, admin: &[&str], sets: &[Value]) -> Result<Person, Failure> {
         let rules = Rules {

@@ -242,7 +242,7 @@ impl<'a> Visit<'a> {
             url: settings.start_url(),
             choice,
             address: self.caller.address,
-            secure: self.caller.is_secure(self.app.tls.is_some()),
+            secure: self.app.is_secure(&self.caller),
             device: self.caller.browser.map(|browser| browser.to_string()),
         }
     }

@@ -24,6 +24,8 @@ pub struct Chain {
     pub certificates: Vec<CertificateDer<'static>>,
     /// The earliest expiry among the chain's certificates, in seconds since the epoch.
     pub expires_at: i64,
+    /// From this time on, the expiry is worth a warning.
+    pub warns_at: i64,
     /// Reasons for which browsers may refuse the page.
     pub warnings: Vec<CertificateWarning>,
 }
@@ -87,6 +89,10 @@ impl Chain {
         Ok(Chain {
             certificates: places.iter().map(|at| certificates[*at].clone()).collect(),
             expires_at: ends.unwrap_or_default(),
+            warns_at: without_root(&chain)
+                .map(warning_time)
+                .min()
+                .unwrap_or_default(),
             warnings: find_warnings(&chain, now),
         })
     }
@@ -134,17 +140,22 @@ fn without_root<'a, 'c>(
     chain.filter(counts).map(|(_, one)| one)
 }
 
+fn warning_time(certificate: &X509Certificate) -> i64 {
+    let lifetime =
+        expiry(certificate).saturating_sub(certificate.validity().not_before.timestamp());
+    expiry(certificate).saturating_sub(EXPIRY_WARNING_S.min(lifetime / EXPIRY_WARNING_DIVISOR))
+}
+
 fn find_warnings(chain: &[&X509Certificate], now: i64) -> Vec<CertificateWarning> {
     let mut doubts = Vec::new();
     for one in without_root(chain) {
         let (of, at) = (common_name(one.subject()), expiry(one));
         let from = one.validity().not_before.timestamp();
-        let soon = EXPIRY_WARNING_S.min(at.saturating_sub(from) / EXPIRY_WARNING_DIVISOR);
         if at < now {
             doubts.push(CertificateWarning::Expired { of, at });
         } else if from > now {
             doubts.push(CertificateWarning::NotYetValid { of, from });
-        } else if at.saturating_sub(now) < soon {
+        } else if warning_time(one) < now {
             doubts.push(CertificateWarning::ExpiresSoon { of, at });
         }
     }

@@ -94,6 +94,7 @@ impl Ordered {
         self.resolver.replace(LoadedCertificate {
             key: Arc::new(CertifiedKey::new(chain.certificates.clone(), key)),
             expires_at: chain.expires_at,
+            warns_at: chain.warns_at,
             warnings: chain.warnings,
         });
         *lock(&self.renews_at) = Some(renews_at);

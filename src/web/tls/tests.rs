@@ -299,3 +299,21 @@ fn the_response_to_plain_http_states_its_correct_length() {
     let (head, body) = text.split_once("\r\n\r\n").unwrap();
     assert!(head.contains(&format!("Content-Length: {}\r\n", body.len())));
 }
+
+#[test]
+fn a_certificate_for_six_days_is_fresh_until_near_its_end() {
+    for (days_left, is_fresh) in [(6, true), (1, false)] {
+        let day = |offset: i64| {
+            date_time_ymd(1970, 1, 1)
+                + std::time::Duration::from_secs((super::now() + offset * 86_400).unsigned_abs())
+        };
+        let (mut params, key) = (
+            certificate_params("chat", vec!["chat.example".to_owned()]),
+            KeyPair::generate().unwrap(),
+        );
+        (params.not_before, params.not_after) = (day(days_left - 6), day(days_left));
+        let (_folder, tls) =
+            load_files(params.self_signed(&key).unwrap().pem(), key.serialize_pem());
+        assert_eq!(tls.unwrap().is_fresh(), is_fresh);
+    }
+}

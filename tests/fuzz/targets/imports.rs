@@ -94,6 +94,10 @@ impl Node for EmptyChat {
                     })
                     .collect(),
             },
+            ControlRequest::ImportedPeople => ControlAnswer::ImportedPeople { people: Vec::new() },
+            ControlRequest::ClosableRooms { channels } => ControlAnswer::ClosableRooms {
+                rooms: vec![None; channels.len()],
+            },
             ControlRequest::UsedRooms { .. } => ControlAnswer::UsedRooms { rooms: Vec::new() },
             ControlRequest::SettleImport { .. } => ControlAnswer::Settled(Default::default()),
             _ => ControlAnswer::Imported(Default::default()),

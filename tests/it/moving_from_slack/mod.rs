@@ -3,7 +3,9 @@
 mod files;
 mod handover;
 mod people;
+mod repairs;
 mod rooms;
+mod round_trip;
 mod split_channels;
 
 use std::fs;

@@ -55,9 +55,7 @@ pub(crate) async fn print_owner_link(shell: &Shell) -> Result<(), ExitError> {
     };
     match shell.json {
         true => print(&ServerFrame::Account(AccountAnswer::Ticket(ticket)).encode()),
-        false => {
-            print(owner_link_text(&ticket, name(&mut node).await.as_deref(), "owner").as_bytes())
-        }
+        false => print(owner_link_text(&ticket, name(&mut node).await.as_deref()).as_bytes()),
     }
     Ok(())
 }

@@ -257,6 +257,7 @@ fn subject_of_extension(change: ExtensionChange) -> Option<Subject> {
         E::Unpinned { .. }
         | E::SignedOutByAdministrator { .. }
         | E::ImportFinished { .. }
+        | E::TeamExported {}
         | E::ExternalInvitation(_)
         | E::Lapsed { .. }
         | E::SignOnLimitKept { .. }

@@ -111,6 +111,15 @@ impl ImportedPeople {
         self.0.rooms.get(id)
     }
 
+    pub(crate) fn lists_as_private(&self, room: &RoomName) -> bool {
+        match room.is_of_private_room() {
+            true => self.room(room.as_str()).is_some(),
+            false => self
+                .rooms()
+                .any(|it| it.state.room == *room && it.state.access == ImportedAccess::Private),
+        }
+    }
+
     pub(crate) fn rooms(&self) -> impl Iterator<Item = &ListedRoom> {
         self.0.rooms.values()
     }

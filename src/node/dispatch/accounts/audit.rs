@@ -431,6 +431,7 @@ fn describe_extension(
             let run = undone.log.import_id().filter(|_| is_first)?.to_string();
             Some((Decision::ImportUndone { run }, None))
         }
+        ExtensionChange::TeamExported {} => Some((Decision::TeamExported, None)),
         ExtensionChange::ImportFinished { log } => {
             let run = log.import_id()?.to_owned();
             Some((Decision::ImportFinished { run }, None))

@@ -55,7 +55,8 @@ pub(in crate::dispatch) fn check_secure(session: &NodeSession) -> Result<(), Ref
 pub(in crate::dispatch) fn not_secure() -> Refusal {
     Refusal::new(
         ErrorCode::Forbidden,
-        "this connection is not encrypted, so others could read passwords, codes and tokens: use https",
+        "this connection is not encrypted, so others could read passwords, codes and tokens: use https. \
+         On a private network, the operator can use tailscale serve, --tls-cert or --encrypted-network; a proxy needs --trusted-proxy",
     )
 }
 

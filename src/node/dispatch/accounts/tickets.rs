@@ -382,14 +382,16 @@ pub(in crate::dispatch) async fn redeem(
     drop(redeeming);
     if let Some(terms) = external {
         shared.land(&uid, &terms.rooms).await;
-        // The job of external members repeats this within seconds if it fails.
-        let _ = shared.read_shared_rooms(Some(&uid)).await;
         rooms.extend(
             terms
                 .rooms
                 .iter()
                 .filter_map(|room| shared.room_ref(room, &uid)),
         );
+    }
+    if shared.is_external(&uid) {
+        // The job of external members repeats this within seconds if it fails.
+        let _ = shared.read_shared_rooms(Some(&uid)).await;
     }
     if is_reset {
         wait_for_confirmations(shared).await;

@@ -8,8 +8,8 @@ use http::header;
 use super::FileRequest;
 use crate::accounts::facts::DeviceSignIn;
 use crate::accounts::tokens::{TokenUser, Tokens};
-use crate::dispatch::accounts::app_of_token;
 use crate::dispatch::accounts::second_factor;
+use crate::dispatch::accounts::{app_of_token, not_secure};
 use crate::dispatch::login::check_device;
 use crate::session::no_direct_messages;
 use crate::shared::Shared;
@@ -31,9 +31,7 @@ pub(super) fn bearer(request: &FileRequest) -> Result<Option<TokenUser>, Refusal
         return check_token(shared, &shared.tokens, token).map(Some);
     };
     if !request.is_secure() {
-        let message =
-            "this connection is not encrypted, so others could read the app's token: use https";
-        return Err(Refusal::new(ErrorCode::Forbidden, message));
+        return Err(not_secure());
     }
     let now = shared.now();
     let sign_in = shared.accounts.look(|accounts| DeviceSignIn {

@@ -6,6 +6,7 @@
 mod ids;
 mod select;
 pub(crate) mod undo;
+mod vanished;
 
 use std::sync::Arc;
 
@@ -37,6 +38,7 @@ pub struct ImportState {
     moves: ImportLog,
     /// The original time of the last event that has arrived.
     arrived_ts: Ts,
+    vanished: vanished::VanishedMessages,
     pub(crate) lists: ImportedLists,
 }
 
@@ -79,12 +81,14 @@ impl ImportState {
             cutoffs: shared.retention_cutoffs(),
             sets_pins: !self.lists.is_outdated,
             moves: self.lists.moves.clone(),
+            former_names: Arc::clone(&self.lists.former_names),
         };
         let selected = shared
             .store
             .read(move |reader| selection.select(reader, events))
             .await?;
         self.report(shared, &selected);
+        self.vanished.note_found(&selected.known);
         if !dry_run {
             if self.moves.origin.is_none() {
                 self.moves.origin = Some(undo::new_log_of_moves()?);
@@ -102,6 +106,14 @@ impl ImportState {
         has_messages: bool,
         dry_run: bool,
     ) -> Result<ControlAnswer, Refusal> {
+        if has_messages
+            && !self
+                .vanished
+                .report(shared, &mut self.lists, self.log.begun())
+                .await?
+        {
+            return Ok(ControlAnswer::Unfinished);
+        }
         if !self.lists.settle(shared, has_messages, dry_run).await? {
             return Ok(ControlAnswer::Unfinished);
         }

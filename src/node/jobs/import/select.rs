@@ -2,12 +2,16 @@
 //! their pins, and their room. The edits, deletions, pins and topics of people in this chat stay.
 
 use std::collections::HashSet;
+use std::sync::Arc;
 
+use chat_markup::signed_names;
 use chat_protocol::control::{ImportCounts, ImportedEvent, ImportedPin};
 use chat_protocol::files::{FileLink, FileMessage, FileName, NAMED_FILE_PREFIX};
 use chat_protocol::limits::TEXT_CHARS_MAX;
 use chat_protocol::requests::PIN;
-use chat_protocol::{Body, MessageId, OriginExt, RoomKey, RoomName, Text, Ts, Uid, UserName};
+use chat_protocol::{
+    Body, MessageId, OriginExt, RoomKey, RoomName, Text, Ts, Uid, UserName, is_name_char,
+};
 
 use super::ids::{ImportIds, derived_nonce};
 use crate::store::{Reader, StoreError};
@@ -27,6 +31,7 @@ pub(super) struct Selection {
     pub sets_pins: bool,
     /// The pairs of rooms between which messages move.
     pub moves: HashSet<(RoomName, RoomName)>,
+    pub former_names: Arc<HashSet<String>>,
 }
 
 #[derive(Default)]
@@ -43,6 +48,8 @@ pub(super) struct Selected {
     pub unpinned: Vec<(RoomKey, UserName, Ts)>,
     /// The number of edits and topics that would replace those of people in this chat.
     pub overruled: usize,
+    /// The messages that earlier runs have stored.
+    pub known: Vec<MessageId>,
     seen: HashSet<(MessageId, bool)>,
 }
 
@@ -96,6 +103,7 @@ impl Selection {
         let id = match (&event.body, stored) {
             (Body::Edit { id, .. }, _) => id.clone(),
             (_, Some((id, room))) => {
+                selected.known.push(id.clone());
                 match self.moved_copy(reader, &event, &id, &room)? {
                     Some(copy) => selected.moved.push(copy),
                     None => event.room = room,
@@ -108,7 +116,7 @@ impl Selection {
         let pins = self.pin_changes(reader, &event, &id, is_known)?;
         if is_known {
             selected.counts.known += count;
-            let edit = completion(reader, &event, &id)?;
+            let edit = completion(reader, &event, &id, &self.former_names)?;
             selected.completed += usize::from(edit.is_some());
             selected.events.extend(edit);
         } else if may_replace(reader, &mut event)? {
@@ -287,17 +295,20 @@ fn may_replace(reader: &Reader, event: &mut ImportedEvent) -> Result<bool, Store
     }
 }
 
-/// Returns the edit that adds files or their addresses to a stored message, if `event` has its current text with more.
+/// Returns the edit that repairs a stored message, if `event` has its current text with more or other files, or with the
+/// present names of the people whom it mentions.
 fn completion(
     reader: &Reader,
     event: &ImportedEvent,
     id: &MessageId,
+    former_names: &HashSet<String>,
 ) -> Result<Option<ImportedEvent>, StoreError> {
     let (Body::Message { text, .. } | Body::Edit { text, .. }) = &event.body else {
         return Ok(None);
     };
-    let Some(message) = FileMessage::parse(id.as_str()).filter(|_| text.as_str().contains("http"))
-    else {
+    let may_differ =
+        text.as_str().contains("http") || (!former_names.is_empty() && text.as_str().contains('@'));
+    let Some(message) = FileMessage::parse(id.as_str()).filter(|_| may_differ) else {
         return Ok(None);
     };
     let Some(stored) = reader.message(id)?.filter(|it| it.origin.is_of_import()) else {
@@ -313,7 +324,11 @@ fn completion(
     let named = |text: &str| text.lines().filter_map(named_file).count();
     let has_more = |new: &String| {
         named(new) < named(&before)
-            || message.attachments(new).len() > message.attachments(&before).len()
+            || message
+                .attachments(new)
+                .iter()
+                .any(|link| !before.contains(&link.key.to_string()))
+            || has_new_names(new, &before, former_names)
     };
     let text = with_stored_files(text.as_str(), &before).filter(has_more);
     Ok(text.map(|text| ImportedEvent {
@@ -326,6 +341,23 @@ fn completion(
         pin: ImportedPin::Unknown,
         ..event.clone()
     }))
+}
+
+/// Returns whether two texts differ only in mentions, of which `before` has a former name.
+fn has_new_names(new: &str, before: &str, former_names: &HashSet<String>) -> bool {
+    let is_former =
+        |piece: &str| signed_names(&format!("@{piece}")).any(|name| former_names.contains(name));
+    let mut changed = new
+        .split('@')
+        .zip(before.split('@'))
+        .filter(|(new, old)| new != old)
+        .peekable();
+    new.matches('@').count() == before.matches('@').count()
+        && changed.peek().is_some()
+        && changed.all(|(new, old)| {
+            is_former(old)
+                && new.trim_start_matches(is_name_char) == old.trim_start_matches(is_name_char)
+        })
 }
 
 /// Replaces each line that only names a file by the stored link to it. Returns `None` if the text gets too long.

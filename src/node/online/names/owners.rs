@@ -96,7 +96,12 @@ impl Names {
         for person in self.imported.iter() {
             let owner = self.holder(&person.uid);
             let is_claimed = *owner != person.uid || self.members.contains_key(owner);
-            let Some(name) = self.name_of(owner).filter(|_| is_claimed) else {
+            let name = match is_claimed {
+                true => self.name_of(owner),
+                // A later run has renamed the person.
+                false => self.imported.names_of(owner).nth(1).map(|_| &person.name),
+            };
+            let Some(name) = name else {
                 continue;
             };
             let former = self.imported.names_of(&person.uid);

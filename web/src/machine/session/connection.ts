@@ -301,7 +301,13 @@ function checkNode(context: UpdateContext): void {
  * work, and tells whether the chat is closed to guests.
  */
 export function onSocketProbed(context: UpdateContext, greeting: ServerFrame | null): void {
-  if (greeting?.type === "connect") context.state.connection.isChatClosed = greeting.access === "closed";
+  const { connection, signInForm, isMember, token } = context.state;
+  if (greeting?.type === "connect") connection.isChatClosed = greeting.access === "closed";
+  // Only the server knows whether plain http has come through an encrypted network.
+  if (greeting?.type === "connect" && greeting.secure && !connection.isSecure) {
+    connection.isSecure = true;
+    if (isMember && token === null) [signInForm.member, signInForm.problem] = [signInForm.name, null];
+  }
   context.state.connection.socketWorked = true;
   switchToSocket(context);
 }

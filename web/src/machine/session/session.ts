@@ -204,7 +204,7 @@ export function askForPassword(state: State, name: string, notice: string | null
   if (state.connection.isSecure) state.signInForm.member = name;
   else
     state.signInForm.problem =
-      "Signing in needs https here: on this connection, others could read your password.";
+      "Signing in needs https here: on this connection, others could read your password. On a private network, the operator can use tailscale serve, --tls-cert or --encrypted-network.";
 }
 
 /** Makes the sign-in page say that the chat is closed, and how to get in. */

@@ -17,7 +17,7 @@ const KINDS: [&str; 4] = ["external", "external_room", "room_renamed", "room_arc
 pub(crate) struct DecidedHere {
     /// For roles in private rooms, and for the open rooms of external members.
     places: HashMap<(RoomName, Uid), Decider>,
-    /// The rooms with a role that people have decided.
+    /// The rooms that people have made private, or in which they have decided a role.
     pub rooms: HashSet<RoomName>,
     /// The users whom people have made external, or full members again.
     pub status: HashSet<Uid>,
@@ -76,6 +76,9 @@ impl DecidedHere {
                     && !self.status.contains(uid)
                     && self.decider(room, uid).is_none();
                 self.add_place(room, uid, is_by_import || is_by_former_import);
+            }
+            Change::RoomClosed { room } if !is_by_import => {
+                self.rooms.insert(room.clone());
             }
             Change::Unknown(fields) if KINDS.iter().any(|kind| fields["kind"] == *kind) => {
                 match change.extension() {

@@ -213,8 +213,7 @@ impl Plan<'_> {
             let Some(label) = label.filter(|_| is_member && !room.is_of_conversation()) else {
                 continue;
             };
-            if listed.contains(room) || !(was_given_back || imported.room(room.as_str()).is_some())
-            {
+            if listed.contains(room) || !(was_given_back || imported.lists_as_private(room)) {
                 continue;
             }
             match self.lists.decided.decider(room, uid) {
@@ -279,9 +278,20 @@ impl Plan<'_> {
         let (accounts, lists, holder) = (self.accounts, self.lists, self.holder);
         let (uid, external) = (&holder.uid, accounts.external(&holder.uid));
         let is_guest = holder.people.contains(uid) && self.is_imported_guest(uid);
+        let until = lists.imported.profile(uid).and_then(|it| it.until);
         if !lists.decided.status.contains(uid) {
             if let Some(external) = external.filter(|_| !is_guest) {
                 return self.changes.extend(external.ending(uid));
+            }
+            if until.is_some() && external.is_some_and(|it| it.until != until) {
+                self.changes.push(
+                    ExtensionChange::External {
+                        uid: uid.clone(),
+                        on: true,
+                        until,
+                    }
+                    .into_change(),
+                );
             }
             self.becomes_external = external.is_none()
                 && is_guest
@@ -296,7 +306,8 @@ impl Plan<'_> {
             };
             // A role that the import has just given or taken stays so.
             let settled = Vec::from_iter(self.changes.iter().filter_map(room_of));
-            let mut changes = accounts.making_external(uid, None, lists.now);
+
+            let mut changes = accounts.making_external(uid, until, lists.now);
             changes.retain(|change| room_of(change).is_none_or(|room| !settled.contains(&room)));
             self.changes.extend(changes);
             if !accounts.is_guest(&holder.uid) {

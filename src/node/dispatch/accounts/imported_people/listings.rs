@@ -1,17 +1,19 @@
 //! Records the channels of an export with their members, and archives or renames their rooms.
 
 use std::collections::{BTreeSet, HashMap, HashSet};
+use std::sync::Arc;
 
 use chat_protocol::control::{FoundRoom, RoomListing};
 use chat_protocol::fact::extensions::ExtensionChange;
 use chat_protocol::fact::imports::{BY_IMPORT, ImportedAccess, ImportedRoom};
 use chat_protocol::fact::{Author, Change};
 use chat_protocol::limits::CONVERSATION_PEOPLE_MAX;
-use chat_protocol::{FIRST_ROOM, Origin, Refusal, RoomKey, RoomName, Uid};
+use chat_protocol::{FIRST_ROOM, Origin, Refusal, RoomKey, RoomName, RoomNameExt, Ts, Uid};
 
 use super::access::Lists;
 use super::overview::people_with_code;
 use super::run::{ImportedLists, has_arrived};
+use crate::accounts::facts::ImportedPeople;
 use crate::dispatch::accounts::{Actor, room_states};
 use crate::shared::Shared;
 use crate::store::Writers;
@@ -49,6 +51,37 @@ pub(crate) fn find_rooms(shared: &Shared, channels: &[(String, RoomName)]) -> Ve
         };
         channels.iter().map(found).collect()
     })
+}
+
+/// Returns for each private channel the room that it has had as an open one, unless people have decided who reads there, or
+/// something else depends on the room.
+pub(crate) fn closable_rooms(shared: &Shared, channels: &[(Uid, Ts)]) -> Vec<Option<RoomName>> {
+    let (imported, decided) = (
+        shared.accounts.look(|it| Arc::clone(&it.imported)),
+        shared.accounts.decided_here(),
+    );
+    let closable = |(id, as_of): &(Uid, Ts)| {
+        let state = &imported.room(id.as_str())?.state;
+        let room = &state.room;
+        let is_free = state.as_of <= *as_of
+            && is_sole(&imported, state)
+            && imported
+                .room(RoomName::of_private_room(id).as_str())
+                .is_none()
+            && !decided.rooms.contains(room)
+            && !shared.landing_rooms().contains(room)
+            && room_states::webhooks_of(shared, room).is_empty();
+        (is_free || state.access == ImportedAccess::Private).then(|| room.clone())
+    };
+    channels.iter().map(closable).collect()
+}
+
+/// Returns whether the room is there for this channel alone.
+fn is_sole(imported: &ImportedPeople, state: &ImportedRoom) -> bool {
+    let mut others = imported.rooms().filter(|it| it.state.id != state.id);
+    state.is_own
+        && state.room.as_str() != FIRST_ROOM
+        && others.all(|it| it.state.room != state.room)
 }
 
 /// Returns the changes that bring those of the rooms into use again that only imports have archived.
@@ -98,6 +131,7 @@ impl ImportedLists {
         };
         let (mut changes, mut weight) = (Vec::new(), 0);
         for listing in listings {
+            batch.run.rooms.insert(listing.room.clone());
             let gained = batch.unite(&listing).await?;
             for part in batch.add(listing, &gained).await? {
                 weight += ROOM_WEIGHT + part.joined.len() + part.left.len();
@@ -134,12 +168,14 @@ impl Batch<'_> {
             self.note_outdated();
             return Ok(Vec::new());
         }
+
         let recorded = known
             .as_ref()
             .map(|it| it.members.clone())
             .unwrap_or_default();
         let (before, label) = unlisted.unwrap_or_else(|| (recorded.clone(), listing.name.clone()));
         let members = listing.members.clone().unwrap_or_else(|| before.clone());
+        self.close_if_private(&listing, &members).await?;
         let is_own = match &known {
             Some(known) => known.state.is_own,
             None if listing.access != ImportedAccess::Open => true,
@@ -199,6 +235,13 @@ impl Batch<'_> {
         members: usize,
         before: Option<ImportedAccess>,
     ) -> ImportedAccess {
+        if (before, listing.access) == (Some(ImportedAccess::Private), ImportedAccess::Open) {
+            self.run.report.notes.push(format!(
+                "{} is public in the export, but stays a private room",
+                listing.name
+            ));
+            return ImportedAccess::Private;
+        }
         if listing.access != ImportedAccess::Conversation {
             return listing.access;
         }
@@ -245,7 +288,7 @@ impl Batch<'_> {
         let is_unused = private && shared.accounts.look(|it| it.rooms.get(room).is_none());
         if from == *name
             || is_unused
-            || !self.is_sole(state)
+            || !is_sole(&self.lists.imported, state)
             || self.lists.decided.renamed.contains(room)
         {
             state.name = name.clone();
@@ -287,7 +330,7 @@ impl Batch<'_> {
             return Ok(());
         }
         let is_in_use = on
-            && (!self.is_sole(state)
+            && (!is_sole(&self.lists.imported, state)
                 || self.writers(room).await? == Writers::People
                 || shared.landing_rooms().contains(room)
                 || !room_states::webhooks_of(shared, room).is_empty());
@@ -348,16 +391,34 @@ impl Batch<'_> {
         }
     }
 
-    /// Returns whether the room is there for this channel alone.
-    fn is_sole(&self, state: &ImportedRoom) -> bool {
-        let mut others = self
-            .lists
-            .imported
-            .rooms()
-            .filter(|it| it.state.id != state.id);
-        state.is_own
-            && state.room.as_str() != FIRST_ROOM
-            && others.all(|it| it.state.room != state.room)
+    async fn close_if_private(
+        &mut self,
+        listing: &RoomListing,
+        members: &BTreeSet<Uid>,
+    ) -> Result<(), Refusal> {
+        let room = listing.room.clone();
+        if listing.access == ImportedAccess::Private && !self.shared.is_private(&room) {
+            let name = self.shared.open_name(&room);
+            let removal = format!(
+                "everybody but the channel's members from #{name}, which becomes a private room"
+            );
+            self.run.report.removals.push(removal);
+            let staying = HashSet::<Uid>::from_iter(
+                members
+                    .iter()
+                    .map(|it| self.shared.people().names.holder(it).clone()),
+            );
+            for uid in self.shared.open_room_members(&room).await? {
+                if !staying.contains(&uid) {
+                    self.run.report.removals.push(format!(
+                        "{} from #{name}",
+                        self.shared.named_user(&uid).name
+                    ));
+                }
+            }
+            self.decisions.push(Change::RoomClosed { room });
+        }
+        Ok(())
     }
 
     async fn writers(&self, room: &RoomName) -> Result<Writers, Refusal> {

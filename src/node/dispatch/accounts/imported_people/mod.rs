@@ -26,7 +26,7 @@ mod split_channels;
 pub(crate) use self::claims::{claim, undo_claim};
 pub(super) use self::claims::{find_imported, hand_over, prepare_sign_on};
 pub(super) use self::landing::first_channel;
-pub(crate) use self::listings::{archived_by_imports, find_rooms};
+pub(crate) use self::listings::{archived_by_imports, closable_rooms, find_rooms};
 pub(super) use self::overview::person_with_address;
 pub(crate) use self::overview::{imported_people, people_with_code};
 pub(crate) use self::run::ImportedLists;

@@ -53,8 +53,10 @@ pub(in crate::dispatch::accounts) async fn person_with_address(
             let is_it = profile.email.as_ref()?.eq_ignore_ascii_case(address);
             (is_it && owner(accounts, &person.uid).is_none()).then_some((person, profile.guest))
         });
-        let (person, is_guest) = all.next().filter(|_| all.next().is_none())?;
-        let is_barred = imported.is_disputed(&person.uid) || accounts.is_removed(&person.uid);
+        let (person, is_guest) = all.next()?; let is_barred = all.next().is_some() || imported.is_disputed(&person.uid) || accounts.is_removed(&person.uid);
+        if is_barred {
+            tracing::warn!(person = %person.name, "a sign-on does not claim this imported person, who is banned, was taken back, or shares the address; use chat import claim");
+        }
         (!is_barred).then(|| (person.clone(), is_guest))
     })?;
     (!is_guest || shared.check_external_possible().await.is_ok()).then_some(person)

@@ -30,6 +30,11 @@ pub(crate) struct ImportedLists {
     pub is_outdated: bool,
     /// The pairs of rooms from which and to which the messages of a split channel move.
     pub moves: HashSet<(RoomName, RoomName)>,
+    /// The people and the listed rooms of this run.
+    pub people: HashSet<Uid>,
+    pub rooms: HashSet<RoomName>,
+    /// The names under which earlier runs have imported these people.
+    pub former_names: Arc<HashSet<String>>,
     /// The changes that a dry run would have stored.
     unstored: Vec<Change>,
     /// The holders that the present round has still to settle.
@@ -51,6 +56,7 @@ impl ImportedLists {
         let (mut counts, mut changes) = (ImportCounts::default(), Vec::new());
         let imported = shared.accounts.look(|it| Arc::clone(&it.imported));
         for mut person in people {
+            self.people.insert(person.uid.clone());
             if let Some((room, _)) = person
                 .rooms
                 .iter()
@@ -96,6 +102,16 @@ impl ImportedLists {
                 let known = accounts.imported.profile(&new.uid);
                 if let Some(known) = known.filter(|_| !self.is_outdated) {
                     self.report.notes.extend(compare(known, new, accounts));
+                    let former = accounts
+                        .imported
+                        .names_of(&new.uid)
+                        .filter(|it| **it != new.name);
+                    Arc::make_mut(&mut self.former_names).extend(former.map(ToString::to_string));
+                    if known.name != new.name {
+                        self.report
+                            .renamed
+                            .push((known.name.to_string(), new.name.to_string()));
+                    }
                     // An export may be older, and does not say that a deactivated person was a guest.
                     new.guest |= known.guest;
                 }

@@ -50,6 +50,9 @@ impl Batch<'_> {
             };
             let note = format!("messages of the channel {channel} ({count}) {outcome}");
             self.run.report.notes.push(note);
+            if shared.is_private(room) && !shared.is_private(&other.room) {
+                self.run.report.notes.push(format!("{channel} is private in the export, but every member can read {from}; an administrator can change that with /private in that room"));
+            }
         }
         Ok(names)
     }

@@ -1,0 +1,42 @@
+//! In Mattermost, a public channel is public only within its team. This finds the teams that shut somebody out.
+
+use std::collections::{BTreeSet, HashMap};
+
+use chat_protocol::Uid;
+
+use super::lines::{MattermostTeam, MattermostUser};
+
+#[derive(Default)]
+pub(super) struct ClosedTeams(HashMap<String, Team>);
+
+#[derive(Default)]
+struct Team {
+    members: BTreeSet<Uid>,
+    has_outsiders: bool,
+}
+
+impl ClosedTeams {
+    pub(super) fn add_team(&mut self, team: MattermostTeam) {
+        if team.kind.as_deref() == Some("I") || team.allow_open_invite == Some(false) {
+            self.0.entry(team.name).or_default();
+        }
+    }
+
+    /// Call it for active people who are no guests. A guest reads only their own channels in any team.
+    pub(super) fn add_member(&mut self, uid: &Uid, user: &MattermostUser) {
+        for (name, team) in &mut self.0 {
+            match user.teams.iter().flatten().any(|it| it.name == *name) {
+                true => drop(team.members.insert(uid.clone())),
+                false => team.has_outsiders = true,
+            }
+        }
+    }
+
+    /// Returns who may read the team's public channels; `None` for everybody.
+    pub(super) fn readers(&self, team: &str) -> Option<&BTreeSet<Uid>> {
+        self.0
+            .get(team)
+            .filter(|it| it.has_outsiders)
+            .map(|it| &it.members)
+    }
+}
