@@ -1,13 +1,7 @@
-# A whole chat in one container: a node and the page for browsers. ./package makes its files:
+# The container image, for Docker, Podman and Kubernetes. docs/CONTAINERS.md says how to run it.
 #
 #   ./package image
-#   buildah build --tag chat --file Containerfile target/package
-#   podman run --detach --name chat --volume chat:/data --publish 443:8080 \
-#     --env CHAT_TEAM=Acme --env CHAT_HTTPS=chat.example.org chat
-#   podman exec chat chat invitation create --owner      # the owner's link; `podman logs chat` has one too
-#
-# Without the variables, and with --publish 8080:8080, it is an open trial over http.
-# Terminals use the page's address: chat-tui https://chat.example.org
+#   docker build --tag chat --file Containerfile target/package
 
 FROM scratch
 
@@ -15,9 +9,9 @@ COPY image/ /
 COPY --chown=999:999 volume/ /
 
 USER 999:999
-# Messages, the secret and what the programs remember.
+# The programs write only here, so the root can be read-only. Any user may create folders in it.
 VOLUME /data
-ENV PATH=/usr/bin XDG_DATA_HOME=/data XDG_STATE_HOME=/data/state SQLITE_TMPDIR=/data
+ENV PATH=/usr/bin XDG_DATA_HOME=/data XDG_STATE_HOME=/data/state XDG_CONFIG_HOME=/data/config TMPDIR=/data SQLITE_TMPDIR=/data
 
 EXPOSE 8080
 ENTRYPOINT ["/usr/bin/chat"]
