@@ -250,9 +250,10 @@ async fn connections_reset_during_a_response_leave_no_open_sockets_or_users() {
     assert_eq!(here["total"], 1, "{here}");
 }
 
+/// Leaves out the code, of which the first TLS session loads more.
 fn resident_bytes(node: &Process) -> u64 {
     let status = std::fs::read_to_string(format!("/proc/{}/status", node.child.id())).unwrap();
-    let line = status.lines().find(|line| line.starts_with("VmRSS:"));
+    let line = status.lines().find(|line| line.starts_with("RssAnon:"));
     let kilobytes = line.unwrap().split_whitespace().nth(1).unwrap();
     kilobytes.parse::<u64>().unwrap() * 1024
 }

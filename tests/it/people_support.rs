@@ -70,14 +70,24 @@ pub async fn mend(one: &ClusterNode, two: &ClusterNode) {
 /// Waits until all nodes have stored the same decisions about users, such as ranks and removals.
 pub async fn wait_agreed(nodes: &[&ClusterNode]) {
     let held = |node: &ClusterNode| node.node.shared().accounts.held();
-    let began = Instant::now();
+    let (began, mut looks) = (Instant::now(), 0);
     while nodes.iter().any(|node| held(node) != held(nodes[0])) {
-        let state = |node: &&ClusterNode| (held(node), node.linked_nodes(), node.node.metrics());
-        assert!(
-            began.elapsed() < DEADLINE,
-            "the nodes never have the same decisions: {:?}",
-            Vec::from_iter(nodes.iter().map(state))
-        );
+        if began.elapsed() > DEADLINE {
+            for node in nodes {
+                let write = tokio::time::timeout(
+                    DEADLINE,
+                    node.node.shared().store.store_facts(Vec::new()),
+                )
+                .await;
+                eprintln!(
+                    "holds {:?}, linked with {:?}, a write: {write:?}",
+                    held(node),
+                    node.linked_nodes()
+                );
+            }
+            panic!("the nodes never have the same decisions, in {looks} looks");
+        }
+        looks += 1;
         sleep(Duration::from_millis(10)).await;
     }
 }
