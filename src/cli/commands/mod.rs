@@ -19,6 +19,8 @@ mod import;
 mod invitation;
 mod login;
 mod machine;
+#[cfg(test)]
+mod manual;
 mod output;
 mod prompt;
 #[cfg(test)]
