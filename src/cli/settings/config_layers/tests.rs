@@ -87,7 +87,7 @@ fn an_invalid_config_file_is_reported_with_line_and_key() {
     assert_eq!(
         wrong("[node]\nrate = \"5\"\n"),
         "config.toml:2: \"rate\" in [node] is \"5\", but must be a number (Messages a second for a \
-         session, in bursts of four times that)"
+         session, in bursts of four times that, and for an app, in bursts of 200 times that)"
     );
     let value = wrong("\n[node]\n\nlisten = \"here\"\n");
     assert!(
