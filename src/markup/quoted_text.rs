@@ -81,7 +81,7 @@ fn is_sign(c: char) -> bool {
     c == '@' || LOOK_ALIKE.starts_with(c)
 }
 
-/// What mentions a bot in a part of a message.
+/// The forms that mention a bot in a part of a message.
 #[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord)]
 enum Mentions {
     Nothing,

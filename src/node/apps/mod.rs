@@ -1,4 +1,4 @@
-//! What the nodes keep about running apps: which connection gets an app's events (`turn`), which events the app has
+//! The state of running apps: which connection gets an app's events (`turn`), which events the app has
 //! handled (`progress`), and how much it may still write (`rate_limit`). All three are pure.
 //!
 //! Nodes tell each other every change in a `NodeFrame`, because a connection's successor may ask another node a moment

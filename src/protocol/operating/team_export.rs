@@ -1,4 +1,4 @@
-//! What a node gives `chat export --all`. None of it is a credential. People who have moved to another account appear as
+//! The data for `chat export --all`. None of it is a credential. People who have moved to another account appear as
 //! that account.
 
 use std::collections::{BTreeMap, BTreeSet};

@@ -55,7 +55,7 @@ pub struct AppEvent {
     /// Absent from a node of version 0.4.0.
     #[serde(skip_serializing_if = "Option::is_none", default)]
     pub position: Option<EventPosition>,
-    /// What `app_turn` has reported about this event.
+    /// The deliveries of this event that `app_turn` has reported.
     #[serde(skip_serializing_if = "Vec::is_empty", default)]
     #[cfg_attr(test, ts(optional, as = "Option<Vec<AppDelivery>>"))]
     pub deliveries: Vec<AppDelivery>,

@@ -207,7 +207,7 @@ thread_uid?: Uid,
  */
 position?: EventPosition, 
 /**
- * What `app_turn` has reported about this event.
+ * The deliveries of this event that `app_turn` has reported.
  */
 deliveries?: Array<AppDelivery>, };
 

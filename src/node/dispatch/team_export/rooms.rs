@@ -11,7 +11,7 @@ use crate::accounts::facts::{Accounts, DecidedHere};
 use crate::shared::Shared;
 use crate::store::StoreError;
 
-/// What imports say about a room. An unclaimed person has no role yet.
+/// The name and people of a room according to imports. An unclaimed person has no role yet.
 struct ImportedPlace {
     name: RoomName,
     people: BTreeSet<Uid>,

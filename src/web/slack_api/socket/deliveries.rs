@@ -52,7 +52,7 @@ pub(super) struct Deliveries {
     /// The position after the last batch.
     since: Arc<VersionVector>,
     recent_ids: VecDeque<String>,
-    /// What the nodes do not know yet.
+    /// The deliveries that have not been reported to a node yet.
     unreported: VecDeque<AppDelivery>,
 }
 
