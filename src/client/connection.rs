@@ -7,20 +7,22 @@
 use std::ffi::OsStr;
 use std::io;
 use std::path::Path;
-use std::sync::atomic::{AtomicI64, Ordering};
+use std::sync::Arc;
+use std::sync::atomic::AtomicI64;
 use std::time::Duration;
 
 use chat_protocol::bridge::NO_NODE_FRAME;
 use chat_protocol::limits::SERVER_LINE_BYTES_MAX;
 use chat_protocol::line::{Line, LineBuffer};
-use chat_protocol::requests::{AnyFrame, AnyRequest};
+use chat_protocol::requests::AnyFrame;
 use chat_protocol::{ClientFrame, Nonce, Request, RoomRef, ServerFrame, Ts};
+pub use extension_traits::{ClientExt, HandleExt};
 use futures_util::future::BoxFuture;
 use jiff::Timestamp;
 use keys::SeenKeys;
 use scout::Scout;
 use tokio::io::{AsyncReadExt, AsyncWriteExt};
-use tokio::sync::mpsc;
+use tokio::sync::{Notify, mpsc};
 use tokio::task::JoinHandle;
 use tokio::time::{Instant, timeout};
 use tokio_util::sync::CancellationToken;
@@ -68,6 +70,7 @@ pub struct Busy;
 pub struct Handle {
     commands: mpsc::Sender<AnyCommand>,
     stop: CancellationToken,
+    may_start: Arc<Notify>,
     task: Option<JoinHandle<()>>,
     last_re: AtomicI64,
 }
@@ -75,7 +78,7 @@ pub struct Handle {
 impl Client {
     /// Starts a client that connects and stays connected until its handle is closed or dropped.
     pub fn connect(options: Options) -> (Handle, mpsc::Receiver<ClientEvent>) {
-        Client::start(options, None, None, false, EventSender::Released)
+        Client::start(options, None, false)
     }
 
     /// Starts a client that also looks for other nodes whenever none of the known ones responds.
@@ -83,7 +86,7 @@ impl Client {
         options: Options,
         seek: Box<dyn Seek>,
     ) -> (Handle, mpsc::Receiver<ClientEvent>) {
-        Client::start(options, Some(seek), None, false, EventSender::Released)
+        Client::start(options, Some(seek), false)
     }
 
     /// Starts a client for a script that only sends something. Other users do not see the script join, and the node
@@ -92,10 +95,20 @@ impl Client {
         options: Options,
         seek: Box<dyn Seek>,
     ) -> (Handle, mpsc::Receiver<ClientEvent>) {
-        Client::start(options, Some(seek), None, true, EventSender::Released)
+        Client::start(options, Some(seek), true)
     }
 
-    fn start<E>(
+    fn start(
+        options: Options,
+        seek: Option<Box<dyn Seek>>,
+        brief: bool,
+    ) -> (Handle, mpsc::Receiver<ClientEvent>) {
+        let (handle, events) = Client::spawn(options, seek, None, brief, EventSender::Released);
+        handle.start();
+        (handle, events)
+    }
+
+    fn spawn<E>(
         options: Options,
         seek: Option<Box<dyn Seek>>,
         keyring: Option<Box<dyn Keyring>>,
@@ -134,37 +147,16 @@ impl Client {
             lines: LineBuffer::new(SERVER_LINE_BYTES_MAX),
             events,
         };
-        let task = tokio::spawn(client.run(commanded, stop.clone()));
+        let may_start = Arc::new(Notify::new());
+        let task = tokio::spawn(client.run(commanded, Arc::clone(&may_start), stop.clone()));
         let handle = Handle {
             commands,
             stop,
+            may_start,
             task: Some(task),
             last_re: AtomicI64::new(0),
         };
         (handle, told)
-    }
-}
-
-/// Methods of [`Client`] that are not in the public API.
-pub trait ClientExt {
-    /// Starts a client that also reports the frames that came after version 0.2.0. `brief` is as in
-    /// [`Client::connect_briefly`].
-    fn connect_with_extensions(
-        options: Options,
-        seek: Option<Box<dyn Seek>>,
-        keyring: Option<Box<dyn Keyring>>,
-        brief: bool,
-    ) -> (Handle, mpsc::Receiver<AnyEvent>);
-}
-
-impl ClientExt for Client {
-    fn connect_with_extensions(
-        options: Options,
-        seek: Option<Box<dyn Seek>>,
-        keyring: Option<Box<dyn Keyring>>,
-        brief: bool,
-    ) -> (Handle, mpsc::Receiver<AnyEvent>) {
-        Client::start(options, seek, keyring, brief, EventSender::Any)
     }
 }
 
@@ -212,28 +204,6 @@ impl Handle {
             // task holds only a socket.
             let _ = timeout(CLOSE_TIMEOUT * 2, task).await;
         }
-    }
-}
-
-/// Methods of [`Handle`] that are not in the public API.
-pub trait HandleExt {
-    fn command_any(&self, command: AnyCommand) -> Result<(), Busy>;
-
-    fn ask_any(&self, request: AnyRequest) -> Result<i64, Busy>;
-}
-
-impl HandleExt for Handle {
-    fn command_any(&self, command: AnyCommand) -> Result<(), Busy> {
-        self.commands.try_send(command).map_err(|_| Busy)
-    }
-
-    fn ask_any(&self, request: AnyRequest) -> Result<i64, Busy> {
-        let re = self.last_re.fetch_add(1, Ordering::Relaxed) + 1;
-        let command = match request {
-            AnyRequest::Released(frame) => AnyCommand::Released(Command::Ask { re, frame }),
-            AnyRequest::Extension(request) => AnyCommand::Ask { re, request },
-        };
-        self.command_any(command).map(|()| re)
     }
 }
 
@@ -325,8 +295,15 @@ enum ConnectionEvent {
 }
 
 impl ClientTask {
-    async fn run(mut self, mut commands: mpsc::Receiver<AnyCommand>, stop: CancellationToken) {
+    async fn run(
+        mut self,
+        mut commands: mpsc::Receiver<AnyCommand>,
+        may_start: Arc<Notify>,
+        stop: CancellationToken,
+    ) {
+        stop.run_until_cancelled(may_start.notified()).await;
         self.apply_input(Input::Tick).await;
+        self.apply_queued(&mut commands).await;
         while !self.machine.is_closed() {
             let pause = self.time_until_wake();
             let going_on = tokio::select! {
@@ -345,6 +322,11 @@ impl ClientTask {
             }
         }
         // Before it exits, the task handles the commands that are still queued.
+        self.apply_queued(&mut commands).await;
+        self.send_quit().await;
+    }
+
+    async fn apply_queued(&mut self, commands: &mut mpsc::Receiver<AnyCommand>) {
         for _ in 0..COMMANDS_MAX {
             let Ok(command) = commands.try_recv() else {
                 break;
@@ -353,7 +335,6 @@ impl ClientTask {
                 break;
             }
         }
-        self.send_quit().await;
     }
 
     async fn handle_connection_event(&mut self, brought: ConnectionEvent) -> bool {
@@ -591,6 +572,7 @@ fn device_name() -> String {
     }
 }
 
+mod extension_traits;
 mod keys;
 mod scout;
 

@@ -145,6 +145,7 @@ pub async fn run_with(config: Config, options: StartOptions) -> Result<(), Termi
         let effects = password_prompt::use_code_at_start(&mut runtime.state, ticket, name);
         runtime.run_effects(effects);
     }
+    runtime.client.start();
     let result = runtime.run(&guard).await;
     runtime.stop_editor().await;
     // Restore the terminal first, because closing the connection may take a moment.
@@ -573,7 +574,7 @@ fn connect(
         admin: config.admin.clone(),
         stays_here: config.monitor,
     };
-    Client::connect_with_extensions(options, config.seek.take(), keyring, config.monitor)
+    Client::prepare(options, config.seek.take(), keyring, config.monitor)
 }
 
 fn now() -> Ts {

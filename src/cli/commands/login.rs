@@ -188,13 +188,14 @@ async fn open_session(
         stays_here: true,
         admin: BTreeMap::new(),
     };
-    let (client, mut events) = Client::connect_with_extensions(
+    let (client, mut events) = Client::prepare(
         options,
         Some(Box::new(search)),
         Some(Box::new(identity.clone())),
         true,
     );
     client.command(command.clone()).map_err(failure)?;
+    client.start();
     let (mut needs_code, mut has_sent_code) = (false, false);
     while let Some(event) = events.recv().await {
         match event {
@@ -233,7 +234,7 @@ async fn open_session(
             AnyEvent::Released(_) => {}
         }
     }
-    Err(failure("the connection has ended"))
+    Err(failure("the connection was closed"))
 }
 
 fn list_chats(it: &Context) -> Result<(), ExitError> {

@@ -165,7 +165,8 @@ impl ScriptClient {
         let stop = stop_signal::stop_signal()?;
         // Without a search, the only server is the bridge of an SSH session.
         let keyring = seek.is_some().then(|| Box::new(identity.clone()) as _);
-        let (client, events) = Client::connect_with_extensions(options, seek, keyring, true);
+        let (client, events) = Client::prepare(options, seek, keyring, true);
+        client.start();
         Ok(ScriptClient {
             client,
             stop,
@@ -213,7 +214,7 @@ impl ScriptClient {
             event = self.events.recv() => event,
             () = self.stop.cancelled() => return Err(failure("interrupted")),
         };
-        let event = event.ok_or_else(|| failure("the connection has ended"))?;
+        let event = event.ok_or_else(|| failure("the connection was closed"))?;
         match &event {
             AnyEvent::Released(event) => self.note(event)?,
             AnyEvent::Frame(frame) => {
@@ -285,7 +286,7 @@ impl ScriptClient {
                 self.explain_withheld_token();
                 return Err(failure(format!(
                     "{}; run `chat login URL`, or give the --name of somebody who has signed in here with chat-tui. chat send and chat tail also \
-                     take a token: chat app create NAME --room ROOM makes one for --token-file",
+                     take a token: chat app create NAME --room ROOM creates one for --token-file",
                     error.message
                 )));
             }
@@ -294,7 +295,7 @@ impl ScriptClient {
             }
             ClientEvent::NameRefused { name, error } => {
                 return Err(failure(format!(
-                    "the name {name} is refused: {}; choose another with --name",
+                    "the name {name} was rejected: {}; choose another with --name",
                     error.message
                 )));
             }
@@ -450,7 +451,7 @@ impl ScriptClient {
             Ok(()) => self.explain_withheld_token(),
             Err(error) => {
                 let line = format!(
-                    "cannot keep the session's token, the next call is another user: {error}"
+                    "cannot save the session's token, so the next command will run as a different user: {error}"
                 );
                 print_notice(self.program, &line);
             }
@@ -498,8 +499,8 @@ fn read_app_token(file: &Path) -> Result<String, ExitError> {
         return Ok(token.to_owned());
     }
     Err(usage_error(format!(
-        "{place}: the file holds no token of an app, which begins with {APP_TOKEN_PREFIX}; \
-         chat app create NAME --room ROOM makes one"
+        "{place}: the file does not contain an app token, which begins with {APP_TOKEN_PREFIX}; \
+         chat app create NAME --room ROOM creates one"
     )))
 }
 

@@ -232,3 +232,36 @@ fn connection_errors_are_shown_without_the_os_error_number() {
         "failed to look up: no such host"
     );
 }
+
+#[tokio::test]
+async fn a_sign_in_that_is_queued_before_the_start_is_the_first_attempt() {
+    let listener = TcpListener::bind("127.0.0.1:0").await.unwrap();
+    let name = UserName::parse("alice").unwrap();
+    let options = Options {
+        nodes: vec![listener.local_addr().unwrap().to_string()],
+        name: name.clone(),
+        token: None,
+        take_suggestion: false,
+        admin: BTreeMap::new(),
+        stays_here: true,
+    };
+    let (client, _events) = Client::prepare(options, None, None, true);
+    let node = tokio::spawn(async move {
+        ScriptedNode::accept(&listener)
+            .await
+            .expect_frame("user_join")
+            .await
+    });
+    // The program's own thread is slow.
+    tokio::time::sleep(Duration::from_millis(100)).await;
+    let ticket = chat_protocol::accounts::TicketCode::parse("K7QF2M4Z").unwrap();
+    client
+        .command(Command::UseTicket {
+            ticket,
+            name,
+            password: None,
+        })
+        .unwrap();
+    client.start();
+    assert_eq!(node.await.unwrap()["ticket"], "K7QF2M4Z");
+}
