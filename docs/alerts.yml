@@ -1,5 +1,5 @@
 # Alert rules for Prometheus, for any job name. Scrape /metrics about every 15 s, from one bridge or, without a
-# bridge, from one node that runs with --metrics: each reports the figures of all nodes.
+# bridge, from one node that runs with --metrics: each reports the metrics of all nodes.
 groups:
   - name: chat
     rules:
@@ -32,14 +32,14 @@ groups:
         for: 2m
         labels: {severity: critical}
         annotations:
-          summary: "nothing gives Prometheus the figures of the chat nodes"
+          summary: "nothing gives Prometheus the metrics of the chat nodes"
           description: "The node that is scraped is down, or Prometheus has no target for the chat. These rules see no node."
       - alert: ChatNoFigures
         expr: chat_web_link_up == 1 unless on(instance) chat_node_up
         for: 2m
         labels: {severity: warning}
         annotations:
-          summary: "the node that the bridge {{ $labels.instance }} is linked with gives no figures"
+          summary: "the node that the bridge {{ $labels.instance }} is connected to sends no metrics"
       - alert: ChatBridgeWithoutNode
         expr: chat_web_link_up == 0
         for: 15s
@@ -60,7 +60,7 @@ groups:
         labels: {severity: critical}
         annotations:
           summary: "the https certificate of the bridge {{ or $labels.bridge $labels.instance }} has expired"
-          description: "Browsers refuse the page. Renew the certificate, and send the bridge SIGHUP. With --https, the bridge's log says why it cannot."
+          description: "Browsers cannot open the web app. Renew the certificate, and send the bridge SIGHUP. With --https, the bridge's log says why it cannot."
       - alert: ChatAlarm
         # The kinds that no other rule covers.
         expr: max by (kind) (chat_alarms{kind=~"bridge_down|backup_failed|disk_low|sign_on_fails|webhook_stopped|certificate_not_renewed"}) > 0
@@ -81,7 +81,7 @@ groups:
         labels: {severity: critical}
         annotations:
           summary: "chat node {{ $labels.node }} cannot write"
-          description: "Is the disk full? Reading goes on, and it heals by itself when there is room."
+          description: "Is the disk full? Reading still works, and it heals by itself when there is room."
       - alert: ChatCommitSlow
         expr: chat_node_commit_latency_seconds{quantile="0.99"} > 0.1
         for: 5m
@@ -100,7 +100,7 @@ groups:
         for: 1m
         labels: {severity: warning}
         annotations:
-          summary: "{{ $labels.node }} has no link to {{ $labels.peer }}"
+          summary: "{{ $labels.node }} has no connection to {{ $labels.peer }}"
       - alert: ChatReplicationBehind
         expr: chat_node_peer_lag_events > 1000
         for: 2m
@@ -130,7 +130,7 @@ groups:
         labels: {severity: warning}
         annotations:
           summary: "{{ $labels.node }} turns strangers away on its peer port"
-          description: "A node with another secret, or somebody who is no node."
+          description: "They come from a node with a different secret, or from another program."
       - alert: ChatStoreGrows
         # A store below 1 GB doubles quickly without being a problem.
         expr: predict_linear(chat_node_store_bytes[6h], 7 * 86400) > 2 * chat_node_store_bytes > 1e9

@@ -187,7 +187,7 @@ impl FileServers {
         };
         self.try_each(&mut download, done).await?;
         if !link.key.file.matches(&download.hasher) {
-            let wrong = "the bytes are not those that the link names";
+            let wrong = "the file's content does not match the checksum in its link";
             return Err(TransferError::for_good(wrong));
         }
         download.target.flush().map_err(TransferError::for_good)
@@ -416,7 +416,7 @@ impl TransferError {
                 _ => TransferError::Final(error.message),
             },
             _ if status == StatusCode::PAYLOAD_TOO_LARGE => {
-                TransferError::for_good("the file is too large for the proxy before the chat")
+                TransferError::for_good("the file is too large for the reverse proxy")
             }
             _ => TransferError::Unavailable(format!("the server has answered {status}")),
         }

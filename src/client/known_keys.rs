@@ -44,8 +44,8 @@ pub struct ExpectedKey<'a> {
 #[derive(Debug, thiserror::Error)]
 pub enum KeyError {
     #[error(
-        "the key has changed: {address} shows {shown}, and the key was {known}; somebody may want to read along. If the \
-         cluster has a new secret, delete the line with the former key{}",
+        "the key has changed: {address} shows {shown}, and the key was {known}; somebody may be intercepting the connection. If the \
+         cluster has a new secret, delete the line with the old key{}",
         place(file)
     )]
     Changed {
@@ -55,8 +55,7 @@ pub enum KeyError {
         file: Option<PathBuf>,
     },
     #[error(
-        "the encryption is missing: {address} offers none, and its cluster has the key {known}; somebody may want to read \
-         along. If the node has an older version, delete its address{}",
+        "the encryption is missing: {address} offers none, and its cluster has the key {known}; somebody may be intercepting the connection. If the node has an older version, delete its address{}",
         place(file)
     )]
     Missing {

@@ -89,8 +89,8 @@ pub fn is_loopback(address: &str) -> bool {
 /// Says in words why a server's certificate is not trusted. Returns other errors as they are.
 pub fn explain_certificate(error: &str) -> String {
     if error.contains("CaUsedAsEndEntity") {
-        "the server's certificate is that of an authority, as `openssl req -x509` makes it; make one with \
-         `-addext basicConstraints=critical,CA:FALSE`, or have a separate authority sign one"
+        "the server's certificate is a CA certificate, which `openssl req -x509` creates by default; create it with \
+         `-addext basicConstraints=critical,CA:FALSE`, or have a separate authority sign it"
             .to_owned()
     } else if error.contains("UnknownIssuer") {
         "the authority of the server's certificate is not known; name its file in $SSL_CERT_FILE"

@@ -144,7 +144,7 @@ async fn keep_linked(gateway: &Gateway, secret: &Secret) {
         switchboard.lock().link_lost(Instant::now());
         switchboard.link.send_replace(LinkState::Down);
         if let Err(error) = ended {
-            tracing::warn!(%error, address, "the link to the node is lost");
+            tracing::warn!(%error, address, "the connection to the node is lost");
         }
         lost = Some(address);
     }
@@ -204,7 +204,7 @@ async fn node_for_asks(
             if open.asks.iter().any(|known| known == ask) {
                 tracing::info!(
                     ask,
-                    "{linked_node} is too old for a question; changing nodes"
+                    "{linked_node} is too old for a request; switching to another node"
                 );
                 return (address, open);
             }
@@ -451,7 +451,7 @@ fn refusal_for_long_answer(line: &[u8]) -> Option<Vec<u8>> {
 fn deliver_lines(switchboard: &Switchboard, lines: &[u8]) -> io::Result<()> {
     let text = std::str::from_utf8(lines).map_err(io::Error::other)?;
     if switchboard.lock().receive_lines(text).is_err() {
-        tracing::warn!("the node said something that this bridge does not know");
+        tracing::warn!("the node sent a frame that this bridge does not know");
     }
     Ok(())
 }

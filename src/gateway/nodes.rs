@@ -156,7 +156,7 @@ pub async fn discover_nodes(gateway: &Gateway, reached: impl Fn() -> Vec<(String
             match query::stats(&address).await {
                 Ok(told) => gateway.nodes.update_from_stats(&address, &told, &reached()),
                 Err(error) => {
-                    tracing::debug!(%error, "the node does not say which others there are")
+                    tracing::debug!(%error, "the node does not list the other nodes")
                 }
             }
         }

@@ -84,7 +84,7 @@ pub(super) async fn send(
 }
 
 pub(super) fn other_version() -> ImportError {
-    failure("the node has another version: restart it with this one")
+    failure("the node runs a different version than this command: restart the node")
 }
 
 async fn send_batches(

@@ -62,7 +62,7 @@ pub enum StartError {
     Engine(#[from] EngineError),
     #[error(transparent)]
     Store(#[from] StoreError),
-    #[error("cannot open the log in {}: {reason}; is the disk full, or failing?", folder.display())]
+    #[error("cannot open the database in {}: {reason}; is the disk full, or failing?", folder.display())]
     Log { folder: PathBuf, reason: String },
     #[error("cannot keep the administrator's token in {}: {reason}", path.display())]
     AdminToken { path: PathBuf, reason: io::Error },
@@ -144,7 +144,7 @@ pub(super) async fn start(
         }
         Err(error) => {
             let folder = shared.config.data.display();
-            tracing::warn!(%folder, %error, "chat user list and its siblings cannot reach this node");
+            tracing::warn!(%folder, %error, "commands such as chat user list cannot reach this node");
         }
     }
     // A node whose peers answer promptly serves when it is reported as started, even if it loses them a moment later.

@@ -128,7 +128,10 @@ fn the_table_of_limits_has_the_values_of_the_code() {
         ),
         ("keywords", &[KEYWORDS_MAX, KEYWORD_CHARS_MAX]),
         ("ignored people", &[IGNORED_MAX]),
-        ("notification targets", &[TARGETS_MAX, TARGET_URL_BYTES_MAX]),
+        (
+            "notification devices and addresses",
+            &[TARGETS_MAX, TARGET_URL_BYTES_MAX],
+        ),
         ("pause of notifications", &[PAUSE_MINUTES_MAX as usize]),
         ("mails with a code", &[MAIL_CODES_PER_DAY]),
         ("full name", &[FULL_NAME_CHARS_MAX, STATUS_CHARS_MAX]),

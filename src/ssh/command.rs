@@ -15,7 +15,7 @@ ssh HOST help            print this
 
 ROOM is a name such as ops, '&leads' for a private room, or @name for a person.
 --markdown: standard input is Markdown. --plain: TEXT is not Markdown.
-Options stand before or behind ROOM and TEXT. After --, all is TEXT.
+Options can come before or after ROOM and TEXT. Everything after -- is TEXT.
 send and tail need a key that the chat knows: run `ssh HOST` once, and sign in.
 ";
 
@@ -42,7 +42,7 @@ struct Words<'a>(&'a str);
 pub(super) fn parse(command: &[u8], has_terminal: bool) -> Result<Command, String> {
     if command.len() > COMMAND_BYTES_MAX {
         return Err(format!(
-            "a command has {COMMAND_BYTES_MAX} bytes at most; give a long text on standard input"
+            "a command can have {COMMAND_BYTES_MAX} bytes at most; give a long text on standard input"
         ));
     }
     let mut words = Words(str::from_utf8(command).map_err(|_| "the command is not UTF-8")?);

@@ -160,7 +160,7 @@ async fn run(
             biased;
             () = server.entrance.stop.cancelled() => STOPPING,
             status = child.process.wait() => return (status, None),
-            () = output.closed.cancelled() => "the connection has ended",
+            () = output.closed.cancelled() => "the connection was closed",
             () = nobody_signs_in(&relay) => "nobody has signed in for two minutes",
         };
         (child::hang_up(&mut child.process).await, Some(reason))

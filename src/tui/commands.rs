@@ -81,7 +81,7 @@ pub const COMMANDS: &[SlashCommand] = &[
     command(&["create"], "&ROOM [NAME…]", "create a private room, which only you and these people see", private_rooms::create),
     command(&["add"], "NAME…", "add people to this private room; they can read its history", private_rooms::add),
     command(&["expel", "kick"], "NAME", "remove somebody, or yourself, from this private room", private_rooms::expel),
-    command(&["manager", "moderator"], "NAME", "make a member a moderator of this private room", private_rooms::manager),
+    command(&["moderator", "manager"], "NAME", "make a member a moderator of this private room", private_rooms::manager),
     command(&["room"], "rename NEW|archive|unarchive|archived", "rename or archive this room, bring it back, or list the archived rooms", room_states::room),
     command(&["remove"], "[ROOM]", "remove an empty room", rooms::remove),
     command(&["retain", "retention"], "[DAYS|forever]", "show or set how long the room keeps messages; add everywhere for the whole chat", retention::retain),
@@ -113,7 +113,7 @@ pub const COMMANDS: &[SlashCommand] = &[
     command(&["hook", "webhook"], "NAME", "a webhook: an address with which other tools post to this room", administration::hook),
     command(&["admin", "administration"], "[LIST]", "administration: people, invitations, rooms, groups, apps, audit log, team and status", crate::admin::open),
     command(&["silence"], "NAME MINUTES [REASON]", "for moderators: stop somebody from writing; 0 minutes undoes it", private_rooms::silence),
-    command(&["private"], "[NAME…]", "for administrators: make this open room private for these people", private_rooms::private),
+    command(&["private"], "[NAME…]", "for administrators: make this public room private for these people", private_rooms::private),
     command(&["team"], "[name|rooms|invite]", "for administrators: the team's name, first rooms and invitation link", administration::team),
     command(&["people"], "", "for administrators: everybody of the last 30 days", administration::people),
     command(&["rename"], "NAME NEWNAME keep|free", "for administrators: give somebody another name", room_states::rename),
@@ -121,8 +121,8 @@ pub const COMMANDS: &[SlashCommand] = &[
     command(&["reset"], "NAME", "for administrators: a code with which somebody chooses a new password", administration::reset),
     command(&["ban", "deactivate"], "NAME [REASON]", "for administrators: ban (deactivate) an account", administration::ban),
     command(&["unban"], "NAME", "for administrators: lift a ban", administration::unban),
-    command(&["erase"], "NAME", "for owners: remove somebody, and erase all that they wrote; asks first", administration::erase),
-    command(&["rank"], "NAME RANK", "for owners: set a person's role: administrator or member", administration::rank),
+    command(&["erase"], "NAME", "for owners: ban somebody, and erase all that they wrote; asks first", administration::erase),
+    command(&["role", "rank"], "NAME ROLE", "for owners: set a person's role: administrator or member", administration::rank),
     command(&["access"], "[open|invite-only]", "for owners: let everybody in, or make the chat invite-only", administration::access),
     command(&["audit"], "[older]", "for administrators: the audit log", administration::audit),
     command(&["health"], "", "for administrators: alarms, nodes and bridges", administration::health),
@@ -134,8 +134,8 @@ pub const COMMANDS: &[SlashCommand] = &[
 /// sentence in the switcher can pick them.
 #[rustfmt::skip]
 pub(crate) const GUARDED_COMMANDS: &[&str] = &[
-    "access", "add", "app", "ban", "delete", "discard", "erase", "expel", "external", "manager", "private", "rank",
-    "remove", "rename", "reset", "retain", "room", "signout", "silence", "unban",
+    "access", "add", "app", "ban", "delete", "discard", "erase", "expel", "external", "moderator", "private",
+    "remove", "rename", "reset", "retain", "role", "room", "signout", "silence", "unban",
 ];
 
 /// The headings under which help lists the commands, each with the first command below it.
@@ -155,7 +155,7 @@ pub(crate) const COMMAND_SECTIONS: &[(&str, &str)] = &[
 #[rustfmt::skip]
 const FOREIGN_COMMANDS: &[(&[&str], &str)] = &[
     (&["unignore"], "/ignore NAME again shows them"),
-    (&["op", "mode"], "rooms are open to everybody; /rank makes somebody an administrator"),
+    (&["op", "mode"], "rooms are open to everybody; /role makes somebody an administrator"),
     (&["clear"], "a room's history cannot be cleared"),
     (&["set"], "settings are in ~/.config/chat/config.toml"),
     (&["window", "win", "buffer"], "/join ROOM goes to a room; /help lists the keys that do"),
@@ -227,7 +227,9 @@ fn unknown_command(name: &str, is_over_ssh: bool) -> String {
     }
     let names = COMMANDS.iter().flat_map(|command| command.names);
     match nearest(name, names.copied()) {
-        Some(near) => format!("there is no command /{name}, but /{near}; /help lists them"),
+        Some(near) => {
+            format!("there is no command /{name}. Did you mean /{near}? /help lists all commands")
+        }
         None => {
             format!("there is no command /{name}: /help lists them, // begins a text with a slash")
         }

@@ -54,7 +54,7 @@ pub(super) fn text(
     let text = decode_text(decompressed(bytes_max, headers, bytes)?)?;
     if media_type(headers) == "multipart/form-data" && !is_json(&text) {
         let message =
-            "this kind of form is not taken: send JSON, or an urlencoded one (curl -d, not -F)";
+            "multipart forms are not supported: send JSON, or a URL-encoded form (curl -d, not -F)";
         return Err(unsupported(message));
     }
     Ok(text)
@@ -77,7 +77,7 @@ pub(super) fn too_slow() -> HttpError {
 }
 
 pub(super) fn too_long(bytes_max: usize, why: &str) -> HttpError {
-    let message = format!("a body has {bytes_max} bytes at most{why}");
+    let message = format!("a body can have {bytes_max} bytes at most{why}");
     HttpError::new(ErrorCode::LineTooLong, message)
 }
 

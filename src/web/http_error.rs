@@ -52,7 +52,7 @@ impl HttpError {
                 retry_after_ms: error.retry_after_ms,
                 ..Refusal::new(error.code, error.message)
             },
-            _ => Refusal::new(ErrorCode::Internal, "the node's refusal cannot be read"),
+            _ => Refusal::new(ErrorCode::Internal, "the node's error cannot be read"),
         }
     }
 

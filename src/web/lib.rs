@@ -105,7 +105,7 @@ pub enum StartError {
         address: SocketAddr,
         error: io::Error,
     },
-    #[error("{0:?} is no origin; --origin takes one like https://chat.example:8443")]
+    #[error("{0:?} is not an origin; --origin takes a URL like https://chat.example:8443")]
     BadOrigin(String),
     #[error("there is no node to connect to; give one with --node HOST:PORT")]
     NoNode,
@@ -259,7 +259,7 @@ impl Bridge {
             .await
             .is_err()
         {
-            tracing::warn!("the link to the node did not end in time");
+            tracing::warn!("the connection to the node did not close in time");
         }
     }
 }

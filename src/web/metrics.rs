@@ -155,7 +155,7 @@ fn gauges(all: &mut Registry, app: &App) {
         expires.set(tls.expires());
         all.register(
             "certificate_expiry_timestamp_seconds",
-            "When the certificate expires that browsers are shown, since the epoch",
+            "Expiry of the certificate for browsers, since the epoch",
             expires,
         );
         let renews: Gauge = Gauge::default();
@@ -195,7 +195,7 @@ fn gauges(all: &mut Registry, app: &App) {
         ),
         (
             "link_up",
-            "Whether there is a link to a node",
+            "Whether there is a connection to a node",
             i64::from(linked),
         ),
     ] {
@@ -213,7 +213,7 @@ fn counters(all: &mut Registry, app: &App) {
         ("frames", "Frames for browsers", counts.frames),
         (
             "room_lines",
-            "Lines of rooms that came over the link",
+            "Lines of rooms received from the node",
             counts.room_lines,
         ),
         (

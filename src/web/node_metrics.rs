@@ -30,16 +30,18 @@ const GAUGES: &[NodeMetric<u64>] = &[
     ("store_queue", "Requests waiting for the store", |f| {
         f.store_queue.into()
     }),
-    ("slow_readers", "Memberships reading from the log", |f| {
-        f.slow_readers.into()
-    }),
+    (
+        "slow_readers",
+        "Memberships reading from the database",
+        |f| f.slow_readers.into(),
+    ),
     ("memory_bytes", "Resident memory of the process", |f| {
         f.memory_bytes
     }),
     ("store_bytes", "Log and write-ahead log on disk", |f| {
         f.store_bytes
     }),
-    ("log_events", "Events in the log", |f| f.events),
+    ("log_events", "Events in the database", |f| f.events),
     ("alarms", "Things that a person should look at", |f| {
         f.alarms.len() as u64
     }),
@@ -61,7 +63,7 @@ const COUNTERS: &[NodeMetric<u64>] = &[
     ("refusals", "Requests answered by an error", |f| f.refused),
     (
         "throttled",
-        "Requests and connections refused by a rate limit",
+        "Requests and connections rejected by a rate limit",
         |f| f.throttled,
     ),
     ("faults", "Requests that failed here", |f| f.faults),
@@ -70,16 +72,16 @@ const COUNTERS: &[NodeMetric<u64>] = &[
         "Slow readers that had to catch up from the database",
         |f| f.replays,
     ),
-    ("gaps", "Readers told of a gap", |f| f.gaps),
+    ("gaps", "Readers notified of a gap", |f| f.gaps),
     ("commits_failed", "Transactions that failed", |f| {
         f.commits_failed
     }),
     (
         "peer_links_refused",
-        "Peer connections and frames refused",
+        "Peer connections and frames rejected",
         |f| f.links_refused,
     ),
-    ("peer_datagrams_refused", "Peer datagrams refused", |f| {
+    ("peer_datagrams_refused", "Peer datagrams rejected", |f| {
         f.datagrams_refused
     }),
 ];
@@ -112,7 +114,7 @@ const LATENCIES: &[NodeMetric<Quantiles>] = &[
 type PeerMetric = (&'static str, &'static str, fn(&PeerFigures) -> f64);
 
 const PEER_METRICS: &[PeerMetric] = &[
-    ("peer_up", "Whether there is a link", |p| {
+    ("peer_up", "Whether there is a connection", |p| {
         f64::from(u8::from(p.up))
     }),
     (
@@ -151,7 +153,7 @@ pub fn register(all: &mut Registry, stats: &Stats) {
     }
     all.register(
         "up",
-        "Whether the node is linked with the one that is asked",
+        "Whether the node is connected to the node that reports",
         up,
     );
     let info = Family::<TwoLabels, IntGauge>::default();
@@ -243,7 +245,7 @@ fn register_certificates(all: &mut Registry, nodes: &[NodeFigures]) {
     }
     all.register(
         "bridge_certificate_expiry_timestamp_seconds",
-        "When the certificate expires that a linked bridge shows, since the epoch",
+        "Expiry of a connected bridge's certificate, since the epoch",
         family,
     );
 }

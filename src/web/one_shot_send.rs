@@ -188,7 +188,7 @@ async fn open_user(
         && (error.code == ErrorCode::BadPassword || error.member)
     {
         let message = format!(
-            "{}; a script needs a token: `chat app create NAME --room ROOM` makes one for `Authorization: Bearer`",
+            "{}; a script needs a token: `chat app create NAME --room ROOM` creates one for `Authorization: Bearer`",
             error.message
         );
         return Err(HttpError::new(error.code, message));

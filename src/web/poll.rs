@@ -259,8 +259,7 @@ pub fn authorization_bearer(headers: &HeaderMap) -> Option<&str> {
 
 /// Returns the error for a session that does not exist or has ended.
 pub fn session_gone() -> HttpError {
-    let message = "there is no such poll session, or it has ended: user_join with the token, \
-                   and join with since, go on from there";
+    let message = "there is no such poll session, or it has expired: to resume, send user_join with the token, and join with since";
     HttpError::new(ErrorCode::BadToken, message)
 }
 

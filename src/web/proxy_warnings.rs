@@ -76,7 +76,7 @@ impl ProxyWarnings {
     pub fn missing_upgrade(&self) {
         if !self.without_upgrade.swap(true, Ordering::Relaxed) {
             tracing::warn!(
-                "a proxy does not hand on the `Upgrade` header, so browsers cannot use WebSockets \
+                "a proxy does not forward the `Upgrade` header, so browsers cannot use WebSockets \
                  and fall back to slower polling; docs/PROXIES.md has its configuration"
             );
         }

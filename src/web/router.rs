@@ -228,7 +228,7 @@ impl RequestLog {
     fn log(&self, status: StatusCode) {
         let from = self.caller.map(|caller| caller.address.to_string());
         let (from, method, path) = (from.unwrap_or_default(), &self.method, &self.path);
-        tracing::debug!(from, %method, path, status = status.as_u16(), "a request was refused");
+        tracing::debug!(from, %method, path, status = status.as_u16(), "a request was rejected");
     }
 }
 
@@ -249,7 +249,7 @@ fn check_access(app: &App, request: &Request) -> Result<(), HttpError> {
     if !host.is_none_or(|host| app.guard.allows_host(host)) && !is_former() {
         let message = "this bridge does not answer for that host name; \
                        give it with --origin http://NAME:PORT, or with --former-url if the chat has left it, \
-                       or use the address in digits";
+                       or use the IP address";
         return Err(HttpError::new(ErrorCode::Forbidden, message));
     }
     let writes = matches!(
@@ -265,7 +265,7 @@ fn check_access(app: &App, request: &Request) -> Result<(), HttpError> {
         !app.guard.allows_origin(origin, host, is_https) && !is_listed(app, origin)
     };
     if writes && origins.iter().any(foreign) {
-        let message = "pages from elsewhere may not use this bridge; allow them with --origin";
+        let message = "pages of other origins may not use this bridge; allow them with --origin";
         return Err(HttpError::new(ErrorCode::Forbidden, message));
     }
     Ok(())

@@ -139,8 +139,7 @@ async fn handle_frames(
         }
         "" if !many => send_one_shot(app, caller, app_token, text).await,
         _ => {
-            let message = "user_join first, then say its poll in Chat-Session; \
-                           or {\"name\",\"room\",\"text\"} in one call";
+            let message = "send user_join first, and then its poll value in the header Chat-Session; or send {\"name\",\"room\",\"text\"} in one call";
             Err(HttpError::new(ErrorCode::NotJoined, message))
         }
     }

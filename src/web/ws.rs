@@ -149,8 +149,8 @@ fn header_lists(headers: &HeaderMap, name: HeaderName, word: &str) -> bool {
 
 fn missing_upgrade() -> HttpError {
     upgrade_required(
-        "a WebSocket is asked for with `Connection: Upgrade` and `Upgrade: websocket`; \
-         a proxy before the bridge has to hand both on",
+        "a WebSocket request needs `Connection: Upgrade` and `Upgrade: websocket`; \
+         a reverse proxy must forward both headers",
     )
 }
 
@@ -253,7 +253,7 @@ async fn exchange_frames(
                     held_up = forward(session, invalid_frame(ErrorCode::LineTooLong, &message));
                 }
                 Ok(Message::Binary(_)) => {
-                    let message = "a frame is text; this one was binary and skipped";
+                    let message = "a frame is text; this binary frame was skipped";
                     held_up = forward(session, invalid_frame(ErrorCode::BadFrame, message));
                 }
                 Ok(Message::Ping(_) | Message::Pong(_) | Message::Frame(_)) => {}

@@ -123,7 +123,7 @@ fn a_damaged_or_foreign_file_is_refused_by_name() {
         &["wrong.backup", "was cut short"],
     );
     refused(b"From: alice", &["wrong.backup", "too short"]);
-    refused(&[b'x'; 5000], &["wrong.backup", "no database"]);
+    refused(&[b'x'; 5000], &["wrong.backup", "not a database"]);
     let log = std::fs::read(data.join("log.sqlite3")).unwrap();
     refused(&log, &["wrong.backup", "`chat backup` has not written it"]);
 }

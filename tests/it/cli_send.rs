@@ -312,7 +312,7 @@ fn a_script_sends_as_an_app_until_its_token_is_revoked() {
     fs::write(&file, "hello").unwrap();
     let wrong = space.run("chat", &send);
     assert!(
-        wrong.err.contains("holds no token of an app"),
+        wrong.err.contains("does not contain an app token"),
         "{}",
         wrong.err
     );

@@ -205,7 +205,7 @@ fn listening_on_an_address_of_another_machine_fails_with_a_clear_error() {
         .run("chat-web", &["--listen", "192.0.2.1:8080"])
         .assert_error(
             1,
-            &["--listen 192.0.2.1:8080", "no address of this machine"],
+            &["--listen 192.0.2.1:8080", "not an address of this machine"],
         );
 }
 

@@ -269,7 +269,7 @@ fn the_monitor_says_why_it_received_no_statistics_in_time() {
     let space = Workspace::new();
     let (address, asked) = fake_node(&[RATE_LIMITED]);
     let ended = space.run("chat-tui", &["--node", &address, "--monitor", "--once"]);
-    ended.assert_error(1, &["no figures in time", "n1: too many questions"]);
+    ended.assert_error(1, &["no statistics in time", "n1: too many questions"]);
     let asked = asked.load(Ordering::SeqCst);
     assert!((5..=16).contains(&asked), "asked {asked} times in 15 s");
 }

@@ -74,6 +74,10 @@ pub async fn wait_agreed(nodes: &[&ClusterNode]) {
     while nodes.iter().any(|node| held(node) != held(nodes[0])) {
         if began.elapsed() > DEADLINE {
             for node in nodes {
+                let unstored = node.node.shared().accounts.unstored();
+                eprintln!("holds {:?}, unstored: {unstored:?}", held(node));
+            }
+            for node in nodes {
                 let write = tokio::time::timeout(
                     DEADLINE,
                     node.node.shared().store.store_facts(Vec::new()),

@@ -104,7 +104,7 @@ async fn a_chat_opens_by_its_name_with_the_user_of_the_last_visit() {
     alice.say("/quit");
     alice.wait_exit();
     run("--chats").wait_for_text(&format!("club  {} as alice", node.node.listen));
-    run("clbu").wait_for_text("there is no chat clbu, but club");
+    run("clbu").wait_for_text("there is no chat clbu. Did you mean club?");
     run("Club").wait_for_text("● alice");
     node.stop().await;
 }

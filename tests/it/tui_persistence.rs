@@ -112,7 +112,7 @@ async fn drafts_are_restored_after_a_quit_a_signal_or_a_crash() {
     text.push_str("no draft \x1b[2J\n");
     std::fs::write(&drafts, text).unwrap();
     let mut alice = Terminal::start(&home, "alice", &at, (160, 24));
-    alice.wait_for_text("not all that was kept can be read: 1 line");
+    alice.wait_for_text("some saved state cannot be read: 1 line");
     alice.press("\x1b1");
     alice.wait_for_text("another line");
     let aside = drafts.with_file_name("alice~unreadable");

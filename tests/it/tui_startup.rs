@@ -114,15 +114,15 @@ fn a_client_that_finds_no_node_asks_for_an_address_and_saves_it() {
     let mut alice = Terminal::run(&home, &[], (100, 24), &user);
     alice.wait_for_text("no node answers at 127.0.0.1:9001, 127.0.0.1:9002: connection refused");
     alice.wait_for_text(
-        "Start one here with `chat up` in another terminal, or say where there is one.",
+        "Start one here with `chat up` in another terminal, or enter a node's address.",
     );
-    alice.wait_for_text("Address (host:port), or Enter to go on trying:");
+    alice.wait_for_text("Address (host:port), or Enter to keep trying:");
     assert!(!alice.vt_screen().alternate_screen());
     alice.press("no address at all\n");
-    alice.wait_for_text("an address has no spaces");
+    alice.wait_for_text("an address cannot contain spaces");
     alice.press("nowhere.invalid\n");
     alice.wait_for_text("no node answers at nowhere.invalid:9001: there is no such host");
-    alice.wait_for_text("or Enter to go on trying nowhere.invalid:9001:");
+    alice.wait_for_text("or Enter to keep trying nowhere.invalid:9001:");
     let other = space.node("n3", &[]);
     alice.press(&format!("{}\n", other.address()));
     alice.wait_for_text("connected to n3");
@@ -140,7 +140,7 @@ fn a_waiting_client_connects_to_a_local_node_that_starts_later() {
     }
     let (space, home) = (Workspace::new(), HomeDir::new());
     let mut alice = Terminal::run(&home, &[], (100, 24), &[("USER", "alice")]);
-    alice.wait_for_text("or Enter to go on trying:");
+    alice.wait_for_text("or Enter to keep trying:");
     alice.press("\n");
     alice.wait_for_text("no node answers: connection refused");
     let node = start_own_node(&space, &home, "n7");
@@ -202,7 +202,7 @@ fn a_client_given_a_node_address_connects_to_no_other_node() {
     let _node = start_own_node(&space, &home, "n7");
     let arguments = words("--name alice --node 127.0.0.1:1");
     let mut alice = Terminal::run(&home, &arguments, SCREEN, &[]);
-    alice.wait_for_text("or Enter to go on trying:");
+    alice.wait_for_text("or Enter to keep trying:");
     alice.press("\n");
     alice.wait_for_text("next attempt in 2 s");
     assert!(
@@ -228,7 +228,7 @@ fn a_client_whose_given_node_is_unreachable_can_wait_or_quit() {
     );
     let mut alice = Terminal::run(&home, &arguments, SCREEN, &[]);
     alice.wait_for_text("Check the address, and that a node is running there");
-    alice.wait_for_text("or Enter to go on trying:");
+    alice.wait_for_text("or Enter to keep trying:");
     alice.press("\n");
     alice.wait_for_text("no node answers: connection refused");
 }

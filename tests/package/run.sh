@@ -76,7 +76,7 @@ check_first_machine() {
   expect 1 "server1" chat status
   on 1 chat invite >/dev/null || fail "root cannot invite anybody"
   expect 1 "with the cluster's secret" chat backup /root/backup
-  expect 1 "type sudo /usr/bin/chat" sh -c 'runuser -u nobody -- chat invite || true'
+  expect 1 "run sudo /usr/bin/chat" sh -c 'runuser -u nobody -- chat invite || true'
 }
 
 check_reload_and_ports() {
@@ -176,7 +176,7 @@ check_restore() {
   expect 1 "/var/lib/chat/elsewhere" chat restore /root/backup
   [ "$(on 1 cat /etc/chat/secret)" = "$secret" ] || fail "the secret is not restored"
   on 1 systemctl --quiet enable --now chat-node chat-web || fail "the restored machine does not start"
-  expect 1 "has data already" sh -c 'chat restore /root/backup || true'
+  expect 1 "already has data" sh -c 'chat restore /root/backup || true'
   expect 1 "written to the node" chat tail --name restorer --room lobby
   add_machine 2
 }

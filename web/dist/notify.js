@@ -2,7 +2,7 @@
 // their rooms, and replaces a subscription that the browser has lost. It stores no messages.
 
 /** The build replaces this line: see `listFilesInWorker` in vite.config.ts. */
-const BUILD = {"hash":"43c851fdb6e0a1ff","script":"assets/index-DyjDbD6_.js","assets":["assets/ClosedLinks-DvhJnjEu.js","assets/CodeForm-BVy02TMI.js","assets/Dialogs-cCymc5EK.js","assets/EmojiPicker-Df6GFJ9t.js","assets/ListPanels-MvqRgSCp.js","assets/NewPersonForm-CW9j3vkf.js","assets/SearchPanel-CofRcmck.js","assets/SetupSteps-CxQxAEbs.js","assets/ShortcutsHelp-BydvIToN.js","assets/Switcher-DqHkOGxt.js","assets/TrialGuide-BP0bNmIz.js","assets/codeHighlight-DIQW8qjk.js","assets/commandHelp-kMH3acMf.js","assets/emoji-D63M23X6.js","assets/index-BEUDKR6t.css","assets/index-DyjDbD6_.js","assets/qrCode-uTFMRd6U.js","assets/rolldown-runtime-XKyaHtl9.js"]};
+const BUILD = {"hash":"f3173b401ff3cb3b","script":"assets/index-oK-Sj_Bq.js","assets":["assets/ClosedLinks-BwlQD0-W.js","assets/CodeForm-CN_yUBW5.js","assets/Dialogs-y1G0c6fP.js","assets/EmojiPicker-Bw36UgF_.js","assets/ListPanels-B5WmS3qc.js","assets/NewPersonForm-foEDi_Rn.js","assets/SearchPanel-DGcYGTFp.js","assets/SetupSteps-B6wDvBHx.js","assets/ShortcutsHelp-C3GTLqdB.js","assets/Switcher-9tMWSyPM.js","assets/TrialGuide-DWKnE52z.js","assets/codeHighlight-DIQW8qjk.js","assets/commandHelp-BrdN798r.js","assets/emoji-DKf1hVKV.js","assets/index-BEUDKR6t.css","assets/index-oK-Sj_Bq.js","assets/qrCode-uTFMRd6U.js","assets/rolldown-runtime-XKyaHtl9.js"]};
 
 /** The page's address. A proxy may serve the chat below a path, beside other chats that share the browser's caches. */
 const PAGE = new URL("./", location.href);

@@ -358,7 +358,7 @@ fn print_json(value: &impl Serialize) -> Result<(), ExitError> {
 }
 
 fn other_answer() -> ExitError {
-    failure("the node has another version: restart it with this one")
+    failure("the node runs a different version than this command: restart the node")
 }
 
 #[cfg(test)]

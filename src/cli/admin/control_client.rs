@@ -52,7 +52,7 @@ impl ControlClient {
             Ok(ControlAnswer::Refused { message }) => Err(failure(message)),
             Ok(answer) => Ok(answer),
             Err(_) => Err(failure(
-                "the node has an older version: restart it with this one",
+                "the node runs an older version than this command: restart the node",
             )),
         }
     }
@@ -60,7 +60,7 @@ impl ControlClient {
     pub(crate) async fn checkup(&mut self) -> Result<Checkup, ExitError> {
         match self.control(&ControlRequest::Checkup).await? {
             ControlAnswer::Checkup(checkup) => Ok(*checkup),
-            _ => Err(failure("the node has answered with something else")),
+            _ => Err(failure("the node's answer was unexpected")),
         }
     }
 

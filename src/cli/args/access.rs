@@ -22,10 +22,10 @@ pub(crate) struct SecondFactorArgs {
     pub shell: Shell,
 }
 
-/// After an operator has left and the secret was changed: sign everybody out, and end all links, apps and webhooks
+/// After an operator has left and the secret was rotated: sign everybody out, and revoke all links, apps and webhooks
 #[derive(Debug, Args)]
 pub(crate) struct EndAccessArgs {
-    /// Do it; without this, the command only says what would end
+    /// Do it; without this, the command only says what would be revoked
     #[arg(long)]
     pub yes: bool,
     #[command(flatten)]

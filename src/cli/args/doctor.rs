@@ -13,7 +13,7 @@ use super::Shell;
 /// a proxy's WebSocket and upload size. It changes nothing. The exit code is 1 if it finds a problem; warnings leave it 0.
 #[derive(Debug, Args)]
 pub(crate) struct DoctorArgs {
-    /// Check the page at this address [default: the bridge's --public-url or --https]
+    /// Check the web app at this address [default: the bridge's --public-url or --https]
     #[arg(long, value_name = "URL")]
     pub public_url: Option<PublicUrl>,
     /// Trust this certificate authority for https, not the system's

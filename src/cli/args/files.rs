@@ -19,7 +19,7 @@ pub(crate) struct GetArgs {
     /// Read as the app whose token is in this file (see `chat app create --read`)
     #[arg(long, value_name = "FILE", conflicts_with = "name")]
     pub token_file: Option<PathBuf>,
-    /// The link, as it stands in the message
+    /// The file's link, copied from the message
     #[arg(value_name = "LINK", value_parser = file_link)]
     pub link: FileLink,
     /// Write to this file, or with `-` to standard output [default: the name in the link, unless that file exists]
@@ -79,7 +79,7 @@ pub(crate) struct ExportFiles {
     /// Save the files of the messages in this folder; HTML and Markdown then link there
     #[arg(long = "files", value_name = "DIR")]
     pub files_folder: Option<PathBuf>,
-    /// As the operator, without signing in: export the open rooms of the node with this data folder
+    /// As the operator, without signing in: export the public rooms of the node with this data folder
     #[arg(long = "data", id = ExportFiles::DATA, value_name = "DIR")]
     pub data: Option<PathBuf>,
 }
@@ -116,7 +116,7 @@ pub(crate) struct FileLimits {
     /// What a user may upload to this node in a day; in an open chat, all people at an address together; 0 for no limit [default: 1GiB]
     #[arg(long, value_name = "SIZE")]
     files_per_day: Option<ByteSize>,
-    /// Take no files that would leave less free space on the disk [default: 1GiB]
+    /// Reject uploads that would leave less free space on the disk [default: 1GiB]
     #[arg(long, value_name = "SIZE")]
     keep_free: Option<ByteSize>,
 }
@@ -201,6 +201,8 @@ fn file_link(text: &str) -> Result<FileLink, &'static str> {
     match (links.next(), links.next()) {
         (Some(link), None) => Ok(link),
         (Some(_), Some(_)) => Err("that has several links: give one at a time"),
-        (None, _) => Err("that is no link to a file, which ends with files/MESSAGE/FILE/NAME"),
+        (None, _) => {
+            Err("that is not a link to a file; such a link ends with files/MESSAGE/FILE/NAME")
+        }
     }
 }

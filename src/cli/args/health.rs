@@ -13,13 +13,13 @@ use crate::cli::process::process_id;
 // It has no doc comment, which would replace the help of its commands.
 #[derive(Debug, Default, Args)]
 pub(crate) struct HealthArgs {
-    /// Tell the owners of alarms in this room, or with `off` not at all [default: by direct message]
+    /// Notify the owners of alarms in this room; `off` turns these messages off [default: by direct message]
     #[arg(long, value_name = "ROOM")]
     alarm_room: Option<AlarmRoom>,
-    /// Make a verified backup in this folder each night; it has the secret, so keep it private [default: none]
+    /// Write a verified backup to this folder each night; it contains the secret, so keep it private [default: none]
     #[arg(long, value_name = "DIR")]
     backup_dir: Option<PathBuf>,
-    /// When, by this machine's clock [default: 03:00]
+    /// Time of the nightly backup, in this machine's time zone [default: 03:00]
     #[arg(long, value_name = "HH:MM", value_parser = time_of_day)]
     backup_at: Option<Time>,
     /// How many of these backups to keep [default: 7]

@@ -24,13 +24,13 @@ pub struct Import {
     /// The exports or logs
     #[arg(value_name = "FILE", required = true)]
     pub files: Vec<PathBuf>,
-    /// Say what will come and what cannot, and store nothing
+    /// Show what would be imported and what would be left out, and store nothing
     #[arg(long)]
     pub dry_run: bool,
     /// The data folder of a node that runs here [default: the node that started last]
     #[arg(long, value_name = "DIR")]
     pub data: Option<PathBuf>,
-    /// For irc: the open room for all channels [default: each channel's name]
+    /// For irc: the public room for all channels [default: each channel's name]
     #[arg(long, value_name = "ROOM", value_parser = room_name)]
     pub room: Option<RoomName>,
     /// For irc: the encoding of lines that are not UTF-8 [default: windows-1252]
@@ -90,7 +90,7 @@ pub(super) fn with_undo(import: Command) -> Command {
             "encoding",
             "zone",
         ])
-        .help("Take the messages of an earlier run out again; without RUN, list the runs");
+        .help("Remove the messages of an earlier import; without RUN, list the imports");
     import.arg(undo)
 }
 

@@ -174,11 +174,10 @@ pub struct Passed {
     pub arguments: Vec<OsString>,
 }
 
-/// Run a whole system in this process: nodes and the bridge for browsers (the default)
+/// Run a whole chat in this process: nodes and the bridge for browsers (the default)
 #[derive(Debug, Args)]
 pub struct Up {
-    /// Ports on 127.0.0.1, one node on each; 0 picks a free port. For links between them, the nodes also take the first free
-    /// ports from 9999 down, or any free ones with 0
+    /// Ports on 127.0.0.1, one node on each; 0 picks a free port. To connect to each other, the nodes also use the first free ports from 9999 down, or any free ports with 0
     #[arg(long, value_name = "PORT,…", value_delimiter = ',', value_parser = port, default_values_t = [9001, 9002])]
     pub ports: Vec<u16>,
     /// Where browsers connect
@@ -257,7 +256,7 @@ pub struct Common {
     #[arg(long, value_name = "FILE")]
     pub config: Option<PathBuf>,
     /// Log filter for standard error: error, warn, info, debug, or a filter by module [default: info for chat-node
-    /// and chat-web, warn for chat, off for chat-tui, whose screen it would spoil]
+    /// and chat-web, warn for chat, off for chat-tui]
     #[arg(long, value_name = "LEVEL", value_parser = log_filter)]
     pub log: Option<String>,
 }

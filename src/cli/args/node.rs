@@ -14,8 +14,7 @@ use crate::cli::settings::value_parsers::{listen_address, node_name, peer_addres
 #[derive(Debug, Parser)]
 #[command(name = "chat-node", version)]
 #[command(
-    after_help = "The cluster's secret is $CHAT_SECRET_KEY or --secret-file; with loopback addresses \
-    only, one is made.\nExit codes: 0 done, 1 failed, 2 wrong usage."
+    after_help = "The cluster's secret is $CHAT_SECRET_KEY or --secret-file; it is generated if all addresses are loopback.\nExit codes: 0 done, 1 failed, 2 wrong usage."
 )]
 pub struct NodeArgs {
     /// Run one node on each of these ports of 127.0.0.1, all in this process: n1 for 9001, n2 for 9002, …
@@ -33,7 +32,7 @@ pub struct NodeArgs {
     /// Join the node that has this --peer address; repeatable
     #[arg(long, value_name = "ADDR:PORT", value_delimiter = ',', value_parser = peer_address)]
     pub join: Vec<String>,
-    /// For more than about seven nodes: replicate through this NATS server, and not over links between the nodes;
+    /// For more than about seven nodes: replicate through this NATS server, instead of direct connections between the nodes;
     /// repeatable. With --peer or --join, the node does both
     #[arg(long, value_name = "URL", value_delimiter = ',')]
     pub nats: Vec<NatsServer>,
@@ -43,14 +42,14 @@ pub struct NodeArgs {
     /// File with the cluster's secret, 32 bytes or more
     #[arg(long, value_name = "FILE")]
     pub secret_file: Option<PathBuf>,
-    /// File with the cluster's previous secret, so that changing the secret signs nobody out
+    /// File with the cluster's previous secret, so that rotating the secret signs nobody out
     #[arg(long, value_name = "FILE")]
     pub former_secret_file: Option<PathBuf>,
     /// How many nodes, including this one, store a message on disk before it is acknowledged; if too few are reachable,
     /// it is acknowledged anyway within a quarter of a second
     #[arg(long, value_name = "COUNT", default_value_t = 2, value_parser = clap::value_parser!(u32).range(1..=7))]
     pub copies: u32,
-    /// Messages a second for a session, in bursts of four times that, and for an app, in bursts of 200 times that; 0 turns
+    /// Rate limit: messages a second for a session, in bursts of four times that, and for an app, in bursts of 200 times that; 0 turns
     /// off these limits, and also those on other requests and on connections
     #[arg(long, value_name = "COUNT", default_value_t = 5)]
     pub rate: u32,

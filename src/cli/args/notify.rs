@@ -15,7 +15,7 @@ pub(crate) struct NotifyArgs {
     /// Let notifications go to this private address or network, also by http and to other ports; repeatable
     #[arg(long, value_name = "NETWORK", value_delimiter = ',', value_parser = parse_network)]
     push_allow: Vec<IpNet>,
-    /// Where push services can reach you: mailto:ADDRESS, or an https URL [default: the page's address]
+    /// Where push services can reach you: mailto:ADDRESS, or an https URL [default: the web app's address]
     #[arg(long, value_name = "URL", value_parser = contact)]
     push_contact: Option<String>,
     /// Mail unseen mentions through this server: smtp://USER:PASSWORD@HOST:PORT (STARTTLS), or smtps://…

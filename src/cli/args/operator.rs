@@ -15,7 +15,7 @@ pub struct ForwardArgs {
     /// The webhook's name; messages of an app with this name are not posted
     #[arg(value_parser = UserName::parse, requires = "action")]
     pub name: Option<UserName>,
-    /// The open room whose messages are posted
+    /// The public room whose messages are posted
     #[arg(long, value_name = "ROOM", value_parser = room_name, requires = "to")]
     pub room: Option<RoomName>,
     /// The http or https URL; with USER:PASSWORD@ before the host for Basic authentication
@@ -27,7 +27,7 @@ pub struct ForwardArgs {
     /// Let the URL lead to this private address or network, such as 127.0.0.1 or 10.0.0.0/8
     #[arg(long, value_name = "NETWORK", value_delimiter = ',', requires = "to")]
     pub allow: Vec<String>,
-    /// End the webhook
+    /// Revoke the webhook
     #[arg(long, requires = "name")]
     pub off: bool,
     #[command(flatten)]
@@ -50,7 +50,7 @@ pub struct ClaimArgs {
 // It has no doc comment, which would replace the command's help.
 #[derive(Debug, Default, Args)]
 pub(crate) struct ClaimOptions {
-    /// Make a link for each active person whom nobody has claimed, and print them as a table (CSV)
+    /// Create a link for each active person whom nobody has claimed, and print them as a table (CSV)
     #[arg(long, conflicts_with = "name")]
     pub links: bool,
     /// Mail these links to the addresses in the export; the table has the links that were not mailed
@@ -62,7 +62,7 @@ pub(crate) struct ClaimOptions {
     /// How long the codes are valid [default: 1 for one person, 14 for all]
     #[arg(long, value_name = "N", value_parser = clap::value_parser!(u32).range(1..=i64::from(INVITATION_DAYS_MAX)))]
     pub days: Option<u32>,
-    /// Take the person back from their owner, or end their codes
+    /// Undo the claim of this person, or revoke their links
     #[arg(long, requires = "name", conflicts_with = "by")]
     pub undo: bool,
 }

@@ -57,7 +57,7 @@ pub enum PeopleCommand {
         #[command(flatten)]
         shell: Shell,
     },
-    /// Make an invitation to the chat: a code and a link
+    /// Create an invitation to the chat: a code and a link
     Invite {
         /// Rooms that the invited person enters
         #[arg(value_name = "ROOM", value_parser = room_name)]
@@ -80,7 +80,7 @@ pub enum PeopleCommand {
         #[command(flatten)]
         shell: Shell,
     },
-    /// Make a code with which a person sets a new password
+    /// Create a code with which a person sets a new password
     #[command(visible_alias = "reset-password")]
     Reset {
         /// The person's name in the chat, as `chat user list` lists it
@@ -100,7 +100,7 @@ pub enum PeopleCommand {
         /// Make it a bot, which also reads these rooms, reacts, and gets direct messages
         #[arg(long)]
         read: bool,
-        /// Make its token invalid
+        /// Revoke its token
         #[arg(long)]
         revoke: bool,
         #[command(flatten)]
@@ -124,7 +124,7 @@ pub enum PeopleCommand {
         /// Days for which messages are kept, or `forever` [default: show the current limit]
         #[arg(value_name = "DAYS", value_parser = retention_days)]
         days: Option<u32>,
-        /// An open room [default: all rooms, private ones and direct conversations too]
+        /// A public room [default: all rooms, private ones and direct conversations too]
         #[arg(long, value_name = "ROOM", value_parser = room)]
         room: Option<RoomRef>,
         /// Delete older messages at once, without the hour in which a mistake can be undone

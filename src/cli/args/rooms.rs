@@ -13,7 +13,7 @@ use crate::cli::settings::value_parsers::{room, user};
 /// Rename or archive a room: `chat room rename desgin design`, `chat room archive launch`
 #[derive(Debug, Args)]
 pub(crate) struct RoomArgs {
-    /// The action; `archived` lists the archived open rooms
+    /// The action; `archived` lists the archived public rooms
     #[arg(value_enum)]
     pub action: RoomAction,
     /// The room; a private one in quotes, as '&leads'

@@ -61,7 +61,7 @@ pub(crate) struct SignOnArgs {
     /// Who gets in, such as groups=staff, or "any"; repeatable, one match is enough
     #[arg(long, value_name = "CLAIM=VALUE", help_heading = HEADING)]
     signon_allow: Vec<Rule>,
-    /// Who is an administrator; repeatable [default: sign-on changes no rank]
+    /// Who is an administrator; repeatable [default: sign-on changes no role]
     #[arg(long, value_name = "CLAIM=VALUE", help_heading = HEADING)]
     signon_admin: Vec<Rule>,
     /// A rule that admits external members, who see only the rooms to which they are added; repeatable
@@ -70,7 +70,7 @@ pub(crate) struct SignOnArgs {
     /// Let a verified e-mail address claim the imported person who has it
     #[arg(long, help_heading = HEADING)]
     signon_claim: bool,
-    /// How many days a sign-on keeps somebody in the chat; 0 for good [default: 14]
+    /// Days until a sign-on expires; 0 for never [default: 14]
     #[arg(long, value_name = "N", value_parser = clap::value_parser!(u32).range(..=3650), help_heading = HEADING)]
     signon_days: Option<u32>,
     /// The word in "Sign in with …" [default: the provider's host]
@@ -210,7 +210,7 @@ impl SignOnArgs {
         if secret.len() < PROXY_SECRET_BYTES_MIN {
             return Err(format!(
                 "--signon-proxy-secret-file needs {PROXY_SECRET_BYTES_MIN} bytes or more; \
-                 `openssl rand -hex 32` makes a secret"
+                 `openssl rand -hex 32` generates a secret"
             ));
         }
         for rule in self.rules() {

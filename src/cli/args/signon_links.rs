@@ -6,10 +6,10 @@ use clap::Args;
 use super::people::Shell;
 use crate::cli::settings::value_parsers::user;
 
-/// List the members who use single sign-on, end a member's link, or move all links to a new issuer
+/// List the members who use single sign-on, disconnect a member from it, or move all members to a new issuer
 #[derive(Debug, Args)]
 pub(crate) struct SignOnLinksArgs {
-    /// End this member's link; the account and its devices stay, and no longer run out
+    /// Disconnect this member from single sign-on. They stay signed in, and their sessions no longer expire
     #[arg(long, value_name = "NAME", value_parser = user)]
     pub unlink: Option<UserRef>,
     /// The provider has a new issuer, and the same people: move the links from this one

@@ -9,10 +9,10 @@ use super::people::{PeopleCommand, Shell};
 // It has no doc comment, which would replace the help of its commands.
 #[derive(Debug, Default, Args)]
 pub(crate) struct TeamArgs {
-    /// Begin an invite-only chat for the team with this name, and print a link that makes its first user the owner
+    /// Create an invite-only chat for the team with this name, and print a link that makes its first user the owner
     #[arg(long, value_name = "NAME", value_parser = team_name, display_order = 0)]
     pub team: Option<String>,
-    /// The fewest characters of a new password, from 6 to 64 [default: 10]
+    /// Minimum length of a new password, from 6 to 64 [default: 10]
     #[arg(long, value_name = "N", value_parser = clap::value_parser!(u8).range(6..=64))]
     pub password_min: Option<u8>,
 }
@@ -31,7 +31,7 @@ pub(crate) struct TeamCommandArgs {
 const EXAMPLES: &str = "Examples:
   chat team name Acme Labs      rename the team; `-` removes the name
   chat team rooms general ops   new members land in these rooms; `-` for none
-  chat team invite              show the link for everybody, or make one
+  chat team invite              show the link for everybody, or create it
   chat team invite new          replace that link; `invite off` revokes it";
 
 /// `chat owner`, with or without the name that the released command needs.

@@ -20,8 +20,7 @@ use crate::cli::settings::value_parsers::{address, listen_address, origin};
 #[derive(Debug, Parser)]
 #[command(name = "chat-web", version)]
 #[command(
-    after_help = "The cluster's secret is $CHAT_SECRET_KEY or --secret-file; with loopback addresses \
-    only, one is made.\nExit codes: 0 done, 1 failed, 2 wrong usage."
+    after_help = "The cluster's secret is $CHAT_SECRET_KEY or --secret-file; it is generated if all addresses are loopback.\nExit codes: 0 done, 1 failed, 2 wrong usage."
 )]
 pub struct Web {
     /// Where browsers connect
@@ -59,8 +58,7 @@ pub(crate) struct AnyWeb {
 // The bridge's options that came after version 0.2.0. A doc comment would replace the help of its commands.
 #[derive(Debug, Default, Args)]
 pub(crate) struct BridgeArgs {
-    /// A host name that leads to this machine alone, such as b.chat.example.org; pages use it while their own bridge is
-    /// silent. With another scheme or port than the public address, give a URL
+    /// A host name that leads to this machine alone, such as b.chat.example.org; browsers fail over to it when another machine is down. Give a URL if its scheme or port differs from the public address
     #[arg(long, value_name = "HOST", value_parser = own_name)]
     pub own_name: Option<String>,
     /// A public address that the chat had before; browsers are redirected from there, and webhooks there keep working;
@@ -84,18 +82,17 @@ pub(crate) struct BridgeArgs {
 /// The host names, proxies and path through which people reach the page.
 #[derive(Clone, Debug, Args)]
 pub struct Reached {
-    /// An origin, such as https://chat.example, under which people open the chat's page or another page that may use
-    /// the bridge; repeatable
+    /// An origin, such as https://chat.example, of the web app or of another site that may use the bridge; repeatable
     #[arg(long, value_name = "URL", value_delimiter = ',', value_parser = origin)]
     pub origin: Vec<String>,
     /// A proxy whose X-Forwarded-For and Forwarded headers are trusted, or a network of them such as 10.0.0.0/8;
     /// repeatable
     #[arg(long, value_name = "ADDRESS", value_delimiter = ',', value_parser = network)]
     pub trusted_proxy: Vec<IpNet>,
-    /// The path below which a proxy serves the page, such as /chat/; needed if the proxy does not strip this prefix
+    /// The path below which a proxy serves the web app, such as /chat/; needed if the proxy does not strip this prefix
     #[arg(long, value_name = "PATH")]
     pub base_path: Option<BasePath>,
-    /// The URL at which people open the page, such as https://chat.example/, so that terminal clients can show links to
+    /// The URL at which people open the web app, such as https://chat.example/, so that terminal clients can show links to
     /// it; also counts as an --origin
     #[arg(long, value_name = "URL")]
     pub public_url: Option<PublicUrl>,
@@ -191,7 +188,7 @@ fn network(text: &str) -> Result<IpNet, String> {
     let address = text.parse::<IpAddr>().map(|address| address.to_canonical());
     let network = address.map(IpNet::from).or_else(|_| text.parse::<IpNet>());
     network.map_err(|_| {
-        "that is no IP address such as 127.0.0.1, and no network such as 10.0.0.0/8".to_owned()
+        "expected an IP address such as 127.0.0.1, or a network such as 10.0.0.0/8".to_owned()
     })
 }
 

@@ -47,7 +47,7 @@ enum Verb {
     },
     /// Create an app or a webhook, and print its token or URL
     Create(Create),
-    /// Change an app's rooms; if somebody else than its creator adds one, the token is replaced
+    /// Change an app's rooms; if somebody other than its creator adds a room, the token is replaced
     ///
     /// A webhook's URL posts only to the first room. After the first change, the chat cannot be downgraded to 0.4.0.
     Rooms {

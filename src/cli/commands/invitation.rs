@@ -65,7 +65,7 @@ struct Create {
     /// The external member's last day, such as 2027-03-31, 30d or 1month
     #[arg(long, value_name = "DAY", requires = "external")]
     until: Option<String>,
-    /// Days until the link expires; the access ends by --until [default: 7]
+    /// Days until the link expires; --until limits the person's access [default: 7]
     #[arg(long, value_name = "COUNT")]
     days: Option<String>,
     /// How many people can use the link [default: 1]

@@ -57,7 +57,7 @@ pub(super) async fn run(it: &Context, arguments: Arguments) -> Result<(), ExitEr
         Verb::Setup(command) => machine::run(&MachineArgs { command }).await,
         Verb::Forget { name } => {
             let shell = it.operator()?;
-            it.confirm(&[format!("The chat will stop waiting for {name}, and go on without the messages and bans that only it has.")], &format!("Forget {name}"), false).await?;
+            it.confirm(&[format!("The chat will stop waiting for {name}, and continue without the messages and bans that only it has.")], &format!("Forget {name}"), false).await?;
             let mut node = ControlClient::connect(shell.data.as_ref()).await?;
             let before = node.checkup().await?;
             node.ask(request::Forget { node: name.clone() })

@@ -27,7 +27,7 @@ pub(super) async fn prompt(
     loop {
         let there = typed_last.as_ref();
         let there = there.map_or(String::new(), |address| format!(" {address}"));
-        print!("Address (host:port), or Enter to go on trying{there}: ");
+        print!("Address (host:port), or Enter to keep trying{there}: ");
         std::io::stdout().flush().map_err(failure)?;
         let mut line = String::new();
         if input.read_line(&mut line).map_err(failure)? == 0 {
@@ -56,9 +56,9 @@ pub(super) async fn prompt(
 
 fn next_step(is_usual: bool) -> &'static str {
     if is_usual {
-        "Start one here with `chat up` in another terminal, or say where there is one."
+        "Start one here with `chat up` in another terminal, or enter a node's address."
     } else {
-        "Check the address, and that a node is running there; or say where there is one."
+        "Check the address, and that a node is running there; or enter another address."
     }
 }
 

@@ -202,7 +202,7 @@ fn update_file(change: impl FnOnce(&mut SavedNodes)) {
         && let Some(path) = file_path()
         && let Err(error) = private_file::replace_with_sync(&path, &known.to_text(), OnDisk::Later)
     {
-        tracing::debug!(%error, "the nodes that are known cannot be kept");
+        tracing::debug!(%error, "cannot save the list of known nodes");
     }
 }
 

@@ -72,7 +72,7 @@ pub(crate) fn register(listen: SocketAddr, node: &str, data: &Path, secret: &Sec
         private_file::replace(&path.join(record.address), &line)
     };
     if let Err(error) = told() {
-        tracing::debug!(%error, "no word can be left of where the node runs");
+        tracing::debug!(%error, "cannot save the node's address for other commands");
     }
 }
 
@@ -142,7 +142,7 @@ fn no_node_message() -> String {
         (true, false) => {
             let chat = std::env::current_exe().unwrap_or_else(|_| "chat".into());
             let chat = chat.display();
-            format!("this machine's node is a service, which root manages: type sudo {chat} …")
+            format!("this machine's node is a service, which root manages: run sudo {chat} …")
         }
         (false, _) => "no node of yours runs on this machine; run this as the user who runs one, \
                        or name its data folder with --data"

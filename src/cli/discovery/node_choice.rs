@@ -146,9 +146,8 @@ async fn warn_other_cluster(chosen: &str) {
     let others = running.iter().filter(|node| is_another(&node.cluster));
     let others: Vec<String> = others.map(|node| node.address.clone()).collect();
     if let Ok(other) = first_reachable(&others).await {
-        let line = format!(
-            "using the system at {chosen}; another one runs at {other}: choose with --node"
-        );
+        let line =
+            format!("using the chat at {chosen}; another one runs at {other}: choose with --node");
         print_notice("chat", &line);
     }
 }

@@ -5,7 +5,8 @@ use chat_protocol::{ErrorCode, Refusal};
 
 use super::exit_error::{ExitError, failure};
 
-pub(crate) const OLDER_NODE: &str = "the node has an older version: restart it with this one";
+pub(crate) const OLDER_NODE: &str =
+    "the node runs an older version than this command: restart the node";
 
 /// The outer error is that of the connection, and the inner one is the node's refusal.
 pub(crate) type Asked<A> = Result<Result<A, Refusal>, ExitError>;

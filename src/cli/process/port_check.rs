@@ -90,11 +90,10 @@ fn bind_error(wanted: &PortRequest, error: &io::Error) -> String {
     let (ip, port) = (address.ip(), address.port());
     match error.kind() {
         io::ErrorKind::AddrNotAvailable => format!(
-            "{option} {address}: {ip} is no address of this machine; `ip -brief address` lists those, and 0.0.0.0 \
-             stands for all"
+            "{option} {address}: {ip} is not an address of this machine; `ip -brief address` lists its addresses, and 0.0.0.0 means all of them"
         ),
         io::ErrorKind::PermissionDenied => format!(
-            "{option} {address}: ports below 1024 are not for everybody; choose another, or allow this program to \
+            "{option} {address}: ports below 1024 need privileges; choose another, or allow this program to \
              use {port}: sudo setcap cap_net_bind_service=+ep {}",
             std::env::current_exe().unwrap_or_default().display()
         ),

@@ -26,6 +26,6 @@ pub(crate) fn stopping() {
 
 fn send(state: &[NotifyState<'_>]) {
     if let Err(error) = sd_notify::notify(state) {
-        tracing::warn!("systemd cannot be told about the state of this service: {error}");
+        tracing::warn!("cannot notify systemd of the state of this service: {error}");
     }
 }

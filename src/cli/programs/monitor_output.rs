@@ -47,7 +47,7 @@ pub(crate) async fn run(args: &Tui) -> Result<(), ExitError> {
 }
 
 fn timeout_error(refused: Option<String>) -> ExitError {
-    let late = "the nodes gave no figures in time";
+    let late = "the nodes sent no statistics in time";
     failure(refused.map_or(late.to_owned(), |why| format!("{late}: {why}")))
 }
 

@@ -164,7 +164,7 @@ async fn warn_join_port(join: &[String], nodes: &[Node]) {
             let node = clean(&connect.node, false);
             tracing::warn!(
                 "--join {address}: clients connect to {node} there; other nodes connect to its --peer address, \
-                 whose port is {PEER_PORT} if nothing else was chosen"
+                 whose port is {PEER_PORT} by default"
             );
         }
     }

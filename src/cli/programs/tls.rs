@@ -58,7 +58,9 @@ pub(super) fn reload_on_hangup(
             match tls.as_ref().map(Tls::reload) {
                 Some(Ok(())) => tracing::info!("the certificate was read again"),
                 Some(Err(error)) => tracing::error!("the certificate stays as it was: {error}"),
-                None => tracing::info!("SIGHUP: there is no certificate to read again; going on"),
+                None => {
+                    tracing::info!("SIGHUP: ignored, because there is no certificate to reload")
+                }
             }
         }
     });

@@ -94,7 +94,7 @@ async fn connect(args: &Export, options: &ExportFiles) -> Result<Reader, ExitErr
         }
     };
     let notice =
-        "exporting as the operator: the open rooms, without private rooms and direct messages";
+        "exporting as the operator: the public rooms, without private rooms and direct messages";
     print_notice(PROGRAM, notice);
     Ok(Reader::Operator(data, Vec::new()))
 }

@@ -11,7 +11,7 @@ use crate::cli::admin::control_client::ControlClient;
 use crate::cli::discovery::local_nodes;
 use crate::cli::process::exit_error::{ExitError, failure};
 
-const OTHER_ANSWER: &str = "the node has answered with something else";
+const OTHER_ANSWER: &str = "the node's answer was unexpected";
 
 /// Returns the data folder of the node at an address, if this user runs that node on this machine.
 pub(super) fn data_of_node_at(address: &str) -> Option<PathBuf> {
@@ -39,7 +39,7 @@ pub(super) async fn choose_rooms(
     let find = |room: &RoomRef| {
         let found = rooms.iter().find(|(_, info)| info.room == room.to_string());
         let hint = "for a private room or a conversation, sign in with chat-tui first";
-        let lacking = || failure(format!("there is no open room {room}; {hint}"));
+        let lacking = || failure(format!("there is no public room {room}; {hint}"));
         found.cloned().ok_or_else(lacking)
     };
     wanted.iter().map(find).collect()

@@ -58,7 +58,9 @@ pub(crate) async fn wait(args: &Status) -> Result<(), ExitError> {
                 script.request_stats()?;
                 continue;
             }
-            ClientEvent::Offline { reason, .. } => Some(format!("the node is lost ({reason})")),
+            ClientEvent::Offline { reason, .. } => {
+                Some(format!("the connection to the node is lost ({reason})"))
+            }
             ClientEvent::Frame(frame) => match *frame {
                 ServerFrame::Stats(stats) if !stats.figures.is_empty() => {
                     recent.record(&stats);
@@ -165,7 +167,7 @@ fn what_is_missing(stats: &Stats, health: Option<Health>, recent: &EventCounts) 
     let is_silent = |name: &String| !stats.figures.iter().any(|figures| figures.node == *name);
     let mut names = stats.nodes.iter().map(|node| &node.name);
     if let Some(name) = names.find(|name| is_silent(name)) {
-        return Some(format!("{name} gives no figures yet"));
+        return Some(format!("{name} sends no statistics yet"));
     }
     let health =
         health.unwrap_or_else(|| released::health(stats, |_| RecentLoad::default(), Ts(0)));
@@ -174,11 +176,11 @@ fn what_is_missing(stats: &Stats, health: Option<Health>, recent: &EventCounts) 
         .iter()
         .find(|node| node.state == Presence::Awaited)
     {
-        return Some(clean(&format!("{} is not linked yet", node.name), false));
+        return Some(clean(&format!("{} is not connected yet", node.name), false));
     }
     if let Some(alarm) = health.alarms.iter().find(|alarm| alarm.kind.is_waiting()) {
         return Some(format!(
-            "{} waits for the other nodes' decisions",
+            "{} waits for the other nodes' account changes",
             alarm.node
         ));
     }
@@ -239,7 +241,7 @@ mod tests {
         };
         assert!(missing(&stats).starts_with("n2 is down"));
         stats.nodes[1].up = true;
-        assert_eq!(missing(&stats), "n2 gives no figures yet");
+        assert_eq!(missing(&stats), "n2 sends no statistics yet");
         stats.figures.push(figures("n2", "n1", false, 0));
         assert_eq!(
             missing(&stats),

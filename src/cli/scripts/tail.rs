@@ -119,7 +119,7 @@ impl Outage {
     /// reported recently.
     fn report(&mut self, now: Instant, reason: &str) -> Option<String> {
         let line = match self.reported_at {
-            None => format!("the node is lost ({reason}); trying to reach one"),
+            None => format!("the connection is lost ({reason}); reconnecting"),
             Some(told) if now >= told + OUTAGE_REPEAT => {
                 format!("no node answers yet ({reason}); still trying")
             }
@@ -357,7 +357,7 @@ mod tests {
         assert_eq!(
             told,
             [
-                "the node is lost (refused); trying to reach one",
+                "the connection is lost (refused); reconnecting",
                 "no node answers yet (refused); still trying",
                 "no node answers yet (refused); still trying",
             ]

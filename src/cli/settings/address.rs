@@ -20,7 +20,7 @@ pub(crate) const PEER_PORT: u16 = 9999;
 pub(super) const QUOTES: [char; 10] = ['"', '\'', '`', '“', '”', '„', '‘', '’', '«', '»'];
 
 const PORT_RANGE: &str = "the port is a number from 1 to 65535";
-const IPV6_BRACKETS: &str = "an IPv6 address stands in brackets: [::1]:9001";
+const IPV6_BRACKETS: &str = "put an IPv6 address in brackets: [::1]:9001";
 
 /// The parts of an address. At least one of them is set.
 struct ParsedAddress {
@@ -44,7 +44,8 @@ pub(crate) fn node_or_bridge_address(typed: &str) -> Result<String, String> {
     if !matches!(scheme.as_deref(), Some("http" | "https")) {
         return address(typed);
     }
-    let mut url = Url::parse(text).map_err(|error| format!("that is no address: {error}"))?;
+    let mut url =
+        Url::parse(text).map_err(|error| format!("that is not a valid address: {error}"))?;
     if url.scheme() == "http" && url.port().is_some_and(|port| NODE_PORTS.contains(&port)) {
         return address(typed);
     }
@@ -85,7 +86,7 @@ pub(crate) fn listen_address(typed: &str) -> Result<SocketAddr, String> {
         "localhost" => Ipv4Addr::LOCALHOST.into(),
         "*" => Ipv4Addr::UNSPECIFIED.into(),
         host => host.trim_matches(['[', ']']).parse().map_err(|_| {
-            "that is no IP address of this machine with a port, such as 127.0.0.1:9001 or, for all networks, \
+            "expected an IP address of this machine with a port, such as 127.0.0.1:9001 or, for all networks, \
              0.0.0.0:9001"
         })?,
     };
@@ -148,7 +149,7 @@ fn parse(typed: &str) -> Result<ParsedAddress, String> {
             ip.split('%')
                 .next()
                 .and_then(|ip| ip.parse::<Ipv6Addr>().ok())
-                .ok_or_else(|| format!("{ip} is no IPv6 address"))?;
+                .ok_or_else(|| format!("{ip} is not an IPv6 address"))?;
             (format!("[{ip}]"), after.strip_prefix(':'))
         }
         None if bare.matches(':').count() > 1 => return Err(IPV6_BRACKETS.to_owned()),
@@ -167,9 +168,9 @@ fn parse(typed: &str) -> Result<ParsedAddress, String> {
     if let Some(wrong) = host.chars().find(|c| !is_host_char(*c)) {
         return Err(match wrong {
             c if c.is_whitespace() => {
-                "an address has no spaces: it has the form host:port".to_owned()
+                "an address cannot contain spaces: it has the form host:port".to_owned()
             }
-            '@' => "an address has no user's name: it has the form host:port".to_owned(),
+            '@' => "an address cannot contain a user name: it has the form host:port".to_owned(),
             c => format!("a host has no {c:?} in its name"),
         });
     }
@@ -223,7 +224,7 @@ mod tests {
         for (typed, why) in [
             ("", "empty"),
             ("http://", "empty"),
-            ("two words", "no spaces"),
+            ("two words", "cannot contain spaces"),
             ("host:", "from 1 to 65535"),
             ("host:0", "from 1 to 65535"),
             ("host:70000", "from 1 to 65535"),
@@ -231,8 +232,8 @@ mod tests {
             ("::1", "brackets"),
             ("::1:9001", "brackets"),
             ("[::1", "brackets"),
-            ("[host]:1", "no IPv6 address"),
-            ("alice@host", "no user's name"),
+            ("[host]:1", "not an IPv6 address"),
+            ("alice@host", "cannot contain a user name"),
             ("a\\b", "no '\\\\'"),
         ] {
             let wrong = address(typed).unwrap_err();
@@ -259,7 +260,10 @@ mod tests {
         for (typed, why) in [
             (":9001", "0.0.0.0:9001 for all networks"),
             ("10.0.0.1", "the port is missing: write 10.0.0.1:PORT"),
-            ("node.example:9001", "no IP address of this machine"),
+            (
+                "node.example:9001",
+                "expected an IP address of this machine",
+            ),
         ] {
             let wrong = listen_address(typed).unwrap_err();
             assert!(wrong.contains(why), "{typed}: {wrong}");

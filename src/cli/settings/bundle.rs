@@ -157,7 +157,7 @@ fn read_for(user: Option<&User>, path: &Path) -> Result<String, String> {
         user.uid.as_raw() == about.uid() || allows(0o004) || (allows(0o040) && is_in_group(user))
     };
     if !about.is_file() || about.len() > FILE_BYTES_MAX || !user.is_none_or(may_read) {
-        return Err("it is no small file that the node's user may read".to_owned());
+        return Err("it must be a small file that the node's user can read".to_owned());
     }
     let mut bytes = Vec::new();
     file.read_to_end(&mut bytes)

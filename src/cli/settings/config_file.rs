@@ -109,7 +109,7 @@ pub(super) fn check_all(path: &Path) -> Result<(), ExitError> {
 /// option, the message says in which table the option belongs.
 fn unknown_table(name: &str) -> String {
     if let Some(homes) = tables_with(name) {
-        return format!("\"{name}\" stands in no table: write {homes} in a line above it");
+        return format!("\"{name}\" is outside of any table: write {homes} in a line above it");
     }
     let known = Program::ALL.map(header).join(", ");
     format!("there is no table or key \"{name}\"; tables are {known}")
@@ -327,7 +327,9 @@ fn help_summary(arg: &Arg) -> String {
 fn key_name<'a>(value: &'a DeValue<'_>) -> Result<&'a str, String> {
     match value {
         DeValue::String(text) => Ok(text),
-        _ => Err("a key is a string such as \"ctrl-k\", several stand in brackets".to_owned()),
+        _ => {
+            Err("a key is a string such as \"ctrl-k\", or a list of strings in brackets".to_owned())
+        }
     }
 }
 
@@ -365,7 +367,7 @@ pub(super) fn error_reason(error: &clap::Error) -> String {
         first.trim_start_matches("error: ").to_owned()
     });
     match why.as_str() {
-        "invalid digit found in string" => "that is no whole number".to_owned(),
+        "invalid digit found in string" => "that is not a whole number".to_owned(),
         _ => why,
     }
 }

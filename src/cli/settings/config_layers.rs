@@ -402,7 +402,7 @@ impl ConfigLayers {
             arg.help("Settings [default: ~/.config/chat/config.toml]")
         });
         command.mut_arg("log", |arg| {
-            arg.help("Log to standard error, `info` say [default: off]")
+            arg.help("Log level, such as `info` [default: off]")
         })
     }
 }

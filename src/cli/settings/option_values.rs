@@ -63,7 +63,7 @@ pub(super) fn expand_path(written: &OsStr) -> Result<(OsString, Option<String>),
     let told = expanded.shadowed.map(|meant| {
         let meant = escape_invisible(meant.as_os_str());
         format!(
-            "'{}' exists by that very name and stays in use: move it to {meant}",
+            "'{}' exists with that literal name, and stays in use: move it to {meant}",
             escape_invisible(written)
         )
     });

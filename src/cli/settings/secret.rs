@@ -70,8 +70,7 @@ pub(crate) fn warn_if_restored_with_another(data: &Path, used: &Secret) {
     if restored.is_some_and(|restored| restored.fingerprint() != used.fingerprint()) {
         let file = file.display();
         tracing::warn!(
-            "this node starts with another secret than its backup had, so everybody is signed out and the webhooks' addresses \
-             end. To keep them, start it with --secret-file {file}, or for `chat up` copy that file over \
+            "this node starts with a different secret than its backup had, so everybody is signed out and the webhook URLs stop working. To keep them, start it with --secret-file {file}, or for `chat up` copy that file over \
              ~/.local/share/chat/secret; if the change is wanted, remove that file"
         );
     }
@@ -113,8 +112,8 @@ fn parse(bytes: &[u8], place: &str) -> Result<Secret, String> {
             .trim_ascii()
             .len();
         format!(
-            "{place}: a secret has {SECRET_BYTES_MIN} bytes or more, and this one has {has}; \
-             `openssl rand -hex 32` makes one"
+            "{place}: a secret needs at least {SECRET_BYTES_MIN} bytes, and this one has {has}; \
+             `openssl rand -hex 32` generates one"
         )
     })?;
     if Secret::new(bytes).is_some_and(|by_bytes| by_bytes != secret) {
@@ -140,7 +139,7 @@ fn shared_secret() -> Result<Secret, ExitError> {
         .map_err(|_| {
             usage_error(format!(
                 "there is no home folder to keep the cluster's secret in: set ${SECRET_VARIABLE}; \
-                 `openssl rand -hex 32` makes one"
+                 `openssl rand -hex 32` generates one"
             ))
         })?
         .join("secret");
@@ -152,7 +151,7 @@ fn shared_secret() -> Result<Secret, ExitError> {
     };
     let bytes = bytes.map_err(|error| {
         failure(format!(
-            "the secret {} cannot be read or made: {error}; set ${SECRET_VARIABLE} instead",
+            "the secret {} cannot be read or created: {error}; set ${SECRET_VARIABLE} instead",
             path.display()
         ))
     })?;
@@ -197,7 +196,9 @@ mod tests {
         assert!(parse(&raw, "").unwrap() == Secret::new(&raw).unwrap());
         let short = parse(b"short\n", "--secret-file s").unwrap_err();
         assert!(
-            short.starts_with("--secret-file s: a secret has 32 bytes or more, and this one has 5")
+            short.starts_with(
+                "--secret-file s: a secret needs at least 32 bytes, and this one has 5"
+            )
         );
     }
 }

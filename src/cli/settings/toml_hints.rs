@@ -72,11 +72,11 @@ fn correct_line(line: &str) -> Option<(&'static str, String)> {
     let bare = without_comma.trim_matches(QUOTES);
     let quotes = without_comma.chars().filter(|c| QUOTES.contains(c)).count();
     let why = if separator != Some('=') {
-        "a key and its value have = between them"
+        "put = between a key and its value"
     } else if quotes % 2 == 1 {
         "a quotation mark is missing"
     } else if without_comma != value {
-        "no comma stands at the end"
+        "remove the comma at the end"
     } else {
         "put quotes around it"
     };
@@ -155,23 +155,23 @@ mod tests {
             ),
             (
                 "name: n1",
-                "a key and its value have = between them: write name = \"n1\"",
+                "put = between a key and its value: write name = \"n1\"",
             ),
             (
                 "\"name\": \"n1\",",
-                "a key and its value have = between them: write name = \"n1\"",
+                "put = between a key and its value: write name = \"n1\"",
             ),
             (
                 "name n1",
-                "a key and its value have = between them: write name = \"n1\"",
+                "put = between a key and its value: write name = \"n1\"",
             ),
             (
                 "rate: 5",
-                "a key and its value have = between them: write rate = 5",
+                "put = between a key and its value: write rate = 5",
             ),
             (
                 "name = \"n1\",",
-                "no comma stands at the end: write name = \"n1\"",
+                "remove the comma at the end: write name = \"n1\"",
             ),
             ("no-web = True", "it is true or false: write no-web = true"),
             ("[node", "a table's name stands in brackets: write [node]"),

@@ -40,7 +40,7 @@ pub(crate) fn room(text: &str) -> Result<RoomRef, String> {
 pub(crate) fn room_name(text: &str) -> Result<RoomName, String> {
     match room(text)? {
         RoomRef::Room(name) => Ok(name),
-        RoomRef::Private(_) => Err("that works with open rooms only".to_owned()),
+        RoomRef::Private(_) => Err("that works with public rooms only".to_owned()),
         RoomRef::Direct(_) | RoomRef::DirectUid(_) => {
             Err("that is a person, not a room".to_owned())
         }

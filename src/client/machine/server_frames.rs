@@ -259,7 +259,7 @@ impl Machine {
     fn fail_orphaned_writes(&mut self) {
         for nonce in self.outbox.take_all() {
             let message =
-                "the session has ended before this was acknowledged; it may have been stored";
+                "you were signed out before this was acknowledged; it may have been stored";
             let error = ErrorFrame::new(None, Refusal::new(ErrorCode::BadToken, message));
             self.emit(ClientEvent::Failed { nonce, error });
         }

@@ -40,7 +40,7 @@ pub enum DestinationError {
         "expected a URL that begins with http:// or https://; in a password, write / as %2F, ? as %3F and # as %23"
     )]
     NoHttpUrl,
-    #[error("{0} is no IP address, and no network such as 10.0.0.0/8")]
+    #[error("{0} is neither an IP address nor a network such as 10.0.0.0/8")]
     NoNetwork(String),
     #[error("cannot find the host {0}: {1}")]
     UnknownHost(String, std::io::Error),

@@ -76,7 +76,9 @@ impl Proxy {
         // The message leaves out the value, which may contain a password.
         let proxy = proxy.filter(|proxy| proxy.port().is_some());
         let proxy = proxy.ok_or_else(|| {
-            format!("the node's ${name} is no URL such as http://USER:PASSWORD@proxy.example:3128")
+            format!(
+                "the node's ${name} is not a URL such as http://USER:PASSWORD@proxy.example:3128"
+            )
         })?;
         Ok((proxy.is_local() || !destination.is_loopback()).then_some(proxy))
     }

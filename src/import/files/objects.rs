@@ -8,7 +8,7 @@ use serde::de::IgnoredAny;
 use super::text::{BYTE_ORDER_MARK, END_OF_FILE, TextFile};
 use super::{MIB, ReadError, unreadable};
 
-const CUT_OFF: &str = "is cut off: export it again";
+const CUT_OFF: &str = "is truncated: export it again";
 
 #[derive(Clone, Copy)]
 pub(crate) struct JsonFormat {

@@ -235,8 +235,9 @@ impl Downloader {
         for _ in 0..=REDIRECTS_MAX {
             let (address, mut headers) = self.with_tokens(&url);
             let destination = Destination::parse(&address, &self.allow);
-            let destination = destination
-                .map_err(|_| Failure::Refused("the address is no web address".to_owned()))?;
+            let destination = destination.map_err(|_| {
+                Failure::Refused("the address is not an http or https URL".to_owned())
+            })?;
             if from > 0 {
                 headers
                     .extend(HeaderValue::try_from(format!("bytes={from}-")).map(|it| (RANGE, it)));

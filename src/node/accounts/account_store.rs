@@ -438,7 +438,7 @@ impl AccountStore {
             }
             self.add(new).await;
             if self.repair.send_replace(None).is_some() {
-                tracing::warn!("another node has sent the damaged decisions again");
+                tracing::warn!("another node has sent the damaged account changes again");
             }
         }
         lock(&self.unstored).remove(&received);

@@ -65,7 +65,7 @@ pub(super) fn alarm_counts(shared: &Shared) -> answer::AlarmCounts {
 }
 
 fn require_operator(context: &RequestContext) -> Result<(), Refusal> {
-    let message = "only an administrator sees the figures of the nodes";
+    let message = "only an administrator sees the statistics of the nodes";
     let refusal = || Refusal::new(ErrorCode::Forbidden, message);
     context.user.admin.then_some(()).ok_or_else(refusal)
 }

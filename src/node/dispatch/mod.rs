@@ -217,7 +217,7 @@ impl RequestContext {
     }
 
     fn refusal_response(self, refusal: Refusal) -> Answer {
-        tracing::debug!(code = ?refusal.code, "a request was refused");
+        tracing::debug!(code = ?refusal.code, "a request was rejected");
         self.shared.metrics.refusals.inc();
         Answer::refused(self.re, refusal)
     }

@@ -125,7 +125,7 @@ pub(super) fn check_can_enter_another(user: &User) -> Result<(), Refusal> {
 }
 
 fn too_many_rooms() -> Refusal {
-    let message = format!("a session is in {SESSION_ROOMS_MAX} rooms at most; leave one first");
+    let message = format!("a session can be in {SESSION_ROOMS_MAX} rooms at most; leave one first");
     Refusal::new(ErrorCode::Forbidden, message)
 }
 

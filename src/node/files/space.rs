@@ -37,7 +37,7 @@ impl Files {
         (free <= settings.keep_free.saturating_add(settings.max)).then(|| {
             let (free, kept) = (ByteSize(free), ByteSize(settings.keep_free));
             let text = format!(
-                "the disk is nearly full: {free} are free, and the node refuses files that would leave less than {kept} (--keep-free)"
+                "the disk is nearly full: {free} are free, and the node rejects files that would leave less than {kept} (--keep-free)"
             );
             Alarm::new(AlarmKind::DiskLow, text)
         })

@@ -96,7 +96,7 @@ impl HealthWatch {
         let text = std::fs::read_to_string(data.join(FILE_NAME));
         let read = text.ok().map(|text| serde_json::from_str(&text));
         if let Some(Err(error)) = &read {
-            tracing::warn!(%error, "{FILE_NAME} is damaged, so nodes that are down now are not missed");
+            tracing::warn!(%error, "{FILE_NAME} is damaged, so nodes that are already down raise no alarm");
         }
         let mut record = read.and_then(Result::ok).unwrap_or_else(|| Record {
             folder: getrandom::u64().unwrap_or(now.0.unsigned_abs()),

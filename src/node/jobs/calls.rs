@@ -100,7 +100,7 @@ async fn deliver(shared: &Arc<Shared>, candidate: Candidate) {
         && message.reply_to.is_some()
         && let Err(error) = call_followers(shared, &room, &message).await
     {
-        tracing::warn!(%error, "cannot call the followers of a thread");
+        tracing::warn!(%error, "cannot notify the followers of a thread");
     }
     if let RoomKey::Room(name) = room {
         call_in_room(shared, name, message, is_new).await;

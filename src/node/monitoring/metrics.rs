@@ -129,25 +129,25 @@ impl Metrics {
             throttled: counter(
                 registry,
                 "throttled",
-                "Requests and connections refused by a rate limit",
+                "Requests and connections rejected by a rate limit",
             ),
             faults: counter(registry, "faults", "Requests that failed here"),
             slow_readers: gauge(
                 registry,
                 "slow_readers",
-                "Subscriptions reading from the log",
+                "Subscriptions reading from the database",
             ),
             replays: counter(
                 registry,
                 "replays",
                 "Slow readers that had to catch up from the database",
             ),
-            gaps: counter(registry, "gaps", "Readers told of a gap"),
+            gaps: counter(registry, "gaps", "Readers notified of a gap"),
             peer_port: PeerPortRefusals {
                 links: counter(
                     registry,
                     "peer_links_refused",
-                    "Peer connections and frames refused",
+                    "Peer connections and frames rejected",
                 ),
                 ..PeerPortRefusals::default()
             },

@@ -118,9 +118,9 @@ impl Health {
         let alarm = |(host, answers): (&&str, &Vec<&str>)| {
             let answer = answers.iter().min().unwrap_or(&"");
             let targets = if answers.len() == 1 {
-                "target"
+                "device or address"
             } else {
-                "targets"
+                "devices or addresses"
             };
             let text = format!(
                 "notifications through {host} fail for {} {targets}: {answer}",
@@ -164,7 +164,7 @@ mod tests {
         fail(FAILING_ALARM_US);
         assert_eq!(
             health.alarms(Ts(FAILING_ALARM_US))[0].text,
-            "notifications through push.example fail for 1 target: cannot be reached"
+            "notifications through push.example fail for 1 device or address: cannot be reached"
         );
         assert!(
             health

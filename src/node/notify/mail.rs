@@ -183,7 +183,8 @@ pub fn check_mail_address(text: &str) -> Result<String, Refusal> {
         ending.starts_with(char::is_alphabetic) && !address.user().contains(['"', '%', '!'])
     });
     let address = address.filter(|_| text.len() <= ADDRESS_BYTES_MAX);
-    let address = address.ok_or_else(|| Refusal::field("to", "is no address like ann@example.org"));
+    let address =
+        address.ok_or_else(|| Refusal::field("to", "is not an address like ann@example.org"));
     Ok(address?.to_string())
 }
 

@@ -65,7 +65,7 @@ pub fn new_push_key() -> Option<PushKey> {
 pub fn check_subscription(p256dh: &str, auth: &str) -> Result<(String, String), Refusal> {
     let subscription = Subscription::parse(p256dh, auth)?;
     let tried = subscription.encrypt(b"");
-    tried.map_err(|_| Refusal::field("p256dh", "is no public key of P-256"))?;
+    tried.map_err(|_| Refusal::field("p256dh", "is not a P-256 public key"))?;
     let Subscription { public, auth } = subscription;
     Ok((BASE64.encode(public), BASE64.encode(auth)))
 }

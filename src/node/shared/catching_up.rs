@@ -73,7 +73,7 @@ impl CatchUp {
     pub(crate) fn begin(&self, record: FolderRecord) {
         if record.has_lost_log {
             tracing::warn!(
-                "this node has lost its log, and fetches everything from the other nodes"
+                "this node has lost its database, and fetches everything from the other nodes"
             );
         }
         let alarm = Readiness::new(record.provenance).waiting_alarm(&Reason::Looking);

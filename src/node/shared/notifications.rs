@@ -201,11 +201,11 @@ impl Shared {
         let (host, answer) = (self.notifier.host_of(target), &failure.answer);
         let is_new = health.fail(uid, id, &host, failure, self.now());
         if failure.kind == FailureKind::Gone {
-            tracing::info!(%uid, host, answer, "a notification target has ended");
+            tracing::info!(%uid, host, answer, "a notification device is no longer registered");
             let removal = ExtensionChange::target_removed(uid.clone(), id.clone());
             let removed = self.decide(Author::Machine, "", vec![removal.into_change()]);
             if let Err(error) = removed.await {
-                tracing::warn!(%uid, host, %error, "cannot remove a notification target");
+                tracing::warn!(%uid, host, %error, "cannot remove a notification device");
             }
         } else if is_new {
             tracing::warn!(%uid, host, answer, detail = failure.detail, "cannot send a notification");

@@ -229,16 +229,16 @@ impl Readiness {
     pub(crate) fn waiting_alarm(&self, reason: &Reason) -> Alarm {
         let why = match reason {
             Reason::Looking => "it is looking for the other nodes".to_owned(),
-            Reason::Fetching => "it is fetching the other nodes' decisions. If that does not end, see whether one of them reports damage".to_owned(),
+            Reason::Fetching => "it is fetching the other nodes' account changes. If that does not finish, check whether one of them reports damage".to_owned(),
             Reason::Silent(places) => format!(
-                "it waits for the other nodes' decisions, and has a connection but no answer at {}. \
-                 If no node will answer there, type `chat machine forget all` on this node's machine; \
-                 removals that only they know then do not count",
+                "it waits for the other nodes' account changes, and has a connection but no answer at {}. \
+                 If no node will answer there, run `chat machine forget all` on this node's machine; \
+                 bans that only those nodes know of will then not apply",
                 places.join(", ")
             ),
             Reason::Unreached(places) => format!(
-                "it needs the other nodes' decisions, and cannot reach {}. \
-                 To begin a chat alone, type `chat machine forget all` on its machine, or start it with an empty data folder and without --join or --nats",
+                "it needs the other nodes' account changes, and cannot reach {}. \
+                 To begin a chat alone, run `chat machine forget all` on its machine, or start it with an empty data folder and without --join or --nats",
                 or_the_others(places)
             ),
         };
@@ -260,8 +260,8 @@ impl Readiness {
 /// Returns the alarm of a node that serves what a backup knew.
 pub(crate) fn unconfirmed_alarm(absent: &[String]) -> Alarm {
     let text = format!(
-        "{RESTORED} and has not heard from {}: it serves what the backup knew, so people who were removed since can sign \
-         in, and it deletes no expired messages. If the other nodes are gone for good, type `chat machine forget all` on its machine",
+        "{RESTORED} and has not heard from {}: it serves what the backup knew, so people who were banned since can sign \
+         in, and it deletes no expired messages. If the other nodes are gone for good, run `chat machine forget all` on its machine",
         or_the_others(absent)
     );
     Alarm::new(AlarmKind::ServesBackup, text)

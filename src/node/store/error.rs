@@ -26,13 +26,13 @@ pub enum StoreError {
         known: i64,
     },
     #[error(
-        "{} is not a log of this program: {reason}; name another folder with --data. If it was one, it is damaged: {}",
+        "{} is not a chat database: {reason}; name another folder with --data. If this is the right folder, the file is damaged: {}",
         path.display(),
         WAY_OUT
     )]
     NotALog { path: PathBuf, reason: String },
     #[error(
-        "SQLite {0} is too old, earlier ones than 3.51.3 can corrupt a log: build with the bundled one"
+        "SQLite {0} is too old, because versions before 3.51.3 can corrupt the database: build with the bundled SQLite"
     )]
     SqliteTooOld(String),
 

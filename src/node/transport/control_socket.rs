@@ -127,7 +127,7 @@ impl ControlConnection {
                 .await
                 .map_err(|refusal| refusal.message),
             Err(error) => Err(format!(
-                "the node cannot read the request; has it the same version? {error}"
+                "the node cannot read the request; does it run the same version? {error}"
             )),
         };
         let answer = answer.unwrap_or_else(|message| ControlAnswer::Refused { message });

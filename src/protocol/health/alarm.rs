@@ -210,7 +210,7 @@ impl AlarmKind {
             K::LogDamaged | K::DecisionDamaged => "database damaged",
             K::WaitsAsNew | K::WaitsAsRestored | K::WaitsAfterRestart => "node lets nobody in",
             K::ServesBackup => "node serves a backup",
-            K::NoLink => "no link between nodes",
+            K::NoLink => "no connection between nodes",
             K::NatsRefuses => "refused by NATS",
             K::NatsUnreachable => "no connection to NATS",
             K::NoSecondCopy => "no second copy",
@@ -283,7 +283,7 @@ impl AlarmKind {
             }
             K::JobCrashed => {
                 "journalctl -u chat-node -u chat-web     # on that machine, has the details for a bug report\n\
-                 systemctl restart chat-node chat-web     # ends the alarm"
+                 systemctl restart chat-node chat-web     # clears the alarm"
             }
             K::NobodyPaged | K::GroupEmpty => {
                 "chat group     # shows who is on call\n\
@@ -309,7 +309,9 @@ impl AlarmKind {
                  chat app revoke NAME     # stops an app that is out of control"
             }
             K::DuplicateName => "give each node its own --name, and restart it",
-            K::LogRolledBack => "systemctl restart chat-node     # on that machine, ends the alarm",
+            K::LogRolledBack => {
+                "systemctl restart chat-node     # on that machine, clears the alarm"
+            }
             K::TooManyOrigins => "keep /dev/shm between the starts of the nodes",
             K::Clock => {
                 "date -u     # on each machine, shows which clock is wrong\n\

@@ -73,7 +73,7 @@ fn down_alarm(member: &Member, all: &[(Member, Presence)], now: Ts) -> Alarm {
     // Forgetting the node forgets the bridge too.
     let is_with_node = all.iter().any(is_its_node);
     let fix = format!(
-        "systemctl restart {service}     # on {machine}, once that runs\n\
+        "systemctl restart {service}     # on {machine}, when that machine is back\n\
          chat doctor     # there, if it runs but is cut off\n\
          chat machine forget {name}     # on another machine, if it is gone for good"
     );
@@ -116,7 +116,7 @@ fn links_never_made(report: &NodeReport, nodes_up: &[&Member], now: Ts) -> Vec<A
     });
     let alarm = |other: &&Member| {
         let (name, address) = (&other.name, &other.address);
-        let text = format!("there was never a link to {name} ({address})");
+        let text = format!("there was never a connection to {name} ({address})");
         let alarm = Alarm::new(AlarmKind::NoLink, text).about(name);
         alarm.at(&report.node.name)
     };
@@ -135,7 +135,7 @@ fn single_bridge(members: &[(Member, Presence)]) -> Option<Alarm> {
     }
     let host = with_bridge.first()?;
     let text = format!(
-        "only {host} has a bridge: without that machine, the page, webhooks, SSH and IRC are gone"
+        "only {host} has a bridge: if that machine fails, the web app, webhooks, SSH and IRC are down"
     );
     Some(Alarm::new(AlarmKind::SingleBridge, text))
 }

@@ -61,7 +61,7 @@ pub fn exceeded_limits(figures: &NodeFigures, load: RecentLoad) -> Vec<Alarm> {
         let text = format!("its process uses {} of a core", percent(used));
         all.push(Alarm::new(AlarmKind::BusyProcessor, text));
     }
-    let refused = "over the limit were refused";
+    let refused = "over the limit were rejected";
     let failed = "failed because of an internal error";
     for (kind, requests, what) in [
         (AlarmKind::Throttling, load.throttled, refused),
@@ -80,7 +80,7 @@ pub fn certificate_alarm(certificate: &str, expires: Ts, now: Ts) -> Option<Alar
     let left_s = expires.0.saturating_sub(now.0) / 1_000_000;
     if left_s <= 0 {
         let ago = lasted(expires, now);
-        let text = format!("{certificate} expired {ago} ago: browsers refuse the page");
+        let text = format!("{certificate} expired {ago} ago: browsers cannot open the web app");
         return Some(Alarm::new(AlarmKind::CertificateExpired, text));
     }
     let text = format!("{certificate} expires in {}", lasted(now, expires));

@@ -16,9 +16,7 @@ pub struct PublicUrl(Url);
 
 /// The error for a string that is not a valid URL for the chat's web page.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, thiserror::Error)]
-#[error(
-    "that is no address of a page: it is like https://chat.example/ or http://10.0.0.1:8080/chat/"
-)]
+#[error("expected the web app's URL, such as https://chat.example/ or http://10.0.0.1:8080/chat/")]
 pub struct BadPublicUrl;
 
 impl PublicUrl {

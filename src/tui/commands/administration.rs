@@ -328,7 +328,7 @@ pub(super) fn rank(state: &mut State, arguments: &str) -> Outcome {
     let rank = match rank.as_str() {
         "member" => Rank::Member,
         "admin" | "administrator" => Rank::Administrator,
-        _ => return reject("which role? /rank NAME administrator, or member"),
+        _ => return reject("which role? /role NAME administrator, or member"),
     };
     ask(state, AccountRequest::Rank { user, rank })
 }

@@ -134,7 +134,7 @@ pub(super) fn ignore(state: &mut State, arguments: &str) -> Outcome {
         let names: Vec<&str> = names.iter().map(UserName::as_str).collect();
         state.show_flash(match names.as_slice() {
             [] => "nobody is ignored: /ignore NAME hides a person's messages".to_owned(),
-            names => format!("ignored: {}; /ignore NAME ends it", names.join(", ")),
+            names => format!("ignored: {}; /ignore NAME undoes it", names.join(", ")),
         });
         return Ok(Vec::new());
     };

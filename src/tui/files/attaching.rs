@@ -117,7 +117,9 @@ fn open(state: &mut State, source: Source, trigger: Trigger) -> Outcome {
         Source::Text(_) | Source::Clipboard => 1,
     };
     if attached + more > MESSAGE_FILES_MAX {
-        return Err(format!("a message has {MESSAGE_FILES_MAX} files at most"));
+        return Err(format!(
+            "a message can have {MESSAGE_FILES_MAX} files at most"
+        ));
     }
     state.files.jobs.push_back(FileJob::Open(source, trigger));
     Ok(Vec::new())

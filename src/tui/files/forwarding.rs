@@ -34,7 +34,7 @@ pub(crate) fn put_into_composer(state: &mut State, message: &Message) {
     if matches!(state.composer().purpose, Purpose::Edit(_)) {
         return state.flash_error("not forwarded: finish or cancel your edit first");
     } else if attached + files.len() > MESSAGE_FILES_MAX {
-        let why = format!("not forwarded: a message has {MESSAGE_FILES_MAX} files at most");
+        let why = format!("not forwarded: a message can have {MESSAGE_FILES_MAX} files at most");
         return state.flash_error(why);
     } else if !state.composer().has_room_for(&text[draft.len()..]) {
         return state.flash_error("not forwarded: send or clear your text here first");

@@ -187,7 +187,7 @@ fn title(target: &TargetInfo) -> String {
 fn what_it_gets(target: &TargetInfo) -> &'static str {
     match target.text {
         TargetText::All => "gets the text of all messages",
-        TargetText::Open => "gets the text of messages in open rooms only",
+        TargetText::Open => "gets the text of messages in public rooms only",
         TargetText::None => "gets no text of messages",
     }
 }

@@ -68,7 +68,7 @@ impl<T: SavedItem> SavedItems<T> {
                 };
                 (
                     items,
-                    Some(format!("not all that was kept can be read: {word}")),
+                    Some(format!("some saved state cannot be read: {word}")),
                 )
             }
             Err(error) => {
@@ -184,7 +184,7 @@ fn text(path: &Path) -> io::Result<String> {
     };
     if read as u64 == BYTES_MAX {
         return Err(io::Error::other(
-            "it is too large to be one of this program",
+            "it is too large to be a file of this program",
         ));
     }
     Ok(String::from_utf8_lossy(&bytes).into_owned())

@@ -133,7 +133,7 @@ fn two_nodes_that_never_linked_are_reported_through_a_third() {
     assert_eq!(shown.len(), 2);
     for ((node, words), other) in shown.iter().zip(["n3", "n2"]) {
         assert!(
-            words.starts_with(&format!("there was never a link to {other}")),
+            words.starts_with(&format!("there was never a connection to {other}")),
             "{node}: {words}"
         );
     }

@@ -241,7 +241,7 @@ fn the_monitoring_pane_warns_two_weeks_before_a_bridges_certificate_expires() {
         alarms(&mut alice, 13),
         [format!("WARNING {certificate} expires in 13 d")]
     );
-    let expired = format!("ALARM {certificate} expired 3 d ago: browsers refuse the page");
+    let expired = format!("ALARM {certificate} expired 3 d ago: browsers cannot open the web app");
     assert_eq!(alarms(&mut alice, -3), [expired]);
     alice.press(KeyCode::Enter);
     let shown = alice.screen();
@@ -401,7 +401,7 @@ fn a_node_that_sends_no_statistics_is_shown_with_a_warning() {
     receive_stats(&mut alice, silent);
     let screen = alice.screen();
     assert!(
-        screen.contains("silent") && screen.contains("WARNING n2: gives no figures"),
+        screen.contains("silent") && screen.contains("WARNING n2: sends no statistics"),
         "{screen}"
     );
 }

@@ -52,7 +52,7 @@ fn the_error_of_a_command_stays_visible_while_the_user_corrects_it() {
     let wrong = |alice: &TestClient| {
         alice
             .screen()
-            .contains("there is no command /jion, but /join;")
+            .contains("there is no command /jion. Did you mean /join?")
     };
     assert!(wrong(&alice));
     alice.press(KeyCode::Left);

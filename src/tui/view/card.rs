@@ -110,7 +110,7 @@ fn facts(state: &State, card: &Card, person: &Person) -> Vec<(String, Style)> {
         person
             .guest
             .then(|| "a guest, without an account".to_owned()),
-        (!groups.is_empty()).then(|| format!("called by {}", groups.join(", "))),
+        (!groups.is_empty()).then(|| format!("notified by {}", groups.join(", "))),
         (!shared.is_empty()).then(|| format!("in {}", shared.join(", "))),
         card.last_wrote.as_ref().map(|(room, ts)| {
             format!(

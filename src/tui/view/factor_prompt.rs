@@ -37,7 +37,7 @@ pub fn draw(
         .as_ref()
         .filter(|_| !matches!(prompt.purpose, FactorPurpose::Password))
     else {
-        let titles = (TITLE, "goes on", "cancels");
+        let titles = (TITLE, "continues", "cancels");
         return draw_prompt(
             state,
             titles,

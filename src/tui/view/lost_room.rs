@@ -19,7 +19,7 @@ pub fn draw(state: &State, text: &str, screen: Rect, buffer: &mut Buffer) {
     let height = rows.saturating_add(BORDER);
     let area = screen.centered(Constraint::Length(width), Constraint::Length(height));
     let goes_on = state.keys.first(Action::Send);
-    let title = goes_on.map_or(String::new(), |key| format!(" {key} goes on "));
+    let title = goes_on.map_or(String::new(), |key| format!(" {key} continues "));
     let inner = draw_panel(&title, state.theme.quiet(), area, buffer);
     draw_lines(lines, inner, buffer);
 }

@@ -59,9 +59,9 @@ pub fn draw_password(
     buffer: &mut Buffer,
 ) -> Option<Position> {
     let titles = match prompt.purpose {
-        _ if prompt.first.is_some() => ("once more", "goes on", "cancels"),
+        _ if prompt.first.is_some() => ("once more", "continues", "cancels"),
         PasswordPurpose::SignIn { .. } => ("password", "signs in", "cancels"),
-        PasswordPurpose::Current => ("current password", "goes on", "cancels"),
+        PasswordPurpose::Current => ("current password", "continues", "cancels"),
         PasswordPurpose::Ticket { .. } => ("choose a password", "joins", "cancels"),
         PasswordPurpose::New { .. } => ("new password", "saves it", "cancels"),
     };

@@ -185,7 +185,7 @@ impl Acme {
         match self.tls.renews_at() {
             Some(_) => tracing::info!("renewing the certificate for {host} at {authority}"),
             None => tracing::info!(
-                "ordering a certificate for {host} from {authority}; the page opens once it is here"
+                "ordering a certificate for {host} from {authority}; the web app opens when it has arrived"
             ),
         }
         let (turn, http) = (Turn::take(app).await, Http::default());
@@ -278,10 +278,14 @@ impl Acme {
         let end = date(self.tls.expires());
         Some(match self.tls.renews_at() {
             Some(_) => {
-                format!("the certificate for {host}, which ends {end}, was not renewed: {reason}")
+                format!(
+                    "the certificate for {host}, which expires {end}, was not renewed: {reason}"
+                )
             }
             None => {
-                format!("there is no certificate for {host}, so the page does not open: {reason}")
+                format!(
+                    "there is no certificate for {host}, so the web app does not open: {reason}"
+                )
             }
         })
     }
@@ -314,7 +318,7 @@ impl Acme {
         let (Some(pause), Some(failure)) = (&self.pause, self.failure()) else {
             let renewal = date(now + next);
             tracing::info!(
-                "the certificate for {host} is ready: it ends {end}, and is renewed {renewal}"
+                "the certificate for {host} is ready: it expires {end}, and is renewed {renewal}"
             );
             return;
         };

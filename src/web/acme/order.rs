@@ -131,7 +131,7 @@ async fn find_account(
                 if matches!(kind(&problem), "accountDoesNotExist" | "unauthorized") =>
             {
                 tracing::info!(
-                    "the certificate authority no longer knows the account: making a new one"
+                    "the certificate authority no longer knows the account: creating a new one"
                 );
             }
             Err(error) => return Err(error.into()),

@@ -30,7 +30,7 @@ pub(super) async fn run(app: &App, address: SocketAddr, origin: &str) {
     let listener = match TcpListener::bind(address).await {
         Ok(listener) => listener,
         Err(error) => {
-            return tracing::info!("http:// links do not lead to the page: {address}: {error}");
+            return tracing::info!("http:// links do not lead to the web app: {address}: {error}");
         }
     };
     let origin: Arc<str> = origin.into();

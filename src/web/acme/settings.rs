@@ -48,7 +48,7 @@ pub enum BadHostName {
         "give a host name that points to this address; a certificate for an IP address needs --tls-cert"
     )]
     Address,
-    #[error("that is no host name such as chat.example.org")]
+    #[error("expected a host name such as chat.example.org")]
     Other,
 }
 
@@ -57,7 +57,7 @@ pub enum BadHostName {
 pub struct Directory(Url);
 
 #[derive(Debug, thiserror::Error)]
-#[error("that is no https URL such as https://ca.example.org/acme/directory")]
+#[error("expected an https URL such as https://ca.example.org/acme/directory")]
 pub struct BadDirectory;
 
 impl HostName {

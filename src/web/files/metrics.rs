@@ -37,7 +37,7 @@ const GAUGES: &[Metric] = &[
     ),
     (
         "notification_targets_failing",
-        "Targets whose last request failed",
+        "Notification devices and addresses whose last request failed",
         |f| f.notifications.failing_targets,
     ),
 ];

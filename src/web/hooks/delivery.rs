@@ -57,8 +57,12 @@ impl<'a> Hook<'a> {
         let opened = Ts(jiff::Timestamp::now().as_microsecond());
         let session = AppSession::sign_in(app, caller, token, Presence::Hidden).await?;
         let room = session.user.rooms.first().cloned();
-        let room =
-            room.ok_or_else(|| HttpError::new(ErrorCode::BadToken, "no_service: that is no hook"))?;
+        let room = room.ok_or_else(|| {
+            HttpError::new(
+                ErrorCode::BadToken,
+                "no_service: that is not a webhook's URL",
+            )
+        })?;
         Ok(Hook {
             memory: &app.hooks.memory,
             bots: bot_names(&session.session).await?,

@@ -167,7 +167,7 @@ impl Provider {
             // would turn people away, and demote administrators.
             Err(_) if rules.can_judge(&signed) => {
                 tracing::warn!(
-                    "the sign-on goes on without userinfo, because the ID token has the claims for all rules"
+                    "the sign-on continues without userinfo, because the ID token has the claims for all rules"
                 );
                 return Ok(Claims(vec![signed]));
             }

@@ -130,8 +130,8 @@ impl Arguments {
             .text(name)
             .map(|text| serde_json::from_str(&text))
             .transpose();
-        let list =
-            list.map_err(|error| ApiError::invalid(format!("{name} is no JSON array: {error}")))?;
+        let list = list
+            .map_err(|error| ApiError::invalid(format!("{name} is not a JSON array: {error}")))?;
         Ok(list.unwrap_or_default())
     }
 

@@ -51,7 +51,7 @@ impl Bot {
         let token = bare_token(&token).to_owned();
         if !token.starts_with(APP_TOKEN_PREFIX) {
             let message =
-                "that is no token of an app: `chat app create NAME --room ROOM --read` makes one";
+                "that is not an app token: `chat app create NAME --room ROOM --read` creates one";
             return Err(ApiError::new("invalid_auth", message));
         }
         let session = AppSession::sign_in(&app, &caller, &token, presence).await?;
@@ -94,7 +94,7 @@ impl Bot {
     }
 
     pub(super) fn check_reads(&self) -> Result<(), ApiError> {
-        let message = "this app only sends: make it again with --read";
+        let message = "this app only sends: create it again with --read";
         self.may_read
             .then_some(())
             .ok_or_else(|| ApiError::new("missing_scope", message))

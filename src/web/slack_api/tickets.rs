@@ -61,7 +61,7 @@ pub(super) fn now() -> u64 {
 pub(super) fn expired() -> HttpError {
     HttpError::new(
         ErrorCode::Forbidden,
-        "this address has expired, or is not whole: ask for a new one",
+        "this address has expired, or is incomplete: ask for a new one",
     )
 }
 

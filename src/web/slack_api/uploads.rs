@@ -144,7 +144,7 @@ pub(super) async fn complete(call: &Call) -> Result<Value, ApiError> {
         let unknown = || {
             ApiError::new(
                 "file_not_found",
-                "that is no id from files.getUploadURLExternal",
+                "that is not an id from files.getUploadURLExternal",
             )
         };
         let id = file["id"]

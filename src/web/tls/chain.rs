@@ -217,7 +217,7 @@ impl fmt::Display for CertificateWarning {
         match self {
             CertificateWarning::Expired { of, at } => write!(
                 f,
-                "the certificate of {of} expired on {}, and browsers refuse it; renew it",
+                "the certificate of {of} expired on {}, and browsers reject it; renew it",
                 format_date(*at)
             ),
             CertificateWarning::ExpiresSoon { of, at } => write!(
@@ -227,20 +227,20 @@ impl fmt::Display for CertificateWarning {
             ),
             CertificateWarning::NotYetValid { of, from } => write!(
                 f,
-                "the certificate of {of} is valid from {} only, and browsers refuse it until then; is this machine's clock right?",
+                "the certificate of {of} is valid from {} only, and browsers reject it until then; is this machine's clock right?",
                 format_date(*from)
             ),
             CertificateWarning::IssuerMissing { of, issuer } => write!(
                 f,
                 "the certificate of {of} was issued by {issuer}, whose own certificate is not in the file; \
-                 browsers that do not know {issuer} refuse the page; add it behind the first one"
+                 browsers that do not know {issuer} reject the site's certificate; append the issuer's certificate to the file"
             ),
             CertificateWarning::NoHost { of } => write!(
                 f,
-                "the certificate of {of} names no host for browsers, which refuse it; make one with a subjectAltName"
+                "the certificate of {of} names no host for browsers, which reject it; create one with a subjectAltName"
             ),
             CertificateWarning::Ed25519 => f.write_str(
-                "the certificate has an Ed25519 key, which most browsers refuse; make one with ECDSA (P-256) or RSA",
+                "the certificate has an Ed25519 key, which most browsers reject; create one with ECDSA (P-256) or RSA",
             ),
         }
     }

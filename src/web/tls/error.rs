@@ -26,7 +26,7 @@ pub enum TlsError {
     BadCertificate { path: PathBuf, error: rustls::Error },
     #[error("--tls-cert {}: certificate {number} in it is damaged; copy the file again, whole", path.display())]
     Damaged { path: PathBuf, number: usize },
-    #[error("--tls-key {} is not the key of the certificate in --tls-cert {}; give the two that were made together", key.display(), certificate.display())]
+    #[error("--tls-key {} is not the key of the certificate in --tls-cert {}; use a matching certificate and key", key.display(), certificate.display())]
     NotItsKey { certificate: PathBuf, key: PathBuf },
 }
 
@@ -53,14 +53,12 @@ pub enum FileContent {
     )]
     Pkcs7,
     #[error(
-        "this is a request for a certificate; give the certificate that the authority made of it"
+        "this is a certificate signing request (CSR); use the certificate that the authority has issued"
     )]
     Request,
-    #[error("this key has a password; take it off: openssl pkey -in FILE -out key.pem")]
+    #[error("this key has a password; remove it: openssl pkey -in FILE -out key.pem")]
     Encrypted,
-    #[error(
-        "this is a key of ssh, not one for https; give the key that the certificate was made with"
-    )]
+    #[error("this is an SSH key; use the certificate's private key")]
     Ssh,
     #[error("this is the public key; give the private one")]
     PublicKey,

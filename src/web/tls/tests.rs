@@ -147,7 +147,7 @@ fn a_certificate_that_browsers_would_refuse_is_served_with_a_warning() {
     let doubts = |file: String| served_certificates(file, &office.key).1;
     assert_eq!(
         doubts(format!("{}{}", office.expired, office.intermediate)),
-        ["the certificate of localhost expired on 2001-02-03, and browsers refuse it; renew it"]
+        ["the certificate of localhost expired on 2001-02-03, and browsers reject it; renew it"]
     );
     let missing = doubts(office.server.clone());
     assert_eq!(missing.len(), 1, "{missing:?}");
@@ -220,7 +220,7 @@ fn an_invalid_certificate_file_is_reported_with_advice() {
         ),
         (
             pem_section("CERTIFICATE REQUEST").into(),
-            "c.pem: this is a request",
+            "c.pem: this is a certificate signing request",
         ),
         (
             pem_section("PKCS7").into(),
@@ -261,7 +261,7 @@ fn an_invalid_key_file_is_reported_with_advice() {
         (old_style.into(), "k.pem: this key has a password"),
         (
             pem_section("OPENSSH PRIVATE KEY").into(),
-            "k.pem: this is a key of ssh",
+            "k.pem: this is an SSH key",
         ),
         (
             pem_section("PUBLIC KEY").into(),

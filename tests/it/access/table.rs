@@ -13,8 +13,8 @@ use crate::ssh_keys_node::KEY;
 use crate::support::{config, test_secret_text};
 use crate::web_support::{Response, read_response};
 
-const FIRST_LINK: &str = "the sign-on link that made the account";
-const PASSWORD_LINK: &str = "a sign-on link made with the password";
+const FIRST_LINK: &str = "single sign-on that created the account";
+const PASSWORD_LINK: &str = "single sign-on that was connected with the password";
 
 struct Scene {
     node: RunningProgram,
@@ -257,8 +257,8 @@ impl Scene {
                 let found = ask_as_bridge(at, self.secret, question).await;
                 found["token"].is_string() && self.lets_in(found).await
             }
-            "notification targets" => self.is_ann_notified().await,
-            "the former password" => {
+            "notification devices and addresses" => self.is_ann_notified().await,
+            "the old password" => {
                 let code = self.ways.authenticator.recovery_code();
                 self.lets_ann_in(PASSWORD, &code).await
             }
@@ -271,13 +271,15 @@ impl Scene {
             "sign-in codes and reset links" => {
                 self.lets_in(json!({"ticket": ways.sign_in_code})).await
             }
-            "invitations that the person made" => self.invites(&ways.own_invitation, "ivo").await,
+            "invitations that the person created" => {
+                self.invites(&ways.own_invitation, "ivo").await
+            }
             "shared invitations that the person knows" => {
                 self.invites(&ways.shared_invitation, "sam").await
             }
             "apps that read" => self.app_sends(&ways.apps[0], "lobby").await,
             "webhooks of private rooms" => self.app_sends(&ways.apps[1], LEADS).await,
-            "webhooks of open rooms" => self.app_sends(&ways.apps[2], "lobby").await,
+            "webhooks of public rooms" => self.app_sends(&ways.apps[2], "lobby").await,
             _ => panic!("no test tries the row \"{row}\""),
         }
     }
@@ -289,15 +291,15 @@ impl Scene {
         wanted.sort_by_key(|(row, _)| [FIRST_LINK, PASSWORD_LINK].contains(row));
         for (row, _) in &wanted {
             let works = self.works(row).await;
-            seen.push((*row, if works { "stays" } else { "ends" }));
+            seen.push((*row, if works { "stays" } else { "revoked" }));
         }
         if let Some(request) = undo {
             self.for_both(request).await;
         }
-        if wanted.iter().any(|(_, cell)| *cell == "pauses") {
+        if wanted.iter().any(|(_, cell)| *cell == "paused") {
             for (row, cell) in &mut seen {
-                if *cell == "ends" && self.works(row).await {
-                    *cell = "pauses";
+                if *cell == "revoked" && self.works(row).await {
+                    *cell = "paused";
                 }
             }
         }

@@ -236,3 +236,12 @@ fn help_shows_the_current_names() {
     assert!(help("room rename --help").contains("chat room rename desgin design"));
     assert!(help("send --help").contains("<ROOM> [TEXT"));
 }
+
+#[tokio::test(flavor = "multi_thread")]
+async fn forgetting_a_running_node_and_an_unknown_node_give_different_errors() {
+    let team = Team::start().await;
+    team.shell("machine forget n1")
+        .assert_error(1, &["n1 is still running"]);
+    team.shell("machine forget n4")
+        .assert_error(1, &["no node or bridge named n4"]);
+}

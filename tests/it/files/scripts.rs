@@ -77,7 +77,7 @@ fn a_wrong_command_line_or_a_missing_file_sends_nothing() {
     send(&["--file", "-"]).assert_error(2, &["--file-name"]);
     send(&["--file", file.as_str()].repeat(11)).assert_error(2, &["10 files"]);
     chat.run("get", &node, &["https://example.org/a.txt"])
-        .assert_error(2, &["no link to a file"]);
+        .assert_error(2, &["not a link to a file"]);
     // A script may have such a variable for itself.
     let arguments = ["send", "--node", &node, "--room", "ops", "hello"];
     let mut command = chat.space.command("chat", &arguments);

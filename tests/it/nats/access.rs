@@ -141,7 +141,7 @@ async fn a_node_takes_the_server_that_accepts_it_and_names_the_others() {
             "chat-node",
             &["--listen", "127.0.0.1:0", "--nats", &only_bad],
         )
-        .assert_error(1, &["refuses the user or the password", "max_payload"]);
+        .assert_error(1, &["rejects the user or the password", "max_payload"]);
 }
 
 #[tokio::test]
@@ -211,7 +211,7 @@ async fn nodes_sign_in_with_a_jwt_and_take_a_renewed_one_without_a_restart() {
             "chat-node",
             &[&options[..], &["--listen", "127.0.0.1:0", "--log", "error"]].concat(),
         )
-        .assert_error(1, &["NATS refuses the login in", &file]);
+        .assert_error(1, &["NATS rejects the login in", &file]);
 
     write_login(&space, &first.credentials());
     let node = LoggedNode::start(&space, "n1", &options);

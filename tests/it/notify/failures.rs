@@ -57,7 +57,8 @@ async fn forbidden_keeps_the_target_and_raises_an_alarm_until_a_success() {
     let mut scene = Scene::new(AT_ONCE).await;
     scene.bob.say("ops", "ann, look").await;
     scene.service.next().await.answer("403 Forbidden").await;
-    let alarm = json!(["notifications through 127.0.0.1 fail for 1 target: 403 Forbidden"]);
+    let alarm =
+        json!(["notifications through 127.0.0.1 fail for 1 device or address: 403 Forbidden"]);
     wait_until("the alarm", async || alarms(&scene).await == alarm).await;
     let settings = notify(&mut scene.ann, json!({})).await;
     assert_eq!(settings["targets"][0]["problem"], "403 Forbidden");

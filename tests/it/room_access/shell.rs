@@ -57,7 +57,7 @@ fn an_operator_tidies_rooms_and_invites_an_external_member() {
 
     operator("invite design --external").assert_error(1, &["invite-only"]);
     operator("invite-only").assert_success();
-    operator("invite &leads").assert_error(2, &["open rooms only"]);
+    operator("invite &leads").assert_error(2, &["public rooms only"]);
     let invitation = operator("invite design --external --until 2099-03-31").assert_success();
     assert!(
         invitation.contains("who sees only design, until 2099-03-31 23:59"),

@@ -280,7 +280,7 @@ async fn a_direct_message_tells_a_member_that_their_sign_on_runs_out() {
         let told = carol
             .request(json!({"type": "history", "room": "@alarms"}))
             .await;
-        told.to_string().contains("runs out within three days")
+        told.to_string().contains("expires within three days")
     })
     .await;
 }

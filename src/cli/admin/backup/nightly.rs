@@ -158,7 +158,7 @@ impl Job {
         new.lacks = saved
             .lacking_settings
             .or(file.map(|it| format!("the file {it}")));
-        tracing::info!(file = %new.file.display(), "the nightly backup is made and verified");
+        tracing::info!(file = %new.file.display(), "the nightly backup is complete and verified");
         made.push(new);
         self.prune(made)
     }
@@ -265,7 +265,7 @@ fn check_complete(made: &[Made]) -> Result<(), Failure> {
         Some(lacks) if !made.iter().any(is_recent) => Err(Failure {
             text: format!("the nightly backup lacks {lacks}"),
             fix: "chat backup FILE     # on that machine, names all that is missing\n\
-                  mend that, or delete the message of a lost file; the last complete backup is kept"
+                  fix that, or delete the message of a lost file; the last complete backup is kept"
                 .to_owned(),
             wait_minutes: RECHECK_MINUTES,
         }),
@@ -274,7 +274,7 @@ fn check_complete(made: &[Made]) -> Result<(), Failure> {
 }
 
 fn not_made(reason: impl std::fmt::Display) -> String {
-    format!("the nightly backup was not made: {reason}")
+    format!("the nightly backup has failed: {reason}")
 }
 
 /// Returns the name under which a backup is written until it is verified.

@@ -83,7 +83,7 @@ fn for_service(
     let folder = &service.data;
     backup::restore(file, folder).map_err(|error| match error {
         BackupError::FolderInUse(_) => failure(format!(
-            "this machine's node has data already: type systemctl stop chat-web chat-node, and move {} away",
+            "this machine's node already has data: run `systemctl stop chat-web chat-node`, and move {} away",
             folder.display()
         )),
         error => failure(error),

@@ -59,7 +59,7 @@ pub(super) async fn run(file: &Path, own_name: Option<&HostName>) -> Result<(), 
             .any(|node| node.eq_ignore_ascii_case(&name))
     {
         return Err(failure(format!(
-            "the chat has a node called {name} already: give this machine another host name, with hostnamectl hostname NAME"
+            "the chat already has a node named {name}: give this machine another host name, with hostnamectl hostname NAME"
         )));
     }
     own_name.map_or(Ok(()), |name| check_own_name(name, &export))?;
@@ -134,8 +134,7 @@ fn check_data(service: &Service, secret: &Secret) -> Result<bool, ExitError> {
         return Ok(true);
     }
     Err(failure(format!(
-        "this machine has the data of another chat; nothing was changed. If that is not needed, type \
-         systemctl stop chat-web chat-node, and move {} away",
+        "this machine has the data of another chat; nothing was changed. If you do not need that data, run `systemctl stop chat-web chat-node`, and move {} away",
         service.data.display()
     )))
 }

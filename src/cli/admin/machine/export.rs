@@ -22,7 +22,7 @@ use crate::cli::settings::{dirs, secret};
 pub(super) async fn run() -> Result<(), ExitError> {
     if std::io::stdout().is_terminal() {
         return Err(usage_error(
-            "this prints the chat's secret. On the new machine, type: ssh THIS-MACHINE chat machine export | chat machine add -",
+            "this prints the chat's secret. On the new machine, run: ssh THIS-MACHINE chat machine export | chat machine add -",
         ));
     }
     let service = Service::read()?;

@@ -60,7 +60,7 @@ pub(super) async fn wait_for_node(data: &PathBuf) -> Result<(), ExitError> {
         sleep(POLL).await;
     }
     Err(failure(
-        "the node does not catch up: `chat doctor` says why. Then type this command again",
+        "the node does not catch up: `chat doctor` says why. Then run this command again",
     ))
 }
 

@@ -97,7 +97,7 @@ pub(crate) async fn run(command: &PeopleCommand) -> Result<(), ExitError> {
     match (command, answer) {
         (PeopleCommand::Owner { .. }, ServerFrame::Account(AccountAnswer::Ticket(_))) => {
             Err(failure(
-                "no owner yet, because owners need a password: type the same command again once there is one",
+                "no owner yet, because owners need a password: run the same command again after they have set a password",
             ))
         }
         (PeopleCommand::Close { .. }, _) if has_nobody(&mut node).await => {
@@ -184,7 +184,7 @@ fn hook_advice(name: &str, has_url: bool) -> Vec<String> {
             "Alertmanager, Grafana, GitHub and Slack-compatible tools can post to this address as {name}"
         ),
         "try it: curl ADDRESS -d '{\"text\":\"hello\"}'".to_owned(),
-        format!("it is shown only now; `chat app revoke {name}` ends it"),
+        format!("it is shown only now; `chat app revoke {name}` revokes it"),
     ];
     if !has_url {
         lines.push("replace ADDRESS-OF-THE-PAGE by the chat's address in the browser".to_owned());

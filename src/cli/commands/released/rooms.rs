@@ -68,7 +68,7 @@ pub(crate) async fn external(args: &ExternalArgs) -> Result<(), ExitError> {
     });
     if let Some(name) = args.name.as_ref().filter(|_| people.is_empty()) {
         return Err(failure(format!(
-            "{name} is no external member; with --add ROOM, a member becomes one"
+            "{name} is not an external member; to make them external, use --add ROOM"
         )));
     }
     show(&args.shell, all, "there are no external members")
@@ -97,7 +97,7 @@ pub(crate) fn plain_invite(
     let open = |room| match room {
         RoomRef::Room(name) => Ok(name),
         other => Err(usage_error(format!(
-            "{other}: that works with open rooms only, or with --external"
+            "{other}: that works with public rooms only, or with --external"
         ))),
     };
     let rooms = rooms.into_iter().map(open).collect::<Result<_, _>>()?;

@@ -46,7 +46,7 @@ pub(crate) fn find(
         Ok(folders[0].clone())
     });
     let folder = noted.unwrap_or_else(|error| {
-        tracing::warn!(%error, "the folder of this chat cannot be noted");
+        tracing::warn!(%error, "cannot save which folder this chat uses");
         let mut chats = KnownChats::read(state);
         let at = choose(&mut chats, server, addresses, earlier);
         chats.0[at].folders.remove(0)

@@ -30,7 +30,7 @@ pub(crate) fn parse_name(text: &str) -> Result<String, String> {
     match name_of(text) {
         Some(simple) if simple == name => Ok(name),
         Some(_) | None => Err(format!(
-            "a chat's name has at most {NAME_CHARS_MAX} letters, digits and hyphens, and is no port or localhost"
+            "a chat's name has at most {NAME_CHARS_MAX} letters, digits and hyphens, and cannot be a port number or localhost"
         )),
     }
 }
@@ -62,7 +62,7 @@ pub(crate) fn check_spelling(addresses: &[String]) -> Result<(), ExitError> {
         && let Some(near) = nearest(&word, names.iter().map(String::as_str))
     {
         return Err(usage_error(format!(
-            "there is no chat {word}, but {near}; for a host of that name, write {}",
+            "there is no chat {word}. Did you mean {near}? For a host of that name, write {}",
             addresses[0]
         )));
     }

@@ -33,7 +33,7 @@ pub(in crate::cli::scripts) fn open_all(
     let is_input = |path: &Path| path == Path::new("-");
     let inputs = options.file.iter().filter(|path| is_input(path)).count();
     if options.file.len() + options.forward.len() > MESSAGE_FILES_MAX {
-        let wrong = format!("a message has {MESSAGE_FILES_MAX} files at most");
+        let wrong = format!("a message can have {MESSAGE_FILES_MAX} files at most");
         return Err(usage_error(wrong));
     } else if inputs + usize::from(args.text.as_deref() == Some("-")) > 1 {
         return Err(usage_error("standard input can be one file or the text"));
@@ -84,7 +84,7 @@ fn spool(pipe: impl Read) -> io::Result<(File, u64)> {
     match io::copy(&mut pipe.take(PIPE_BYTES_MAX + 1), &mut file)? {
         size @ ..=PIPE_BYTES_MAX => Ok((file, size)),
         _ => Err(io::Error::other(format!(
-            "a pipe may bring {} at most; save it to a file first",
+            "a file from a pipe can be {} at most; save it to a file first",
             ByteSize(PIPE_BYTES_MAX)
         ))),
     }

@@ -86,12 +86,12 @@ fn an_invalid_config_file_is_reported_with_line_and_key() {
     );
     assert_eq!(
         wrong("[node]\nrate = \"5\"\n"),
-        "config.toml:2: \"rate\" in [node] is \"5\", but must be a number (Messages a second for a \
-         session, in bursts of four times that, and for an app, in bursts of 200 times that)"
+        "config.toml:2: \"rate\" in [node] is \"5\", but must be a number (Rate limit: messages a second for a session, in bursts of four times that, and for an app, in bursts of 200 times that)"
     );
     let value = wrong("\n[node]\n\nlisten = \"here\"\n");
     assert!(
-        value.starts_with("config.toml:4: \"listen\" in [node] is \"here\": that is no IP address"),
+        value
+            .starts_with("config.toml:4: \"listen\" in [node] is \"here\": expected an IP address"),
         "{value}"
     );
     assert_eq!(
@@ -141,8 +141,7 @@ fn an_invalid_key_binding_is_reported_with_line_key_and_value() {
     );
     assert_eq!(
         wrong("[tui.keys]\nhelp = 5\n"),
-        "config.toml:2: \"help\" in [tui.keys] is 5: a key is a string such as \"ctrl-k\", several \
-         stand in brackets"
+        "config.toml:2: \"help\" in [tui.keys] is 5: a key is a string such as \"ctrl-k\", or a list of strings in brackets"
     );
     assert_eq!(
         wrong("[tui.keys]\nquit = \"f9\"\nhelp = [\"f1\", \"f9\"]\n"),

@@ -9,8 +9,7 @@ use chat_protocol::fact::index::{is_short_form, named};
 use chat_protocol::{Origin, Seq, VersionVector};
 
 /// The message for the operator and for users while facts are damaged.
-pub(crate) const DAMAGED_FACTS: &str = "a decision about people is damaged on this node's disk, so the node lets \
-    nobody in until another node has sent it again; if no other node has it, stop this one, move its data folder away, \
+pub(crate) const DAMAGED_FACTS: &str = "a decision about people is damaged on this node's disk (an account change), so the node lets nobody in until another node has sent it again; if no other node has it, stop this one, move its data folder away, \
     and run `chat restore` with a backup";
 
 /// Facts by origin and `seq`, in the long or the short form, that have no effect yet.

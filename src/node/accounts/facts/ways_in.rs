@@ -226,22 +226,29 @@ mod tests {
             ("tokens of other devices", Way::Devices),
             ("file cookies", Way::Devices),
             ("SSH keys", Way::Devices),
-            ("notification targets", Way::Devices),
-            ("the former password", Way::Password),
+            ("notification devices and addresses", Way::Devices),
+            ("the old password", Way::Password),
             ("the authenticator app's seed", Way::Seed),
-            ("a sign-on link made with the password", Way::LinkByPassword),
-            ("the sign-on link that made the account", Way::FirstLink),
+            (
+                "single sign-on that was connected with the password",
+                Way::LinkByPassword,
+            ),
+            ("single sign-on that created the account", Way::FirstLink),
             ("sign-in codes and reset links", Way::Codes),
-            ("invitations that the person made", Way::OwnInvitations),
+            ("invitations that the person created", Way::OwnInvitations),
             (
                 "shared invitations that the person knows",
                 Way::SharedInvitations,
             ),
             ("apps that read", Way::ReadingApps),
             ("webhooks of private rooms", Way::PrivateWebhooks),
-            ("webhooks of open rooms", Way::OpenWebhooks),
+            ("webhooks of public rooms", Way::OpenWebhooks),
         ] {
-            let cells = row(way).map(|outcome| format!("{outcome:?}").to_lowercase());
+            let cells = row(way).map(|outcome| match outcome {
+                Stays => "stays",
+                Pauses => "paused",
+                Ends => "revoked",
+            });
             let line = format!("| {title} | {} |\n", cells.join(" | "));
             assert!(
                 manual.contains(&line),

@@ -49,21 +49,19 @@ impl KnownNodes {
         let mut alarms = Vec::new();
         if self.log_rolled_back {
             let text = "another node held more of this node's log than it did itself: its data folder was \
-                        set back to an earlier state; it has gone on under a new origin";
+                        set back to an earlier state; it continues under a new origin";
             alarms.push(Alarm::new(AlarmKind::LogRolledBack, text));
         }
         for (node, origin) in &self.diverged {
             let text = format!(
-                "the log of {origin} is not the same here and on {node}: one of the two disks has changed it; \
-                 stop the node whose copy is the wrong one, move its data folder away, and start it again"
+                "the log of {origin} is not the same here and on {node}: one of the two databases is corrupt; stop the node with the wrong copy, move its data folder away, and start it again"
             );
             alarms.push(Alarm::new(AlarmKind::LogsDiffer, text).about(origin.as_str()));
         }
         let refused = self.refusal_rate.per_minute();
         if refused >= REFUSED_ALARM {
             let text = format!(
-                "{refused} connections to the peer port were refused in a minute: \
-                 a node with another secret, or somebody who is no node"
+                "{refused} connections to the peer port were rejected in a minute: they come from a node with a different secret, or from another program"
             );
             alarms.push(Alarm::new(AlarmKind::OtherSecret, text));
         }

@@ -297,7 +297,7 @@ impl KnownNodes {
         if self.diverged.len() < DIVERGED_MAX
             && self.diverged.insert((node.to_owned(), origin.clone()))
         {
-            tracing::error!(%origin, first, last, node, "a log is not the same on two nodes");
+            tracing::error!(%origin, first, last, node, "the databases of two nodes differ");
         }
     }
 

@@ -76,7 +76,10 @@ impl OriginRenewal {
         let last_written = self.node.last_written();
         if clock.needs_new_log(last_written) && self.begin() {
             let ahead_us = last_written.0 - clock.now().0;
-            tracing::warn!(ahead_us, "the node's log is dated ahead of the time");
+            tracing::warn!(
+                ahead_us,
+                "the node's newest messages are dated in the future"
+            );
         }
     }
 

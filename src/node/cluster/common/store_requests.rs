@@ -23,7 +23,7 @@ pub async fn answer(node: &NodeHandle, frame: PeerFrame) -> Option<PeerFrame> {
                 return fact_sync::request_next(received, true, more);
             }
             if let Err(error) = node.take_facts(facts).await {
-                tracing::warn!(%error, "cannot store facts of a peer; it is asked again");
+                tracing::warn!(%error, "cannot store a peer's account changes; requesting them again");
             }
             None
         }

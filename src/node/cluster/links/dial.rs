@@ -287,7 +287,7 @@ async fn dial(shared: Arc<LinksState>, address: String) {
         if new {
             tracing::info!(
                 address,
-                "the node there belongs to another system: it has a different secret"
+                "the node there belongs to another chat: it has a different secret"
             );
         }
         return shared.record_attempt(&address, Some(&vain));

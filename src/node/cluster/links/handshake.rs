@@ -43,7 +43,7 @@ pub enum LinkError {
     Closed(io::Error),
     #[error(transparent)]
     Frame(#[from] PeerFrameError),
-    #[error("the first frame is no greeting")]
+    #[error("the first frame is not a greeting")]
     NotHello,
     #[error("version {0} of the peer protocol; this node speaks {PEER_PROTOCOL}")]
     Version(u32),
@@ -51,11 +51,13 @@ pub enum LinkError {
     WithoutFacts(String),
     #[error("{0} is older than {1}, which this chat needs: upgrade it")]
     TooOld(String, Version),
-    #[error("{0} writes the same log as this node: one of the two folders is a copy")]
+    #[error(
+        "{0} has the same database identity (origin) as this node: one of the two data folders is a copy"
+    )]
     SameLog(String),
     #[error("it is this node itself")]
     ThisNode,
-    #[error("there is a link to {0} already")]
+    #[error("{0} is already connected")]
     Duplicate(String),
     #[error("this node writes under a new origin")]
     OriginChanged,

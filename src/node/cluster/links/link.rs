@@ -37,7 +37,10 @@ pub async fn run(shared: Arc<LinksState>, opened: OpenedLink) {
     let node = hello.node.clone();
     let (origin, incarnation) = (hello.origin.clone(), hello.incarnation);
     if again {
-        tracing::debug!(node, "both sides had called: the better link stays");
+        tracing::debug!(
+            node,
+            "both sides connected at once, so one connection is closed"
+        );
     } else {
         tracing::info!(node, address = hello.peer_address, "linked");
     }
@@ -67,7 +70,7 @@ pub async fn run(shared: Arc<LinksState>, opened: OpenedLink) {
         );
         shared.table().remove(id);
         if shared.table().has_run(&origin, incarnation) {
-            tracing::debug!(node, "a better link to the node has taken this one's place");
+            tracing::debug!(node, "another connection to the node has replaced this one");
         } else {
             tracing::info!(node, reason = %ended, "link ended");
         }

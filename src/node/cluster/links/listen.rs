@@ -84,7 +84,7 @@ async fn accept_link(
         // dialing node logs the failed attempt, so no warning is needed here.
         Err(error) if shared.scans_ports && from.ip().is_loopback() && error.is_other_cluster() => {
             shared.refusals.links.inc();
-            tracing::debug!(%from, "a node of another system has called");
+            tracing::debug!(%from, "a node of another chat tried to connect");
         }
         Err(error) if error.is_refusal() => {
             shared.report_refused(&from.ip().to_string(), &error.with_advice());

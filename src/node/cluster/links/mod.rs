@@ -405,7 +405,7 @@ impl LinksState {
     fn report_refused(&self, address: &str, reason: &str) {
         self.refusals.links.inc();
         if self.warnings.should_warn(address) {
-            tracing::warn!(address, reason, "no link with a node there");
+            tracing::warn!(address, reason, "cannot connect to a node there");
         }
     }
 
@@ -413,7 +413,7 @@ impl LinksState {
     fn report_malformed(&self, node: &str, error: &PeerFrameError) {
         self.refusals.links.inc();
         if self.warnings.should_warn(node) {
-            tracing::warn!(node, %error, "a frame was passed over: is another version running there?");
+            tracing::warn!(node, %error, "a frame was skipped: is another version running there?");
         }
     }
 

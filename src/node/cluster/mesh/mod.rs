@@ -67,7 +67,7 @@ pub enum MeshError {
         address: SocketAddr,
         reason: std::io::Error,
     },
-    #[error("the links to other nodes cannot be secured: {0}")]
+    #[error("the connections to other nodes cannot be encrypted: {0}")]
     Tls(#[from] super::links::LinkTlsError),
 }
 

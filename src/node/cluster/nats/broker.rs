@@ -196,7 +196,7 @@ impl Broker {
             alarms.push(Alarm::new(AlarmKind::NatsUnreachable, text));
         }
         if self.has_foreign_messages() {
-            let text = "messages on NATS cannot be decrypted: a node with another secret, or somebody who is no node";
+            let text = "messages on NATS cannot be decrypted: they come from a node with a different secret, or from another program";
             alarms.push(Alarm::new(AlarmKind::OtherSecret, text));
         }
         alarms

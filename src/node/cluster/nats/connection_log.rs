@@ -90,7 +90,7 @@ impl ConnectionLog {
         if lock(&self.refusals).record(action, subject, Instant::now()) {
             tracing::warn!(%error, "the node's NATS user must publish and subscribe to chat.main.>");
         } else {
-            tracing::debug!(%error, "NATS refuses a subject");
+            tracing::debug!(%error, "NATS rejects a subject");
         }
     }
 

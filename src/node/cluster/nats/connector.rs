@@ -172,11 +172,11 @@ impl Connector {
     fn refused_login(&self) -> String {
         match &self.credentials {
             Some(NatsCredentials::File(path)) => format!(
-                "NATS refuses the login in {}: it is wrong, has expired or was revoked",
+                "NATS rejects the login in {}: it is wrong, has expired or was revoked",
                 path.display()
             ),
-            Some(_) => "NATS refuses the user or the password".to_owned(),
-            None => "NATS refuses a node without a login: give one with --nats-credentials FILE"
+            Some(_) => "NATS rejects the user or the password".to_owned(),
+            None => "NATS rejects a node without a login: give one with --nats-credentials FILE"
                 .to_owned(),
         }
     }

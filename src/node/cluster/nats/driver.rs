@@ -484,7 +484,7 @@ impl NatsDriver {
         {
             self.link_down(former, "the node has started again");
         }
-        tracing::info!(node = peer.name, "linked through NATS");
+        tracing::info!(node = peer.name, "connected through NATS");
         self.peers.insert(id, peer);
     }
 
@@ -493,7 +493,11 @@ impl NatsDriver {
         let Some(peer) = self.peers.remove(&id) else {
             return;
         };
-        tracing::info!(node = peer.name, reason, "link through NATS ended");
+        tracing::info!(
+            node = peer.name,
+            reason,
+            "the connection through NATS was closed"
+        );
         self.parts.holdings.remove_peer(id);
         lock(&self.soft_progress).link_lost(&peer.origin);
         if lock(&self.parts.nodes).link_down(self.now(), id, &peer.origin) {

@@ -139,7 +139,7 @@ async fn tell_of_replacement(shared: &Shared, actor: &Actor, maker: &Uid, app: &
             .tell_member(maker, &format!("replaced {}", at.0), &text)
             .await
     {
-        tracing::warn!(%error, "cannot tell a member that their app was replaced");
+        tracing::warn!(%error, "cannot notify a member that their app was replaced");
     }
 }
 

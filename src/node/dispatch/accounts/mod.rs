@@ -284,15 +284,17 @@ async fn forget_node(
         let message = "to forget a node, run chat machine forget NAME on a node's machine";
         return Err(forbidden(message.to_owned()));
     }
-    match shared.forget_node(node).await {
-        true => Ok(AccountOutcome::Done),
-        false => Err(Refusal::new(
-            ErrorCode::BadFrame,
-            format!(
-                "{node} is up, or no node or bridge that this one knows; chat doctor names those that are down"
-            ),
-        )),
+    if shared.forget_node(node).await {
+        return Ok(AccountOutcome::Done);
     }
+    let health = shared.judge_health();
+    let is_known = health.nodes.iter().any(|it| it.name == node)
+        || health.bridges.iter().any(|it| it.name == node);
+    let message = match is_known {
+        true => format!("{node} is still running: stop it first"),
+        false => format!("there is no node or bridge named {node}; `chat machine list` lists them"),
+    };
+    Err(Refusal::new(ErrorCode::BadFrame, message))
 }
 
 /// Finds the user whom a request names, and returns the user's id and name.

@@ -221,6 +221,6 @@ pub(super) async fn tell_of_team_link(shared: &Shared, uid: &Uid, changes: &[Cha
     if let Some(id) = ended
         && let Err(error) = shared.tell_member(uid, &id.0, text).await
     {
-        tracing::warn!(%uid, %error, "cannot tell a member that the team's link has ended");
+        tracing::warn!(%uid, %error, "cannot notify a member that the team link was revoked");
     }
 }

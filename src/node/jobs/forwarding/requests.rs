@@ -51,7 +51,7 @@ pub async fn create(
     if earlier.is_none() && shared.accounts.look(|accounts| accounts.forwards.len()) >= WEBHOOKS_MAX
     {
         let message =
-            format!("a chat has {WEBHOOKS_MAX} outgoing webhooks at most; revoke one first");
+            format!("a chat can have {WEBHOOKS_MAX} outgoing webhooks at most; revoke one first");
         return Err(Refusal::new(ErrorCode::Forbidden, message));
     }
     let (id, since) = match earlier.filter(|earlier| earlier.room == room) {

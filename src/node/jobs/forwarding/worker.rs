@@ -251,7 +251,7 @@ impl Worker {
 
     /// Ends the webhook on all nodes, unless the operator has just changed it. The end of the webhook cancels this task.
     async fn end(&mut self) {
-        tracing::warn!(webhook = %self.name, "{GONE}; the webhook ends");
+        tracing::warn!(webhook = %self.name, "{GONE}; the webhook is revoked");
         loop {
             let accounts = &self.shared.accounts;
             let revision = accounts.revision();
@@ -266,7 +266,10 @@ impl Worker {
                 .decide_unless_changed(revision, GONE, vec![change])
                 .await
             {
-                let reason = format!("{GONE}, but the webhook cannot end: {}", refusal.message);
+                let reason = format!(
+                    "{GONE}, but the webhook cannot be revoked: {}",
+                    refusal.message
+                );
                 self.pause_after_failure(&reason, None).await;
             }
         }

@@ -63,7 +63,7 @@ pub(super) async fn tell(shared: Arc<Shared>) {
             }
             Err(refusal) => {
                 tracing::warn!(
-                    "the owners cannot be told of an alarm yet: {}",
+                    "the owners cannot be notified of an alarm yet: {}",
                     refusal.message
                 );
                 retry_at = Instant::now() + backoff.fail(None);
@@ -93,7 +93,7 @@ pub(super) async fn tell_of_crash(shared: Arc<Shared>) {
     let mut backoff = Backoff::new(super::TICK);
     while let Err(refusal) = post(&shared, text.clone(), nonce).await {
         tracing::warn!(
-            "the owners cannot be told of the crash yet: {}",
+            "the owners cannot be notified of the crash yet: {}",
             refusal.message
         );
         sleep(backoff.fail(None)).await;
@@ -227,7 +227,7 @@ fn compose(notice: &Notice) -> String {
     for (_, told) in notice.begun.iter().take(LISTED_MAX) {
         let mut line = heading("Alarm:", told);
         if told.returns > 0 {
-            line.push_str(" again. Its end is told once it has stayed away for a while");
+            line.push_str(" again. You will be notified when it has stayed resolved for a while");
         }
         message.line(line);
     }

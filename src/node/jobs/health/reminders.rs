@@ -75,7 +75,7 @@ fn of_sign_on(accounts: &Accounts, uid: &Uid, now: Ts) -> Option<Reminder> {
     Some(Reminder {
         topic: format!("sign-on {} {when}", limit.until.0),
         text: format!(
-            "Your sign-on runs out within {when}. To stay in the chat and keep your notifications, sign on again {place}"
+            "Your sign-on expires within {when}. To stay in the chat and keep your notifications, sign on again {place}"
         ),
     })
 }
@@ -83,7 +83,9 @@ fn of_sign_on(accounts: &Accounts, uid: &Uid, now: Ts) -> Option<Reminder> {
 fn of_second_factor(accounts: &Accounts, uid: &Uid, now: Ts) -> Option<Reminder> {
     let why = match accounts.second_factor(uid) {
         _ if !accounts.is_second_factor_due(uid) => return None,
-        Some(_) => "The codes of your authenticator app have ended with the chat's former secret",
+        Some(_) => {
+            "The codes of your authenticator app stopped working when the chat's secret was rotated"
+        }
         None => "This chat requires two-factor authentication",
     };
     Some(Reminder {

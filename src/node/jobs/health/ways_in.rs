@@ -60,11 +60,11 @@ fn stopped_apps(accounts: &Accounts) -> Vec<Alarm> {
         let (why, fix) = match stop {
             AppStop::Maker => (
                 "its creator is banned, has become external, or is no longer in its room",
-                "let a member of that room make a webhook with another name, then end this one:",
+                "let a member of that room create a webhook with another name, then revoke this one:",
             ),
             AppStop::FormerSecret => (
-                "its token was made with a former secret",
-                "make it again under the same name, and give its sender the new address; or end it:",
+                "its token was created before the secret was rotated",
+                "create it again under the same name, and give its sender the new URL; or revoke it:",
             ),
         };
         let alarm = Alarm::new(AlarmKind::WebhookStopped, format!("the webhook {name} has stopped: {why}"));
@@ -114,7 +114,7 @@ fn other_issuers(accounts: &Accounts, issuer: &str) -> Vec<Alarm> {
     }
     let alarm = |(former, count)| {
         let text = format!(
-            "the bridge uses {issuer}, and takes those who sign on at {former} for strangers; members: {count}"
+            "the bridge uses {issuer}, and does not recognise members who signed on at {former}; members: {count}"
         );
         let fix = format!(
             "chat signon move {former} {issuer}     # if it is the same provider\n\

@@ -76,7 +76,7 @@ impl Shared {
     pub(crate) async fn tidy_facts_regularly(&self) {
         loop {
             if let Err(error) = self.accounts.upgrade_rows(&self.store).await {
-                tracing::warn!(%error, "cannot give the stored decisions their checksums yet");
+                tracing::warn!(%error, "cannot add checksums to the stored account changes yet");
             }
             self.confirmed().await;
             self.record_former_secret().await;
@@ -93,7 +93,7 @@ impl Shared {
         if let Some(change) = missing.filter(|_| !self.accounts.held().is_empty())
             && let Err(error) = self.decide(Author::Machine, "", vec![change]).await
         {
-            tracing::warn!(%error, "cannot record the change of the secret yet");
+            tracing::warn!(%error, "cannot record the rotation of the secret yet");
         }
     }
 
@@ -108,7 +108,7 @@ impl Shared {
             },
         );
         if let Err(error) = self.accounts.erase_spent_hashes(store, users, now).await {
-            tracing::warn!(%error, "cannot erase former password hashes and settings yet");
+            tracing::warn!(%error, "cannot erase old password hashes and settings yet");
         }
     }
 }

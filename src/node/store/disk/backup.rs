@@ -88,7 +88,7 @@ pub enum BackupError {
     NotReadable { path: PathBuf, reason: String },
     #[error("{} is not a node's data folder: it has no {LOG_FILE}", .0.display())]
     NoNode(PathBuf),
-    #[error("{} is no backup of a chat: {reason}", path.display())]
+    #[error("{} is not a backup of a chat: {reason}", path.display())]
     NoBackup { path: PathBuf, reason: &'static str },
     #[error("{} was cut short: it has {bytes} of {expected} bytes; {}", path.display(), OTHER_BACKUP)]
     CutShort {
@@ -163,9 +163,7 @@ pub fn save_contents(
     }
     let damaged = |what: String| BackupError::Damaged {
         path: log.clone(),
-        reason: format!(
-            "{what}; no backup was made. Back up another node. To repair this one, {WAY_OUT}"
-        ),
+        reason: format!("{what}; no backup was made. Back up another node; {WAY_OUT}"),
     };
     let not_read = |error| match error {
         StoreError::Damaged(what) => damaged(what),
@@ -351,7 +349,7 @@ fn sizes(file: &Path) -> Result<(u64, u64), BackupError> {
     let mut header = [0; HEADER_BYTES];
     let read = opened.read_exact(&mut header);
     read.map_err(|_| no_backup("it is too short"))?;
-    let size = database_size(&header).ok_or_else(|| no_backup("it is no database"))?;
+    let size = database_size(&header).ok_or_else(|| no_backup("it is not a database"))?;
     Ok((metadata.len(), size.bytes()))
 }
 

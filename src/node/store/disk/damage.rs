@@ -5,7 +5,7 @@ use std::sync::OnceLock;
 use crate::store::error::StoreError;
 
 /// Advice for an operator with a damaged log.
-pub(crate) const WAY_OUT: &str = "move the node's data folder away while it is stopped; then start it with --join or \
+pub(crate) const WAY_OUT: &str = "to replace the database, stop the node and move its data folder away; then start it with --join or \
     --nats to fetch everything from another node, or use `chat restore` with a backup";
 
 /// The first damage that a read or a write has met. Damage does not heal, so it stays until the node stops.

@@ -65,7 +65,7 @@ impl HighWaterMark {
             }
             Err(error) => {
                 let folder = marks.display();
-                tracing::info!(%folder, %error, "no mark of the log can be kept: each start begins a new origin");
+                tracing::info!(%folder, %error, "cannot record the database's newest position, so each start begins a new origin");
                 HighWaterMark {
                     path: PathBuf::new(),
                     file: None,
@@ -104,7 +104,7 @@ impl HighWaterMark {
                 // The write failed, so the file still holds an older mark, and after a restart the store might not
                 // notice that it has lost newer events. Removing the file makes the store begin a new origin at its
                 // next start, which is always safe.
-                tracing::warn!(%error, "the mark of the log cannot be kept any more");
+                tracing::warn!(%error, "cannot record the database's newest position any more");
                 let _ = std::fs::remove_file(&self.path);
                 (self.file, self.recorded) = (None, None);
             }
@@ -121,7 +121,7 @@ fn open(marks: &Path, log: &Path) -> io::Result<(PathBuf, File)> {
         .create(&folder)?;
     let owner = std::fs::symlink_metadata(&folder)?;
     if !owner.is_dir() || owner.uid() != log.uid() || owner.mode() & 0o077 != 0 {
-        return Err(io::Error::other("somebody else has made the folder"));
+        return Err(io::Error::other("another user has created the folder"));
     }
     remove_old(&folder);
     let path = folder.join(format!("{:x}-{:x}", log.dev(), log.ino()));

@@ -110,7 +110,7 @@ impl FolderRecord {
         if content < self.content {
             let lost = match content {
                 Content::Nothing => "all that it held",
-                Content::Events | Content::Facts => "its decisions about people",
+                Content::Events | Content::Facts => "its account changes",
             };
             self.start_over(joins, format!("{LOG_FILE} has lost {lost}"))?;
         } else if self.provenance == Provenance::Own && is_copy {

@@ -201,12 +201,12 @@ fn checksum_field(fields: &[u8]) -> String {
 
 fn changed_on_disk(origin: &Origin, seq: Seq) -> StoreError {
     StoreError::Damaged(format!(
-        "decision {seq} of {origin} has changed on the disk"
+        "account change {seq} of {origin} does not match its checksum"
     ))
 }
 
 fn damaged_key() -> StoreError {
-    StoreError::Damaged("a decision about people is not where it was stored".to_owned())
+    StoreError::Damaged("an account change is missing from the database".to_owned())
 }
 
 /// Returns the highest `seq` among the stored facts of the origin `oid`, or 0 if there are none.

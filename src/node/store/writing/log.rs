@@ -213,7 +213,7 @@ impl Log {
         self.heads.clear();
         self.hybrid_clock = HybridClock::default();
         self.own = origin::load(&self.conn, &self.interner)?
-            .ok_or_else(|| StoreError::Damaged("the log has no origin".to_owned()))?;
+            .ok_or_else(|| StoreError::Damaged("the database has no origin".to_owned()))?;
         self.soft_rev = crate::store::soft::soft_state::greatest_rev(&self.conn)?;
         self.last_fact = fact_rows::last_seq(&self.conn, self.own.0)?;
         for oid in all_oids(&self.conn)? {

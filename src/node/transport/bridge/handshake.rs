@@ -32,7 +32,7 @@ pub enum HandshakeError {
     Refused,
     #[error("it speaks TLS, but somebody between it and this node has prevented that")]
     TlsRemoved,
-    #[error("it speaks version {0} of the link, this node version {LINK_VERSION}")]
+    #[error("it speaks version {0} of the bridge protocol, and this node version {LINK_VERSION}")]
     Version(u32),
     #[error("it is older than {0}, which this chat needs: upgrade it")]
     TooOld(Version),

@@ -132,7 +132,7 @@ pub(super) async fn run(shared: Arc<Shared>, socket: ClientSocket, input: Vec<u8
     let version = Version::of_bridge(name);
     while version >= link.shared.accounts.gate.required() && link.step().await {}
     link.shutdown().await;
-    tracing::info!(bridge = ?name, "a bridge's link has ended");
+    tracing::info!(bridge = ?name, "a bridge has disconnected");
 }
 
 impl BridgeLink {
@@ -180,7 +180,7 @@ impl BridgeLink {
         let drained = self.fill_output();
         let waiting = self.output.len();
         if let Err(error) = self.output.write(&mut self.socket) {
-            tracing::debug!(%error, "a bridge's link broke");
+            tracing::debug!(%error, "the connection to a bridge has failed");
             self.is_over = true;
         }
         // While the output buffer is full, the link reads no input. A shrinking buffer is then the only sign that the
@@ -274,7 +274,7 @@ impl BridgeLink {
             Ok(ReceiveOutcome::Open) => {}
             Ok(ReceiveOutcome::Closed) => self.is_over = true,
             Err(error) => {
-                tracing::debug!(%error, "a bridge's link broke");
+                tracing::debug!(%error, "the connection to a bridge has failed");
                 self.is_over = true;
             }
         }
@@ -282,7 +282,7 @@ impl BridgeLink {
 
     /// Ends the link, because the web bridge has violated the protocol.
     pub(super) fn abort(&mut self, why: &str) {
-        tracing::warn!("a bridge's link is ended: {why}");
+        tracing::warn!("closing the connection to a bridge: {why}");
         self.is_over = true;
     }
 

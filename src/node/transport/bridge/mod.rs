@@ -40,7 +40,7 @@ pub async fn serve(shared: Arc<Shared>, mut socket: ClientSocket, hello: BridgeH
                 .map(|address| address.ip().to_string());
             let from = from.unwrap_or_else(|_| "an address that is gone".to_owned());
             if shared.bridge_warnings.should_warn(&from) {
-                tracing::warn!(from, %error, "a connection that would be a bridge is refused");
+                tracing::warn!(from, %error, "a bridge's connection was rejected");
             }
         }
     }

@@ -88,13 +88,13 @@ impl BridgeLink {
                     self.shared.replicator().soft_changed();
                 }
                 Err(error) => {
-                    tracing::warn!(%error, url, "the address of a bridge's page is ignored")
+                    tracing::warn!(%error, url, "a bridge's public URL is ignored")
                 }
             },
             None => match (AskLine::read(line), read_entrances(line)) {
                 (Some(ask), _) => self.start_ask(&ask),
                 (_, Some(entrances)) => self.bridge.set_entrances(entrances),
-                (None, None) => self.abort("it said something that this node does not know"),
+                (None, None) => self.abort("it sent a frame that this node does not know"),
             },
         }
     }

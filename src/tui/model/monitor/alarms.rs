@@ -67,7 +67,7 @@ pub(crate) fn with_advice(cluster: &Cluster) -> Vec<health::Alarm> {
         .values()
         .filter(|node| node.state == NodeState::Silent);
     all.extend(silent.map(|node| {
-        let text = "gives no figures within a second";
+        let text = "sends no statistics within a second";
         health::Alarm::new(AlarmKind::SlowDeliveries, text).at(&node.name)
     }));
     all.sort_by_key(|alarm| alarm.level);

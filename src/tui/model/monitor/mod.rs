@@ -18,7 +18,7 @@ use self::machines::{MACHINES, MachineRow, machines};
 
 /// The text for users who may not see the nodes' statistics.
 pub const NOT_ADMIN_TEXT: &str = "the monitoring pane is for administrators: on a node's own machine, as the user \
-     who runs the node, type chat-tui --monitor";
+     who runs the node, run chat-tui --monitor";
 
 /// The state of the monitoring pane.
 #[derive(Clone, Debug, Default)]

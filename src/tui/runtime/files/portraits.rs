@@ -25,7 +25,7 @@ pub(super) fn scale(path: &str) -> Finished {
         }
         let bytes = fs::read(&file.path).map_err(|error| format!("{path}: {error}"))?;
         pictures::profile_picture(&bytes)
-            .ok_or(format!("{path} is no JPEG, PNG, GIF or WebP image"))
+            .ok_or(format!("{path} is not a JPEG, PNG, GIF or WebP image"))
     });
     FileEvent::OwnPicture(jpeg).into()
 }

@@ -170,7 +170,7 @@ fn hints(state: &State, area: Rect, buffer: &mut Buffer) {
     let key = |pane, does: &str| hint(state, KeyAction::Released(Action::Pane(pane)), does);
     let feature = |action, does: &str| hint(state, KeyAction::Feature(action), does);
     let pause = if monitor.is_paused() {
-        "go on"
+        "resume"
     } else {
         "pause"
     };

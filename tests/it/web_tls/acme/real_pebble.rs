@@ -15,7 +15,7 @@ use crate::tui_support::{HomeDir, Terminal};
 const LONG_S: u64 = 90 * 86_400;
 const SHORT_S: u64 = 9;
 
-const READY: &str = "is ready: it ends";
+const READY: &str = "is ready: it expires";
 const ORDERED: &str = "Added order";
 
 fn start(space: &Workspace, pebble: &Pebble) -> (Chat, Visitor) {

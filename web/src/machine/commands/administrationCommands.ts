@@ -87,7 +87,7 @@ export function changeRank(context: UpdateContext, _room: Room, argument: string
     name,
     "Change role",
     { action: "set_role", role: role === "member" ? role : "administrator" },
-    "/rank NAME administrator, or member",
+    "/role NAME administrator, or member",
   );
 }
 

@@ -118,7 +118,7 @@ export const COMMAND_GROUPS: { title: string; commands: CommandHelp[] }[] = [
     title: "Moderation",
     commands: [
       ["expel", "NAME", "remove somebody from a private room"],
-      ["manager", "NAME", "make a member a moderator of this private room"],
+      ["moderator", "NAME", "make a member a moderator of this private room"],
       [
         "silence",
         "NAME MINUTES [REASON]",
@@ -151,7 +151,7 @@ export const COMMAND_GROUPS: { title: string; commands: CommandHelp[] }[] = [
       ["unban", "NAME", "let somebody in again, as an administrator"],
       ["erase", "NAME", "ban somebody and erase all their messages, as an owner"],
       ["reset", "NAME", "a link with which somebody chooses a new password, as an administrator"],
-      ["rank", "NAME RANK", "make somebody administrator, or member again, as an owner"],
+      ["role", "NAME ROLE", "make somebody administrator, or member again, as an owner"],
       ["access", "[open|invite-only]", "let everybody in, or make the chat invite-only, as an owner"],
       ["audit", "", "the audit log, as an administrator or moderator"],
       ["health", "", "the chat's alarms, nodes and bridges, as an administrator"],

@@ -76,7 +76,7 @@ export function makeManager(context: UpdateContext, room: Room, name: string): C
   const problem = memberProblem(context, room);
   if (problem !== null) return warningNote(problem);
   const member = room.members.find((one) => hasName(one, name));
-  if (!member) return warningNote(name === "" ? "Whom? /manager NAME" : `${name} is not in ${room.name}.`);
+  if (!member) return warningNote(name === "" ? "Whom? /moderator NAME" : `${name} is not in ${room.name}.`);
   const frame = { type: "member", room: room.name, user: `=${member.uid}`, on: true, manager: true } as const;
   requestWithToast(context, frame, `${member.name} is a moderator of ${room.name} now.`);
   return null;

@@ -18,7 +18,7 @@ impl Driver {
         self.tasks.spawn_boxed(async move {
             let read = node.events_after(&origin, after, limit, BATCH_BYTES_MAX);
             let events = read.await.unwrap_or_else(|error| {
-                tracing::warn!(%error, "cannot read the log for a peer");
+                tracing::warn!(%error, "cannot read the database for a peer");
                 Vec::new()
             });
             let served = MeshInput::RangeRead {
@@ -41,7 +41,9 @@ impl Driver {
         self.tasks.spawn_boxed(async move {
             let hash = node.hash(&origin, after, up_to).await;
             let hash = hash
-                .inspect_err(|error| tracing::warn!(%error, "cannot read the log to compare it"))
+                .inspect_err(
+                    |error| tracing::warn!(%error, "cannot read the database to compare it"),
+                )
                 .ok();
             let piece = (origin, after, up_to);
             inputs.send(MeshInput::Hashed { piece, of, hash }).await;

@@ -197,7 +197,7 @@ impl NatsDriver {
             let (node, limit) = (&parts.node, limit.clamp(1, PULL_EVENTS_MAX));
             let read = node.events_after(&origin, after.min(SEQ_END), limit, BATCH_BYTES_MAX);
             let events = read.await.unwrap_or_else(|error| {
-                tracing::warn!(%error, "cannot read the log for a peer");
+                tracing::warn!(%error, "cannot read the database for a peer");
                 Vec::new()
             });
             let held = node.last_seq(&origin);

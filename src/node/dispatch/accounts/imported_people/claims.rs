@@ -52,7 +52,7 @@ pub(crate) async fn claim(
     let (owner, _) = find_person(shared, by)?;
     if owner == uid {
         return Err(forbidden(format!(
-            "{by} is the imported person, and no user"
+            "{by} is the imported person, not a user"
         )));
     }
     hand_over(shared, &uid, &owner, "").await?;

@@ -127,7 +127,7 @@ async fn turn_on(
 pub(super) async fn tell(shared: &Shared, uid: &Uid, notice: &str) {
     let topic = format!("second factor {}", shared.now().0);
     if let Err(error) = shared.tell_member(uid, &topic, notice).await {
-        tracing::warn!(%uid, %error, "cannot tell a member that their second factor has changed");
+        tracing::warn!(%uid, %error, "cannot notify a member that their second factor has changed");
     }
 }
 

@@ -35,7 +35,7 @@ pub(super) async fn remove_lapsed(shared: &Shared, issuer: &str) {
             Ok(false) => {}
             // The next sign-on tries again.
             Err(error) => {
-                return tracing::warn!(%error, "cannot remove the members whose sign-on has run out");
+                return tracing::warn!(%error, "cannot remove the members whose sign-on has expired");
             }
         }
     }
