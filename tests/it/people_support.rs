@@ -2,15 +2,13 @@
 //! the past, so that the tests can simulate the passing of time.
 
 use std::path::Path;
-use std::time::Duration;
 
 use chat::node::Tuning;
 use serde_json::{Value, json};
-use tokio::time::{Instant, sleep};
 
-use crate::cluster::{ClusterNode, wait_linked};
+use crate::cluster::{ClusterNode, wait_linked, wait_until};
 use crate::moderation::promote;
-use crate::support::{Client, DEADLINE, TestNode};
+use crate::support::{Client, TestNode};
 
 pub const PASSWORD: &str = "tea at four";
 pub const MINUTE_US: i64 = 60 * 1_000_000;
@@ -70,28 +68,8 @@ pub async fn mend(one: &ClusterNode, two: &ClusterNode) {
 /// Waits until all nodes have stored the same decisions about users, such as ranks and removals.
 pub async fn wait_agreed(nodes: &[&ClusterNode]) {
     let held = |node: &ClusterNode| node.node.shared().accounts.held();
-    let (began, mut looks) = (Instant::now(), 0);
-    while nodes.iter().any(|node| held(node) != held(nodes[0])) {
-        if began.elapsed() > DEADLINE {
-            for node in nodes {
-                let unstored = node.node.shared().accounts.unstored();
-                eprintln!("holds {:?}, unstored: {unstored:?}", held(node));
-            }
-            for node in nodes {
-                let write = tokio::time::timeout(
-                    DEADLINE,
-                    node.node.shared().store.store_facts(Vec::new()),
-                )
-                .await;
-                eprintln!(
-                    "holds {:?}, linked with {:?}, a write: {write:?}",
-                    held(node),
-                    node.linked_nodes()
-                );
-            }
-            panic!("the nodes never have the same decisions, in {looks} looks");
-        }
-        looks += 1;
-        sleep(Duration::from_millis(10)).await;
-    }
+    wait_until("the nodes have the same decisions", async || {
+        nodes.iter().all(|node| held(node) == held(nodes[0]))
+    })
+    .await;
 }

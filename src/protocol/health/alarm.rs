@@ -309,9 +309,7 @@ impl AlarmKind {
                  chat app revoke NAME     # stops an app that is out of control"
             }
             K::DuplicateName => "give each node its own --name, and restart it",
-            K::LogRolledBack => {
-                "systemctl restart chat-node     # on that machine, clears the alarm"
-            }
+            K::LogRolledBack => "systemctl restart chat-node     # there, clears the alarm",
             K::TooManyOrigins => "keep /dev/shm between the starts of the nodes",
             K::Clock => {
                 "date -u     # on each machine, shows which clock is wrong\n\

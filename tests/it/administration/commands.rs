@@ -240,8 +240,11 @@ fn help_shows_the_current_names() {
 #[tokio::test(flavor = "multi_thread")]
 async fn forgetting_a_running_node_and_an_unknown_node_give_different_errors() {
     let team = Team::start().await;
-    team.shell("machine forget n1")
-        .assert_error(1, &["n1 is still running"]);
-    team.shell("machine forget n4")
-        .assert_error(1, &["no node or bridge named n4"]);
+    for (name, error) in [
+        ("n1", "n1 is still running"),
+        ("n4", "no node or bridge named n4"),
+    ] {
+        let ran = team.shell(&format!("machine forget {name}"));
+        assert!(ran.code == Some(1) && ran.err.contains(error), "{ran:?}");
+    }
 }

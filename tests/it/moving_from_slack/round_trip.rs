@@ -112,9 +112,15 @@ async fn rooms(client: &mut Client) -> Vec<Value> {
     all
 }
 
+/// The chat itself reminds gus of his end date, at a time that the test does not choose.
+fn is_with_chat(room: &Value) -> bool {
+    room["room"] == "@alarms"
+}
+
 /// Some of these requests are rejected, such as the edit of another person's message.
 async fn act(client: &mut Client, random: &mut Random) {
-    let rooms = rooms(client).await;
+    let mut rooms = rooms(client).await;
+    rooms.retain(|room| !is_with_chat(room));
     let room = rooms[random.below(rooms.len())]["room"].as_str().unwrap();
     let messages = open(client, room).await["messages"]
         .as_array()
@@ -144,9 +150,13 @@ async fn act(client: &mut Client, random: &mut Random) {
 
 /// Returns the rooms with their topics and messages, without the ids.
 async fn view(client: &mut Client) -> BTreeMap<String, Value> {
-    let (mut all, listed) = (BTreeMap::new(), sidebar(client).await);
+    let (mut all, mut listed) = (BTreeMap::new(), sidebar(client).await);
     for room in rooms(client).await {
         let name = room["room"].as_str().unwrap();
+        if is_with_chat(&room) {
+            listed.retain(|it| it != name);
+            continue;
+        }
         open(client, name).await;
         let page = accepted(
             client,

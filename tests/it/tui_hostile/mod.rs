@@ -196,6 +196,18 @@ fn stats() -> Value {
         "figures": [figures]})
 }
 
+/// Divides the payloads among threads, for one test at a time. Linux gives each terminal's session as much processor time
+/// as the whole test program, so two dozen busy terminals would starve the nodes of other tests past their deadlines.
+fn share_payloads(payloads: &[Payload], threads: usize, work: impl Fn(&[Payload]) + Sync) {
+    static TURN: std::sync::Mutex<()> = std::sync::Mutex::new(());
+    let _turn = TURN.lock();
+    std::thread::scope(|scope| {
+        for some in payloads.chunks(payloads.len().div_ceil(threads)) {
+            scope.spawn(|| work(some));
+        }
+    });
+}
+
 /// For each payload (a string that tries to control the terminal), runs `act` and then checks the terminal's output.
 /// `act` must return only when the screen shows that the client has handled the payload. Four terminals run at the same
 /// time, because the tests mostly wait.
@@ -217,11 +229,7 @@ fn run(
             watched.check_output(step, payload);
         }
     };
-    std::thread::scope(|scope| {
-        for some in payloads.chunks(payloads.len().div_ceil(4)) {
-            scope.spawn(|| quarter(some));
-        }
-    });
+    share_payloads(&payloads, 4, quarter);
 }
 
 #[test]
@@ -371,11 +379,7 @@ fn control_sequences_in_node_names_and_shutdown_messages_do_not_reach_the_termin
     payloads.retain(|payload| payload.valid);
     // Runs eight threads, because each payload needs a new connection and the test spends most of its time waiting for
     // the client to reconnect.
-    std::thread::scope(|scope| {
-        for some in payloads.chunks(payloads.len().div_ceil(8)) {
-            scope.spawn(|| moves_from_name_to_name(some));
-        }
-    });
+    share_payloads(&payloads, 8, moves_from_name_to_name);
 }
 
 fn moves_from_name_to_name(payloads: &[Payload]) {

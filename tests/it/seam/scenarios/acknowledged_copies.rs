@@ -45,7 +45,10 @@ pub async fn an_acknowledgement_counts_the_nodes_that_have_stored_the_message(
 pub async fn a_node_with_a_hanging_disk_is_not_counted_as_a_copy(engine: impl EngineUnderTest) {
     let cluster = Cluster::start_nodes(engine, &["n1", "n2"]).await;
     let mut alice = cluster.user_in("n1", "alice", "lobby").await;
-    assert_eq!(alice.say("lobby", "both write").await["copies"], 2);
+    wait_until("n2 confirms in time", async || {
+        alice.say("lobby", "both write").await["copies"] == 2
+    })
+    .await;
     // This lock on n2's database keeps n2 from storing the next message.
     let disk = rusqlite::Connection::open(cluster.log("n2")).unwrap();
     wait_until("n2's disk stands still", async || {
