@@ -294,6 +294,21 @@ pub(super) fn unban(state: &mut State, arguments: &str) -> Outcome {
 
 fn remove(state: &mut State, arguments: &str, on: bool) -> Outcome {
     let (user, why) = parse_user(state, arguments)?;
+    let action = match on {
+        true => Action::Ban {
+            user: user.to_string(),
+            reason: why.clone(),
+        },
+        false => Action::Unban {
+            user: user.to_string(),
+        },
+    };
+    admin::change_or(state, &action, move |state| {
+        remove_at_older_node(state, user, why, on)
+    })
+}
+
+fn remove_at_older_node(state: &mut State, user: UserRef, why: String, on: bool) -> Outcome {
     let request = request::Ban {
         user: user.clone(),
         why: Some(why.clone()),
@@ -330,7 +345,13 @@ pub(super) fn rank(state: &mut State, arguments: &str) -> Outcome {
         "admin" | "administrator" => Rank::Administrator,
         _ => return reject("which role? /role NAME administrator, or member"),
     };
-    ask(state, AccountRequest::Rank { user, rank })
+    let action = Action::SetRole {
+        user: user.to_string(),
+        role: rank,
+    };
+    admin::change_or(state, &action, move |state| {
+        ask(state, AccountRequest::Rank { user, rank })
+    })
 }
 
 pub(super) fn access(state: &mut State, arguments: &str) -> Outcome {
@@ -354,7 +375,7 @@ pub(super) fn access(state: &mut State, arguments: &str) -> Outcome {
 pub(super) fn parse_user(state: &State, arguments: &str) -> Result<(UserRef, String), String> {
     let (name, rest) = split_word(arguments);
     if name.is_empty() {
-        return Err("whose name?".to_owned());
+        return Err("type a person's name after the command".to_owned());
     }
     let name = name.trim_start_matches('@');
     let mut rooms = state.rooms.iter();

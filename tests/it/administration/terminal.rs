@@ -109,3 +109,25 @@ async fn an_invitation_with_a_last_day_does_not_admit_a_full_member() {
     olga.wait_for_text("no room until");
     assert!(rows(&mut team.olga, "invitations", "").await.is_empty());
 }
+
+#[tokio::test(flavor = "multi_thread")]
+async fn typed_commands_ask_before_they_change_somebodys_access() {
+    let mut team = Team::start().await;
+    for (line, button, filter) in [
+        (
+            "/role bob administrator",
+            "Make bob an administrator",
+            "role:administrator",
+        ),
+        ("/ban bob", "Ban bob", "status:banned"),
+    ] {
+        let home = HomeDir::new();
+        let mut olga = as_olga(&team, &home);
+        olga.say(line);
+        olga.wait_for_text(button);
+        assert!(names(&mut team.olga, "people", filter).await.is_empty());
+        choose(&mut olga, button);
+        olga.wait_for_text("Done");
+        assert_eq!(names(&mut team.olga, "people", filter).await, ["bob"]);
+    }
+}
