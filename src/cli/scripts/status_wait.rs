@@ -171,12 +171,13 @@ fn what_is_missing(stats: &Stats, health: Option<Health>, recent: &EventCounts) 
     }
     let health =
         health.unwrap_or_else(|| released::health(stats, |_| RecentLoad::default(), Ts(0)));
-    if let Some(node) = health
-        .nodes
-        .iter()
-        .find(|node| node.state == Presence::Awaited)
-    {
-        return Some(clean(&format!("{} is not connected yet", node.name), false));
+    // `stats` leaves out a node that was shut down, although it may be the one that is being upgraded.
+    if let Some(node) = health.nodes.iter().find(|node| node.state != Presence::Up) {
+        let name = clean(&node.name, false);
+        return Some(match node.state {
+            Presence::Awaited => format!("{name} is not connected yet"),
+            _ => format!("{name} has stopped; if it is gone for good: chat machine forget {name}"),
+        });
     }
     if let Some(alarm) = health.alarms.iter().find(|alarm| alarm.kind.is_waiting()) {
         return Some(format!(

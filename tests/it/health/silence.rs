@@ -1,5 +1,8 @@
 //! A node or bridge that is gone is an alarm until it returns or is forgotten.
 
+use std::io::{BufRead, BufReader};
+use std::process::Stdio;
+
 use serde_json::json;
 
 use super::{
@@ -115,4 +118,25 @@ async fn a_node_that_stays_stopped_is_an_alarm_and_public_routes_tell_only_its_k
     let metrics = get(address, "/metrics").await.body;
     let line = r#"chat_alarms{kind="node_down",level="alarm"} 1"#;
     assert!(String::from_utf8_lossy(&metrics).contains(line));
+}
+
+#[tokio::test(flavor = "multi_thread")]
+async fn the_wait_for_nodes_lasts_until_a_node_that_was_shut_down_is_back() {
+    let space = Workspace::new();
+    let n1 = space.node("n1", &[]);
+    let join = ["--join", &n1.peer_address()];
+    let n2 = space.node("n2", &join);
+    let wait = ["status", "--wait", "--node", &n1.address()];
+    space.run("chat", &wait).assert_success();
+    n2.stop();
+    let mut waiting = space
+        .command("chat", &wait)
+        .stdout(Stdio::null())
+        .stderr(Stdio::piped())
+        .spawn()
+        .unwrap();
+    let mut notices = BufReader::new(waiting.stderr.take().unwrap()).lines();
+    assert!(notices.any(|line| line.unwrap().contains("n2 has stopped")));
+    let _n2 = space.node("n2", &join);
+    assert!(waiting.wait().unwrap().success());
 }
