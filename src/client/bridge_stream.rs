@@ -276,6 +276,9 @@ fn describe_tls_error(error: io::Error) -> io::Error {
                 "the server shows no certificate; if it is a bridge with --https, its log says why",
             )
         }
+        Some(rustls::Error::InvalidMessage(_)) => {
+            io::Error::other("that port does not use https: check the address")
+        }
         _ => error,
     }
 }

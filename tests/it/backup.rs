@@ -51,7 +51,7 @@ fn after_everything_is_lost_a_new_node_begins_with_the_backup() {
     let with_wrong_secret = ["--secret-file", path_str(&wrong)];
     space
         .run("chat", &[&save[..], &with_wrong_secret].concat())
-        .assert_error(2, &["the node's secret is not here"]);
+        .assert_error(2, &["does not contain this node's secret"]);
     node.stop();
     std::fs::remove_dir_all(&data).unwrap();
 

@@ -279,7 +279,9 @@ impl ScriptClient {
                     return Err(address_prompt::unreachable_error(&self.unreachable));
                 }
             }
-            ClientEvent::NameRefused { error, .. } if self.sign_in.accepts_any_name() => {
+            ClientEvent::NameRefused { error, .. }
+                if self.sign_in.accepts_any_name() || error.code == ErrorCode::Forbidden =>
+            {
                 return Err(failure(&error.message));
             }
             ClientEvent::NameRefused { error, .. } if error.code == ErrorCode::BadPassword => {

@@ -161,8 +161,7 @@ fn find_secret(data: &Path, file: Option<&Path>) -> Result<Secret, ExitError> {
     if secret.is_none() && file.is_none() && data.starts_with(dirs::SERVICE_DIR) {
         secret = secret::find_existing(Some(Path::new(dirs::SERVICE_SECRET)))?.filter(is_right);
     }
-    secret.ok_or_else(|| {
-        usage_error(
+    secret.ok_or_else(|| match file { Some(file) => usage_error(format!("{} does not contain this node's secret", file.display())), None => usage_error(
             "the node's secret is not here: name its file with --secret-file, or leave it out with --without-secret",
         )
     })
