@@ -1,5 +1,5 @@
 // Makes the manual's pictures of the browser page from the real programs: node docs/pictures.mjs
-// (after `cargo build --bins` and `npm ci` in web/; needs chromium, as ./test does).
+// (after `cargo build --bins` and `npm ci` in web/; needs chromium, as ./test does, and Inter as the system font).
 // docs/terminal-pictures.mjs makes the pictures of the terminal client.
 
 import { join } from "node:path";
@@ -20,6 +20,7 @@ try {
   await maya.getByRole("button", { name: "4 replies" }).click();
   await maya.getByRole("button", { name: "Threads", exact: true }).waitFor();
   await maya.getByText("0.2 s behind").waitFor();
+  await maya.getByText("can you update the status page?").last().scrollIntoViewIfNeeded();
   await maya.mouse.move(5, 5);
   for (const colorScheme of ["dark", "light"]) {
     await maya.emulateMedia({ colorScheme });

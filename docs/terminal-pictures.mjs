@@ -11,7 +11,7 @@ import { svg } from "../tests/e2e/support/svg.mjs";
 import { PASSWORD } from "../tests/e2e/support/team.mjs";
 import { terminals } from "../tests/e2e/support/tmux.mjs";
 
-const size = { columns: 100, rows: 30 };
+const size = { columns: 124, rows: 34 };
 const space = workspace();
 const tmux = terminals(space);
 const running = [];
