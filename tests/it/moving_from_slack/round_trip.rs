@@ -114,7 +114,10 @@ async fn rooms(client: &mut Client) -> Vec<Value> {
 
 /// The chat itself reminds gus of his end date, at a time that the test does not choose.
 fn is_with_chat(room: &Value) -> bool {
-    room["room"] == "@alarms"
+    // After an import, its sender is an imported person, whose name is in `user`.
+    [&room["room"], &room["user"]]
+        .iter()
+        .any(|name| name.to_string().contains("alarms"))
 }
 
 /// Some of these requests are rejected, such as the edit of another person's message.
