@@ -230,7 +230,7 @@ fn show_in_room(state: &mut State, mut report: ChangeReport) {
     report.lines.extend(
         report
             .question
-            .map(|_| "Nothing has changed yet. Repeat the command to confirm it.".to_owned()),
+            .map(|_| "Nothing has changed yet. Repeat the command, and confirm it.".to_owned()),
     );
     answers::show_lines(state, &report.lines);
 }

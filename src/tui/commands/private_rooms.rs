@@ -68,7 +68,7 @@ fn change_members(state: &mut State, arguments: &str, on: bool, manager: bool) -
         return reject("go to a private room first; /create &ROOM creates one");
     };
     if arguments.is_empty() {
-        return reject("whose name?");
+        return reject("type a person's name after the command");
     }
     let mut effects = Vec::new();
     for user in parse_users(state, arguments)? {

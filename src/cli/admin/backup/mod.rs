@@ -161,7 +161,12 @@ fn find_secret(data: &Path, file: Option<&Path>) -> Result<Secret, ExitError> {
     if secret.is_none() && file.is_none() && data.starts_with(dirs::SERVICE_DIR) {
         secret = secret::find_existing(Some(Path::new(dirs::SERVICE_SECRET)))?.filter(is_right);
     }
-    secret.ok_or_else(|| match file { Some(file) => usage_error(format!("{} does not contain this node's secret", file.display())), None => usage_error(
+    if let (None, Some(file)) = (&secret, file) {
+        let message = format!("{} does not contain this node's secret", file.display());
+        return Err(usage_error(message));
+    }
+    secret.ok_or_else(|| {
+        usage_error(
             "the node's secret is not here: name its file with --secret-file, or leave it out with --without-secret",
         )
     })
