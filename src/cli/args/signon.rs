@@ -61,7 +61,7 @@ pub(crate) struct SignOnArgs {
     /// Who gets in, such as groups=staff, or "any"; repeatable, one match is enough
     #[arg(long, value_name = "CLAIM=VALUE", help_heading = HEADING)]
     signon_allow: Vec<Rule>,
-    /// Who is an administrator; repeatable [default: sign-on changes no role]
+    /// A rule that appoints administrators, such as groups=admins; repeatable [default: sign-on changes no role]
     #[arg(long, value_name = "CLAIM=VALUE", help_heading = HEADING)]
     signon_admin: Vec<Rule>,
     /// A rule that admits external members, who see only the rooms to which they are added; repeatable
