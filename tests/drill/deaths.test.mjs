@@ -11,23 +11,19 @@ import { assert_stored, Outage } from "./support/outage.mjs";
 import { three_machines } from "./support/setup.mjs";
 import { Table } from "./support/table.mjs";
 
-const people = (reload_polls) => [
-  ...open_pages("Chromium", reload_polls),
-  ...open_pages("Firefox", reload_polls),
-  terminal_client,
-  chat_send,
-  chat_tail,
-  ssh,
-  weechat,
-];
+const TERMINALS = [terminal_client, chat_send, chat_tail, ssh, weechat];
+const FIRST_VISITS = { Chromium: first_visit_in_chromium, Firefox: unpromised_first_visit("Firefox") };
+
+/** The browsers take turns. Together they saturate two slow cores, and the drill would measure its own load. */
+const BROWSER_OF_DEATH = { first: "Firefox", second: "Chromium", third: "Firefox" };
 
 /** Alertmanager starts first, since a room gets only one push in 30 s. */
-const everybody = (reload_polls) => [
+const everybody = (browser) => [
   alertmanager,
-  ...people(reload_polls),
+  ...open_pages(browser, { with_polling_reload: true }),
+  ...TERMINALS,
   curl,
-  first_visit_in_chromium,
-  unpromised_first_visit("Firefox"),
+  FIRST_VISITS[browser],
 ];
 
 /** With two machines gone, no time is promised. */
@@ -39,9 +35,9 @@ let chat;
 before(async () => (chat = await three_machines()));
 after(() => table.save());
 
-for (const [at, which] of ["first", "second", "third"].entries()) {
-  test(`the ${which} machine dies, everybody goes on, and the owner is told once`, (t) =>
-    machine_dies(t, chat, chat.machines[at], everybody(at === 0), table));
+for (const [at, [which, browser]] of Object.entries(BROWSER_OF_DEATH).entries()) {
+  test(`the ${which} machine dies, people in ${browser} and terminals go on, and the owner is told once`, (t) =>
+    machine_dies(t, chat, chat.machines[at], everybody(browser), table));
 }
 
 test("with two machines gone people keep writing, and what only those had returns with their disks", async (t) => {
@@ -49,7 +45,8 @@ test("with two machines gone people keep writing, and what only those had return
   const [victims, last] = [machines.slice(0, 2), machines[2]];
   const outage = new Outage(chat, "two", victims, table);
   t.after(() => outage.close());
-  await outage.prepare([...people(false), unpromised_first_visit("Chromium")]);
+  const pages = [...open_pages("Chromium"), ...open_pages("Firefox")];
+  await outage.prepare([...pages, ...TERMINALS, unpromised_first_visit("Chromium")]);
 
   // The last machine is cut off from the others just before they die, so that it lacks what they acknowledge.
   await last.cut_off_from(victims);

@@ -26,18 +26,15 @@ const BROWSERS = {
   },
 };
 
-/**
- * Returns the clients that have the page open in one browser, each with its own storage and connections. Only one page
- * reloads, because more windows saturate two cores, and the drill would then measure itself.
- */
-export function open_pages(name, reload_polls = false) {
+/** Returns the clients that have the page open in one browser, each with its own storage and connections. */
+export function open_pages(name, { with_polling_reload = false } = {}) {
+  const polling = { state: "polling", query: "?transport=poll" };
   const ways = [
     ["an open page", { state: "online" }],
-    ["a polling page", { state: "polling", query: "?transport=poll" }],
-    reload_polls
-      ? ["a reload of a polling page", { state: "polling", query: "?transport=poll", reloads: true }]
-      : ["a reload", { state: "online", reloads: true }],
+    ["a polling page", polling],
+    ["a reload", { state: "online", reloads: true }],
   ];
+  if (with_polling_reload) ways.push(["a reload of a polling page", { ...polling, reloads: true }]);
   return ways.map(([row, way]) => ({
     row: `${row} in ${name}`,
     limit_s: LIMIT_S,
