@@ -15,7 +15,7 @@ const TERMINALS = [terminal_client, chat_send, chat_tail, ssh, weechat];
 const FIRST_VISITS = { Chromium: first_visit_in_chromium, Firefox: unpromised_first_visit("Firefox") };
 
 /** The browsers take turns. Together they saturate two slow cores, and the drill would measure its own load. */
-const BROWSER_OF_DEATH = { first: "Firefox", second: "Chromium", third: "Firefox" };
+const BROWSER_BY_MACHINE = { first: "Firefox", second: "Chromium", third: "Firefox" };
 
 /** Alertmanager starts first, since a room gets only one push in 30 s. */
 const everybody = (browser) => [
@@ -35,7 +35,7 @@ let chat;
 before(async () => (chat = await three_machines()));
 after(() => table.save());
 
-for (const [at, [which, browser]] of Object.entries(BROWSER_OF_DEATH).entries()) {
+for (const [at, [which, browser]] of Object.entries(BROWSER_BY_MACHINE).entries()) {
   test(`the ${which} machine dies, people in ${browser} and terminals go on, and the owner is told once`, (t) =>
     machine_dies(t, chat, chat.machines[at], everybody(browser), table));
 }
