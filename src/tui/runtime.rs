@@ -309,10 +309,7 @@ impl Runtime {
         let mut stop = signal(SignalKind::from_raw(Signal::SIGTSTP as i32))?;
         let mut goes_on = signal(SignalKind::from_raw(Signal::SIGCONT as i32))?;
         self.draw()?;
-        while !self.quit {
-            if !guard.holds() {
-                return Err(TerminalError::Panicked);
-            }
+        while !self.quit && guard.holds() {
             self.start_editor(guard, &keyboard)?;
             self.suspend_if_wanted(guard, &keyboard).await?;
             if self.needs_draw && self.drawn_at.elapsed() >= DRAW_INTERVAL {
@@ -358,6 +355,9 @@ impl Runtime {
                 // The terminal sends the editor's Ctrl+C to the client too.
                 _ = interrupt.recv() => self.quit = !self.editor.is_running(),
             }
+        }
+        if !guard.holds() {
+            return Err(TerminalError::Panicked);
         }
         Ok(())
     }

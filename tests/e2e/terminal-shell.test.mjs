@@ -64,3 +64,19 @@ test("the key and SIGTSTP give the terminal back to the shell, and fg returns to
   await terminal.shows("> first,second");
   await quit(terminal);
 });
+
+// The client's threads continue in a different order each time.
+test("the first key after the client continues is shown without a second one", async (t) => {
+  const { terminal } = await in_shell(t);
+  let draft = "";
+  for (const key of "0123456789".repeat(4)) {
+    terminal.press("M-q");
+    await terminal.shows("Stopped");
+    terminal.say("clear; fg");
+    await terminal.shows("Welcome.");
+    terminal.type(key);
+    draft += key;
+    await terminal.shows(`> ${draft}`);
+  }
+  await quit(terminal);
+});

@@ -142,7 +142,8 @@ fn spawn(text: &str, guard: &Guard, keyboard: &Keyboard) -> io::Result<Editor> {
     let script = format!("exec {} \"$1\"", editor_command());
     let mut command = Command::new("/bin/sh");
     command.args(["-c", &script, "sh"]).arg(path_in(&folder));
-    command.stdin(keyboard.lend()?.as_stdio().map_err(io::Error::other)?);
+    command.stdin(guard.input()?);
+    keyboard.lend();
     guard.lend()?;
     let child = tokio::process::Command::from(command)
         .kill_on_drop(true)

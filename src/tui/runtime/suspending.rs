@@ -48,7 +48,7 @@ impl Runtime {
         }
         self.handle_event(TuiEvent::Focus(false));
         self.save_drafts(OnDisk::Now);
-        keyboard.lend()?;
+        keyboard.lend();
         guard.lend()?;
         kill(target, Signal::SIGSTOP)?;
         self.resume(guard, keyboard)

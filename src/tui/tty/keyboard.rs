@@ -2,6 +2,9 @@
 //!
 //! `crossterm` waits for the end of a paste without a time limit and reports no key until then. While the client
 //! runs, `crossterm` therefore reads from a socket, and the terminal's input goes through [`PasteFilter`] first.
+//!
+//! Standard input must remain that socket until the client ends. If `crossterm`'s thread began to wait while standard
+//! input was the terminal, keys that arrive on the socket would not wake it.
 
 use std::io::{self, Read, Write};
 use std::os::fd::AsRawFd;
@@ -24,15 +27,8 @@ const READ_BYTES: usize = 4096;
 /// While another program has the keyboard, the thread leaves it this long to read a key.
 const LENT_PAUSE: Duration = Duration::from_millis(20);
 
-/// The two sources of standard input while a [`Keyboard`] exists: the terminal itself, and a socket with the filtered
-/// input, from which `crossterm` reads.
-static INPUTS: Mutex<Option<Inputs>> = Mutex::new(None);
-
-struct Inputs {
-    terminal: FileDescriptor,
-    /// The socket from which `crossterm` reads.
-    watched: UnixStream,
-}
+/// The original standard input, which a [`Keyboard`] has replaced.
+static TERMINAL: Mutex<Option<FileDescriptor>> = Mutex::new(None);
 
 /// While this exists, keyboard input passes through [`PasteFilter`], which ends interrupted pastes, before `crossterm`
 /// reads it. Dropping it restores standard input.
@@ -59,8 +55,8 @@ impl Keyboard {
             is_lent: Arc::default(),
         };
         let reads = terminal.try_clone().map_err(io::Error::other)?;
-        if let Ok(mut inputs) = INPUTS.lock() {
-            *inputs = Some(Inputs { terminal, watched });
+        if let Ok(mut original) = TERMINAL.lock() {
+            *original = Some(terminal);
         }
         let (gone, stopped) = (keyboard.closed.clone(), Arc::clone(&keyboard.stopped));
         let is_lent = Arc::clone(&keyboard.is_lent);
@@ -75,10 +71,9 @@ impl Keyboard {
         Ok(keyboard)
     }
 
-    /// Stops reading keys until [`take_again`](Self::take_again), and returns the terminal as another program's input.
-    pub(crate) fn lend(&self) -> io::Result<FileDescriptor> {
+    /// Stops reading keys until [`take_again`](Self::take_again).
+    pub(crate) fn lend(&self) {
         self.is_lent.store(true, Ordering::SeqCst);
-        with_terminal(|| FileDescriptor::dup(&io::stdin()).map_err(io::Error::other))
     }
 
     pub(crate) fn take_again(&self) {
@@ -98,26 +93,13 @@ impl Drop for Keyboard {
     }
 }
 
-/// Runs `work`, which changes the terminal's settings, with the terminal itself as standard input. At other times,
-/// standard input is a socket with the filtered keyboard input.
-pub(super) fn with_terminal<T>(work: impl FnOnce() -> io::Result<T>) -> io::Result<T> {
-    restore_stdin();
-    let done = work();
-    if let Ok(inputs) = INPUTS.lock()
-        && let Some(inputs) = &*inputs
-    {
-        redirect_stdin(&inputs.watched)?;
-    }
-    done
-}
-
 /// Redirects standard input back to the terminal. The panic hook calls this function too, perhaps while a thread holds
 /// the lock, so the function never waits for the lock.
 pub(super) fn restore_stdin() {
-    if let Ok(inputs) = INPUTS.try_lock()
-        && let Some(inputs) = &*inputs
+    if let Ok(original) = TERMINAL.try_lock()
+        && let Some(terminal) = &*original
     {
-        let _ = redirect_stdin(&inputs.terminal);
+        let _ = redirect_stdin(terminal);
     }
 }
 

@@ -3,6 +3,7 @@
 //! Invariant: however the program ends (quit, error, signal, panic), the terminal returns to its earlier state.
 
 use std::io::{self, BufWriter, IsTerminal, Stdout, Write};
+use std::os::fd::{AsFd, OwnedFd};
 use std::sync::Once;
 use std::sync::atomic::{AtomicBool, Ordering};
 
@@ -17,6 +18,8 @@ use crossterm::terminal::{
 };
 use ratatui::Terminal;
 use ratatui::backend::Backend;
+use rustix::process::getpgrp;
+use rustix::termios::{OptionalActions, Termios, tcgetattr, tcgetpgrp, tcsetattr};
 
 use super::aligned_backend::AlignedBackend;
 pub use super::escape_sequences::{Speaks, title};
@@ -101,7 +104,15 @@ impl Write for Ours {
 
 /// Restores the terminal when dropped.
 #[derive(Debug)]
-pub struct Guard(());
+pub struct Guard(Original);
+
+/// The terminal as the program found it.
+#[derive(Debug)]
+struct Original {
+    /// A copy of standard input, which [`keyboard`] replaces.
+    input: OwnedFd,
+    mode: Termios,
+}
 
 impl Guard {
     /// Sets up the terminal: raw mode, the alternate screen and bracketed paste.
@@ -113,9 +124,14 @@ impl Guard {
             return Err(TerminalError::NotATerminal);
         }
         restore_on_panic();
+        let guard = Guard(Original {
+            input: io::stdin().as_fd().try_clone_to_owned()?,
+            mode: tcgetattr(io::stdin()).map_err(io::Error::from)?,
+        });
         IS_ACTIVE.store(true, Ordering::SeqCst);
-        let guard = Guard(());
         execute!(io::stdout(), Print(TITLE_PUSH), Print(for_xterm(META_SAVE)))?;
+        // `crossterm` tells Ctrl+J from Enter only if it has enabled raw mode itself.
+        enable_raw_mode()?;
         set_up(mouse)?;
         let out = BufWriter::with_capacity(WRITE_BYTES, Ours(io::stdout()));
         let screen = Terminal::new(AlignedBackend::new(out))?;
@@ -136,9 +152,8 @@ pub fn wipe(screen: &mut Screen) -> io::Result<()> {
     Ok(())
 }
 
-/// Enables raw mode, the alternate screen and bracketed paste.
+/// Enables the alternate screen and bracketed paste.
 fn set_up(mouse: bool) -> io::Result<()> {
-    enable_raw_mode()?;
     let mut out = io::stdout();
     execute!(
         out,
@@ -179,7 +194,12 @@ impl Guard {
     /// Leaves the terminal to another program, until [`take_again`](Self::take_again).
     pub(crate) fn lend(&self) -> io::Result<()> {
         leave_screen()?;
-        keyboard::with_terminal(disable_raw_mode)
+        self.set_mode(&self.0.mode)
+    }
+
+    /// Returns the terminal as another program's standard input.
+    pub(crate) fn input(&self) -> io::Result<OwnedFd> {
+        self.0.input.try_clone()
     }
 
     /// Sets up the terminal again after the program was suspended and resumed.
@@ -187,11 +207,14 @@ impl Guard {
     /// # Errors
     /// If the terminal rejects the setup.
     pub fn take_again(&self, mouse: bool) -> io::Result<()> {
-        keyboard::with_terminal(|| {
-            // Without this call, `crossterm` would assume that raw mode is still on, and not set it again.
-            disable_raw_mode()?;
-            set_up(mouse)
-        })
+        let mut mode = self.0.mode.clone();
+        mode.make_raw();
+        self.set_mode(&mode)?;
+        set_up(mouse)
+    }
+
+    fn set_mode(&self, mode: &Termios) -> io::Result<()> {
+        Ok(tcsetattr(&self.0.input, OptionalActions::Now, mode)?)
     }
 
     /// Returns whether the program still controls the terminal. After a panic in any thread it does not, because the
@@ -215,7 +238,11 @@ fn restore() {
     let _ = execute!(io::stdout(), Print(TITLE_POP));
     let _ = leave_screen();
     keyboard::restore_stdin();
-    let _ = disable_raw_mode();
+    // In the background, the shell has set its own mode, and a change would stop this process with SIGTTOU.
+    let is_in_background = tcgetpgrp(io::stdin()).is_ok_and(|group| group != getpgrp());
+    if !is_in_background {
+        let _ = disable_raw_mode();
+    }
 }
 
 /// Installs a panic hook that restores the terminal before the panic message is printed. Otherwise the message would
