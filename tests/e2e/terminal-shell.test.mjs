@@ -8,7 +8,7 @@ import { program, start, until, workspace } from "./support/programs.mjs";
 import { terminals } from "./support/tmux.mjs";
 
 /** Starts a trial, and the client as a job of an interactive shell. */
-async function in_shell(t) {
+async function in_shell(t, variables = "") {
   const space = workspace();
   const tmux = terminals(space);
   const chat = await start("chat", ["up", "--ports", "0", "--web", "127.0.0.1:0"], space);
@@ -18,7 +18,7 @@ async function in_shell(t) {
     space.close();
   });
   const terminal = tmux.open(["bash", "--norc", "-i"], { columns: 160, rows: 30 });
-  terminal.say(`${program("chat-tui")} ${chat.ready.nodes[0].listen} --name ann`);
+  terminal.say(`${variables} ${program("chat-tui")} ${chat.ready.nodes[0].listen} --name ann`);
   await terminal.shows("Welcome.");
   return { space, tmux, terminal };
 }
@@ -79,4 +79,14 @@ test("the first key after the client continues is shown without a second one", a
     await terminal.shows(`> ${draft}`);
   }
   await quit(terminal);
+});
+
+test("a client that was suspended together with its editor ends in the background", async (t) => {
+  const { terminal } = await in_shell(t, "VISUAL='tail -v -f'");
+  terminal.press("F4");
+  await terminal.shows("message.md");
+  terminal.press("C-z");
+  await terminal.shows("Stopped");
+  terminal.say('pid=$(jobs -p); kill $pid; bg; wait $pid; echo "exit code $?"');
+  await terminal.shows("exit code 0");
 });
