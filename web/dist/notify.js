@@ -2,7 +2,7 @@
 // their rooms, and replaces a subscription that the browser has lost. It stores no messages.
 
 /** The build replaces this line: see `listFilesInWorker` in vite.config.ts. */
-const BUILD = {"hash":"f3173b401ff3cb3b","script":"assets/index-oK-Sj_Bq.js","assets":["assets/ClosedLinks-BwlQD0-W.js","assets/CodeForm-CN_yUBW5.js","assets/Dialogs-y1G0c6fP.js","assets/EmojiPicker-Bw36UgF_.js","assets/ListPanels-B5WmS3qc.js","assets/NewPersonForm-foEDi_Rn.js","assets/SearchPanel-DGcYGTFp.js","assets/SetupSteps-B6wDvBHx.js","assets/ShortcutsHelp-C3GTLqdB.js","assets/Switcher-9tMWSyPM.js","assets/TrialGuide-DWKnE52z.js","assets/codeHighlight-DIQW8qjk.js","assets/commandHelp-BrdN798r.js","assets/emoji-DKf1hVKV.js","assets/index-BEUDKR6t.css","assets/index-oK-Sj_Bq.js","assets/qrCode-uTFMRd6U.js","assets/rolldown-runtime-XKyaHtl9.js"]};
+const BUILD = {"hash":"580006fa75fcc9c3","script":"assets/index-PtBRzMts.js","assets":["assets/ClosedLinks-C5vMSkjJ.js","assets/CodeForm-BC75qtoI.js","assets/Dialogs-BM7JrxVm.js","assets/EmojiPicker-CVfFHIg4.js","assets/ListPanels-CJ0AhNH9.js","assets/NewPersonForm-N8YjZgC6.js","assets/SearchPanel-Df29NwzT.js","assets/SetupSteps-BFuKj_UC.js","assets/ShortcutsHelp-B2kRYyPa.js","assets/Switcher-Dqpu-Bh3.js","assets/TrialGuide-CTJbdxSl.js","assets/codeHighlight-DIQW8qjk.js","assets/commandHelp-BrdN798r.js","assets/emoji-BnAKRCec.js","assets/index-BEUDKR6t.css","assets/index-PtBRzMts.js","assets/qrCode-uTFMRd6U.js","assets/rolldown-runtime-XKyaHtl9.js"]};
 
 /** The page's address. A proxy may serve the chat below a path, beside other chats that share the browser's caches. */
 const PAGE = new URL("./", location.href);

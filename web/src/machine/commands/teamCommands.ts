@@ -36,6 +36,9 @@ export function message(
   if (name === undefined) return warningNote("That is you.");
   const existing = state.rooms.find((one) => one.name.toLowerCase() === `@${name}`.toLowerCase())?.name;
   const known = state.directory.byName(name)?.name;
+  const roomName = existing ?? `@${known ?? name}`;
+  const warning = text === "" || names.length > 1 ? null : takeReusedNameWarning(state, roomName);
+  if (warning) return warning;
   const isChecked = existing !== undefined || known !== undefined || state.counts.source !== "node";
   if (names.length > 1 || (!isChecked && state.connection.phase === "up")) {
     if (state.counts.source === "list")
@@ -45,9 +48,6 @@ export function message(
     if (state.connection.phase !== "up") return warningNote("There is no connection at the moment.");
     return askForConversation(context, room.name, names, { line: `/msg ${argument}`, text, nonce });
   }
-  const roomName = existing ?? `@${known ?? name}`;
-  const warning = text === "" ? null : takeReusedNameWarning(state, roomName);
-  if (warning) return warning;
   openRoom(context, roomName);
   sendFirst(context, roomName, text, nonce);
   return null;
