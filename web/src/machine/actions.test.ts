@@ -6,8 +6,9 @@ import { finishJump, jumpToMessage } from "./rooms/jump";
 import { openRoom, stepRoom } from "./rooms/rooms";
 import { loadMoreResults, startSearch } from "./panels/search";
 import { findOrAddRoom } from "./model/state";
-import { MY_UID, ORIGIN, TestClient, wireMessage, wireMessages } from "./testClient";
+import { TestClient } from "./testClient";
 import { onPartLoadFailed, setOverlay } from "./panels/ui";
+import { MY_UID, ORIGIN, wireMessage, wireMessages } from "./testFrames";
 
 const takeSentOfType = <T extends string>(client: TestClient, type: T) =>
   client.takeSent().find((frame): frame is Extract<typeof frame, { type: T }> => frame.type === type);
@@ -189,7 +190,8 @@ describe("searching", () => {
   const search = (client: TestClient, query: string, room: string | null = null) =>
     client.run(startSearch, query, query, room);
   const results = (re: number | string | undefined, from: number, to: number, more: boolean) => ({
-    type: "results" as const,
+    type: "found" as const,
+    indexed: true,
     re: re ?? 0,
     messages: wireMessages(from, to).reverse(),
     more,
@@ -198,12 +200,12 @@ describe("searching", () => {
   test("the client shows results page by page, newest first, and each message once", () => {
     const client = TestClient.inLobby();
     search(client, " disk from:bob ", "lobby");
-    const first = takeSentOfType(client, "search");
+    const first = takeSentOfType(client, "find");
     expect(first).toMatchObject({ query: "disk from:bob", room: "lobby", limit: 20 });
     expect(client.state.search.phase).toBe("loading");
     client.receive(results(first?.re, 21, 40, true));
     client.run(loadMoreResults);
-    const second = takeSentOfType(client, "search");
+    const second = takeSentOfType(client, "find");
     expect(second).toMatchObject({ before: 21_000 });
     client.receive(results(second?.re, 5, 21, false));
     expect(client.state.search.results.map((one) => one.ts)).toEqual(
@@ -214,10 +216,14 @@ describe("searching", () => {
     expect(client.state.search).toMatchObject({ phase: "done", more: false, problem: null });
   });
 
-  test("a search that finds nothing is repeated once for the beginnings of words", () => {
-    const client = TestClient.inLobby();
+  test("at an older node, a search that finds nothing is repeated once for the beginnings of words", () => {
+    const client = TestClient.atOlderNode();
     search(client, "runb from:bob");
-    const nothing = (re = 0 as number | string) => ({ ...results(re, 1, 1, false), messages: [] });
+    const nothing = (re = 0 as number | string) => ({
+      ...results(re, 1, 1, false),
+      type: "results" as const,
+      messages: [],
+    });
     client.receive(nothing(takeSentOfType(client, "search")?.re));
     const second = takeSentOfType(client, "search");
     expect(second).toMatchObject({ query: "runb* from:bob" });
@@ -228,7 +234,7 @@ describe("searching", () => {
   test("the client ignores the results of an earlier search", () => {
     const client = TestClient.inLobby();
     search(client, "one");
-    const old = takeSentOfType(client, "search");
+    const old = takeSentOfType(client, "find");
     search(client, "two");
     client.receive(results(old?.re, 1, 3, false));
     expect(client.state.search).toMatchObject({ phase: "loading", results: [] });
@@ -238,18 +244,16 @@ describe("searching", () => {
     const client = TestClient.inLobby();
     const refused = (code: "unknown_type" | "bad_frame", message: string) => {
       search(client, "x");
-      client.receive({ type: "error", re: takeSentOfType(client, "search")?.re ?? 0, code, message });
+      client.receive({ type: "error", re: takeSentOfType(client, "find")?.re ?? 0, code, message });
       return client.state.search.problem;
     };
-    expect(refused("unknown_type", "unknown type")).toBe("This server cannot search yet.");
+    expect(refused("unknown_type", "unknown type")).toMatchInlineSnapshot(`"This server cannot search yet."`);
     expect(refused("bad_frame", "the quote is not closed")).toBe("the quote is not closed");
     search(client, "x");
     client.receive({ type: "pong", time: 0 });
     client.advance(9000);
-    expect(client.state.search).toMatchObject({
-      phase: "done",
-      problem: "The server did not answer. Try again.",
-    });
+    expect(client.state.search.phase).toBe("done");
+    expect(client.state.search.problem).toMatchInlineSnapshot(`"The server did not answer. Try again."`);
   });
 });
 

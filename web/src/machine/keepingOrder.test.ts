@@ -5,8 +5,9 @@ import { startEdit } from "./messages/editing";
 import { retryNow } from "./session/connection";
 import { retryEntry } from "./messages/outbox";
 import { openRoom } from "./rooms/rooms";
-import { MY_UID, TestClient, wireMessage } from "./testClient";
+import { TestClient } from "./testClient";
 import { COMMANDS } from "./commands/commandTable";
+import { MY_UID, wireMessage } from "./testFrames";
 
 const MUTED = {
   type: "error",

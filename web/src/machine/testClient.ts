@@ -1,4 +1,9 @@
-/** Runs the state machine without a browser: a test dispatches actions and server frames, and reads the effects. */
+/**
+ * Runs the state machine without a browser: a test dispatches actions, and reads the state and the effects.
+ *
+ * Requests wait until the test calls `answer`, which passes them to the fake node. To hold an answer back or to write it
+ * by hand, a test takes the request with `takeSent`.
+ */
 import type { ClientFrame, Frame, WireMessage, ServerFrame } from "../protocol/frames";
 import { RESPONSE_TIMEOUT_MS } from "../protocol/limits";
 import { changeDraft } from "./messages/composer";
@@ -14,25 +19,16 @@ import {
   type Room,
 } from "./model/state";
 import { update } from "./update";
-
-export const ORIGIN = "n1-aaaa2222";
-export const MY_UID = "meuid2345678";
-
-/** The requests of a start that a node of version 0.2.0 does not know. */
-const NEWER_REQUESTS = [
-  "unread",
-  "directory",
-  "notify",
-  "team",
-  "preferences",
-  "groups",
-  "followed_threads",
-  "urgent_messages",
-];
+import { only, wireMessage } from "./testFrames";
+import { type RequestType, TestNode } from "./testNode";
+import type { RoomInfo } from "../protocol/generated";
 
 export class TestClient {
+  readonly node = new TestNode();
   readonly state = initialState();
   readonly effects: Effect[] = [];
+  /** The values in the browser's storage. */
+  readonly saved: Record<string, string | null> = {};
   now = 1_000_000;
   random = 0;
 
@@ -60,6 +56,7 @@ export class TestClient {
   dispatch(action: Action): Effect[] {
     const effects = update(this.state, action, { now: this.now, random: this.random });
     this.effects.push(...effects);
+    for (const effect of effects) if (effect.type === "save_value") this.saved[effect.key] = effect.value;
     return effects;
   }
 
@@ -102,30 +99,91 @@ export class TestClient {
       this.dispatch({ type: "connection_data", serial: this.state.connection.serial });
   }
 
-  /** Like `signIn`, at a node of version 0.2.0. The result lacks the requests that such a node refuses. */
-  connect(): ClientFrame[] {
-    const sent = this.signIn();
-    const isNewer = ({ type }: ClientFrame) => NEWER_REQUESTS.includes(type);
-    for (const { re = 0 } of sent.filter(isNewer))
-      this.receive({ type: "error", re, code: "unknown_type", message: "unknown type" });
-    return [...sent.filter((frame) => !isNewer(frame)), ...this.takeSent()];
+  /** Lets the node answer until the page has no more requests, except those of the `held` types. Returns all of them. */
+  answer(sent = this.takeSent(), held: RequestType[] = []): ClientFrame[] {
+    if (sent.length === 0) return [];
+    for (const request of sent) if (!held.includes(request.type)) this.receiveAll(this.node.handle(request));
+    return [...sent, ...this.answer(this.takeSent(), held)];
   }
 
-  /** Opens the connection, signs in, and returns the frames that the page sends afterwards. */
-  signIn(guest = true): ClientFrame[] {
+  /** Lets time pass while the node answers. Returns the requests, except pings. */
+  settle(ms = 2000): ClientFrame[] {
+    const sent = this.answer();
+    for (let passed = 0; passed < ms; passed += 500) {
+      this.advance(500);
+      sent.push(...this.answer());
+    }
+    return sent.filter(({ type }) => type !== "ping");
+  }
+
+  /** Lets bob write his `n`th message at the node. */
+  post(n: number, overrides: Partial<WireMessage> = {}): Effect[] {
+    return this.receiveAll(this.node.store(wireMessage(n, overrides)));
+  }
+
+  /** Lets the node announce a new list of rooms, which has just these. */
+  listRooms(rooms: (Partial<RoomInfo> & { room: string })[]): void {
+    const empty = { topic: "", total: 0, private: false, joined: false, last: 0, unread: 0 };
+    this.node.override("browse_rooms", () => ({
+      type: "rooms_page",
+      rooms: rooms.map((room) => ({ ...empty, ...room })),
+    }));
+    this.receive({ type: "rooms_changed" });
+    this.answer();
+  }
+
+  private receiveAll(frames: ServerFrame[]): Effect[] {
+    const { serial } = this.state.connection;
+    return frames.flatMap((frame) => this.dispatch({ type: "connection_frame", serial, frame }));
+  }
+
+  /** Opens the connection and signs in. Returns the requests that follow, which have no answers yet. */
+  signIn(): ClientFrame[] {
     this.dispatch({ type: "connection_opened", serial: this.state.connection.serial });
-    const signIn = this.takeSent().find((frame) => frame.type === "user_join");
-    this.receive({ ...(sessionFrame(signIn?.re) as Frame<"session">), guest });
+    for (const request of only("user_join", this.takeSent())) this.receiveAll(this.node.handle(request));
     return this.takeSent();
   }
 
-  /** Returns a client in the lobby, which contains `messages`. */
+  /** Signs in, and lets the node answer all requests but those of the `held` types. Returns all of them. */
+  connect(...held: RequestType[]): ClientFrame[] {
+    return this.answer(this.signIn(), held);
+  }
+
+  /** Starts a member's page, and returns all requests of the start. */
+  startAsMember(saved: Partial<SavedState> = {}): ClientFrame[] {
+    this.node.isMember = true;
+    this.start({ name: "mia", token: "token", ...saved });
+    return this.connect();
+  }
+
+  /** Returns a member's client in the lobby. The member has read `messages`, and is in their rooms too. */
+  static member(messages: WireMessage[] = [], saved: Partial<SavedState> = {}): TestClient {
+    const client = new TestClient();
+    client.node.messages = messages;
+    client.startAsMember({ rooms: ["lobby", ...messages.map(({ room }) => room)], ...saved });
+    client.settle();
+    return client;
+  }
+
+  /** Returns a guest's client in the lobby, which has loaded all `messages`, however many they are. */
   static inLobby(messages: WireMessage[] = [], overrides: Partial<Frame<"room">> = {}): TestClient {
     const client = new TestClient();
+    client.node.messages = [...messages];
     client.start({ name: "mia", token: "token" });
-    const join = client.connect().find((frame) => frame.type === "join");
-    client.receive(roomFrame(join?.re, messages, overrides));
-    client.takeSent();
+    for (const request of client.signIn())
+      for (const frame of client.node.handle(request))
+        client.receive(frame.type === "room" ? { ...frame, messages, more: false, ...overrides } : frame);
+    client.answer();
+    return client;
+  }
+
+  /** Returns a guest's client in the lobby of a node of version 0.2.0. Its request for the list of rooms is pending. */
+  static atOlderNode(messages: WireMessage[] = []): TestClient {
+    const client = new TestClient();
+    client.node.messages = messages;
+    client.node.knowsExtensions = false;
+    client.start({ name: "mia", token: "token" });
+    client.connect("rooms");
     return client;
   }
 
@@ -136,10 +194,22 @@ export class TestClient {
     this.takeSent();
   }
 
-  get lobby(): Room {
-    const room = findRoom(this.state, "lobby");
-    if (!room) throw new Error("no lobby");
+  room(name = this.state.current): Room {
+    const room = findRoom(this.state, name);
+    if (!room) throw new Error(`the page has no room ${name}`);
     return room;
+  }
+
+  get lobby(): Room {
+    return this.room("lobby");
+  }
+
+  roomNames(): string[] {
+    return this.state.rooms.map(({ name }) => name);
+  }
+
+  toasts(): string[] {
+    return this.state.toasts.map(({ text }) => text);
   }
 
   texts(): string[] {
@@ -158,63 +228,4 @@ export class TestClient {
   outbox(): OutboxEntry[] {
     return this.state.outbox;
   }
-}
-
-export function sessionFrame(re: number | string | undefined): ServerFrame {
-  return {
-    type: "session",
-    ...(re !== undefined ? { re } : {}),
-    user: "mia",
-    uid: MY_UID,
-    guest: true,
-    role: "user",
-    token: "token",
-    node: "n1",
-  };
-}
-
-export function roomFrame(
-  re: number | string | undefined,
-  messages: WireMessage[],
-  overrides: Partial<Frame<"room">> = {},
-): ServerFrame {
-  const last = messages.at(-1)?.seq ?? 0;
-  return {
-    type: "room",
-    ...(re !== undefined ? { re } : {}),
-    room: "lobby",
-    topic: "",
-    private: false,
-    total: 1,
-    users: [{ name: "mia", uid: MY_UID }],
-    messages,
-    more: false,
-    since: last > 0 ? { [ORIGIN]: last } : {},
-    read: {},
-    ...overrides,
-  };
-}
-
-/** Returns bob's `n`th message, whose time is `n` milliseconds after the epoch. */
-export function wireMessage(n: number, overrides: Partial<WireMessage> = {}): WireMessage {
-  return {
-    room: "lobby",
-    id: `${overrides.uid ?? "bob"}.${n}`,
-    nonce: `${n}`,
-    from: "bob",
-    uid: "bob",
-    ts: n * 1000,
-    origin: ORIGIN,
-    seq: n,
-    text: `m${n}`,
-    ...overrides,
-  };
-}
-
-export function newMessageFrame(n: number, overrides: Partial<WireMessage> = {}): ServerFrame {
-  return { type: "new_message", ...wireMessage(n, overrides), room: overrides.room ?? "lobby" };
-}
-
-export function wireMessages(from: number, to: number): WireMessage[] {
-  return Array.from({ length: to - from + 1 }, (_, i) => wireMessage(from + i));
 }

@@ -1,15 +1,15 @@
 import { readFileSync } from "node:fs";
 import { describe, expect, test } from "vitest";
 import type { Frame } from "../../protocol/frames";
-import type { NotifyLevel, TargetInfo } from "../../protocol/generated";
+import type { NotifyLevel } from "../../protocol/generated";
 import { isWithinHours, localZone, parsePause, parseQuietHours } from "../../text/quietHours";
 import { presenceText } from "../model/state";
 import { toggleSound } from "../panels/settings";
-import { newMessageFrame, ORIGIN, TestClient } from "../testClient";
-import { BOB, notifyFrame, only, TestNode } from "../testNode";
+import { TestClient } from "../testClient";
 import { alertsAt, defaultLevel } from "./alertRules";
 import { restoreAlertSettings } from "./alertSettings";
 import { onNotifyPermission } from "./notifications";
+import { BOB, newMessageFrame, notifyFrame, only, ORIGIN, PHONE } from "../testFrames";
 
 const cases: {
   levels: { level: NotifyLevel | null; conversation: boolean; mention: boolean; alerts: boolean }[];
@@ -18,15 +18,14 @@ const cases: {
   pauses: { typed: string; minutes: number | null }[];
 } = JSON.parse(readFileSync(new URL("../../../../tests/cases/alerts.json", import.meta.url), "utf8"));
 
-const PHONE: TargetInfo = { id: "a1", kind: "ntfy", name: "ntfy.example", text: "open" };
-
 /** Returns a member's hidden page with sounds and notifications, at a node that has these settings. */
-function hiddenPage(settings: Partial<Frame<"notify">> = {}): TestNode {
-  const node = new TestNode();
-  node.respond = ({ type }) => (type.startsWith("notify") ? notifyFrame(settings) : undefined);
-  node.start();
-  turnAlertsOn(node.client);
-  return node;
+function hiddenPage(settings: Partial<Frame<"notify">> = {}): TestClient {
+  const client = new TestClient();
+  for (const type of ["notify", "notify_target"] as const)
+    client.node.override(type, () => notifyFrame(settings));
+  client.startAsMember();
+  turnAlertsOn(client);
+  return client;
 }
 
 function turnAlertsOn(client: TestClient): void {
@@ -56,7 +55,7 @@ describe("the cases that the terminal client shares", () => {
 
 describe("the settings of the node", () => {
   test("a room's level decides what notifies", () => {
-    const { client } = hiddenPage({ levels: { lobby: "all", "@bob": "mentions" } });
+    const client = hiddenPage({ levels: { lobby: "all", "@bob": "mentions" } });
     expect(alertsFor(client, 1)).toEqual(["play_sound", "notify"]);
     expect(alertsFor(client, 2, { room: "@bob" })).toEqual([]);
     expect(alertsFor(client, 3, { room: "@bob", text: "@mia" })).toEqual(["play_sound", "notify"]);
@@ -66,20 +65,20 @@ describe("the settings of the node", () => {
   });
 
   test("a pause silences the messages that were written before its end", () => {
-    const { client } = hiddenPage({ paused_until: 2000 });
+    const client = hiddenPage({ paused_until: 2000 });
     expect(alertsFor(client, 1, { text: "@mia" })).toEqual([]);
     expect(alertsFor(client, 2, { text: "@mia" })).toEqual(["play_sound", "notify"]);
   });
 
   test("quiet hours count in their own time zone", () => {
-    const { client } = hiddenPage({ quiet: "22:00-07:00", zone: "Asia/Tokyo" });
+    const client = hiddenPage({ quiet: "22:00-07:00", zone: "Asia/Tokyo" });
     const at = (time: string) => ({ text: "@mia", ts: Date.parse(`2026-01-10T${time}Z`) * 1000 });
     expect(alertsFor(client, 1, at("12:59"))).toEqual(["play_sound", "notify"]);
     expect(alertsFor(client, 2, at("13:00"))).toEqual([]);
   });
 
   test("another person's pause shows until its time has passed", () => {
-    const { client } = hiddenPage();
+    const client = hiddenPage();
     const bob = { ...BOB, dnd_until: (client.now + 1000) * 1000 };
     expect(presenceText(client.state, bob)).toBe("do not disturb");
     client.advance(1000);
@@ -89,7 +88,7 @@ describe("the settings of the node", () => {
 
 describe("a user who is active", () => {
   test("tells the node about the alerts before a key, and about no later ones", () => {
-    const { client } = hiddenPage({ targets: [PHONE] });
+    const client = hiddenPage({ targets: [PHONE] });
     client.receive(newMessageFrame(1, { text: "@mia" }));
     client.advance(1000);
     expect(only("seen", client.takeSent())).toEqual([]);
@@ -100,7 +99,7 @@ describe("a user who is active", () => {
   });
 
   test("an unattended window notifies, and reads nothing until the next input", () => {
-    const { client } = hiddenPage();
+    const client = hiddenPage();
     client.dispatch({ type: "visible", on: true });
     client.dispatch({ type: "attended", on: false });
     expect(alertsFor(client, 1, { text: "@mia" })).toEqual(["play_sound", "notify"]);
@@ -129,16 +128,16 @@ describe("the commands", () => {
     ["/notify off 2", { id: "b2", on: false }],
     ["/notify test", { type: "notify_target", test: true }],
   ])("%s", (line, request) => {
-    const node = hiddenPage({ targets: [PHONE, { ...PHONE, id: "b2", kind: "mail", unconfirmed: true }] });
-    node.client.submitText(line, "n1");
-    expect(node.answer()).toMatchObject([request]);
-    expect(node.client.lobby.note?.tone).toBe("info");
+    const client = hiddenPage({ targets: [PHONE, { ...PHONE, id: "b2", kind: "mail", unconfirmed: true }] });
+    client.submitText(line, "n1");
+    expect(client.answer()).toMatchObject([request]);
+    expect(client.lobby.note?.tone).toBe("info");
   });
 
   test.each(["/notify some", "/notify all ops", "/notify off 2", "/notify code 1", "/dnd 31d", "/quiet 7"])(
     "%s stays in the composer",
     (line) => {
-      const { client } = hiddenPage({ targets: [PHONE] });
+      const client = hiddenPage({ targets: [PHONE] });
       client.submitText(line, "n1");
       expect([client.takeSent(), client.lobby.note?.tone, client.lobby.draft.text]).toEqual([
         [],
@@ -149,16 +148,16 @@ describe("the commands", () => {
   );
 
   test("a command that the node refuses returns to the composer", () => {
-    const node = hiddenPage();
-    node.respond = () => ({ type: "error", code: "forbidden", message: "That needs https." });
-    node.client.submitText("/notify ntfy http://ntfy.example/a", "n1");
-    node.answer();
-    expect(node.client.lobby.note).toEqual({ text: "That needs https.", tone: "warn" });
-    expect(node.client.lobby.draft.text).toBe("/notify ntfy http://ntfy.example/a");
+    const client = hiddenPage();
+    client.node.refuse("notify_target", "forbidden", { message: "That needs https." });
+    client.submitText("/notify ntfy http://ntfy.example/a", "n1");
+    client.answer();
+    expect(client.lobby.note).toEqual({ text: "That needs https.", tone: "warn" });
+    expect(client.lobby.draft.text).toBe("/notify ntfy http://ntfy.example/a");
   });
 
   test("without a connection a change is refused", () => {
-    const { client } = hiddenPage();
+    const client = hiddenPage();
     client.loseConnection();
     client.submitText("/dnd 1h", "n1");
     expect(client.lobby.note).toEqual({ text: "There is no connection at the moment.", tone: "warn" });
@@ -167,7 +166,7 @@ describe("the commands", () => {
 
 describe("a node that is too old", () => {
   function changedLocally(): TestClient {
-    const client = TestClient.inLobby();
+    const client = TestClient.atOlderNode();
     client.state.connection.isSecure = true;
     turnAlertsOn(client);
     for (const line of ["/notify all", "/dnd 1h", "/quiet 22-7"]) {
@@ -182,7 +181,7 @@ describe("a node that is too old", () => {
       (one) => one.type === "save_value" && one.key === "alerts",
     );
     const value = JSON.parse(saved?.type === "save_value" ? (saved.value ?? "") : "");
-    const client = TestClient.inLobby();
+    const client = TestClient.atOlderNode();
     turnAlertsOn(client);
     client.run(restoreAlertSettings, value);
     expect(alertsFor(client, 1, { text: "@mia" })).toEqual([]);

@@ -1,5 +1,4 @@
 import { describe, expect, test } from "vitest";
-import type { Frame } from "../../protocol/frames";
 import { findMentionsOf } from "../../text/findMentions";
 import { unseenCount } from "./mentions";
 import { toggleIgnore, toggleMute } from "../rooms/muting";
@@ -7,7 +6,8 @@ import { onNotifyPermission } from "./notifications";
 import { openRoom } from "../rooms/rooms";
 import { toggleSound } from "../panels/settings";
 import { findRoom, unreadCount } from "../model/state";
-import { newMessageFrame, MY_UID, TestClient, sessionFrame, wireMessage } from "../testClient";
+import { TestClient } from "../testClient";
+import { MY_UID, newMessageFrame, sessionFrame, wireMessage } from "../testFrames";
 
 /** Returns a client that has joined the lobby, and whose user is looking at another room. */
 function clientInOtherRoom(): TestClient {
@@ -20,7 +20,7 @@ test.each([
   [{ text: "hello @mia" }, 1],
   [{ text: "@here checkout is down" }, 1],
   [{ text: "thanks, @everyone!" }, 1],
-  [{ text: "yes", reply_to: `${MY_UID}.1` }, 1],
+  [{ text: "yes", reply_to: `${MY_UID}.1` }, 0],
   [{ text: "yes", reply_to: "bob.1" }, 0],
   [{ text: "all here in the room" }, 0],
 ])("the message %j makes %i mentions", (fields, mentions) => {
@@ -29,12 +29,19 @@ test.each([
   expect([unseenCount(client.state), client.lobby.unread]).toEqual([mentions, 1]);
 });
 
+test("at an older node, which follows no threads, a reply to the user is a mention", () => {
+  const client = TestClient.atOlderNode();
+  client.run(openRoom, "ops");
+  client.post(2, { text: "yes", reply_to: `${MY_UID}.1` });
+  expect([unseenCount(client.state), client.lobby.unread]).toEqual([1, 1]);
+});
+
 describe("the former name of a member", () => {
   const becomeMaria = { type: "renamed", uid: MY_UID, from: "mia", to: "maria" } as const;
 
   test("a message with the former name from the `session` frame counts as a mention", () => {
     const client = clientInOtherRoom();
-    client.receive({ ...(sessionFrame(undefined) as Frame<"session">), former: "Marie" });
+    client.receive({ ...sessionFrame(undefined), former: "Marie" });
     client.run(onNotifyPermission, "on");
     client.run(toggleMute, client.lobby);
     client.receive(newMessageFrame(2, { text: "marienkirche" }));
@@ -49,7 +56,7 @@ describe("the former name of a member", () => {
       [true, 1],
     ] as const) {
       const client = clientInOtherRoom();
-      client.receive({ ...(sessionFrame(undefined) as Frame<"session">), guest });
+      client.receive({ ...sessionFrame(undefined), guest });
       // The renamed user gets this frame twice: once like everybody in the room, and once directly.
       client.receive(becomeMaria);
       client.receive(becomeMaria);

@@ -3,7 +3,8 @@ import type { Effect } from "../model/actionTypes";
 import { onNotifyPermission, toggleNotify } from "./notifications";
 import { openRoom } from "../rooms/rooms";
 import { findRoom } from "../model/state";
-import { newMessageFrame, MY_UID, ORIGIN, TestClient, sessionFrame, wireMessage } from "../testClient";
+import { TestClient } from "../testClient";
+import { MY_UID, newMessageFrame, ORIGIN, sessionFrame, wireMessage } from "../testFrames";
 
 const notifyEffects = (effects: Effect[]) => effects.filter((effect) => effect.type === "notify");
 

@@ -2,39 +2,38 @@ import { expect, test } from "vitest";
 import { emptyLists } from "../model/state";
 import { callsSomebody } from "../people/calledNames";
 import { toggleMute } from "../rooms/muting";
-import { MY_UID, TestClient } from "../testClient";
-import { only, TestNode } from "../testNode";
+import { TestClient } from "../testClient";
 import { callsUser } from "./mentions";
+import { MY_UID, only } from "../testFrames";
 
 test("the rooms that a browser has muted join those of the account, once", () => {
-  const node = new TestNode();
-  node.preferences.muted = ["random"];
-  node.start({ lists: { ...emptyLists(), muted: ["alerts", "ci"] } });
-  expect(node.preferences.muted).toEqual(["random", "alerts", "ci"]);
-  expect(node.client.state.lists).toMatchObject({ muted: ["random", "alerts", "ci"], changes: [] });
+  const client = new TestClient();
+  client.node.preferences.muted = ["random"];
+  client.startAsMember({ lists: { ...emptyLists(), muted: ["alerts", "ci"] } });
+  expect(client.node.preferences.muted).toEqual(["random", "alerts", "ci"]);
+  expect(client.state.lists).toMatchObject({ muted: ["random", "alerts", "ci"], changes: [] });
 
-  const later = new TestNode();
-  later.start({ lists: node.client.state.lists });
-  expect([later.preferences.muted, later.client.state.lists.muted]).toEqual([[], []]);
+  const later = new TestClient();
+  later.startAsMember({ lists: client.state.lists });
+  expect([later.node.preferences.muted, later.state.lists.muted]).toEqual([[], []]);
 });
 
 test("a change that the node cannot take yet holds in the browser, and is sent again", () => {
-  const node = new TestNode();
-  node.start();
-  node.respond = ({ type }) =>
-    type === "preferences" ? { type: "error", code: "rate_limited", message: "" } : undefined;
-  node.client.run(toggleMute, node.room("lobby"));
-  node.answer();
-  node.client.receive({ type: "preferences", ...node.preferences });
-  expect(node.client.state.lists.muted).toEqual(["lobby"]);
-  node.respond = () => undefined;
-  node.client.advance(2000);
-  node.answer();
-  expect(node.preferences.muted).toEqual(["lobby"]);
+  const client = new TestClient();
+  client.startAsMember();
+  client.node.refuse("preferences", "rate_limited");
+  client.run(toggleMute, client.room("lobby"));
+  client.answer();
+  client.receive({ type: "preferences", ...client.node.preferences });
+  expect(client.state.lists.muted).toEqual(["lobby"]);
+  client.node.restore();
+  client.advance(2000);
+  client.answer();
+  expect(client.node.preferences.muted).toEqual(["lobby"]);
 });
 
 test("at an older node, muting stays in the browser, and the page does not ask again", () => {
-  const client = TestClient.inLobby();
+  const client = TestClient.atOlderNode();
   client.run(toggleMute, client.lobby);
   client.advance(5000);
   expect([client.state.lists.muted, only("preferences", client.takeSent())]).toEqual([["lobby"], []]);
@@ -52,22 +51,22 @@ test.each([
   ["the oncall rota", false],
   ["@design have a look", false],
 ])("without bare names, %j calls the user: %s", (text, expected) => {
-  const node = new TestNode();
-  node.preferences.bare_names = false;
-  node.start();
+  const client = new TestClient();
+  client.node.preferences.bare_names = false;
+  client.startAsMember();
   const groups = [
     { name: "oncall", members: [{ name: "mia", uid: MY_UID }] },
     { name: "design", members: [{ name: "bob", uid: "bob" }] },
   ];
-  node.client.receive({ type: "groups", groups });
-  expect(callsUser(node.client.state, text)).toBe(expected);
+  client.receive({ type: "groups", groups });
+  expect(callsUser(client.state, text)).toBe(expected);
 });
 
 test("a word with @ calls somebody only if they exist and can read the room", () => {
-  const node = new TestNode();
-  node.start();
-  const { state, lobby } = node.client;
-  node.client.receive({
+  const client = new TestClient();
+  client.startAsMember();
+  const { state, lobby } = client;
+  client.receive({
     type: "groups",
     groups: [{ name: "oncall", members: [{ name: "bob", uid: "bob" }] }],
   });

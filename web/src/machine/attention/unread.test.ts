@@ -1,7 +1,8 @@
 import { describe, expect, test } from "vitest";
 import { openRoom } from "../rooms/rooms";
-import { newMessageFrame, ORIGIN, roomFrame, TestClient, wireMessage } from "../testClient";
+import { TestClient } from "../testClient";
 import { onScrolled } from "./unread";
+import { newMessageFrame, ORIGIN, roomFrame, wireMessage } from "../testFrames";
 
 /** Returns a client whose user has just seen message 2. The client has not told the server yet. */
 function clientWithWaitingMarker(): TestClient {
@@ -35,7 +36,7 @@ describe("a read marker that waits to be sent", () => {
     const client = clientWithWaitingMarker();
     client.dispatch({ type: "visible", on: false });
     client.loseConnection();
-    const join = client.connect().find((frame) => frame.type === "join");
+    const join = client.connect("join").find((frame) => frame.type === "join");
     client.receive(roomFrame(join?.re, [wireMessage(3)], { since: { [ORIGIN]: 3 } }));
     expect(sentMarkers(client)).toEqual([2]);
   });

@@ -1,10 +1,10 @@
 import { readFileSync } from "node:fs";
 import { describe, expect, test } from "vitest";
-import { MY_UID, wireMessage } from "../testClient";
-import { only, TestNode } from "../testNode";
 import { COMMANDS, UNLISTED_COMMANDS } from "./commandTable";
 import { submitComposer } from "./slashCommands";
 import { COMMAND_HELP } from "./commandHelp";
+import { MY_UID, only, wireMessage } from "../testFrames";
+import { TestClient } from "../testClient";
 
 interface Case {
   names: string[];
@@ -40,10 +40,10 @@ test("a command that the page or the terminal lacks has a reason", () => {
 describe("in a room with a message of the user and two of bob", () => {
   const own = `${MY_UID}.1`;
   const start = () => {
-    const node = new TestNode();
-    node.messages = [wireMessage(1, { uid: MY_UID, from: "mia" }), wireMessage(2), wireMessage(3)];
-    node.start();
-    return node;
+    const client = new TestClient();
+    client.node.messages = [wireMessage(1, { uid: MY_UID, from: "mia" }), wireMessage(2), wireMessage(3)];
+    client.startAsMember();
+    return client;
   };
 
   test.each([
@@ -65,10 +65,8 @@ describe("in a room with a message of the user and two of bob", () => {
     ["/away", { type: "away", on: true }],
     ["/msg mia buy milk", { type: "send", room: "@mia", text: "buy milk" }],
   ])("%s sends its request", (line, request) => {
-    const { client } = start();
-    client.state.directory = client.state.directory.updated([
-      { name: "mia", uid: MY_UID, presence: "online" },
-    ]);
+    const client = start();
+
     client.submitText(line, "n1");
     expect(client.takeSent()).toContainEqual(expect.objectContaining(request));
     expect(client.state.overlay.kind).toBe("none");
@@ -77,7 +75,7 @@ describe("in a room with a message of the user and two of bob", () => {
   test.each(["/remind soon", "/urgent", "/ack", "/resolve", "/group nobody off", "/resend", "/theme pink"])(
     "%s stays in the composer with a warning",
     (line) => {
-      const { client } = start();
+      const client = start();
       client.submitText(line, "n1");
       expect(client.takeSent()).toEqual([]);
       expect([client.lobby.draft.text, client.lobby.note?.tone]).toEqual([line, "warn"]);
@@ -85,13 +83,13 @@ describe("in a room with a message of the user and two of bob", () => {
   );
 
   test("/edit alone puts the message into the composer", () => {
-    const { client } = start();
+    const client = start();
     client.submitText("/edit", "n1");
     expect(client.lobby.draft).toMatchObject({ text: "m1", editing: own, textBeforeEdit: "" });
   });
 
   test("/delete with a name asks first", () => {
-    const { client } = start();
+    const client = start();
     client.submitText("/delete bob", "n1");
     expect(client.outbox()).toEqual([]);
     client.run(submitComposer, "n2");
@@ -102,10 +100,10 @@ describe("in a room with a message of the user and two of bob", () => {
   });
 
   test("/save forgets a message that is saved", () => {
-    const node = start();
-    const entries = [{ message: wireMessage(3), saved_at: 1 }];
-    node.respond = ({ type }) => (type === "saved" ? { type, entries } : undefined);
-    node.client.submitText("/save", "n1");
-    expect(only("save", node.answer())).toMatchObject([{ id: "bob.3", on: false }]);
+    const client = start();
+    client.node.saved = [{ message: wireMessage(3), saved_at: 1 }];
+
+    client.submitText("/save", "n1");
+    expect(only("save", client.answer())).toMatchObject([{ id: "bob.3", on: false }]);
   });
 });

@@ -1,6 +1,7 @@
 import { expect, test } from "vitest";
 import type { Frame } from "../../protocol/frames";
-import { roomFrame, TestClient } from "../testClient";
+import { TestClient } from "../testClient";
+import { roomFrame } from "../testFrames";
 
 /** An hour after the test client's clock starts, in microseconds. */
 const IN_AN_HOUR = 4_600_000_000;
@@ -12,8 +13,6 @@ const notice = (days: number, room = "lobby"): Frame<"retention"> => ({
   ...(days > 0 ? { from: IN_AN_HOUR } : {}),
 });
 
-const toasts = (client: TestClient) => client.state.toasts.map(({ text }) => text);
-
 /** Types a command, and returns the request that it sends. */
 function request(client: TestClient, line: string) {
   client.submitText(line, "n1");
@@ -24,11 +23,11 @@ test("a room has the limit with which it was joined, until a notice changes it",
   const client = TestClient.inLobby([], { retention: 30 });
   expect(client.lobby.retention).toBe(30);
   client.receive(notice(30));
-  expect(toasts(client)).toEqual([]);
+  expect(client.toasts()).toEqual([]);
   client.receive(notice(1));
   client.receive(notice(0));
   expect(client.lobby.retention).toBe(0);
-  expect(toasts(client)).toEqual([
+  expect(client.toasts()).toEqual([
     expect.stringMatching(
       /^Messages in #lobby are kept for 1 day\. Older ones will be deleted from .+ on\.$/,
     ),
@@ -39,7 +38,7 @@ test("a room has the limit with which it was joined, until a notice changes it",
 test("a limit that ended while the page was offline disappears", () => {
   const client = TestClient.inLobby([], { retention: 30 });
   client.loseConnection();
-  const join = client.connect().find((frame) => frame.type === "join");
+  const join = client.connect("join").find((frame) => frame.type === "join");
   client.receive(roomFrame(join?.re, []));
   expect(client.lobby.retention).toBe(0);
 });
@@ -49,7 +48,7 @@ test("a new limit for the whole chat changes all rooms, and shows one toast", ()
   client.submitText("/join ops", "n1");
   for (const room of ["lobby", "ops", "unknown"]) client.receive(notice(90, room));
   expect(client.state.rooms.map((room) => room.retention)).toEqual([90, 90]);
-  expect(toasts(client)).toEqual([expect.stringContaining("#ops are kept for 90 days")]);
+  expect(client.toasts()).toEqual([expect.stringContaining("#ops are kept for 90 days")]);
 });
 
 test.each([
@@ -65,9 +64,9 @@ test.each([
     for (const frame of isNoticeFirst ? frames.reverse() : frames) client.receive(frame);
     expect(client.lobby.retention).toBe(30);
     expect(client.lobby.note?.text).toContain(undo);
-    expect(toasts(client)).toEqual([]);
+    expect(client.toasts()).toEqual([]);
     client.receive(notice(7));
-    expect(toasts(client)).toHaveLength(1);
+    expect(client.toasts()).toHaveLength(1);
   }
 });
 
@@ -99,7 +98,7 @@ test("a refusal is shown, and does not hide the next notice", () => {
   const re = request(client, "/retain 30")?.re ?? 0;
   client.receive({ type: "error", re, code: "forbidden", message: "only an administrator can do this" });
   client.receive(notice(7));
-  expect(toasts(client)).toEqual(["only an administrator can do this", expect.stringContaining("7 days")]);
+  expect(client.toasts()).toEqual(["only an administrator can do this", expect.stringContaining("7 days")]);
 });
 
 test("wrong arguments send nothing, and stay in the composer with the usage", () => {

@@ -3,7 +3,8 @@ import { expect, test } from "vitest";
 import type { WireMessage } from "../../protocol/frames";
 import { openRoom } from "../rooms/rooms";
 import { currentRoom } from "../model/state";
-import { MY_UID, newMessageFrame, TestClient, wireMessage } from "../testClient";
+import { TestClient } from "../testClient";
+import { MY_UID, newMessageFrame, wireMessage } from "../testFrames";
 
 const WARNING = { tone: "warn", text: expect.stringContaining("is a different person than last time") };
 
@@ -13,10 +14,7 @@ const sentTexts = (client: TestClient) =>
 /** Receives a list of rooms in which the conversation with the first bob has lost its name. */
 function listFormerBob(client: TestClient): void {
   const former = { room: "@=bob", user: "bob", last: 5000, unread: 0 };
-  client.receive({
-    type: "rooms",
-    rooms: [{ ...former, topic: "", total: 0, private: true, joined: false }],
-  });
+  client.listRooms([{ ...former, private: true }]);
 }
 
 function openConversation(client: TestClient, messages: WireMessage[]): void {
@@ -77,7 +75,7 @@ test("there is no warning if the user's last message has already gone to the new
 test("opening a conversation requests the list of rooms, which shows whether the name was reused", () => {
   const client = TestClient.inLobby();
   client.now += 60_000;
-  client.state.pendingRequests = {};
+
   client.run(openRoom, "@bob");
-  expect(client.takeSent()).toContainEqual(expect.objectContaining({ type: "rooms" }));
+  expect(client.takeSent()).toContainEqual(expect.objectContaining({ type: "browse_rooms" }));
 });

@@ -1,9 +1,10 @@
 import { describe, expect, test } from "vitest";
 import { changeDraft, closeNote } from "../messages/composer";
 import { openRoom } from "../rooms/rooms";
-import { MY_UID, TestClient, wireMessages } from "../testClient";
+import { TestClient } from "../testClient";
 import { startEdit } from "../messages/editing";
 import { jumpToMessage } from "../rooms/jump";
+import { MY_UID, wireMessages } from "../testFrames";
 
 /** Returns the texts that were sent, each with its room. */
 function sentTexts(client: TestClient): [string, string][] {
@@ -67,13 +68,13 @@ describe("a line with a slash", () => {
 describe("commands", () => {
   test("/msg opens a direct conversation and sends the text there", () => {
     const client = TestClient.inLobby();
-    client.submitText("/msg alice the\nsecret", "n1");
-    expect(sentTexts(client)).toEqual([["@alice", "the\nsecret"]]);
-    expect(client.state.current).toBe("@alice");
+    client.submitText("/msg lena the\nsecret", "n1");
+    expect(sentTexts(client)).toEqual([["@lena", "the\nsecret"]]);
+    expect(client.state.current).toBe("@lena");
     expect(client.lobby.draft.text).toBe("");
     client.run(openRoom, "lobby");
-    client.submitText("/msg @Alice", "n2");
-    expect(client.state.current).toBe("@alice");
+    client.submitText("/msg @Lena", "n2");
+    expect(client.state.current).toBe("@lena");
     expect(sentTexts(client)).toEqual([]);
   });
 
@@ -88,12 +89,14 @@ describe("commands", () => {
     }
   });
 
-  test("/msg without a name or with the user's own name shows a warning", () => {
-    const client = TestClient.inLobby();
+  test("at an older node, /msg without a name or with the user's own name shows a warning", () => {
+    const client = TestClient.atOlderNode();
     client.submitText("/msg", "n1");
-    expect(client.lobby.note?.text).toContain("To whom?");
+    expect(client.lobby.note?.text).toMatchInlineSnapshot(
+      `"To whom? /msg NAME [TEXT], or /msg NAME,NAME [TEXT]"`,
+    );
     client.submitText("/msg mia secret", "n2");
-    expect(client.lobby.note?.text).toBe("That is you.");
+    expect(client.lobby.note?.text).toMatchInlineSnapshot(`"That is you."`);
     expect(sentTexts(client)).toEqual([]);
   });
 
@@ -110,12 +113,12 @@ describe("commands", () => {
   });
 
   test("/who and /topic show a note, /help a dialog, and they send nothing", () => {
-    const client = TestClient.inLobby([], { topic: "deploys", total: 3 });
-    client.takeSent();
+    const client = TestClient.inLobby([], { topic: "deploys" });
+    client.receive({ type: "user_list_update", room: "lobby", total: 3 });
     client.submitText("/who", "n1");
-    expect(client.lobby.note?.text).toBe("In lobby: mia, 2 more");
+    expect(client.lobby.note?.text).toMatchInlineSnapshot(`"In lobby: mia, 2 more"`);
     client.submitText("/topic", "n2");
-    expect(client.lobby.note?.text).toBe("Topic: deploys");
+    expect(client.lobby.note?.text).toMatchInlineSnapshot(`"There is no topic."`);
     client.submitText("/help", "n3");
     expect(client.state.overlay.kind).toBe("commands");
     expect(client.lobby.draft.text).toBe("");
@@ -153,7 +156,7 @@ test("a command after whitespace is not posted, but an indented path or comment 
     client.submitText(line, "n1");
     return sentTexts(client);
   };
-  expect(sent(" /msg bo hi")).toEqual([["@bo", "hi"]]);
+  expect(sent(" /msg bob hi")).toEqual([["@bob", "hi"]]);
   for (const line of [" /mgs bo hi", "\n\t/2fa"]) expect(sent(line)).toEqual([]);
   for (const line of [" /etc/hosts", "  // comment", " / 2"]) expect(sent(line)).toEqual([["lobby", line]]);
 });

@@ -3,8 +3,9 @@ import { changeDraft, submitDraft } from "../messages/composer";
 import { removeLink, startEdit } from "../messages/editing";
 import { retryEntry } from "../messages/outbox";
 import { UPLOAD_FRESH_MS } from "../model/outboxEntry";
-import { MY_UID, TestClient, wireMessage } from "../testClient";
+import { TestClient } from "../testClient";
 import { onFilesLost, onUploadedAgain, sendWithFiles } from "./sending";
+import { MY_UID, wireMessage } from "../testFrames";
 
 const link = (name: string, digit = "1") =>
   `[${name}](https://chat.example/files/${MY_UID}.N1/${digit.repeat(32)}-5/${name})`;

@@ -1,7 +1,8 @@
 import { describe, expect, test } from "vitest";
 import type { ClientFrame, WireMessage, ServerFrame } from "../../protocol/frames";
 import { openRoom } from "../rooms/rooms";
-import { newMessageFrame, ORIGIN, TestClient, roomFrame, wireMessage, wireMessages } from "../testClient";
+import { TestClient } from "../testClient";
+import { newMessageFrame, ORIGIN, roomFrame, wireMessage, wireMessages } from "../testFrames";
 
 function historyPage(
   frame: ClientFrame | undefined,
@@ -49,7 +50,7 @@ describe("catching up with missed events", () => {
   test("after a reconnect, the client requests the events after `since`, page by page", () => {
     const client = TestClient.inLobby(wireMessages(1, 3));
     client.loseConnection();
-    const join = client.connect().find((frame) => frame.type === "join");
+    const join = client.connect("join").find((frame) => frame.type === "join");
     expect(join).toMatchObject({ room: "lobby", since: { [ORIGIN]: 3 } });
     client.receive(roomFrame(join?.re, wireMessages(4, 5), { more: true, since: { [ORIGIN]: 5 } }));
     const [first] = client.takeSent();
@@ -72,7 +73,7 @@ describe("catching up with missed events", () => {
   test("missed events also update messages that the new node does not have", () => {
     const client = TestClient.inLobby(wireMessages(1, 3));
     client.loseConnection();
-    const join = client.connect().find((frame) => frame.type === "join");
+    const join = client.connect("join").find((frame) => frame.type === "join");
     const change = { room: "lobby", origin: "n2-bbbb3333" } as const;
     client.receive(
       roomFrame(join?.re, [wireMessage(4)], {
@@ -93,27 +94,31 @@ describe("catching up with missed events", () => {
   test("after another connection loss, the client continues after the last page, not after the live events", () => {
     const client = TestClient.inLobby(wireMessages(1, 3));
     client.loseConnection();
-    const join = client.connect().find((frame) => frame.type === "join");
+    const join = client.connect("join").find((frame) => frame.type === "join");
     client.receive(roomFrame(join?.re, wireMessages(4, 5), { more: true, since: { [ORIGIN]: 5 } }));
     client.receive(newMessageFrame(9));
     client.loseConnection();
-    expect(client.connect().find((frame) => frame.type === "join")).toMatchObject({ since: { [ORIGIN]: 5 } });
+    expect(client.connect("join").find((frame) => frame.type === "join")).toMatchObject({
+      since: { [ORIGIN]: 5 },
+    });
   });
 
   test("a live event that arrives before the missed ones does not advance `since`", () => {
     const client = TestClient.inLobby(wireMessages(1, 3));
     client.loseConnection();
-    client.connect();
+    client.connect("join");
     client.receive(newMessageFrame(9));
     expect(client.lobby.since).toEqual({ [ORIGIN]: 3 });
     client.loseConnection();
-    expect(client.connect().find((frame) => frame.type === "join")).toMatchObject({ since: { [ORIGIN]: 3 } });
+    expect(client.connect("join").find((frame) => frame.type === "join")).toMatchObject({
+      since: { [ORIGIN]: 3 },
+    });
   });
 
   test("the client applies missed reactions to loaded messages, and then stops requesting events", () => {
     const client = TestClient.inLobby(wireMessages(1, 300));
     client.loseConnection();
-    const join = client.connect().find((frame) => frame.type === "join");
+    const join = client.connect("join").find((frame) => frame.type === "join");
     const reacted = wireMessages(1, 300).map((one) => ({ ...one, reactions: { "👍": ["bob"] } }));
     client.receive(roomFrame(join?.re, reacted.slice(0, 200), { more: true, since: { [ORIGIN]: 500 } }));
     const [request] = client.takeSent();
@@ -129,7 +134,7 @@ describe("catching up with missed events", () => {
   test("a client that has missed too many events loads the newest messages instead", () => {
     const client = TestClient.inLobby(wireMessages(1, 3));
     client.loseConnection();
-    let request: ClientFrame | undefined = client.connect().find((frame) => frame.type === "join");
+    let request: ClientFrame | undefined = client.connect("join").find((frame) => frame.type === "join");
     client.receive(roomFrame(request?.re, wireMessages(4, 203), { more: true, since: { [ORIGIN]: 203 } }));
     let pages = 0;
     for (request = client.takeSent()[0]; request?.type === "history"; request = client.takeSent()[0]) {
@@ -188,7 +193,7 @@ describe("after the machine has slept with the page open", () => {
   test("the missed messages get the `New` line, and new ones leave it where it is", () => {
     const { client, sleptAt } = wakingClient();
     client.loseConnection();
-    const join = client.connect().find((frame) => frame.type === "join");
+    const join = client.connect("join").find((frame) => frame.type === "join");
     const missed = [4, 5].map((n) => written(n, sleptAt + n * 1000));
     client.receive(roomFrame(join?.re, missed, { more: true, since: { [ORIGIN]: 5 } }));
     const [next] = client.takeSent().filter((frame) => frame.type === "history");
@@ -216,7 +221,7 @@ describe("after the machine has slept with the page open", () => {
       time: (client.now - hour) * 1000,
       limits: client.state.limits,
     });
-    const join = client.connect().find((frame) => frame.type === "join");
+    const join = client.connect("join").find((frame) => frame.type === "join");
     client.receive(roomFrame(join?.re, []));
     client.receive({ type: "new_message", ...written(4, client.now - hour) });
     expect(client.lobby.firstUnread).toBeNull();

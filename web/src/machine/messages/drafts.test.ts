@@ -3,7 +3,8 @@ import { cancelReplyOrEdit, changeDraft } from "./composer";
 import { editLastMessage } from "./editing";
 import { showsDraftMark } from "./drafts";
 import { openRoom } from "../rooms/rooms";
-import { MY_UID, TestClient, wireMessage } from "../testClient";
+import { TestClient } from "../testClient";
+import { MY_UID, wireMessage } from "../testFrames";
 
 test("a room with an unsent text is marked while another room is open", () => {
   const client = TestClient.inLobby([wireMessage(1, { uid: MY_UID, from: "mia" })]);

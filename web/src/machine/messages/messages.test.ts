@@ -6,18 +6,18 @@ import { goToNewest, requestNewer, requestOlder } from "./history";
 import { discardEntry, retryEntry } from "./outbox";
 import type { Message } from "../model/state";
 import { keyOf } from "../model/mergeMessages";
-import {
-  newMessageFrame,
-  MY_UID,
-  ORIGIN,
-  TestClient,
-  roomFrame,
-  wireMessage,
-  wireMessages,
-  sessionFrame,
-} from "../testClient";
+import { TestClient } from "../testClient";
 import { onScrolled } from "../attention/unread";
 import { inCurrentRoom } from "../model/updateContext";
+import {
+  MY_UID,
+  newMessageFrame,
+  ORIGIN,
+  roomFrame,
+  sessionFrame,
+  wireMessage,
+  wireMessages,
+} from "../testFrames";
 
 describe("the timeline", () => {
   test("the timeline sorts messages by time and then by origin", () => {
@@ -227,7 +227,7 @@ describe("edits, reactions and deletions", () => {
     client.receive(newMessageFrame(1));
     expect(client.messages()[0]).toMatchObject({ text: "edited", reactions: { "👀": ["bob"] } });
     client.loseConnection();
-    const join = client.connect().find((frame) => frame.type === "join");
+    const join = client.connect("join").find((frame) => frame.type === "join");
     client.receive(
       roomFrame(join?.re, [wireMessage(1, { text: "again", edited: 9500 })], { since: { [ORIGIN]: 7 } }),
     );
@@ -292,8 +292,8 @@ describe("own messages", () => {
     const client = TestClient.inLobby();
     client.submitText("hello", "NONCE");
     client.loseConnection();
-    const sent = client.connect();
-    expect(sent.map((frame) => frame.type)).toEqual(["join", "send", "rooms"]);
+    const sent = client.connect("send").filter((frame) => "room" in frame);
+    expect(sent.map((frame) => frame.type)).toEqual(["join", "send"]);
     expect(sent[1]).toMatchObject({ nonce: "NONCE", text: "hello" });
     expect(client.messages()).toMatchObject([{ status: "pending" }]);
   });
@@ -307,7 +307,7 @@ describe("own messages", () => {
     expect(client.texts()).toEqual(["one", "two"]);
     client.dispatch({ type: "retry_due", serial: client.state.connection.serial });
     client.takeSent();
-    const [first, ...others] = client.connect().filter((frame) => frame.type === "send");
+    const [first, ...others] = client.connect("send").filter((frame) => frame.type === "send");
     expect([first, others]).toMatchObject([{ nonce: "N1" }, []]);
     client.receive({
       type: "sent",
@@ -330,7 +330,7 @@ describe("own messages", () => {
     const client = new TestClient();
     client.start({ name: "mia", token: "token", rooms: ["lobby"], outbox });
     expect(client.messages()).toMatchObject([{ text: "kept", status: "pending" }]);
-    const sent = client.connect();
+    const sent = client.connect("join", "send");
     expect(sent.filter((frame) => frame.type === "send")).toMatchObject([{ nonce: "NONCE", text: "kept" }]);
     client.receive(roomFrame(sent.find((frame) => frame.type === "join")?.re, wireMessages(1, 2)));
     expect(client.texts()).toEqual(["m1", "m2", "kept"]);
@@ -353,7 +353,7 @@ describe("own messages", () => {
     const outbox = first.outbox().map((entry) => ({ ...entry, uid: "somebody" }));
     const client = new TestClient();
     client.start({ name: "mia", token: "token", rooms: ["lobby"], outbox });
-    expect(client.connect().filter((frame) => frame.type === "send")).toEqual([]);
+    expect(client.connect("send").filter((frame) => frame.type === "send")).toEqual([]);
     expect(client.messages()).toMatchObject([{ status: "failed" }]);
   });
 
@@ -424,7 +424,7 @@ describe("own messages", () => {
     const [edit] = client.takeSent().filter((frame) => frame.type === "edit");
     expect(edit).toMatchObject({ id: `${MY_UID}.1`, text: "changed", nonce: "N1" });
     client.loseConnection();
-    const again = client.connect().find((frame) => frame.type === "edit");
+    const again = client.connect("edit").find((frame) => frame.type === "edit");
     expect(again).toMatchObject({ nonce: "N1" });
     client.receive({ type: "ok", re: again?.re ?? 0, ts: 9000, origin: ORIGIN, seq: 2 });
     expect(client.takeSent()).toMatchObject([{ type: "react", emoji: "👍", on: true, nonce: "N2" }]);

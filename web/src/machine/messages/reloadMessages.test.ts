@@ -3,17 +3,10 @@ import type { ClientFrame, WireMessage, ServerFrame } from "../../protocol/frame
 import { REFRESH_WITHIN_MS } from "../../protocol/limits";
 import { requestOlder } from "./history";
 import { openRoom } from "../rooms/rooms";
-import {
-  newMessageFrame,
-  ORIGIN,
-  TestClient,
-  roomFrame,
-  sessionFrame,
-  wireMessage,
-  wireMessages,
-} from "../testClient";
+import { TestClient } from "../testClient";
 import { onScrolled } from "../attention/unread";
 import { inCurrentRoom } from "../model/updateContext";
+import { newMessageFrame, ORIGIN, roomFrame, sessionFrame, wireMessage, wireMessages } from "../testFrames";
 
 type HistoryRequest = Extract<ClientFrame, { type: "history" }>;
 
@@ -126,7 +119,7 @@ describe("after a move to another node", () => {
   test("after a reconnect, the client refreshes its messages once it has the missed events", () => {
     const client = TestClient.inLobby(wireMessages(1, 2));
     client.loseConnection();
-    const join = client.connect().find((frame) => frame.type === "join");
+    const join = client.connect("join").find((frame) => frame.type === "join");
     expect(historyRequests(client)).toEqual([]);
     client.receive(roomFrame(join?.re, wireMessages(3, 3), { since: { [ORIGIN]: 3 } }));
     expect(historyRequests(client)).toMatchObject([{ room: "lobby", before: 3001, limit: 3 }]);
@@ -171,7 +164,7 @@ describe("a message that two nodes have stored", () => {
       wireMessage(2),
     ]);
     client.loseConnection();
-    const join = client.connect().find((frame) => frame.type === "join");
+    const join = client.connect("join").find((frame) => frame.type === "join");
     client.receive(roomFrame(join?.re, [wireMessage(3, { deleted: true })], { since: { [ORIGIN]: 3 } }));
     expect(client.messages().map((m) => [m.id, m.deleted])).toEqual([
       ["bob.1", false],

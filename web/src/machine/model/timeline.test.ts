@@ -2,8 +2,8 @@ import { describe, expect, test } from "vitest";
 import { cpuTimeMs } from "../../cpuTime";
 import { Timeline } from "./timeline";
 import type { TimelineItem, Message } from "./state";
-import { wireMessage, wireMessages } from "../testClient";
 import { fromWire } from "./wireMessages";
+import { wireMessage, wireMessages } from "../testFrames";
 
 const message = (n: number, overrides: Partial<Message> = {}): Message => ({
   ...fromWire(wireMessage(n)),

@@ -4,9 +4,9 @@ import type { ServerFrame } from "../../protocol/frames";
 import type { CopyScope } from "../../protocol/generated";
 import { Directory } from "../model/directory";
 import type { RoomCopy } from "../model/offlineCopy";
-import { MY_UID, newMessageFrame, ORIGIN, TestClient, wireMessage, wireMessages } from "../testClient";
-import { TestNode } from "../testNode";
+import { TestClient } from "../testClient";
 import { onCopyLoaded } from "./storing";
+import { MY_UID, newMessageFrame, ORIGIN, wireMessage, wireMessages } from "../testFrames";
 
 const DAY_MS = 86_400_000;
 const RUNBOOK = wireMessage(1, { text: "runbook", reactions: { "📌": ["bob"] } });
@@ -26,13 +26,12 @@ const lobby = (more: Partial<CopyScope> = {}): RoomCopy => ({
   messages: [RUNBOOK, wireMessage(2)],
 });
 
-function connected(persist = true): TestNode {
-  const node = new TestNode();
-  node.respond = ({ type }) =>
-    type === "offline_copy" ? { type, persist, since: {}, rooms: [lobby()] } : undefined;
-  node.start();
-  node.client.advance(1500);
-  return node;
+function connected(persist = true): TestClient {
+  const client = new TestClient();
+  client.node.override("offline_copy", ({ type }) => ({ type, persist, since: {}, rooms: [lobby()] }));
+  client.startAsMember();
+  client.advance(1500);
+  return client;
 }
 
 function restarted(room: RoomCopy, daysLater: number, uid = MY_UID): TestClient {
@@ -59,30 +58,30 @@ function stored(client: TestClient): unknown {
 }
 
 test("new messages push old ones out, but not a pin", () => {
-  const node = connected();
-  node.answer();
-  for (let n = 3; n <= 500; n++) node.client.receive(newMessageFrame(n));
-  expect(stored(node.client)).toEqual(["runbook", ...wireMessages(451, 500).map(({ text }) => text)]);
+  const client = connected();
+  client.answer();
+  for (let n = 3; n <= 500; n++) client.receive(newMessageFrame(n));
+  expect(stored(client)).toEqual(["runbook", ...wireMessages(451, 500).map(({ text }) => text)]);
 });
 
 test("a deletion that overtakes the node's answer still counts", () => {
-  const node = connected();
-  node.client.receive(DELETION);
-  node.answer();
-  expect(stored(node.client)).toEqual(["m2"]);
+  const client = connected();
+  client.receive(DELETION);
+  client.answer();
+  expect(stored(client)).toEqual(["m2"]);
 });
 
 test("without the node's permission the copy stays in memory", () => {
-  const node = connected(false);
-  node.answer();
-  expect([stored(node.client), node.client.state.offline.copy.pins("lobby")]).toEqual([undefined, [RUNBOOK]]);
+  const client = connected(false);
+  client.answer();
+  expect([stored(client), client.state.offline.copy.pins("lobby")]).toEqual([undefined, [RUNBOOK]]);
 });
 
 test("a ban deletes the copy", () => {
-  const node = connected();
-  node.answer();
-  node.client.receive({ type: "disconnect", reason: "banned", message: "banned" });
-  expect(stored(node.client)).toBeNull();
+  const client = connected();
+  client.answer();
+  client.receive({ type: "disconnect", reason: "banned", message: "banned" });
+  expect(stored(client)).toBeNull();
 });
 
 test("the copy is shown after 29 days, and deleted after 31 or for another user", () => {
@@ -96,9 +95,10 @@ test("retention applies without a connection", () => {
   expect([client.texts(), stored(client)]).toEqual([[], []]);
 });
 
-test("a node that cannot check the copy ends it", () => {
+test("an older node, which cannot check the copy, ends it", () => {
   const client = restarted(lobby(), 1);
   client.loseConnection();
-  client.connect();
+  client.node.knowsExtensions = false;
+  client.connect("join", "rooms");
   expect([stored(client), client.texts()]).toEqual([null, []]);
 });

@@ -4,7 +4,8 @@ import { continueInPrivate } from "./continuation";
 import { openCreatedRoom } from "./privateRooms";
 import { openRoom } from "../rooms/rooms";
 import { currentRoom, type Room } from "../model/state";
-import { newMessageFrame, roomFrame, TestClient, wireMessage } from "../testClient";
+import { TestClient } from "../testClient";
+import { newMessageFrame, roomFrame, wireMessage } from "../testFrames";
 
 const BOB = { name: "bob", uid: "bob" };
 

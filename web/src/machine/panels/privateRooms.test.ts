@@ -15,31 +15,20 @@ import { openCreatedRoom } from "./privateRooms";
 import { leaveRoom, openRoom } from "../rooms/rooms";
 import { signOut } from "../session/session";
 import { currentRoom, findRoom, type Room } from "../model/state";
-import {
-  MY_UID,
-  newMessageFrame,
-  ORIGIN,
-  roomFrame,
-  TestClient,
-  wireMessage,
-  wireMessages,
-} from "../testClient";
+import { TestClient } from "../testClient";
 import { setOverlay } from "./ui";
 import { onScrolled } from "../attention/unread";
+import { MY_UID, newMessageFrame, ORIGIN, roomFrame, wireMessage, wireMessages, only } from "../testFrames";
 
 const LEADS = "&leads";
-const toastTexts = (client: TestClient) => client.state.toasts.map(({ text }) => text);
-const roomNames = (client: TestClient) => client.state.rooms.map(({ name }) => name);
 
 /** Returns a client that is in the lobby, and was added to `&leads`, which contains two messages. */
 function addedClient(): TestClient {
   const client = TestClient.inLobby();
+  client.node.room(LEADS).membership = "member";
+  for (const n of [1, 2]) client.post(n, { room: LEADS });
   client.receive({ type: "invited", room: LEADS, by: "alice" });
-  const join = client.takeSent().find((frame) => frame.type === "join");
-  expect(join).toMatchObject({ room: LEADS });
-  const messages = wireMessages(1, 2).map((message) => ({ ...message, room: LEADS }));
-  client.receive(roomFrame(join?.re, messages, { room: LEADS, private: true }));
-  client.takeSent();
+  expect(only("join", client.answer())).toMatchObject([{ room: LEADS }]);
   return client;
 }
 
@@ -55,7 +44,11 @@ describe("somebody who is added to a private room", () => {
   test("the room appears in the list with its unread messages, and the user stays where they are", () => {
     const client = addedClient();
     expect(client.state.current).toBe("lobby");
-    expect(toastTexts(client)).toEqual(["alice added you to &leads."]);
+    expect(client.toasts()).toMatchInlineSnapshot(`
+      [
+        "alice added you to &leads.",
+      ]
+    `);
     expect(findRoom(client.state, LEADS)).toMatchObject({ joined: true, phase: "open", unread: 2 });
   });
 
@@ -69,17 +62,17 @@ describe("somebody who is added to a private room", () => {
     );
   });
 
-  test("a browser that does not know the user's rooms opens private ones, and later only unread ones", () => {
+  test("at an older node, a browser that does not know the user's rooms opens private ones, and later only unread ones", () => {
     const entry = { topic: "", total: 1, private: true, joined: false, last: 1 };
-    const client = TestClient.inLobby();
+    const client = TestClient.atOlderNode();
     client.state.needsConversations = true;
     client.receive({ type: "rooms", rooms: [{ ...entry, room: LEADS, unread: 0 }] });
     expect(client.takeSent()).toContainEqual(expect.objectContaining({ type: "join", room: LEADS }));
     client.receive({ type: "rooms", rooms: [{ ...entry, room: "&quiet", unread: 0 }] });
-    expect(roomNames(client)).toEqual(["lobby", LEADS]);
+    expect(client.roomNames()).toEqual(["lobby", LEADS]);
     expect(client.state.otherRooms.map(({ name }) => name)).toEqual(["&quiet"]);
     client.receive({ type: "rooms", rooms: [{ ...entry, room: "&quiet", unread: 1 }] });
-    expect(roomNames(client)).toEqual(["lobby", LEADS, "&quiet"]);
+    expect(client.roomNames()).toEqual(["lobby", LEADS, "&quiet"]);
   });
 });
 
@@ -91,11 +84,11 @@ describe("a private room that the user loses", () => {
     client.run(changeDraft, "half a thought");
     client.receive(newMessageFrame(3, { room: LEADS, text: "@mia" }));
     const effects = client.receive({ type: "expelled", room: LEADS });
-    expect(roomNames(client)).toEqual(["lobby"]);
+    expect(client.roomNames()).toEqual(["lobby"]);
     // No other room opens. Otherwise the text that the user is typing could end up in the wrong room.
     expect(client.state.current).toBe("");
-    expect(toastTexts(client)).toContain(
-      "You are not in &leads any more. What you had not sent there is kept.",
+    expect(client.toasts().at(-1)).toMatchInlineSnapshot(
+      `"You are not in &leads any more. What you had not sent there is kept."`,
     );
     const unsent = ["&leads never sent", "&leads half a thought"];
     expect(client.state.lists.unsent).toEqual(unsent);
@@ -130,11 +123,11 @@ describe("a private room that the user loses", () => {
   test("the same happens if the user was away meanwhile", () => {
     const client = addedClient();
     client.loseConnection();
-    const joins = client.connect().filter((frame) => frame.type === "join");
+    const joins = client.connect("join").filter((frame) => frame.type === "join");
     const re = joins.find((frame) => frame.room === LEADS)?.re ?? 0;
     client.receive({ type: "error", re, code: "no_such_room", message: "you are not in it" });
-    expect(roomNames(client)).toEqual(["lobby"]);
-    expect(toastTexts(client)).toContain("You are not in &leads.");
+    expect(client.roomNames()).toEqual(["lobby"]);
+    expect(client.toasts().at(-1)).toMatchInlineSnapshot(`"You are not in &leads."`);
   });
 
   test("an open room that was made private without the user goes too", () => {
@@ -142,8 +135,12 @@ describe("a private room that the user loses", () => {
     client.run(openRoom, "ops");
     client.run(leaveRoom, "lobby");
     client.receive({ type: "expelled", room: "ops" });
-    expect([roomNames(client), client.state.current]).toEqual([[], ""]);
-    expect(toastTexts(client)).toEqual(["#ops is private now, and you are not in it."]);
+    expect([client.roomNames(), client.state.current]).toEqual([[], ""]);
+    expect(client.toasts()).toMatchInlineSnapshot(`
+      [
+        "#ops is private now, and you are not in it.",
+      ]
+    `);
   });
 });
 
@@ -190,7 +187,7 @@ describe("an open room that was made private, with the user in it", () => {
     ]) {
       const client = opsClient();
       for (const frame of frames) client.receive(frame);
-      expect(roomNames(client)).toEqual(["lobby", "&ops"]);
+      expect(client.roomNames()).toEqual(["lobby", "&ops"]);
       expect(currentRoom(client.state)?.timeline.length).toBe(3);
     }
   });
@@ -198,12 +195,12 @@ describe("an open room that was made private, with the user in it", () => {
   test("the page learns of the new name even if it was away meanwhile", () => {
     const client = opsClient();
     client.loseConnection();
-    const join = client.connect().find((frame) => frame.type === "join" && frame.room === "ops");
+    const join = client.connect("join").find((frame) => frame.type === "join" && frame.room === "ops");
     const missed = [wireMessage(4, { room: "&ops", text: "all quiet" })];
     client.receive(roomFrame(join?.re, missed, { room: "&ops", private: true }));
     const room = currentRoom(client.state);
     expect([room?.name, room?.timeline.length]).toEqual(["&ops", 4]);
-    expect(roomNames(client)).toEqual(["lobby", "&ops"]);
+    expect(client.roomNames()).toEqual(["lobby", "&ops"]);
   });
 });
 

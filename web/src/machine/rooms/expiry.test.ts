@@ -1,5 +1,6 @@
 import { expect, test } from "vitest";
-import { newMessageFrame, TestClient, wireMessage, wireMessages } from "../testClient";
+import { TestClient } from "../testClient";
+import { newMessageFrame, wireMessage, wireMessages } from "../testFrames";
 
 test("expired messages leave the room and its unread count", () => {
   const client = TestClient.inLobby(wireMessages(1, 2));

@@ -2,7 +2,6 @@
 import { expect, test } from "vitest";
 import { TestClient } from "../testClient";
 
-const roomNames = (client: TestClient) => client.state.rooms.map(({ name }) => name);
 const listed = (room: string) => ({
   room,
   topic: "",
@@ -19,15 +18,15 @@ test("a room that the user joins on another device opens in the background", () 
   client.receive({ type: "joined", room: "ops" });
   expect(client.takeSent()).toContainEqual(expect.objectContaining({ type: "join", room: "ops" }));
   expect(client.state.current).toBe("lobby");
-  expect(roomNames(client)).toEqual(["lobby", "ops"]);
+  expect(client.roomNames()).toEqual(["lobby", "ops"]);
 });
 
-test("the first list of rooms opens what was joined elsewhere, and later lists open nothing", () => {
-  const client = TestClient.inLobby();
+test("at an older node, the first list of rooms opens what was joined elsewhere, and later lists open nothing", () => {
+  const client = TestClient.atOlderNode();
   client.receive({ type: "rooms", rooms: [listed("ops")] });
-  expect(roomNames(client)).toEqual(["lobby", "ops"]);
+  expect(client.roomNames()).toEqual(["lobby", "ops"]);
   client.receive({ type: "rooms", rooms: [listed("ops"), listed("tea")] });
-  expect(roomNames(client)).toEqual(["lobby", "ops"]);
+  expect(client.roomNames()).toEqual(["lobby", "ops"]);
 });
 
 test("somebody who is muted reads until when, where and why", () => {

@@ -4,8 +4,9 @@ import { changeDraft } from "../messages/composer";
 import { requestOlder } from "../messages/history";
 import { openRoom } from "./rooms";
 import { currentRoom } from "../model/state";
-import { TestClient, wireMessage } from "../testClient";
+import { TestClient } from "../testClient";
 import { inCurrentRoom } from "../model/updateContext";
+import { wireMessage } from "../testFrames";
 
 const RENAMED = { type: "renamed", uid: "bob", from: "bob", to: "robert" } as const;
 
@@ -37,7 +38,7 @@ test("the draft, the unsent messages and the muting move to the new name", () =>
 test("a catch-up that was in flight continues under the new name", () => {
   const client = talkingToBob();
   client.loseConnection();
-  client.connect();
+  client.connect("history");
   client.receive(RENAMED);
   const request = client.takeSent().find((frame) => frame.type === "history");
   expect(request).toMatchObject({ room: "@robert" });

@@ -25,7 +25,7 @@ function sent(client: TestClient, fields: object): number {
 }
 
 function afterCutList(): TestClient {
-  const client = TestClient.inLobby();
+  const client = TestClient.atOlderNode();
   client.receive({
     type: "rooms",
     rooms: Array.from({ length: FITTING_ROOMS }, (_, n) => listed(`cut-${n}`)),
@@ -33,7 +33,7 @@ function afterCutList(): TestClient {
   return client;
 }
 
-test("a list of rooms that may be cut is read in pages", () => {
+test("an older node's list of rooms that may be cut is read in pages", () => {
   const client = afterCutList();
   client.receive({
     type: "rooms_page",

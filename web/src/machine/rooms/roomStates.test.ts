@@ -2,93 +2,86 @@ import { expect, test } from "vitest";
 import { changeDraft } from "../messages/composer";
 import { isArchived, presentName } from "../model/roomStates";
 import { onTabChange } from "../session/tabSync";
-import { ORIGIN, wireMessage } from "../testClient";
-import { entry, only, TestNode } from "../testNode";
 import { onNoSuchRoom } from "./roomNotices";
 import { openRoom } from "./rooms";
 import { lookForRoom } from "./unknownRooms";
+import { entry, errorFrame, only, ORIGIN, wireMessage } from "../testFrames";
+import { TestClient } from "../testClient";
 
 const RENAMED = { type: "room_state" as const, room: "design", former: ["desgin"], archived: false };
 
-function inDesgin(): TestNode {
-  const node = new TestNode();
-  node.messages = [wireMessage(1, { room: "desgin" })];
-  node.start({ rooms: ["lobby", "desgin"], current: "desgin" });
-  return node;
+function inDesgin(): TestClient {
+  const client = new TestClient();
+  client.node.messages = [wireMessage(1, { room: "desgin" })];
+  client.startAsMember({ rooms: ["lobby", "desgin"], current: "desgin" });
+  return client;
 }
 
 test("a renamed room keeps its messages, its draft and what is unsent, and is joined from its position", () => {
-  const node = inDesgin();
-  const { client } = node;
-  const room = node.room("desgin");
+  const client = inDesgin();
+  const room = client.room("desgin");
   client.submitText("on its way", "n1");
   client.run(changeDraft, "half a thought");
   client.takeSent();
   client.receive(RENAMED);
   client.receive({ type: "expelled", room: "desgin", now: "design" });
   expect(only("join", client.takeSent())).toMatchObject([{ room: "design", since: { [ORIGIN]: 1 } }]);
-  expect(node.room("design")).toBe(room);
+  expect(client.room("design")).toBe(room);
   expect([client.state.current, client.state.drafts.get("design")]).toEqual(["design", "half a thought"]);
   expect(client.outbox()).toMatchObject([{ room: "design" }]);
   expect(client.state.toasts.map(({ text }) => text)).toEqual(["#desgin is named #design now."]);
 });
 
 test("neither a late count nor another tab opens a room under its former name again", () => {
-  const node = inDesgin();
-  node.counts = [entry("desgin")];
-  node.client.receive(RENAMED);
-  node.client.receive({ type: "unread_changed" });
-  node.client.run(onTabChange, { kind: "rooms", rooms: ["lobby", "desgin"] });
-  node.answer();
-  expect(node.roomNames()).toEqual(["lobby", "design"]);
+  const client = inDesgin();
+  client.node.counts = [entry("desgin")];
+  client.receive(RENAMED);
+  client.receive({ type: "unread_changed" });
+  client.run(onTabChange, { kind: "rooms", rooms: ["lobby", "desgin"] });
+  client.answer();
+  expect(client.roomNames()).toEqual(["lobby", "design"]);
 });
 
 test("a room that a message names is looked up once, and its link leads to the present name", () => {
-  const node = new TestNode();
-  node.start();
-  node.respond = ({ type }) =>
-    type === "unread" ? { type, rooms: [entry("design")], since: {} } : undefined;
-  node.client.run(lookForRoom, "desgin");
-  node.client.run(lookForRoom, "desgin");
-  expect(only("unread", node.answer())).toHaveLength(1);
-  expect(presentName(node.client.state, "desgin")).toBe("design");
+  const client = new TestClient();
+  client.startAsMember();
+  client.node.override("unread", ({ type }) => ({ type, rooms: [entry("design")], since: {} }));
+  client.run(lookForRoom, "desgin");
+  client.run(lookForRoom, "desgin");
+  expect(only("unread", client.answer())).toHaveLength(1);
+  expect(presentName(client.state, "desgin")).toBe("design");
 });
 
 test("an archived room closes when the user goes elsewhere, and comes back with its draft", () => {
-  const node = inDesgin();
-  const { client } = node;
+  const client = inDesgin();
   client.run(changeDraft, "half a thought");
   client.receive({ type: "room_state", room: "desgin", former: [], archived: true });
   expect(client.effects).toContainEqual({ type: "save_value", key: "rooms", value: '["lobby"]' });
   client.run(openRoom, "lobby");
-  node.answer();
-  expect(node.roomNames()).toEqual(["lobby"]);
-  node.counts = [entry("desgin")];
+  client.answer();
+  expect(client.roomNames()).toEqual(["lobby"]);
+  client.node.counts = [entry("desgin")];
   client.receive({ type: "unread_changed" });
-  node.answer();
+  client.answer();
   expect(isArchived(client.state, "desgin")).toBe(false);
-  expect(node.room("desgin").draft.text).toBe("half a thought");
+  expect(client.room("desgin").draft.text).toBe("half a thought");
 });
 
 test("an external member begins in their room, without a word about the lobby", () => {
-  const node = new TestNode();
-  node.counts = [entry("design")];
-  node.respond = (frame) =>
-    frame.type === "join" && frame.room === "lobby"
-      ? { type: "error", code: "no_such_room", message: "there is no room lobby" }
-      : undefined;
-  node.start();
-  expect([node.client.state.current, node.roomNames()]).toEqual(["design", ["design"]]);
-  expect(node.client.state.toasts).toEqual([]);
+  const client = new TestClient();
+  client.node.counts = [entry("design")];
+  client.node.override("join", ({ room }) => (room === "lobby" ? errorFrame("no_such_room") : undefined));
+  client.startAsMember();
+  expect([client.state.current, client.roomNames()]).toEqual(["design", ["design"]]);
+  expect(client.state.toasts).toEqual([]);
 });
 
 test.each(["desgin", "lobby"])(
   "no other room takes the place of %s if it is lost during an outage",
   (room) => {
-    const node = new TestNode();
-    node.counts = [entry("ops")];
-    node.start({ rooms: [room, "ops"], current: room });
-    const { client } = node;
+    const client = new TestClient();
+    client.node.counts = [entry("ops")];
+    client.startAsMember({ rooms: [room, "ops"], current: room });
     client.run(changeDraft, "half a secret");
     client.run(onNoSuchRoom, room);
     expect([client.state.current, client.state.lists.unsent]).toEqual(["", [`${room} half a secret`]]);
@@ -105,7 +98,7 @@ test.each([
   ["/invite external", { change: { action: "invite_external", rooms: ["desgin"] } }],
   ["/external cleo off", { change: { action: "set_role", user: "cleo", role: "member" } }],
 ])("%s opens its dialog", (line, overlay) => {
-  const { client } = inDesgin();
+  const client = inDesgin();
   client.state.rank = "owner";
   client.submitText(line, "n1");
   expect(client.state.overlay).toMatchObject(overlay);

@@ -3,8 +3,9 @@ import { changeDraft } from "../messages/composer";
 import { leaveRoom, openRoom } from "./rooms";
 import { chooseName, signOut } from "../session/session";
 import { currentRoom, titleOf } from "../model/state";
-import { TestClient, roomFrame, wireMessage } from "../testClient";
+import { TestClient } from "../testClient";
 import { setOverlay, toggleDrawer } from "../panels/ui";
+import { roomFrame, wireMessage, entry, only } from "../testFrames";
 
 test.each([
   ["switcher", (client: TestClient) => client.run(setOverlay, { kind: "switcher" })],
@@ -14,26 +15,20 @@ test.each([
   client.advance(1500);
   client.takeSent();
   openList(client);
-  const [request, ...more] = client.takeSent().filter((frame) => frame.type === "rooms");
-  expect(more).toEqual([]);
-  const fresh = { room: "new", topic: "", total: 1, private: false, joined: false, last: 0, unread: 0 };
-  client.receive({ type: "rooms", re: request?.re ?? 0, rooms: [fresh] });
+  client.node.room("new");
+  expect(only("browse_rooms", client.answer())).toHaveLength(1);
   expect(client.state.otherRooms.map((room) => room.name)).toEqual(["new"]);
   client.run(setOverlay, { kind: "none" });
   openList(client);
-  expect(client.takeSent().filter((frame) => frame.type === "rooms")).toEqual([]);
+  expect(client.takeSent().filter((frame) => frame.type === "browse_rooms")).toEqual([]);
 });
 
 test("if somebody else has taken the other user's name, the old conversation is marked as former", () => {
   const client = TestClient.inLobby([wireMessage(1)]);
-  const former = { room: "@=uidbob", topic: "", total: 0, private: true, joined: true, last: 1, unread: 2 };
-  client.receive({
-    type: "rooms",
-    rooms: [
-      { ...former, user: "bob" },
-      { ...former, room: "@bob" },
-    ],
-  });
+  const unread = { count: 2, mentions: 2 };
+  client.node.counts = [entry("@=uidbob", unread), entry("@bob", unread)];
+  client.receive({ type: "unread_changed" });
+  client.listRooms([{ room: "@=uidbob", user: "bob" }, { room: "@bob" }]);
   expect(client.state.rooms.map(titleOf)).toEqual(["lobby", "bob (former)", "bob"]);
 });
 
@@ -41,8 +36,8 @@ describe("a closed conversation", () => {
   const listed = { room: "@bob", topic: "", total: 0, private: true, joined: true, last: 1, unread: 0 };
   const names = (client: TestClient) => client.state.rooms.map((room) => room.name);
 
-  test("an unread message opens the conversation again, but the server's list of rooms does not", () => {
-    const client = TestClient.inLobby();
+  test("at an older node, an unread message opens the conversation again, but the server's list of rooms does not", () => {
+    const client = TestClient.atOlderNode();
     client.run(openRoom, "@bob");
     client.run(leaveRoom, "@bob");
     client.receive({ type: "rooms", rooms: [listed] });
@@ -129,12 +124,11 @@ describe("the toast after /remove", () => {
     client.submitText("/remove ops", "n1");
     return { client, re: client.takeSent()[0]?.re ?? 0 };
   };
-  const toastTexts = (client: TestClient) => client.state.toasts.map(({ text }) => text);
 
   test("the toast confirms the removal of a room that the user has not joined", () => {
     const { client, re } = request();
     client.receive({ type: "ok", re });
-    expect([toastTexts(client), client.state.current]).toEqual([["#ops is removed."], "lobby"]);
+    expect([client.toasts(), client.state.current]).toEqual([["#ops is removed."], "lobby"]);
   });
 
   test.each<[string, (client: TestClient) => void]>([
@@ -143,7 +137,7 @@ describe("the toast after /remove", () => {
   ])("the toast says that the room may still exist if %s", (_why, wait) => {
     const { client } = request();
     wait(client);
-    expect(toastTexts(client)).toEqual(["There was no answer: #ops may still be there."]);
+    expect(client.toasts()).toEqual(["There was no answer: #ops may still be there."]);
   });
 });
 

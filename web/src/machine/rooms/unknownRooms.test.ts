@@ -2,9 +2,9 @@ import { expect, test } from "vitest";
 import { TestClient } from "../testClient";
 import { lookForRoom } from "./unknownRooms";
 
-/** Returns a client that has just received the list of rooms. */
+/** Returns a client that has just received the list of rooms from an older node. */
 function listedClient(): TestClient {
-  const client = TestClient.inLobby();
+  const client = TestClient.atOlderNode();
   client.receive({ type: "rooms", re: pendingRooms(client) ?? "", rooms: [] });
   return client;
 }
@@ -21,7 +21,7 @@ function countRequests(client: TestClient, ms: number): number {
   return client.takeSent().filter((frame) => frame.type === "rooms").length;
 }
 
-test("if a message mentions an unknown room, the client requests the list of rooms soon, and only once", () => {
+test("at an older node, if a message mentions an unknown room, the client requests the list of rooms soon, and only once", () => {
   const client = listedClient();
   expect(countRequests(client, 5000)).toBe(0);
   expect(mention(client, "ops")).toMatchObject([{ frame: { type: "rooms" } }]);
@@ -29,7 +29,7 @@ test("if a message mentions an unknown room, the client requests the list of roo
   expect(countRequests(client, 1000)).toBe(0);
 });
 
-test("many unknown rooms do not lead to more than one request in three seconds", () => {
+test("at an older node, many unknown rooms do not lead to more than one request in three seconds", () => {
   const client = listedClient();
   mention(client, "ops");
   expect(countRequests(client, 2500)).toBe(0);
@@ -37,7 +37,7 @@ test("many unknown rooms do not lead to more than one request in three seconds",
   expect(countRequests(client, 1000)).toBe(1);
 });
 
-test("a number and a private room lead to no request", () => {
+test("at an older node, a number and a private room lead to no request", () => {
   const client = listedClient();
   client.advance(5000);
   for (const name of ["12", "&leads"]) mention(client, name);

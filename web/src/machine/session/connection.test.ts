@@ -3,7 +3,8 @@ import { changeDraft } from "../messages/composer";
 import { backoffMs, connectionState, retryNow } from "./connection";
 import { openRoom } from "../rooms/rooms";
 import { changeName, chooseName, signOut } from "./session";
-import { MY_UID, newMessageFrame, ORIGIN, TestClient, sessionFrame, wireMessage } from "../testClient";
+import { TestClient } from "../testClient";
+import { MY_UID, newMessageFrame, ORIGIN, sessionFrame, wireMessage } from "../testFrames";
 
 const openedTransports = (client: TestClient) =>
   client.effects.filter((effect) => effect.type === "open").map((effect) => effect.transport);

@@ -1,10 +1,10 @@
 import { describe, expect, test } from "vitest";
 import type { Fitness } from "../../protocol/fitness";
-import type { Frame } from "../../protocol/frames";
 import { requestOlder } from "../messages/history";
 import { UNREPLICATED_MAX } from "../messages/unreplicated";
-import { MY_UID, ORIGIN, sessionFrame, TestClient, wireMessage } from "../testClient";
+import { TestClient } from "../testClient";
 import { connectionState } from "./connection";
+import { MY_UID, ORIGIN, sessionFrame, wireMessage } from "../testFrames";
 
 const B = "https://b.example";
 
@@ -123,7 +123,7 @@ describe("messages that only one server has", () => {
 
   function resentAtFitNode(client: TestClient): string[] {
     client.receive({ type: "fitness", state: "fit" });
-    client.receive({ ...(sessionFrame(undefined) as Frame<"session">), node: "n2" });
+    client.receive({ ...sessionFrame(undefined), node: "n2" });
     return [1, 2, 3, 4].flatMap(() => (client.advance(500), acknowledge(client, 2)));
   }
 

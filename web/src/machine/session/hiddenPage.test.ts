@@ -1,38 +1,21 @@
 import { describe, expect, test } from "vitest";
-import type { ClientFrame } from "../../protocol/frames";
-import { ORIGIN } from "../testClient";
-import { only, TestNode } from "../testNode";
+import { TestClient } from "../testClient";
+import { only, ORIGIN } from "../testFrames";
 import { AWAY_AFTER_MS, DISCONNECT_AFTER_MS, USED_ELSEWHERE_MS } from "./hiddenPage";
 
 function started({ isPhone = false, hasTarget = true } = {}) {
-  const node = new TestNode();
-  node.start({ rooms: ["lobby"], current: "lobby" });
-  const { client } = node;
+  const client = new TestClient();
+  client.startAsMember({ rooms: ["lobby"], current: "lobby" });
   const { state } = client;
   const me = { name: "mia", uid: state.me?.uid ?? "" };
   state.isPhone = isPhone;
-  state.pendingRequests = {};
-  state.directory = state.directory.updated([{ ...me, presence: "online" }]);
+
   if (hasTarget) state.alerts.targets = [{ id: "t" } as (typeof state.alerts.targets)[number]];
   const tellAway = (on: boolean) =>
     client.receive({ type: "away", room: "lobby", user: me.name, uid: me.uid, on });
-  node.respond = (frame) => {
-    if (frame.type === "away") tellAway(frame.on);
-    return frame.type === "ping"
-      ? { type: "pong", time: 1 }
-      : frame.type === "away"
-        ? { type: "ok" }
-        : undefined;
-  };
+
   /** Lets time pass, and returns the away states that the page has asked for. */
-  const wait = (ms: number) => {
-    const sent: ClientFrame[] = node.answer();
-    for (let passed = 0; passed < ms; passed += 1000) {
-      client.advance(1000);
-      sent.push(...node.answer());
-    }
-    return only("away", sent).map(({ on }) => on);
-  };
+  const wait = (ms: number) => only("away", client.settle(ms)).map(({ on }) => on);
   const show = (on: boolean) => client.dispatch({ type: "visible", on });
   return { client, state, me, tellAway, wait, show };
 }

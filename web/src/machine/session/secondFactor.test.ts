@@ -1,8 +1,9 @@
 import { expect, test } from "vitest";
 import type { Frame } from "../../protocol/frames";
 import type { CodeQuestion } from "../model/codeQuestion";
-import { sessionFrame, TestClient } from "../testClient";
+import { TestClient } from "../testClient";
 import { chooseName, leaveCodeQuestion } from "./session";
+import { sessionFrame } from "../testFrames";
 
 const SETUP = { id: "id", key: "KEY", url: "otpauth://totp/mia", recovery_codes: ["AAAA"] };
 const JOIN = { type: "user_join", name: "mia", password: "tea at four" };

@@ -5,8 +5,9 @@ import { continueWithSession } from "./codeSession";
 import { changeDraft } from "../messages/composer";
 import { openRoom } from "../rooms/rooms";
 import { chooseAnotherName, chooseName, onSession, signOut } from "./session";
-import { MY_UID, newMessageFrame, sessionFrame, TestClient } from "../testClient";
+import { TestClient } from "../testClient";
 import { setOverlay } from "../panels/ui";
+import { MY_UID, newMessageFrame, sessionFrame } from "../testFrames";
 
 const memberSession = (re: number | string | undefined, overrides: Partial<Frame<"session">> = {}) =>
   ({ ...sessionFrame(re), guest: false, rank: "member", token: "new", ...overrides }) as Frame<"session">;
@@ -80,11 +81,10 @@ describe("signing in with a password", () => {
     client.run(chooseName, "mia", "tea at four");
     const [signIn] = client.takeSent();
     client.receive(memberSession(signIn?.re));
-    const bob = { topic: "", total: 2, private: true, joined: true, last: 1, unread: 0 };
-    client.receive({ type: "rooms", rooms: [{ room: "@bob", ...bob }] });
-    client.receive({ type: "rooms", rooms: [{ room: "@closed", ...bob }] });
+    client.listRooms([{ room: "@bob" }]);
+    client.listRooms([{ room: "@closed" }]);
     expect(client.state.rooms.map((room) => room.name)).toEqual(["lobby", "@bob"]);
-    expect(client.effects).toContainEqual({ type: "save_value", key: "rooms", value: '["lobby","@bob"]' });
+    expect(client.saved["rooms"]).toBe('["lobby","@bob"]');
   });
 
   test("a wrong password keeps the form as it is, and too many of them say how long to wait", () => {
@@ -224,6 +224,7 @@ describe("choosing a password", () => {
       "followed_threads",
       "urgent_messages",
       "unread",
+      "browse_rooms",
     ]);
   });
 
@@ -293,7 +294,7 @@ test("the next user finds nothing of the user who has signed out", () => {
 });
 
 test.each([
-  ["the same member", {}, { muted: ["lobby"], ignored: ["bob"] }],
+  ["the same member", {}, { muted: ["lobby"], ignored: ["=bob"] }],
   ["somebody else", { user: "ann", uid: "ann" }, { muted: [], ignored: [] }],
 ])("muted rooms and ignored people wait after a sign-out, and then %s signs in", (_, next, lists) => {
   const client = TestClient.inLobby();
@@ -305,7 +306,7 @@ test.each([
 });
 
 test.each([
-  [true, { muted: ["lobby"], ignored: ["bob"] }],
+  [true, { muted: ["lobby"], ignored: ["=bob"] }],
   [false, { muted: [], ignored: [] }],
 ])(
   "another account gets the muted rooms and ignored people only if it is the same person's: %s",
@@ -313,7 +314,7 @@ test.each([
     const client = TestClient.inLobby();
     client.submitText("/mute", "n1");
     client.submitText("/ignore bob", "n2");
-    const session = { ...(sessionFrame(undefined) as Frame<"session">), user: "ann", uid: "ann" };
+    const session = { ...sessionFrame(undefined), user: "ann", uid: "ann" };
     continueWithSession(client, session, isSamePerson);
     client.run(onSession, session, true);
     expect(client.state.lists).toMatchObject(lists);
@@ -413,7 +414,7 @@ describe("codes", () => {
     const session = memberSession(undefined, { user: "zoe", uid: "zoe" });
     continueWithSession(client, session, true);
     client.takeSent();
-    const joined = client.connect().filter((frame) => frame.type === "join");
+    const joined = client.connect("join").filter((frame) => frame.type === "join");
     expect(joined.map((frame) => frame.room).sort()).toEqual(["lobby", "ops"]);
   });
 

@@ -5,7 +5,8 @@ import { retryEntry } from "../messages/outbox";
 import { leaveRoom, openRoom } from "../rooms/rooms";
 import type { TabChange } from "./tabSync";
 import type { OutboxEntry } from "../model/state";
-import { newMessageFrame, MY_UID, ORIGIN, TestClient, roomFrame, wireMessage } from "../testClient";
+import { TestClient } from "../testClient";
+import { MY_UID, newMessageFrame, ORIGIN, roomFrame, wireMessage } from "../testFrames";
 
 const receiveTabChange = (client: TestClient, change: TabChange) =>
   client.dispatch({ type: "tab_changed", change });
@@ -14,9 +15,8 @@ const receiveTabChange = (client: TestClient, change: TabChange) =>
 function inLobby(): TestClient {
   const client = new TestClient();
   client.start({ name: "mia", uid: MY_UID, token: "token" }, "A");
-  const join = client.connect().find((frame) => frame.type === "join");
-  client.receive(roomFrame(join?.re, [wireMessage(1)]));
-  client.takeSent();
+  client.node.messages = [wireMessage(1)];
+  client.connect();
   return client;
 }
 
@@ -83,7 +83,7 @@ describe("outbox entries of other tabs", () => {
   test("after a reload, the client sends a saved message only when it knows that the message's tab is closed", () => {
     const client = new TestClient();
     client.start({ name: "mia", uid: MY_UID, token: "token", outbox: [outboxEntry("old", "GONE")] }, "A");
-    const join = client.connect().find((frame) => frame.type === "join");
+    const join = client.connect("join").find((frame) => frame.type === "join");
     client.receive(roomFrame(join?.re, []));
     expect(client.texts()).toEqual(["old"]);
     client.advance(500);
@@ -180,12 +180,12 @@ describe("rooms", () => {
     expect(savedValues(client)).toEqual([]);
   });
 
-  test("when another tab leaves a room, this tab closes it and sends nothing", () => {
+  test("when another tab leaves a room, this tab closes it and only asks for the list of rooms", () => {
     const client = inLobby();
     receiveTabChange(client, { kind: "rooms", rooms: ["lobby", "ops"] });
     client.takeSent();
     receiveTabChange(client, { kind: "room_left", room: "ops" });
-    expect(client.takeSent()).toEqual([]);
+    expect(client.takeSent()).toMatchObject([{ type: "browse_rooms" }]);
     expect(client.state.rooms.map((room) => room.name)).toEqual(["lobby"]);
     client.run(leaveRoom, "lobby");
     expect(savedValues(client)).toContain(`left=${client.now} lobby`);
@@ -202,9 +202,11 @@ describe("rooms", () => {
   test("when the user reads a room in another tab, it counts as read here", () => {
     const client = inLobby();
     client.dispatch({ type: "visible", on: false });
-    client.receive(newMessageFrame(2));
+    client.post(2);
     expect(client.lobby.unread).toBe(1);
+    client.node.room("lobby").readSeq = 2;
     client.receive({ type: "read", room: "lobby", since: { [ORIGIN]: 2 } });
+    client.answer();
     expect(client.lobby.unread).toBe(0);
   });
 });

@@ -2,10 +2,11 @@ import { expect, test } from "vitest";
 import type { Frame } from "../../protocol/frames";
 import { setOverlay } from "../panels/ui";
 import { openRoom } from "../rooms/rooms";
-import { sessionFrame, TestClient } from "../testClient";
+import { TestClient } from "../testClient";
 import { continueWithSession } from "./codeSession";
 import { signOut } from "./session";
 import { saveFullName, showFirstRoom } from "./team";
+import { sessionFrame } from "../testFrames";
 
 const ACME: Frame<"team"> = { type: "team", name: "Acme", rooms: ["general", "ops"] };
 
@@ -57,7 +58,7 @@ test("an invited person joins the lobby and the team's rooms, and sees the first
   const client = new TestClient();
   client.start();
   continueWithSession(client, { ...(sessionFrame(1) as Frame<"session">), rooms: ["ops", "general"] });
-  const joins = client.signIn(false).flatMap((frame) => (frame.type === "join" ? frame.room : []));
+  const joins = client.signIn().flatMap((frame) => (frame.type === "join" ? frame.room : []));
   expect(joins).toEqual(["ops", "lobby", "general"]);
   expect(client.state.current).toBe("ops");
 });

@@ -1,22 +1,22 @@
 /** Tests which replies a room shows, and the lines that lead to the others. */
 import { expect, test } from "vitest";
 import type { WireMessage } from "../../protocol/frames";
-import { wireMessage } from "../testClient";
-import { TestNode } from "../testNode";
 import { foldThreads, isFolded } from "./folding";
+import { TestClient } from "../testClient";
+import { wireMessage } from "../testFrames";
 
 const reply = (n: number, to: number, more: Partial<WireMessage> = {}) =>
   wireMessage(n, { reply_to: `bob.${to}`, ...more });
 
 /** Returns the lobby's rows: a message as its text, and a line as what it tells of its thread. */
 function rows(messages: WireMessage[], firstUnread: number | null = null): unknown[] {
-  const node = new TestNode();
-  node.messages = messages;
-  node.start();
-  const { state, lobby } = node.client;
+  const client = new TestClient();
+  client.node.messages = messages;
+  client.startAsMember();
+  const { state, lobby } = client;
   lobby.firstUnread = firstUnread === null ? null : `bob.${firstUnread}`;
   const { pointers } = foldThreads(state, lobby);
-  return node.client
+  return client
     .messages()
     .flatMap((one): unknown => (isFolded(state, lobby, one) ? (pointers.get(one.id) ?? []) : one.text));
 }

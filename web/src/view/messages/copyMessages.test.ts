@@ -1,7 +1,8 @@
 import { afterEach, expect, test, vi } from "vitest";
-import { TestClient, wireMessage } from "../../machine/testClient";
+import { TestClient } from "../../machine/testClient";
 import { formatMessage, messagesBetween } from "./copyMessages";
 import { fromWire } from "../../machine/model/wireMessages";
+import { wireMessage } from "../../machine/testFrames";
 
 afterEach(() => vi.unstubAllEnvs());
 

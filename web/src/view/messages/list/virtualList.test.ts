@@ -3,10 +3,10 @@
 
 import { afterEach, beforeEach, describe, expect, test, vi } from "vitest";
 import { Timeline } from "../../../machine/model/timeline";
-import { wireMessage } from "../../../machine/testClient";
 import { createVirtualList } from "./virtualList";
 import type { VirtualList } from "./types";
 import { fromWire } from "../../../machine/model/wireMessages";
+import { wireMessage } from "../../../machine/testFrames";
 
 /** The heights of the content above the rows (`HEAD_PX`) and below them (`FOOT_PX`). */
 const HEAD_PX = 44.5;
