@@ -4,17 +4,19 @@
 
 import { join } from "node:path";
 
-import { FULL_CHROMIUM } from "../tests/e2e/support/browser.mjs";
+import { FULL_CHROMIUM, launch } from "../tests/e2e/support/browser.mjs";
 import { lived_in_team } from "../tests/e2e/support/lived-in-team.mjs";
 import { root } from "../tests/e2e/support/programs.mjs";
 import { room_link } from "../tests/e2e/support/team.mjs";
 import { accept, add_rooms, create_link, new_team } from "../tests/e2e/support/welcome.mjs";
 
 const images = join(root, "docs/images");
-const endings = [];
+const [browser, full_browser] = [await launch(), await launch(FULL_CHROMIUM)];
+const endings = [() => browser.close(), () => full_browser.close()];
+const on_end = (end) => endings.push(end);
 
 try {
-  const northwind = await lived_in_team({ after: (end) => endings.push(end) });
+  const northwind = await lived_in_team(browser, on_end);
   const maya = await northwind.sign_in("maya.lindqvist", { viewport: { width: 1280, height: 760 }, reducedMotion: "reduce" });
   await room_link(maya, "incidents").click();
   await maya.getByRole("button", { name: "4 replies" }).click();
@@ -29,7 +31,7 @@ try {
   }
 
   // The headless shell would say that notifications are blocked.
-  const team = await new_team({ after: (end) => endings.push(end) }, { chromium: FULL_CHROMIUM });
+  const team = await new_team(full_browser, on_end);
   const owner = await team.open(team.owner_link, { viewport: { width: 1000, height: 740 }, permissions: ["notifications"] });
   await accept(owner, "olga");
   await add_rooms(owner, "general", "ops");

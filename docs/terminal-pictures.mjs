@@ -57,7 +57,7 @@ function keep(name, terminal, title, { columns, rows } = size) {
 }
 
 async function chat_pictures() {
-  const team = await lived_in_team({ after: (end) => endings.push(end) });
+  const team = await lived_in_team(null, (end) => endings.push(end));
   const maya = tmux.open([program("chat-tui"), team.listen, "--name", "maya.lindqvist"], size);
   await maya.shows("password");
   maya.say(PASSWORD);

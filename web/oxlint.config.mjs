@@ -33,13 +33,6 @@ const EXEMPT = {
     "src/text/trigger.ts",
   ],
   "no-unused-expressions": ["src/machine/rooms/rooms.ts", "src/view/account/PasswordDialog.tsx"],
-  "no-unused-vars": [
-    "../tests/e2e/composer.test.mjs",
-    "../tests/e2e/message-list.test.mjs",
-    "../tests/e2e/messages.test.mjs",
-    "../tests/e2e/navigation.test.mjs",
-    "../tests/e2e/tabs.test.mjs",
-  ],
   "solid/components-return-once": ["src/view/messages/Markdown.tsx"],
   "solid/no-destructure": ["src/view/messages/Markdown.tsx"],
   "solid/prefer-for": ["src/view/messages/CodeBlock.tsx", "src/view/messages/Markdown.tsx"],
@@ -71,12 +64,6 @@ const EXEMPT = {
     "src/machine/rooms/muting.ts",
     "src/text/codeHighlight.ts",
     "src/view/messages/list/placeRows.ts",
-  ],
-  "unicorn/prefer-string-starts-ends-with": [
-    "../tests/e2e/accessibility.test.mjs",
-    "../tests/e2e/browser.test.mjs",
-    "../tests/e2e/plain-http.test.mjs",
-    "../tests/e2e/tabs.test.mjs",
   ],
 };
 

@@ -11,7 +11,7 @@ const MESSAGES = 50_000;
 
 test("scrolling back through 50,000 messages is smooth and causes no jumps", async (t) => {
   const browser = await launch();
-  const { page } = await open_list(browser, t, { messages: MESSAGES, text }, { fed: true });
+  const { page } = await open_list(browser, (close) => t.after(close), { messages: MESSAGES, text }, { fed: true });
   t.after(() => browser.close());
   const slower_before = await slowdown(browser);
   const begin = performance.now();

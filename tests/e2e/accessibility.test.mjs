@@ -1,25 +1,23 @@
 // Tests that the page is accessible: for screen readers, for keyboard users and with reduced motion.
 
 import assert from "node:assert/strict";
-import { execFileSync } from "node:child_process";
-import { after, before, test } from "node:test";
 
 import { assert_accessible } from "./support/axe.mjs";
 import { press } from "./support/administration.mjs";
-import { FULL_CHROMIUM, join_as, launch, say, say_and_wait } from "./support/browser.mjs";
+import { join_as, say, say_and_wait } from "./support/browser.mjs";
 import { account, in_settings, message_action, new_private_room, type_room } from "./support/page-checks.mjs";
-import { program, start, until, workspace } from "./support/programs.mjs";
+import { run_chat, start, workspace } from "./support/programs.mjs";
 import { each_security_view } from "./support/second-factor.mjs";
 import { DESKTOP, each_team_view, team_at_work, TOUCH_PHONE } from "./support/team.mjs";
+import { expect, test } from "./support/test.mjs";
 import { each_welcome_view, new_team } from "./support/welcome.mjs";
 
 const PHONE = { viewport: { width: 360, height: 740 }, hasTouch: true };
 
-let space, browser, node, web, url;
+let space, node, web, url;
 
-before(async () => {
+test.beforeAll(async () => {
   space = workspace();
-  browser = await launch();
   const args = ["--name", "n1", "--listen", "127.0.0.1:0", "--peer", "127.0.0.1:0", "--rate", "0"];
   node = await start("chat-node", [...args, "--data", `${space.folder}/n1`, "--secret-file", space.secret], space);
   const to = ["--listen", "127.0.0.1:0", "--node", node.ready.nodes[0].listen, "--secret-file", space.secret];
@@ -27,8 +25,7 @@ before(async () => {
   url = `http://${web.ready.web}/`;
 });
 
-after(async () => {
-  await browser?.close();
+test.afterAll(async () => {
   await web?.kill();
   await node?.kill();
   space?.close();
@@ -36,7 +33,7 @@ after(async () => {
 
 const article = (page, text) => page.locator("article", { hasText: text });
 
-test("every part of the page meets the accessibility rules, in light and dark", { timeout: 180_000 }, async () => {
+test("every part of the page meets the accessibility rules, in light and dark", async ({ browser }) => {
   const context = await browser.newContext({ viewport: { width: 1200, height: 800 } });
   const entry = await context.newPage();
   await entry.goto(url);
@@ -102,14 +99,12 @@ test("every part of the page meets the accessibility rules, in light and dark", 
     await ben.getByRole("button", { name: new RegExp(`^Show ${drawer}`) }).click();
     await assert_accessible(ben, `the drawer of ${drawer}`);
     await ben.keyboard.press("Escape");
-    await until("the focus is back", () => ben.evaluate((label) => document.activeElement?.getAttribute("aria-label")?.startsWith(label), `Show ${drawer}`));
+    await expect(ben.getByRole("button", { name: new RegExp(`^Show ${drawer}`) })).toBeFocused();
   }
-  await ann.context().close();
-  await ben.context().close();
 });
 
-test("threads, pins, mentions and settings meet the accessibility rules", { timeout: 180_000 }, async (t) => {
-  const team = await team_at_work(t);
+test("threads, pins, mentions and settings meet the accessibility rules", async ({ browser, on_end }) => {
+  const team = await team_at_work(browser, on_end);
   for (const device of [DESKTOP, TOUCH_PHONE]) {
     const page = await team.sign_in("maya", device);
     await each_team_view(page, (what) => assert_accessible(page, what));
@@ -117,11 +112,11 @@ test("threads, pins, mentions and settings meet the accessibility rules", { time
   }
 });
 
-test("the screens of a team's first day meet the accessibility rules", { timeout: 180_000 }, async (t) => {
-  for (const device of [DESKTOP, TOUCH_PHONE]) await each_welcome_view(await new_team(t), device, assert_accessible);
+test("the screens of a team's first day meet the accessibility rules", async ({ browser, on_end }) => {
+  for (const device of [DESKTOP, TOUCH_PHONE]) await each_welcome_view(await new_team(browser, on_end), device, assert_accessible);
 });
 
-test("signing in and out and choosing a password meet the accessibility rules", { timeout: 180_000 }, async () => {
+test("signing in and out and choosing a password meet the accessibility rules", async ({ browser }) => {
   const ann = await join_as(browser, url, "ann-2");
   await account(ann, "Sign out");
   await ann.getByRole("dialog").waitFor();
@@ -156,17 +151,14 @@ test("signing in and out and choosing a password meet the accessibility rules", 
   await bea.goto(`${url}#code=${code}`);
   await bea.getByText("Sign in as ann-2?").waitFor();
   await assert_accessible(bea, "a code for somebody else");
-  await bea.context().close();
-  await stranger.context().close();
-  await ann.context().close();
 });
 
-test("the views that protect an account meet the accessibility rules", { timeout: 180_000 }, (t) =>
-  each_security_view(t, PHONE, assert_accessible));
+test("the views that protect an account meet the accessibility rules", ({ browser, on_end }) =>
+  each_security_view(browser, on_end, PHONE, assert_accessible));
 
-test("the dialogs of owners meet the accessibility rules", { timeout: 180_000 }, async () => {
+test("the dialogs of owners meet the accessibility rules", async ({ browser }) => {
   const owner = await join_as(browser, url, "olga", PHONE);
-  const guest = await join_as(browser, url, "gus");
+  await join_as(browser, url, "gus");
   const dialog = owner.getByRole("dialog");
   const open = async (item) => {
     await owner.getByRole("button", { name: "Show rooms" }).click();
@@ -177,7 +169,7 @@ test("the dialogs of owners meet the accessibility rules", { timeout: 180_000 },
   await owner.getByLabel("New password").fill("tea at four");
   await owner.keyboard.press("Enter");
   await dialog.getByText("is yours").waitFor();
-  execFileSync(program("chat"), ["owner", "olga", "--data", `${space.folder}/n1`], { env: space.env() });
+  run_chat(["owner", "olga", "--data", `${space.folder}/n1`], space.env());
   await owner.reload();
 
   await open("Settings");
@@ -209,11 +201,9 @@ test("the dialogs of owners meet the accessibility rules", { timeout: 180_000 },
   await press(owner, "Status");
   await dialog.getByRole("list", { name: "Nodes" }).waitFor();
   await assert_accessible(owner, "the status");
-  await guest.context().close();
-  await owner.context().close();
 });
 
-test("the dialogs of private rooms meet the accessibility rules", { timeout: 180_000 }, async () => {
+test("the dialogs of private rooms meet the accessibility rules", async ({ browser }) => {
   const owner = await join_as(browser, `${url}#open`, "pam");
   const guest = await join_as(browser, `${url}#open`, "gil", PHONE);
   const dialog = owner.getByRole("dialog");
@@ -244,18 +234,16 @@ test("the dialogs of private rooms meet the accessibility rules", { timeout: 180
   await owner.getByLabel("New password").fill("tea at four");
   await owner.keyboard.press("Enter");
   await dialog.getByText("is yours").waitFor();
-  execFileSync(program("chat"), ["owner", "pam", "--data", `${space.folder}/n1`], { env: space.env() });
+  run_chat(["owner", "pam", "--data", `${space.folder}/n1`], space.env());
   await owner.keyboard.press("Escape");
   await owner.getByRole("link", { name: "open" }).click();
   await owner.getByRole("button", { name: "More for this room" }).click();
   await owner.getByRole("menuitem", { name: "Make this room private" }).click();
   await dialog.getByRole("checkbox").first().waitFor();
   await assert_accessible(owner, "making a room private");
-  await guest.context().close();
-  await owner.context().close();
 });
 
-test("screen readers announce new messages, but not the history", async () => {
+test("screen readers announce new messages, but not the history", async ({ browser }) => {
   const eve = await join_as(browser, `${url}#spoken`, "eve");
   for (const n of [1, 2, 3]) await say_and_wait(eve, `said before ${n}`);
   const fay = await join_as(browser, url, "fay");
@@ -275,18 +263,18 @@ test("screen readers announce new messages, but not the history", async () => {
   await fay.keyboard.press("Enter");
   await article(fay, "said before 3").waitFor();
   await say(eve, "said just now");
-  await until("it is read out", () => fay.evaluate(() => globalThis.spoken.some((text) => text.includes("said just now"))));
+  await expect
+    .poll(() => fay.evaluate(() => globalThis.spoken.some((text) => text.includes("said just now"))), "it is read out")
+    .toBe(true);
   const spoken = await fay.evaluate(() => globalThis.spoken.join("\n"));
   assert.ok(!spoken.includes("said before"), spoken);
-  await eve.context().close();
-  await fay.context().close();
 });
 
-test("the keyboard focus is never lost, and reduced motion stops all animations", async () => {
+test("the keyboard focus is never lost, and reduced motion stops all animations", async ({ browser }) => {
   const kim = await join_as(browser, `${url}#focus`, "kim", { reducedMotion: "reduce" });
   const lou = await join_as(browser, `${url}#focus`, "lou");
   const focus = () => kim.evaluate(() => document.activeElement?.tagName ?? "none");
-  const kept = (what) => until(`the focus is somewhere after ${what}`, async () => (await focus()) !== "BODY");
+  const kept = (what) => expect.poll(focus, `the focus is somewhere after ${what}`).not.toBe("BODY");
   await say(kim, "to be deleted");
   await kept("sending");
   await article(kim, "to be deleted").and(kim.locator('[data-status="sent"]')).waitFor();
@@ -319,15 +307,10 @@ test("the keyboard focus is never lost, and reduced motion stops all animations"
       .map(([element]) => element.outerHTML.slice(0, 100)),
   );
   assert.deepEqual(slow, []);
-  await kim.context().close();
-  await lou.context().close();
 });
 
-test("a mention in another room causes a notification that opens the room", async (t) => {
-  // The headless shell has no notifications.
-  const desktop = await launch(FULL_CHROMIUM);
-  t.after(() => desktop.close());
-  const context = await desktop.newContext({ viewport: { width: 1200, height: 800 }, permissions: ["notifications"] });
+test("a mention in another room causes a notification that opens the room", async ({ browser, full_browser }) => {
+  const context = await full_browser.newContext({ viewport: { width: 1200, height: 800 }, permissions: ["notifications"] });
   const page = await context.newPage();
   // Records the notifications that the page shows, and counts its requests for permission to show them.
   await page.addInitScript(() => {
@@ -350,13 +333,13 @@ test("a mention in another room causes a notification that opens the room", asyn
   await page.getByRole("status", { name: "Connection" }).and(page.locator('[data-state="online"]')).waitFor();
   await in_settings(page, async (dialog) => {
     const box = dialog.getByRole("checkbox", { name: "Notifications" });
-    assert.equal(await box.isChecked(), false);
-    assert.equal(await page.evaluate(() => globalThis.asked), 0);
+    await expect(box).not.toBeChecked();
+    await expect.poll(() => page.evaluate(() => globalThis.asked)).toBe(0);
     await box.click();
-    await until("it is on", () => box.isChecked());
+    await expect(box).toBeChecked();
   });
-  const icon = () => page.locator('link[rel="icon"]').getAttribute("href");
-  assert.match(await icon(), /favicon\.svg$/);
+  const icon = page.locator('link[rel="icon"]');
+  await expect(icon).toHaveAttribute("href", /favicon\.svg$/);
 
   const quinn = await join_as(browser, `${url}#ops`, "quinn");
   await say(quinn, "@pia in sight");
@@ -367,15 +350,15 @@ test("a mention in another room causes a notification that opens the room", asyn
   await say(quinn, "nothing for anybody");
   await say(quinn, "@pia out of sight");
   const shown = () => page.evaluate(() => globalThis.shown.map(({ title, body, tag }) => ({ title, body, tag })));
-  await until("it is shown", async () => (await shown()).length > 0);
+  await expect.poll(shown).not.toEqual([]);
   const [uid] = (await article(quinn, "out of sight").getAttribute("data-message-id")).split(".");
-  assert.deepEqual(await shown(), [{ title: "quinn in ops", body: "@pia out of sight", tag: `${uid} ops` }]);
-  assert.match(decodeURIComponent(await icon()), /^data:image\/svg.*>1<\/text>/);
+  await expect.poll(shown).toEqual([{ title: "quinn in ops", body: "@pia out of sight", tag: `${uid} ops` }]);
+  await expect
+    .poll(async () => decodeURIComponent(await icon.getAttribute("href")))
+    .toMatch(/^data:image\/svg.*>1<\/text>/);
   await page.evaluate(() => globalThis.shown[0].onclick());
   await page.getByRole("heading", { name: "ops" }).waitFor();
-  await until("nothing is unread", async () => /favicon\.svg$/.test(await icon()));
+  await expect(icon).toHaveAttribute("href", /favicon\.svg$/);
   await page.reload();
   await page.getByRole("status", { name: "Connection" }).and(page.locator('[data-state="online"]')).waitFor();
-  await context.close();
-  await quinn.context().close();
 });

@@ -2,23 +2,21 @@
 // users.
 
 import assert from "node:assert/strict";
-import { after, afterEach, before, test } from "node:test";
 
 import { administer, credential, press, settings, table_row } from "./support/administration.mjs";
 import { join_as, join_in, say } from "./support/browser.mjs";
 import { account, article, complaints, is, shows, sign_out } from "./support/page-checks.mjs";
-import { until } from "./support/programs.mjs";
 import { proxy } from "./support/proxy.mjs";
-import { composer, has_focus, stage } from "./support/stack.mjs";
+import { composer, stage } from "./support/stack.mjs";
+import { expect, test } from "./support/test.mjs";
 
 const PHONE = { viewport: { width: 375, height: 667 }, hasTouch: true, isMobile: true };
 
 let chat;
-before(async () => {
-  chat = await stage();
+test.beforeAll(async ({ browser }) => {
+  chat = await stage(browser);
 });
-after(() => chat?.close());
-afterEach(() => Promise.all(chat.browser.contexts().map((context) => context.close())));
+test.afterAll(() => chat?.close());
 
 const name_field = (page) => page.getByRole("textbox", { name: "Your name" });
 const password_field = (page) => page.getByLabel("Password", { exact: true });
@@ -35,13 +33,13 @@ async function at_members_name(name, options = {}, url = chat.url) {
 
 /** Waits until the bridge knows that the chat is open again, which it learns within two seconds. */
 async function visitors_need_only_a_name() {
-  await until("the bridge greets visitors of an open chat", async () => {
+  await expect(async () => {
     const page = await (await chat.browser.newContext()).newPage();
     const greeting = page.waitForEvent("websocket").then((socket) => socket.waitForEvent("framereceived"));
     const [{ payload }] = await Promise.all([greeting, page.goto(chat.url)]);
     await page.context().close();
-    return JSON.parse(payload).access !== "closed";
-  });
+    assert.notEqual(JSON.parse(payload).access, "closed");
+  }, "the bridge greets visitors of an open chat").toPass();
 }
 
 async function choose_password(page, password) {
@@ -70,13 +68,13 @@ test("a guest chooses a password, and is the same user in another browser", asyn
   await shows(laptop, ["from the other tab"]);
 
   const phone = await at_members_name("alice", PHONE);
-  await until("the password has the focus", () => has_focus(password_field(phone)));
+  await expect(password_field(phone)).toBeFocused();
   await phone.getByRole("button", { name: "Use alice-2" }).waitFor();
   await password_field(phone).fill("tea at five");
   await phone.keyboard.press("Enter");
   await phone.getByRole("alert").getByText("wrong name or password").waitFor();
-  assert.equal(await password_field(phone).inputValue(), "tea at five");
-  assert.ok(await has_focus(password_field(phone)));
+  await expect(password_field(phone)).toHaveValue("tea at five");
+  await expect(password_field(phone)).toBeFocused();
   await password_field(phone).fill("tea at four");
   await phone.keyboard.press("Enter");
   await is(phone, "online");
@@ -93,12 +91,12 @@ test("a guest chooses a password, and is the same user in another browser", asyn
   await phone.getByRole("dialog").getByText("is yours").waitFor();
   for (const page of [laptop, second_tab]) {
     await page.getByText("because you have a new password").waitFor();
-    assert.equal(await name_field(page).inputValue(), "alice");
+    await expect(name_field(page)).toHaveValue("alice");
   }
   await password_field(laptop).fill("coffee at nine");
   await laptop.keyboard.press("Enter");
   for (const page of [laptop, second_tab]) await is(page, "online");
-  assert.equal(await composer(laptop).inputValue(), "half a thought");
+  await expect(composer(laptop)).toHaveValue("half a thought");
   for (const page of [laptop, phone]) {
     const kept = await page.evaluate(() => JSON.stringify([{ ...localStorage }, { ...sessionStorage }, location.href]));
     assert.doesNotMatch(kept, /(tea|coffee) at|(tea|coffee)%20at/);
@@ -123,10 +121,10 @@ test("signing out costs a guest the name, and a member nothing", async () => {
   assert.equal((await ending).status(), 200);
   await password_field(page).waitFor();
   await page.reload();
-  assert.equal(await name_field(page).inputValue(), "carol");
+  await expect(name_field(page)).toHaveValue("carol");
   await password_field(page).fill("tea at four");
   await page.getByRole("button", { name: "Show what is typed" }).click();
-  assert.equal(await password_field(page).getAttribute("type"), "text");
+  await expect(password_field(page)).toHaveAttribute("type", "text");
   await page.getByRole("button", { name: "Sign in" }).click();
   await is(page, "online");
   // Then another person uses the same browser, as a guest with another name.
@@ -137,7 +135,7 @@ test("signing out costs a guest the name, and a member nothing", async () => {
   await is(page, "online");
   await sign_out(page);
   await page.getByRole("button", { name: "Join" }).waitFor();
-  assert.equal(await password_field(page).count(), 0);
+  await expect(password_field(page)).toHaveCount(0);
   assert.deepEqual(seen, []);
 });
 
@@ -158,12 +156,12 @@ test("on a connection that others can read, the page has no field for a password
   try {
     const page = await at_members_name("fred", {}, `http://${plain.address}/`);
     await page.getByRole("alert").getByText("https").waitFor();
-    assert.equal(await page.locator("input[type=password]").count(), 0);
+    await expect(page.locator("input[type=password]")).toHaveCount(0);
     await page.getByRole("button", { name: "Use fred-2" }).click();
     await is(page, "online");
     await account(page, "Set a password");
     await page.getByRole("dialog").getByText("Passwords need https").waitFor();
-    assert.equal(await page.locator("input[type=password]").count(), 0);
+    await expect(page.locator("input[type=password]")).toHaveCount(0);
   } finally {
     plain.close();
   }
@@ -192,8 +190,8 @@ test("the code of one device signs in another, once and after a click", async ()
   const link = await device_link(laptop);
   const phone = await at_link(link, PHONE);
   await phone.getByText("Sign in as gina?").waitFor();
-  assert.equal(phone.url(), chat.url);
-  assert.ok(await has_focus(phone.getByRole("button", { name: "Sign in" })));
+  await expect(phone).toHaveURL(chat.url);
+  await expect(phone.getByRole("button", { name: "Sign in" })).toBeFocused();
   await phone.keyboard.press("Enter");
   await is(phone, "online");
   await say(phone, "from the phone");
@@ -206,7 +204,7 @@ test("the code of one device signs in another, once and after a click", async ()
   await field.fill(link.split("=")[1].toLowerCase());
   await other.keyboard.press("Enter");
   await other.getByRole("alert").getByText("This code is not valid").waitFor();
-  assert.ok(await has_focus(field));
+  await expect(field).toBeFocused();
   await other.getByRole("button", { name: "Cancel" }).click();
   await name_field(other).waitFor();
   assert.deepEqual(seen, []);
@@ -225,14 +223,14 @@ test("a browser that is signed in as somebody else changes the user only after a
   const dialog = ida.getByRole("dialog");
   await dialog.getByText("You are ida in this browser, and will be signed out here.").waitFor();
   await dialog.getByRole("button", { name: "Cancel" }).click();
-  assert.equal(await composer(ida).inputValue(), "a secret of ida's");
+  await expect(composer(ida)).toHaveValue("a secret of ida's");
   await ida.goto(link);
   await dialog.getByText("Sign in as hans?").waitFor();
   await dialog.getByRole("button", { name: "Sign in" }).click();
   for (const page of [ida, second_tab]) {
     await page.getByRole("button", { name: "hans: your account" }).waitFor();
     await is(page, "online");
-    assert.equal(await composer(page).inputValue(), "");
+    await expect(composer(page)).toHaveValue("");
   }
   // Ida's browser is now signed in as Hans. So another link for Hans changes nothing.
   await ida.goto(await device_link(laptop));
@@ -270,7 +268,7 @@ test("a guest who is somebody else on another device takes the conversations alo
   await conversation(phone).click();
   await article(phone, "have you found it?").waitFor();
   await phone.getByRole("button", { name: "xenia-2: your account" }).click();
-  assert.equal(await phone.getByRole("menuitem", { name: "again" }).count(), 0);
+  await expect(phone.getByRole("menuitem", { name: "again" })).toHaveCount(0);
   bob.close();
 });
 
@@ -295,7 +293,7 @@ test("an invitation asks for a name and a password, and a new password needs no 
   // The link is not in the address bar any more, but reloading the page keeps the invitation.
   await guest.reload();
   await guest.getByText("olga invites you to this chat.").waitFor();
-  await until("the name has the focus", () => has_focus(name_field(guest)));
+  await expect(name_field(guest)).toBeFocused();
   await name_field(guest).fill("dora");
   await guest.getByLabel("New password").fill("tea");
   await guest.keyboard.press("Enter");
@@ -307,7 +305,7 @@ test("an invitation asks for a name and a password, and a new password needs no 
   const { ticket } = chat.people("reset", "dora");
   const other = await at_link(`${chat.url}#code=${ticket}`);
   await other.getByText("Choose a new password, dora.").waitFor();
-  assert.equal(await name_field(other).count(), 0);
+  await expect(name_field(other)).toHaveCount(0);
   await other.getByLabel("New password").fill("water at noon");
   await other.keyboard.press("Enter");
   await is(other, "online");
@@ -327,11 +325,10 @@ test("a closed chat says so, and how to get in", async () => {
     await is(member, "online");
     const stranger = await at_link(chat.url);
     // The web bridge learns within two seconds that the chat is closed.
-    await until("the sign-in page says so before a name is typed", async () => {
+    await expect(async () => {
       await stranger.reload();
       await stranger.getByText("This chat is invite-only").waitFor({ timeout: 1000 });
-      return true;
-    });
+    }, "the sign-in page says so before a name is typed").toPass();
     await name_field(stranger).fill("mona");
     await stranger.keyboard.press("Enter");
     await password_field(stranger).waitFor();
@@ -348,7 +345,7 @@ test("a closed chat says so, and how to get in", async () => {
     await guest.keyboard.press("Enter");
     // The server still reserves the name karl for the guest who was signed out.
     await guest.getByRole("alert").getByText("the name karl is taken").waitFor();
-    assert.ok(await has_focus(name_field(guest)));
+    await expect(name_field(guest)).toBeFocused();
     await name_field(guest).fill("karla");
     await guest.keyboard.press("Enter");
     await is(guest, "online");
@@ -368,8 +365,8 @@ test("a person who was removed is told so, and stays out", async () => {
   await page.reload();
   await reason.waitFor();
   await page.getByText("ask an administrator to let you in again").waitFor();
-  assert.equal(await page.getByRole("button", { name: "Try now" }).count(), 0);
-  assert.equal(await composer(page).isEditable(), false);
+  await expect(page.getByRole("button", { name: "Try now" })).toHaveCount(0);
+  await expect(composer(page)).not.toBeEditable();
 });
 
 test("a member takes another name, and signs in with it", async () => {
@@ -378,11 +375,11 @@ test("a member takes another name, and signs in with it", async () => {
   await choose_password(page, "tea at four");
   await settings(page, "Account", "Change your name");
   const field = page.getByRole("textbox", { name: "New name" });
-  await until("the name has the focus", () => has_focus(field));
+  await expect(field).toBeFocused();
   await field.fill("noah");
   await page.keyboard.press("Enter");
   await page.getByRole("alert").getByText("the name noah is taken").waitFor();
-  assert.ok(await has_focus(field));
+  await expect(field).toBeFocused();
   await field.fill("ninette");
   await page.keyboard.press("Enter");
   await page.getByText("You are ninette now.").waitFor();
@@ -393,7 +390,7 @@ test("a member takes another name, and signs in with it", async () => {
   await page.getByRole("button", { name: "ninon: your account" }).waitFor();
   await account(page, "Sign out");
   await page.reload();
-  assert.equal(await name_field(page).inputValue(), "ninon");
+  await expect(name_field(page)).toHaveValue("ninon");
   await password_field(page).fill("tea at four");
   await page.keyboard.press("Enter");
   await is(page, "online");
@@ -411,16 +408,16 @@ test("a member sees where they are signed in, and signs out a lost phone", async
   const dialog = laptop.getByRole("dialog");
   await dialog.getByText("this device").waitFor();
   const devices = dialog.getByRole("list", { name: "Devices" }).getByRole("listitem");
-  assert.equal(await devices.count(), 2);
+  await expect(devices).toHaveCount(2);
   await dialog.getByRole("button", { name: "Sign out Chrome on Linux" }).click();
   await dialog.getByText("Chrome on Linux is signed out.").waitFor();
-  assert.equal(await devices.count(), 1);
+  await expect(devices).toHaveCount(1);
   await phone.getByText("you were signed out on this device").waitFor();
   await is(laptop, "online");
   await password_field(phone).fill("tea at four");
   await phone.keyboard.press("Enter");
   await is(phone, "online");
-  assert.equal(await composer(phone).inputValue(), "half a thought");
+  await expect(composer(phone)).toHaveValue("half a thought");
 });
 
 test("an invitation that was ended lets nobody in", async () => {
@@ -505,14 +502,14 @@ test("an owner removes somebody, lets them in again, and appoints an administrat
     const row = page.getByRole("list", { name: "People" }).getByRole("listitem").filter({ hasText: "paula" });
     await row.hover();
     await row.getByRole("button", { name: /^More for / }).click();
-    return page.getByRole("menuitem").allTextContents();
   };
-  assert.deepEqual(await open_menu(guest), ["Show profile", "Ignore paula"]);
+  await open_menu(guest);
+  await expect(guest.getByRole("menuitem")).toHaveText(["Show profile", "Ignore paula"]);
   // An administrator sees an owner's details, but can change nothing.
   await open_menu(member);
   await member.getByRole("menuitem", { name: "Manage or ban…" }).click();
   await member.getByRole("dialog").getByRole("heading", { name: "paula" }).waitFor();
-  assert.equal(await member.getByRole("button", { name: /^Ban|^Reset/ }).count(), 0);
+  await expect(member.getByRole("button", { name: /^Ban|^Reset/ })).toHaveCount(0);
   assert.deepEqual(seen, []);
 });
 

@@ -1,14 +1,14 @@
 // An owner does the everyday jobs of an administrator, without any command.
 
 import assert from "node:assert/strict";
-import { test } from "node:test";
 
 import { administer, credential, press, table_row } from "./support/administration.mjs";
 import { complaints } from "./support/page-checks.mjs";
 import { DESKTOP, empty_team, TOUCH_PHONE } from "./support/team.mjs";
+import { expect, test } from "./support/test.mjs";
 
-async function owner_on(t, device) {
-  const team = await empty_team(t);
+async function owner_on(browser, on_end, device) {
+  const team = await empty_team(browser, on_end);
   const script = await team.member("olga", "design", "ops");
   const leaver = await team.member("leo", "ops");
   team.people("owner", "olga");
@@ -21,29 +21,31 @@ async function owner_on(t, device) {
 }
 
 for (const [name, device] of Object.entries({ desktop: DESKTOP, phone: TOUCH_PHONE })) {
-  test(`the Administration view on a ${name}`, async (t) => {
-    const { team, page, leaver } = await owner_on(t, device);
+  test(`the Administration view on a ${name}`, async ({ browser, on_end }) => {
+    const { team, page, leaver } = await owner_on(browser, on_end, device);
     const [seen, dialog] = [complaints(page), page.getByRole("dialog")];
     const invitations = () => team.people("invitation", "list");
 
-    await t.test("changes nothing by looking, and fits the screen", async () => {
+    await test.step("changes nothing by looking, and fits the screen", async () => {
       const before = team.people("audit-log");
       for (const list of ["Invitations", "Rooms", "Groups", "Apps and webhooks", "Audit log", "People"]) {
         await press(page, list);
         await dialog.getByText(/in total|none yet/).waitFor();
-        assert.ok(await dialog.locator("nav + div").evaluate((it) => it.scrollWidth <= it.clientWidth), list);
+        await expect
+          .poll(() => dialog.locator("nav + div").evaluate((it) => it.scrollWidth <= it.clientWidth), list)
+          .toBe(true);
       }
       assert.deepEqual([team.people("audit-log"), invitations()], [before, []]);
     });
 
-    await t.test("finds who lacks two-factor authentication", async () => {
+    await test.step("finds who lacks two-factor authentication", async () => {
       await dialog.getByLabel("Two-factor").selectOption("on");
       await dialog.getByText("Nothing matches.").waitFor();
       await dialog.getByLabel("Two-factor").selectOption("off");
       await dialog.getByText("2 found.").waitFor();
     });
 
-    await t.test("admits a contractor for a month, and keeps the form after a mistake", async () => {
+    await test.step("admits a contractor for a month, and keeps the form after a mistake", async () => {
       await press(page, "Invite an external member", "+ design");
       await dialog.getByLabel("Last day").fill("soon");
       await press(page, "Continue");
@@ -56,7 +58,7 @@ for (const [name, device] of Object.entries({ desktop: DESKTOP, phone: TOUCH_PHO
       assert.match(await credential(page, "Link"), /#code=/);
     });
 
-    await t.test("revokes one of five invitations", async () => {
+    await test.step("revokes one of five invitations", async () => {
       for (let count = 0; count < 4; count++) team.people("invitation", "create");
       await press(page, "Invitations");
       await table_row(page, "design").click();
@@ -65,7 +67,7 @@ for (const [name, device] of Object.entries({ desktop: DESKTOP, phone: TOUCH_PHO
       assert.ok(invitations().every(({ kind }) => kind === "member"));
     });
 
-    await t.test("bans a leaver, and replaces their webhook", async () => {
+    await test.step("bans a leaver, and replaces their webhook", async () => {
       const { token } = await leaver.ask({ type: "app", name: "grafana", rooms: ["ops"] });
       const post = async (url) => (await fetch(url, { method: "POST", body: '{"text":"disk full"}' })).ok;
       await press(page, "People", "leo", "Ban (deactivate)", "Continue", "Ban leo", "Replace grafana");
@@ -76,7 +78,7 @@ for (const [name, device] of Object.entries({ desktop: DESKTOP, phone: TOUCH_PHO
       assert.ok(!(await post(`${team.url}hook/${token}`)));
     });
 
-    await t.test("sets a room's retention", async () => {
+    await test.step("sets a room's retention", async () => {
       await press(page, "Rooms", "ops", "Set retention");
       await dialog.getByLabel("Days to keep messages").fill("90");
       await press(page, "Continue", "Set retention", "Done");

@@ -4,12 +4,12 @@
 import assert from "node:assert/strict";
 import { spawn } from "node:child_process";
 import { readFileSync, writeFileSync } from "node:fs";
-import { after, before, test } from "node:test";
 
-import { join_as, launch, say, worker_is_active } from "./support/browser.mjs";
+import { join_as, say, worker_is_active } from "./support/browser.mjs";
 import { lasting_address, root, start, until, workspace } from "./support/programs.mjs";
+import { test } from "./support/test.mjs";
 
-let space, browser, node, web, nginx, url;
+let space, node, web, nginx, url;
 
 /** Returns the first nginx configuration under this heading of docs/PROXIES.md. */
 function configuration(heading) {
@@ -17,9 +17,8 @@ function configuration(heading) {
   return section.split("```nginx\n")[1].split("```")[0];
 }
 
-before(async () => {
+test.beforeAll(async () => {
   space = workspace();
-  browser = await launch();
   const args = ["--name", "n1", "--listen", "127.0.0.1:0", "--peer", "127.0.0.1:0", "--rate", "0"];
   node = await start("chat-node", [...args, "--data", `${space.folder}/n1`, "--secret-file", space.secret], space);
   const to = ["--listen", "127.0.0.1:0", "--node", node.ready.nodes[0].listen, "--secret-file", space.secret];
@@ -37,8 +36,7 @@ before(async () => {
   await until("nginx answers", async () => (await fetch(url)).ok);
 });
 
-after(async () => {
-  await browser?.close();
+test.afterAll(async () => {
   if (nginx) {
     const gone = new Promise((resolve) => nginx.once("exit", resolve));
     nginx.kill();
@@ -49,7 +47,7 @@ after(async () => {
   space?.close();
 });
 
-test("the page works below a path and requests nothing outside of it", async () => {
+test("the page works below a path and requests nothing outside of it", async ({ browser }) => {
   const asked = [];
   const context = await browser.newContext();
   context.on("request", (request) => asked.push(request.url()));

@@ -1,11 +1,11 @@
 // Two copies of a Bolt bot, at two bridges, get 200 commands while each bot, bridge and node restarts.
 
 import assert from "node:assert/strict";
-import { describe, test } from "node:test";
 import { setTimeout as sleep } from "node:timers/promises";
 
 import { bot_chat } from "./support/bot-chat.mjs";
 import { target, until } from "./support/programs.mjs";
+import { test } from "./support/test.mjs";
 
 const COMMANDS = 200;
 const BOT_MS = 90_000;
@@ -26,8 +26,8 @@ SocketModeHandler(app, ping_interval=3).start()
 `;
 
 /** Returns the runs, each as its command's number and its event's id. `end` is `stop` or `kill`. */
-async function runs_through_restarts(t, end) {
-  const { nodes, bridges, ann, client, run } = await bot_chat(t);
+async function runs_through_restarts(on_end, end) {
+  const { nodes, bridges, ann, client, run } = await bot_chat(on_end);
   ann.close();
   const [started, bots] = [[], []];
   const start_bot = async (at) => {
@@ -59,16 +59,16 @@ async function runs_through_restarts(t, end) {
   for (const servers of [bridges, nodes])
     for (const at of [0, 1]) await send(30, nodes[1 - at], () => servers[at][end]().then(servers[at].start));
   assert.equal(sent, COMMANDS);
-  t.diagnostic(`${runs().length} runs; by each process: ${started.map((bot) => bot.output.split("RUN ").length - 1)}`);
+  console.log(`${runs().length} runs; by each process: ${started.map((bot) => bot.output.split("RUN ").length - 1)}`);
   return runs();
 }
 
-describe("two copies of a bot", { concurrency: true }, () => {
-  test("each command runs once through clean restarts", async (t) => {
-    assert.equal((await runs_through_restarts(t, "stop")).length, COMMANDS);
+test.describe("two copies of a bot", () => {
+  test("each command runs once through clean restarts", async ({ on_end }) => {
+    assert.equal((await runs_through_restarts(on_end, "stop")).length, COMMANDS);
   });
 
-  test("no command is lost in crashes, and a repeated one has the same id", async (t) => {
-    assert.equal(new Set((await runs_through_restarts(t, "kill")).map(([, id]) => id)).size, COMMANDS);
+  test("no command is lost in crashes, and a repeated one has the same id", async ({ on_end }) => {
+    assert.equal(new Set((await runs_through_restarts(on_end, "kill")).map(([, id]) => id)).size, COMMANDS);
   });
 });

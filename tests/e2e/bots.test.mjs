@@ -3,10 +3,10 @@
 import assert from "node:assert/strict";
 import { readFileSync } from "node:fs";
 import { dirname } from "node:path";
-import { describe, test } from "node:test";
 
 import { bot_chat } from "./support/bot-chat.mjs";
 import { program, root, target, until } from "./support/programs.mjs";
+import { test } from "./support/test.mjs";
 
 /** A library starts, or reconnects, within this time on a busy machine. */
 const BOT_MS = 60_000;
@@ -18,8 +18,8 @@ function code_of(heading) {
 }
 
 /** Starts a bot at the bridge of the first node. Ann writes at the second node. */
-async function chat_with_bot(t, command, heading) {
-  const { nodes, bridges, ann, run } = await bot_chat(t, { rate: 5 });
+async function chat_with_bot(on_end, command, heading) {
+  const { nodes, bridges, ann, run } = await bot_chat(on_end, { rate: 5 });
   const bot = run([...command, code_of(heading)], {
     SLACK_API_URL: `http://${bridges[0].listen}/api/`,
     NODE_PATH: `${root}/web/node_modules`,
@@ -57,21 +57,21 @@ async function answers_through_failures(chat, end) {
   await answered();
 }
 
-describe("the manual's bots", { concurrency: true }, () => {
-  test("Bolt for Python answers mentions through a node's death and a bridge's restart, and a direct message", async (t) => {
-    const chat = await chat_with_bot(t, [`${target}/python/bin/python`, "-c"], "With Bolt for Python");
+test.describe("the manual's bots", () => {
+  test("Bolt for Python answers mentions through a node's death and a bridge's restart, and a direct message", async ({ on_end }) => {
+    const chat = await chat_with_bot(on_end, [`${target}/python/bin/python`, "-c"], "With Bolt for Python");
     // This library notices a killed bridge only after a minute.
     await answers_through_failures(chat, "stop");
     await chat.ann.send("help", "@robot");
     await chat.wait_for("the direct answer", (messages) => messages.at(-1).text === "Mention me in a room", "@robot");
   });
 
-  test("Bolt for JavaScript answers mentions through a node's death and a bridge's restart", async (t) => {
-    await answers_through_failures(await chat_with_bot(t, [process.execPath, "-e"], "With Bolt for JavaScript"), "kill");
+  test("Bolt for JavaScript answers mentions through a node's death and a bridge's restart", async ({ on_end }) => {
+    await answers_through_failures(await chat_with_bot(on_end, [process.execPath, "-e"], "With Bolt for JavaScript"), "kill");
   });
 
-  test("the shell's bot answers in a thread", async (t) => {
-    const { ann, wait_for } = await chat_with_bot(t, ["bash", "-c"], "In the shell");
+  test("the shell's bot answers in a thread", async ({ on_end }) => {
+    const { ann, wait_for } = await chat_with_bot(on_end, ["bash", "-c"], "In the shell");
     // Nothing tells when it has begun to read.
     const asking = setInterval(() => ann.send("!uptime"), 1000);
     const answered = wait_for("the answer", (messages) => messages.find((each) => each.reply_to));

@@ -2,25 +2,23 @@
 
 import assert from "node:assert/strict";
 import { connect } from "node:net";
-import { after, before, test } from "node:test";
 
-import { join_as, launch, messages, show_all, say } from "./support/browser.mjs";
+import { join_as, message_rows, say, show_all } from "./support/browser.mjs";
 import { enter, in_settings, message_action } from "./support/page-checks.mjs";
-import { lasting_address, start, until, workspace } from "./support/programs.mjs";
+import { lasting_address, start, workspace } from "./support/programs.mjs";
+import { expect, test } from "./support/test.mjs";
 
-let space, browser, node, web, url;
+let space, node, web, url;
 
-before(async () => {
+test.beforeAll(async () => {
   space = workspace();
-  browser = await launch();
   const args = ["--name", "n1", "--listen", "127.0.0.1:0", "--peer", "127.0.0.1:0", "--rate", "0"];
   node = await start("chat-node", [...args, "--data", `${space.folder}/n1`, "--secret-file", space.secret], space);
   web = await bridge(await lasting_address());
   url = `http://${web.ready.web}/`;
 });
 
-after(async () => {
-  await browser?.close();
+test.afterAll(async () => {
   await web?.kill();
   await node?.kill();
   space?.close();
@@ -82,8 +80,8 @@ function assert_unbroken(shown, first, last) {
   assert.deepEqual(shown, Array.from({ length }, (_, i) => first + i));
 }
 
-test("the page offers a free name if the name is taken, and remembers it", async () => {
-  const alice = await join_as(browser, url, "alice");
+test("the page offers a free name if the name is taken, and remembers it", async ({ browser }) => {
+  await join_as(browser, url, "alice");
   const page = await (await browser.newContext()).newPage();
   await page.goto(url);
   await page.getByRole("textbox", { name: "Your name" }).fill("ALICE");
@@ -91,16 +89,13 @@ test("the page offers a free name if the name is taken, and remembers it", async
   await page.getByRole("alert").getByText(/./).waitFor();
   await page.getByRole("button", { name: /^Use / }).click();
   await is(page, "online");
-  const name = await page.getByRole("list", { name: "People" }).locator("li", { hasText: "(you)" }).innerText();
-  assert.match(name, /alice-?2/i);
+  await expect(page.getByRole("list", { name: "People" }).locator("li", { hasText: "(you)" })).toHaveText(/alice-?2/i);
   await page.reload();
   await is(page, "online");
   await page.getByRole("list", { name: "People" }).locator("li", { hasText: "(you)" }).getByText(/alice-?2/i).waitFor();
-  await page.context().close();
-  await alice.context().close();
 });
 
-test("users see each other's edits, reactions, replies, deletions and typing", async () => {
+test("users see each other's edits, reactions, replies, deletions and typing", async ({ browser }) => {
   const ann = await join_as(browser, url, "ann");
   const ben = await join_as(browser, url, "ben");
   await enter(ann, "deeds");
@@ -108,7 +103,7 @@ test("users see each other's edits, reactions, replies, deletions and typing", a
   await ann.getByRole("list", { name: "People" }).getByText("ben").waitFor();
   await ben.getByRole("textbox", { name: "Message" }).pressSequentially("first li");
   await ann.getByTestId("typing").getByText("ben is typing").waitFor();
-  assert.equal(await ben.getByTestId("char-count").innerText(), "8");
+  await expect(ben.getByTestId("char-count")).toHaveText("8", { useInnerText: true });
   await say(ben, "first line\nsecond line");
   await article(ann, "second line").waitFor();
   await article(ben, "second line").and(ben.locator('[data-status="sent"]')).waitFor();
@@ -137,23 +132,21 @@ test("users see each other's edits, reactions, replies, deletions and typing", a
   const composer = ann.getByRole("textbox", { name: "Message" });
   await say(ann, "/secret ben");
   await ann.getByRole("alert").getByText("there is no command /secret").waitFor();
-  assert.equal(await composer.inputValue(), "/secret ben");
+  await expect(composer).toHaveValue("/secret ben");
   await say(ann, "//etc");
   await article(ben, "/etc").waitFor();
-  assert.ok(!(await messages(ben)).some((message) => message.text.includes("secret")));
-  await ann.context().close();
-  await ben.context().close();
+  await expect(message_rows(ben).filter({ hasText: "secret" })).toHaveCount(0);
 });
 
-test("message actions can be used with the keyboard", async () => {
+test("message actions can be used with the keyboard", async ({ browser }) => {
   const page = await join_as(browser, url, "kim");
   await enter(page, "keys");
   for (const text of ["the first", "the second"]) await say(page, text);
   await article(page, "the second").and(page.locator('[data-status="sent"]')).waitFor();
   // Shift+Tab goes from the composer to the newest message, and the up arrow to the one before it.
   await page.getByRole("textbox", { name: "Message" }).press("Shift+Tab");
-  await until("the newest message has the focus", () => article(page, "the second").evaluate((a) => a === document.activeElement));
-  assert.match(await article(page, "the second").getAttribute("aria-label"), /^kim, \d/);
+  await expect(article(page, "the second")).toBeFocused();
+  await expect(article(page, "the second")).toHaveAttribute("aria-label", /^kim, \d/);
   await page.keyboard.press("ArrowUp");
   await article(page, "the first").getByRole("toolbar", { name: "Actions for this message" }).waitFor();
   await page.keyboard.press("Tab");
@@ -161,10 +154,9 @@ test("message actions can be used with the keyboard", async () => {
   await article(page, "the first").getByRole("button", { name: "👍 1" }).waitFor();
   await page.getByRole("textbox", { name: "Message" }).focus();
   await page.getByRole("toolbar").waitFor({ state: "detached" });
-  await page.context().close();
 });
 
-test("rooms and direct conversations show the number of unread messages", async () => {
+test("rooms and direct conversations show the number of unread messages", async ({ browser }) => {
   const cat = await join_as(browser, url, "cat");
   const dan = await join_as(browser, url, "dan");
   await enter(cat, "counts");
@@ -172,30 +164,28 @@ test("rooms and direct conversations show the number of unread messages", async 
   await room_link(cat, "lobby").click();
   for (const n of [1, 2, 3]) await say(dan, `unread ${n}`);
   await room_link(cat, /counts.*3/).waitFor();
-  assert.match(await cat.title(), /^• lobby/);
+  await expect(cat).toHaveTitle(/^• lobby/);
   await room_link(cat, "counts").click();
   await article(cat, "unread 3").waitFor();
-  assert.equal(await cat.getByRole("separator").getByText("New").count(), 1);
-  await until("nothing is unread", async () => /^counts/.test(await cat.title()));
+  await expect(cat.getByRole("separator").getByText("New")).toHaveCount(1);
+  await expect(cat).toHaveTitle(/^counts/);
   await cat.getByRole("list", { name: "People" }).getByRole("button", { name: "dan", exact: true }).click();
   await say(cat, "between us");
   await room_link(dan, /cat.*1/).waitFor();
-  assert.match(await dan.title(), /^\(1\) counts/);
+  await expect(dan).toHaveTitle(/^\(1\) counts/);
   await room_link(dan, /cat.*1/).click();
   await article(dan, "between us").waitFor();
-  await cat.context().close();
-  await dan.context().close();
 });
 
-test("scrolling back through a long room shows every message once, without jumps", async () => {
+test("scrolling back through a long room shows every message once, without jumps", async ({ browser }) => {
   const story = await writer("story", "long");
   await story.post(1, 1300);
   const page = await join_as(browser, url, "eve");
   await enter(page, "long");
-  await until("the newest are there", async () => (await numbers(page)).at(-1) === 1300);
+  await expect.poll(async () => (await numbers(page)).at(-1), "the newest are there").toBe(1300);
   const log = page.getByRole("log", { name: "Messages" });
   let moved_most = 0;
-  await until("the first message is there", async () => {
+  await expect(async () => {
     // After each scroll step, watches one message for four animation frames: it must not move.
     const moved = await log.evaluate(async (view) => {
       view.scrollTop -= 700;
@@ -213,21 +203,20 @@ test("scrolling back through a long room shows every message once, without jumps
       return most;
     });
     moved_most = Math.max(moved_most, moved);
-    return (await numbers(page))[0] === 1;
-  }, 60_000);
+    assert.equal((await numbers(page))[0], 1);
+  }, "the first message is there").toPass({ timeout: 60_000 });
   assert.ok(moved_most < 2, `what is read moved by ${moved_most} pixels`);
   const shown = await numbers(page);
   assert_unbroken(shown, 1, shown.at(-1));
   assert.ok(shown.length <= 650, `${shown.length} messages on the page`);
   await story.post(1301, 1301);
   await page.getByRole("button", { name: "1 new message" }).click();
-  await until("the newest are there again", async () => (await numbers(page)).at(-1) === 1301);
+  await expect.poll(async () => (await numbers(page)).at(-1), "the newest are there again").toBe(1301);
   assert_unbroken(await numbers(page), (await numbers(page))[0], 1301);
   story.close();
-  await page.context().close();
 });
 
-test("offline messages survive a reload and are sent once; missed messages appear once", async () => {
+test("offline messages survive a reload and are sent once; missed messages appear once", async ({ browser }) => {
   const fay = await join_as(browser, url, "fay");
   await enter(fay, "outage");
   const story = await writer("teller", "outage");
@@ -235,14 +224,14 @@ test("offline messages survive a reload and are sent once; missed messages appea
   await article(fay, "message 3.").waitFor();
   await web.kill();
   await say(fay, "message 305.");
-  assert.equal(await article(fay, "message 305.").getAttribute("data-status"), "pending");
+  await expect(article(fay, "message 305.")).toHaveAttribute("data-status", "pending");
   await is(fay, "offline");
   await story.post(4, 304);
   web = await bridge(web.ready.web);
   await is(fay, "online");
   await article(fay, "message 305.").and(fay.locator('[data-status="sent"]')).waitFor();
   await show_all(fay, 16_000);
-  await until("what was missed is there", async () => (await numbers(fay)).length === 305);
+  await expect.poll(async () => (await numbers(fay)).length, "what was missed is there").toBe(305);
   assert_unbroken(await numbers(fay), 1, 305);
 
   // The page itself still loads, but the test blocks both WebSocket and polling.
@@ -256,12 +245,11 @@ test("offline messages survive a reload and are sent once; missed messages appea
   await fay.unrouteAll();
   await fay.reload();
   await article(fay, "message 306.").and(fay.locator('[data-status="sent"]')).waitFor();
-  assert.equal((await messages(fay)).filter((m) => m.text.includes("message 306.")).length, 1);
+  await expect(article(fay, "message 306.")).toHaveCount(1);
   story.close();
-  await fay.context().close();
 });
 
-test("without WebSocket the page polls by itself", async () => {
+test("without WebSocket the page polls by itself", async ({ browser }) => {
   const context = await browser.newContext();
   const page = await context.newPage();
   await page.routeWebSocket(/\/ws\b/, (socket) => socket.close());
@@ -276,11 +264,9 @@ test("without WebSocket the page polls by itself", async () => {
   await say(hal, "to the poller");
   await article(page, "to the poller").waitFor();
   await article(page, "by polling").and(page.locator('[data-status="sent"]')).waitFor();
-  await context.close();
-  await hal.context().close();
 });
 
-test("hostile messages from other users are shown as plain text", async () => {
+test("hostile messages from other users are shown as plain text", async ({ browser }) => {
   const page = await join_as(browser, url, "ida");
   await show_all(page);
   await enter(page, "hostile");
@@ -307,35 +293,35 @@ test("hostile messages from other users are shown as plain text", async () => {
   ];
   for (const text of texts) assert.equal((await story.ask({ type: "send", room: "hostile", text })).type, "sent");
   await story.ask({ type: "topic", room: "hostile", topic: "<img src=x onerror=alert(1)>" });
-  await until("all is shown", async () => (await messages(page)).length === texts.length);
+  await expect(message_rows(page)).toHaveCount(texts.length);
   await page.locator("header").getByText("<img src=x onerror=alert(1)>").waitFor();
   const log = page.getByRole("log");
-  assert.equal(await log.locator("img, script, svg[onload], b").count(), 0);
-  assert.deepEqual(await log.evaluate((view) => [...view.querySelectorAll("a")].map((a) => [new URL(a.href).protocol, a.rel])), [
-    ["https:", "noopener noreferrer"],
-    ["https:", "noopener noreferrer"],
-  ]);
-  assert.ok(!(await log.innerText()).includes("\u202E"));
+  await expect(log.locator("img, script, svg[onload], b")).toHaveCount(0);
+  await expect
+    .poll(() => log.evaluate((view) => [...view.querySelectorAll("a")].map((a) => [new URL(a.href).protocol, a.rel])))
+    .toEqual([
+      ["https:", "noopener noreferrer"],
+      ["https:", "noopener noreferrer"],
+    ]);
+  await expect(log).not.toContainText("\u202E", { useInnerText: true });
   assert.deepEqual(seen, []);
   story.close();
-  await page.context().close();
 });
 
-test("the page fits a small phone, and its theme is kept", async () => {
+test("the page fits a small phone, and its theme is kept", async ({ browser }) => {
   const page = await join_as(browser, `${url}#phone`, "jo", {
     viewport: { width: 320, height: 568 },
     colorScheme: "light",
   });
   await say(page, `a word without end: ${"x".repeat(300)}`);
   await article(page, "a word without end").waitFor();
-  assert.equal(await page.evaluate(() => document.documentElement.scrollWidth), 320);
+  await expect.poll(() => page.evaluate(() => document.documentElement.scrollWidth)).toBe(320);
   await page.getByRole("button", { name: "Show rooms" }).click();
   await in_settings(page, (dialog) => dialog.getByLabel("Theme").selectOption("dark"));
-  assert.equal(await page.locator("html").getAttribute("data-theme"), "dark");
+  await expect(page.locator("html")).toHaveAttribute("data-theme", "dark");
   await page.getByRole("button", { name: "Show rooms" }).click();
   await in_settings(page, (dialog) => dialog.getByRole("checkbox", { name: "Sound" }).check());
   await page.reload();
   await is(page, "online");
-  assert.equal(await page.locator("html").getAttribute("data-theme"), "dark");
-  await page.context().close();
+  await expect(page.locator("html")).toHaveAttribute("data-theme", "dark");
 });

@@ -1,13 +1,13 @@
 // An app that sends too much, and one that streams its answer to IRC and telnet.
 
 import assert from "node:assert/strict";
-import { test } from "node:test";
 
 import { bot_chat } from "./support/bot-chat.mjs";
 import { count, program, until } from "./support/programs.mjs";
+import { QUICK, test } from "./support/test.mjs";
 
-test("a storm of alerts passes, and beyond it the app gets 429 at every bridge and is reported", async (t) => {
-  const { space, bridges, token, post, run } = await bot_chat(t, { rate: 1 });
+test("a storm of alerts passes, and beyond it the app gets 429 at every bridge and is reported", async ({ on_end }) => {
+  const { space, bridges, token, post, run } = await bot_chat(on_end, { rate: 1 });
   const alert = (number) => {
     const alerts = [{ status: "firing", labels: { alertname: `Down${number}` }, startsAt: "2026-03-01T10:00:00Z" }];
     return post(bridges[0], `/hook/${token}`, { status: "firing", groupKey: `${number}`, alerts });
@@ -33,8 +33,8 @@ test("a storm of alerts passes, and beyond it the app gets 429 at every bridge a
     assert.ok((await passing(() => post(bridges[1], path, { channel: "ops", room: "ops", text: "more" }))) < 200, path);
 });
 
-test("IRC and telnet show a streamed answer once", async (t) => {
-  const { nodes, bridges, post, run } = await bot_chat(t);
+test("IRC and telnet show a streamed answer once", QUICK, async ({ on_end }) => {
+  const { nodes, bridges, post, run } = await bot_chat(on_end);
   const [irc, telnet] = [bridges[0].irc, nodes[0].listen].map((address) => run(["nc", ...address.split(":")]));
   irc.child.stdin.write("NICK bob\r\nUSER bob 0 * :Bob\r\nJOIN #ops\r\n");
   telnet.child.stdin.write("carol\n/join ops\nI am in\n");
@@ -49,8 +49,8 @@ test("IRC and telnet show a streamed answer once", async (t) => {
   }
 });
 
-test("piped text mentions no bot, and says so", async (t) => {
-  const { nodes, ann, run } = await bot_chat(t);
+test("piped text mentions no bot, and says so", QUICK, async ({ on_end }) => {
+  const { nodes, ann, run } = await bot_chat(on_end);
   const script = run([program("chat"), "send", "--node", nodes[1].listen, "--name", "ci", "ops", "-"]);
   script.child.stdin.end("@ann explain @robot deploy\n");
   await script.gone;
@@ -58,8 +58,8 @@ test("piped text mentions no bot, and says so", async (t) => {
   assert.equal((await ann.expect({ type: "history", room: "ops" })).messages.at(-1).text, "@ann explain ＠robot deploy");
 });
 
-test("a command that has to be split mentions no bot, which would miss its end", async (t) => {
-  const { nodes, ann, run } = await bot_chat(t);
+test("a command that has to be split mentions no bot, which would miss its end", async ({ on_end }) => {
+  const { nodes, ann, run } = await bot_chat(on_end);
   const command = `@robot deploy ${"host ".repeat(900)}--dry-run`;
   const script = run([program("chat"), "send", "--node", nodes[1].listen, "--name", "ci", "ops", command]);
   await script.gone;

@@ -1,7 +1,6 @@
 // Tests who is called in the page: followed threads, mentions that call nobody, groups and urgent messages.
 
 import assert from "node:assert/strict";
-import { test } from "node:test";
 
 import { administer, press, table_row } from "./support/administration.mjs";
 import { say } from "./support/browser.mjs";
@@ -9,18 +8,17 @@ import { in_settings } from "./support/page-checks.mjs";
 import { until } from "./support/programs.mjs";
 import { article, composer } from "./support/stack.mjs";
 import { empty_team, room_link } from "./support/team.mjs";
+import { expect, test } from "./support/test.mjs";
 
-const TIMEOUT = { timeout: 60_000 };
-
-test("a followed thread keeps its unread mark until it is opened, and can be left", TIMEOUT, async (t) => {
-  const team = await empty_team(t);
+test("a followed thread keeps its unread mark until it is opened, and can be left", async ({ browser, on_end }) => {
+  const team = await empty_team(browser, on_end);
   const [maya, ivo, lena] = [await team.member("maya"), await team.member("ivo"), await team.member("lena")];
   const page = await team.sign_in("maya");
   await in_settings(page, () => page.getByLabel("Fold replies").uncheck());
   const question = await maya.send("Release on Thursday?");
   const answer = await ivo.send("fine by me", { reply_to: question.id });
   await article(page, "fine by me").getByTitle("A reply to the message above").waitFor();
-  assert.equal(await page.locator(".reply-quote").count(), 0);
+  await expect(page.locator(".reply-quote")).toHaveCount(0);
 
   await in_settings(page, () => page.getByLabel("Fold replies").check());
   await lena.send("No, the demo is on that day", { reply_to: answer.id });
@@ -38,18 +36,18 @@ test("a followed thread keeps its unread mark until it is opened, and can be lef
   assert.equal((await maya.ask({ type: "thread_state", id: question.id })).following, false);
 });
 
-test("a mention of nobody is not marked, and a group from the dialog calls its people", TIMEOUT, async (t) => {
-  const team = await empty_team(t);
+test("a mention of nobody is not marked, and a group from the dialog calls its people", async ({ browser, on_end }) => {
+  const team = await empty_team(browser, on_end);
   const [, noor] = [await team.member("maya"), await team.member("noor.haddad")];
   team.people("owner", "maya");
   const page = await team.sign_in("maya");
   await say(page, "@noor please look");
   const message = article(page, "please look");
   await message.getByRole("alert").getByText("nobody is named").waitFor();
-  assert.equal(await message.locator(".bg-accent-soft").count(), 0);
+  await expect(message.locator(".bg-accent-soft")).toHaveCount(0);
   await message.getByRole("button", { name: "Change to @noor.haddad" }).click();
   await message.locator(".bg-accent-soft").waitFor();
-  assert.equal(await message.getByRole("alert").count(), 0);
+  await expect(message.getByRole("alert")).toHaveCount(0);
 
   await administer(page, "Groups", "Create group");
   await page.getByLabel("Name", { exact: true }).fill("oncall");
@@ -64,8 +62,8 @@ test("a mention of nobody is not marked, and a group from the dialog calls its p
   await until("noor is called", async () => (await mentions()).includes("@oncall the shop is slow"));
 });
 
-test("an urgent message waits in a bar in any room, and its room sees who took it", TIMEOUT, async (t) => {
-  const team = await empty_team(t);
+test("an urgent message waits in a bar in any room, and its room sees who took it", async ({ browser, on_end }) => {
+  const team = await empty_team(browser, on_end);
   for (const name of ["maya", "ivo"]) await team.member(name, "lobby", "dev");
   const [maya, ivo] = [await team.sign_in("maya"), await team.sign_in("ivo")];
   await room_link(ivo, "dev").click();

@@ -1,16 +1,16 @@
 // Tests the slash commands with which an owner bans somebody and closes the chat, and how a guest gets in again.
 
 import assert from "node:assert/strict";
-import { test } from "node:test";
 
 import { administer, credential, press } from "./support/administration.mjs";
 import { join_as, say } from "./support/browser.mjs";
 import { stage } from "./support/stack.mjs";
+import { test } from "./support/test.mjs";
 
-test("an owner removes somebody, closes the chat and reads the audit log with slash commands", async (t) => {
-  const chat = await stage();
-  t.after(() => chat.close());
-  for (const name of ["bob", "gus", "ulla"]) t.after((await chat.writer(name, "lobby")).close);
+test("an owner removes somebody, closes the chat and reads the audit log with slash commands", async ({ browser, on_end }) => {
+  const chat = await stage(browser);
+  on_end(() => chat.close());
+  for (const name of ["bob", "gus", "ulla"]) on_end((await chat.writer(name, "lobby")).close);
   const olga = await join_as(chat.browser, chat.url, "olga");
   const dialog = olga.getByRole("dialog");
   const close_dialog = async () => {

@@ -2,17 +2,16 @@
 // prevention of accidental sending.
 
 import assert from "node:assert/strict";
-import { after, before, test } from "node:test";
 
-import { join_as, messages, say, show_all } from "./support/browser.mjs";
-import { enter, is, message_action } from "./support/page-checks.mjs";
-import { until } from "./support/programs.mjs";
-import { article, composer, has_focus, stage } from "./support/stack.mjs";
+import { join_as, message_rows, messages, say, show_all } from "./support/browser.mjs";
+import { is, message_action, WHILE_TOASTS_LAST } from "./support/page-checks.mjs";
+import { article, composer, stage } from "./support/stack.mjs";
+import { expect, test } from "./support/test.mjs";
 
 let on;
 
-before(async () => (on = await stage()));
-after(async () => on?.close());
+test.beforeAll(async ({ browser }) => (on = await stage(browser)));
+test.afterAll(async () => on?.close());
 
 test("the keyboard completes names and emoji, and the composer keeps the focus", async () => {
   const story = await on.writer("albert", "complete");
@@ -23,16 +22,17 @@ test("the keyboard completes names and emoji, and the composer keeps the focus",
   await box.pressSequentially("hey @al");
   const list = page.getByRole("listbox", { name: "People" });
   await list.waitFor();
-  assert.deepEqual(await list.getByRole("option").allInnerTexts().then((all) => all.map((one) => one.split("\n")[1] ?? one)), ["alba", "albert"]);
+  const names = async () => (await list.getByRole("option").allInnerTexts()).map((one) => one.split("\n")[1] ?? one);
+  await expect.poll(names).toEqual(["alba", "albert"]);
   const active = () => box.getAttribute("aria-activedescendant");
-  assert.equal(await page.locator(`#${await active()}`).getAttribute("aria-selected"), "true");
+  await expect(page.locator(`#${await active()}`)).toHaveAttribute("aria-selected", "true");
   await page.keyboard.press("ArrowDown");
   await page.keyboard.press("Enter");
-  assert.equal(await box.inputValue(), "hey @albert ");
-  assert.equal((await messages(page)).length, 0, "Enter chose and did not send");
-  assert.ok(await has_focus(box));
-  await until("the list is gone", async () => (await page.getByRole("listbox").count()) === 0);
-  assert.equal(await active(), null);
+  await expect(box).toHaveValue("hey @albert ");
+  await expect(message_rows(page), "Enter chose and did not send").toHaveCount(0);
+  await expect(box).toBeFocused();
+  await expect(page.getByRole("listbox")).toHaveCount(0);
+  await expect(box).not.toHaveAttribute("aria-activedescendant");
 
   await box.fill("");
   await box.pressSequentially("see #comp");
@@ -42,22 +42,21 @@ test("the keyboard completes names and emoji, and the composer keeps the focus",
   await box.pressSequentially("done :tad");
   await page.getByRole("listbox", { name: "Emoji" }).getByText(":tada:").waitFor();
   await page.keyboard.press("Tab");
-  assert.equal(await box.inputValue(), "done 🎉 ");
+  await expect(box).toHaveValue("done 🎉 ");
   await box.pressSequentially(":rocket:");
-  await until("a closed name becomes its emoji", async () => (await box.inputValue()) === "done 🎉 🚀 ");
+  await expect(box).toHaveValue("done 🎉 🚀 ");
 
   // Escape closes the list of suggestions and keeps the typed text. Enter then sends the text as typed.
   await box.fill("");
   await box.pressSequentially("@al");
   await list.waitFor();
   await page.keyboard.press("Escape");
-  await until("the list is gone", async () => (await page.getByRole("listbox").count()) === 0);
-  assert.equal(await box.inputValue(), "@al");
+  await expect(page.getByRole("listbox")).toHaveCount(0);
+  await expect(box).toHaveValue("@al");
   await page.keyboard.press("Enter");
   await article(page, "@al").waitFor();
   story.close();
   other.close();
-  await page.context().close();
 });
 
 test("Enter sends the text as typed, and completes only an unfinished room name", async () => {
@@ -73,14 +72,13 @@ test("Enter sends the text as typed, and completes only an unfinished room name"
     if (text.includes("key")) await page.getByRole("listbox", { name: "Emoji" }).waitFor();
     await page.keyboard.press("Enter");
     await article(page, text).waitFor();
-    assert.equal(await box.inputValue(), "");
+    await expect(box).toHaveValue("");
   }
   await box.pressSequentially("see #dem");
   await page.getByRole("listbox", { name: "Rooms" }).waitFor();
   await page.keyboard.press("Enter");
-  assert.equal(await box.inputValue(), "see #demo1 ");
+  await expect(box).toHaveValue("see #demo1 ");
   for (const one of rooms) one.close();
-  await page.context().close();
 });
 
 test("Ctrl+Z undoes a completion, then the typing; completions add no double spaces", async () => {
@@ -89,9 +87,9 @@ test("Ctrl+Z undoes a completion, then the typing; completions add no double spa
   await box.pressSequentially("a long text :tada");
   await page.getByRole("listbox", { name: "Emoji" }).waitFor();
   await page.keyboard.press("Tab");
-  assert.equal(await box.inputValue(), "a long text 🎉 ");
+  await expect(box).toHaveValue("a long text 🎉 ");
   await page.keyboard.press("Control+z");
-  assert.equal(await box.inputValue(), "a long text :tada");
+  await expect(box).toHaveValue("a long text :tada");
   await page.keyboard.press("Control+z");
   const left = await box.inputValue();
   assert.ok(left.length < "a long text :tada".length && "a long text :tada".startsWith(left), left);
@@ -99,11 +97,10 @@ test("Ctrl+Z undoes a completion, then the typing; completions add no double spa
   for (const [typed, wanted] of [[" now", "yes 👍 now"], [", now", "yes 👍, now"]]) {
     await box.fill("");
     await box.pressSequentially("yes :thumbsup:");
-    await until("the name has become its emoji", async () => (await box.inputValue()) === "yes 👍 ");
+    await expect(box).toHaveValue("yes 👍 ");
     await box.pressSequentially(typed);
-    assert.equal(await box.inputValue(), wanted);
+    await expect(box).toHaveValue(wanted);
   }
-  await page.context().close();
 });
 
 test("text fields switch to right-to-left for Hebrew and Arabic", async () => {
@@ -114,15 +111,14 @@ test("text fields switch to right-to-left for Hebrew and Arabic", async () => {
   fields.push(page.getByRole("textbox", { name: "Topic" }));
   for (const field of fields.reverse()) {
     await field.fill("hello");
-    assert.equal(await from_the_right(field), false);
+    await expect.poll(() => from_the_right(field)).toBe(false);
     await field.fill("שלום (בסדר).");
-    assert.equal(await from_the_right(field), true);
+    await expect.poll(() => from_the_right(field)).toBe(true);
   }
   await page.keyboard.press("Control+Shift+F");
   const search = page.getByRole("textbox", { name: "Words to find" });
   await search.fill("مرحبا");
-  assert.equal(await from_the_right(search), true);
-  await page.context().close();
+  await expect.poll(() => from_the_right(search)).toBe(true);
 });
 
 test("Enter sends a message, but not with Shift or in an input method", async () => {
@@ -133,14 +129,14 @@ test("Enter sends a message, but not with Shift or in an input method", async ()
   await box.pressSequentially("two");
   await page.keyboard.press("Enter");
   await article(page, "one").waitFor();
-  assert.match((await messages(page))[0].text, /one\ntwo/);
+  await expect.poll(async () => (await messages(page))[0].text).toMatch(/one\ntwo/);
 
   await page.evaluate(() => navigator.clipboard.writeText("a\nb\r\nc"));
   await box.focus();
   await page.keyboard.press("Control+v");
-  assert.equal(await box.inputValue(), "a\nb\nc");
+  await expect(box).toHaveValue("a\nb\nc");
   await page.keyboard.press("Enter");
-  await until("it is one message", async () => (await messages(page)).length === 2);
+  await expect(message_rows(page)).toHaveCount(2);
 
   await box.fill("にほん");
   await box.evaluate((area) => {
@@ -148,8 +144,8 @@ test("Enter sends a message, but not with Shift or in an input method", async ()
     press({ isComposing: true });
     press({ keyCode: 229 });
   });
-  assert.equal(await box.inputValue(), "にほん");
-  assert.equal((await messages(page)).length, 2);
+  await expect(box).toHaveValue("にほん");
+  await expect(message_rows(page)).toHaveCount(2);
 
   // Enter during input method (IME) composition must not set the topic or choose a room in the room switcher either.
   const choose = (field) =>
@@ -158,14 +154,13 @@ test("Enter sends a message, but not with Shift or in an input method", async ()
   const topic = page.getByRole("textbox", { name: "Topic" });
   await topic.fill("きん");
   await choose(topic);
-  assert.equal(await topic.inputValue(), "きん");
+  await expect(topic).toHaveValue("きん");
   await page.keyboard.press("Escape");
   await page.keyboard.press("Control+k");
   const switcher = page.getByRole("combobox", { name: "Room or person" });
   await switcher.fill("たぶ");
   await choose(switcher);
-  assert.equal(await switcher.inputValue(), "たぶ");
-  await page.context().close();
+  await expect(switcher).toHaveValue("たぶ");
 });
 
 test("Enter on an on-screen keyboard begins a line, and buttons are large enough", async () => {
@@ -182,8 +177,8 @@ test("Enter on an on-screen keyboard begins a line, and buttons are large enough
   for (const type of ["keyDown", "keyUp"])
     await cdp.send("Input.dispatchKeyEvent", { type, key: "Enter", text: type === "keyDown" ? "\r" : undefined, windowsVirtualKeyCode: 13 });
   await box.pressSequentially("two");
-  assert.equal(await box.inputValue(), "one\ntwo");
-  assert.equal(await box.getAttribute("enterkeyhint"), "enter");
+  await expect(box).toHaveValue("one\ntwo");
+  await expect(box).toHaveAttribute("enterkeyhint", "enter");
   await page.getByRole("button", { name: "Send" }).tap();
   const row = article(page, "one").and(page.locator('[data-status="sent"]'));
   await row.waitFor();
@@ -199,7 +194,9 @@ test("Enter on an on-screen keyboard begins a line, and buttons are large enough
   }
   // Safari on phones zooms in when the user taps a field with a font below 16 pixels, and does not zoom out again.
   for (const field of await page.locator("input, textarea").all())
-    assert.ok((await field.evaluate((element) => parseFloat(getComputedStyle(element).fontSize))) >= 16);
+    await expect
+      .poll(() => field.evaluate((element) => parseFloat(getComputedStyle(element).fontSize)))
+      .toBeGreaterThanOrEqual(16);
   const within = async () => {
     const { x, width } = await bar.boundingBox();
     assert.ok(x >= 0 && x + width <= 320, `the bar is from ${x} to ${x + width}`);
@@ -208,12 +205,11 @@ test("Enter on an on-screen keyboard begins a line, and buttons are large enough
   await message_action(bar, "Delete", "tap");
   await bar.getByRole("button", { name: "Keep" }).waitFor();
   await within();
-  assert.equal(await page.evaluate(() => document.documentElement.scrollWidth), 320);
+  await expect.poll(() => page.evaluate(() => document.documentElement.scrollWidth)).toBe(320);
   // On a phone, the page cannot tell a physical keyboard's Enter from an iPhone's Return.
   await box.fill("by a real keyboard");
   await box.press("Control+Enter");
   await article(page, "by a real keyboard").waitFor();
-  await page.context().close();
 });
 
 test("Up edits the last message, and the draft returns after an edit", async () => {
@@ -222,20 +218,19 @@ test("Up edits the last message, and the draft returns after an edit", async () 
   await article(page, "a tyop").and(page.locator('[data-status="sent"]')).waitFor();
   const box = composer(page);
   await page.keyboard.press("ArrowUp");
-  assert.equal(await box.inputValue(), "a tyop");
+  await expect(box).toHaveValue("a tyop");
   await page.getByText("Editing your message").waitFor();
   await page.keyboard.press("Escape");
-  assert.equal(await box.inputValue(), "");
+  await expect(box).toHaveValue("");
   await box.fill("half a thought");
   await article(page, "a tyop").hover();
   await page.getByRole("button", { name: "Edit" }).click();
   await box.fill("a typo");
   await page.keyboard.press("Enter");
-  assert.equal(await box.inputValue(), "half a thought");
+  await expect(box).toHaveValue("half a thought");
   const edited = article(page, "a typo").locator("time", { hasText: "(edited)" });
   await edited.waitFor();
-  assert.match(await edited.getAttribute("title"), /^Edited .*\d/);
-  await page.context().close();
+  await expect(edited).toHaveAttribute("title", /^Edited .*\d/);
 });
 
 test("an emoji from the picker goes where the caret is", async () => {
@@ -246,9 +241,8 @@ test("an emoji from the picker goes where the caret is", async () => {
   await page.getByRole("button", { name: "Emoji", exact: true }).click();
   await page.getByRole("textbox", { name: "Search emoji" }).fill("tada");
   await page.keyboard.press("Enter");
-  assert.equal(await box.inputValue(), "a🎉b");
-  await until("the composer has the focus", () => has_focus(box));
-  await page.context().close();
+  await expect(box).toHaveValue("a🎉b");
+  await expect(box).toBeFocused();
 });
 
 test("the character count warns near the limit; longer texts go as several messages, after a question", async () => {
@@ -256,18 +250,18 @@ test("the character count warns near the limit; longer texts go as several messa
   const box = composer(page);
   const count = page.getByTestId("char-count");
   await box.fill("x".repeat(3500));
-  assert.equal(await count.innerText(), "3500");
+  await expect(count).toHaveText("3500", { useInnerText: true });
   const plain = await count.evaluate((one) => getComputedStyle(one).color);
   await box.fill("x".repeat(3700));
-  assert.notEqual(await count.evaluate((one) => getComputedStyle(one).color), plain);
+  await expect(count).not.toHaveCSS("color", plain);
   await box.fill(`${"x".repeat(3999)}👍`);
-  assert.equal(await count.innerText(), "4000/4000");
-  assert.ok(await page.getByRole("button", { name: "Send", exact: true }).isEnabled());
+  await expect(count).toHaveText("4000/4000", { useInnerText: true });
+  await expect(page.getByRole("button", { name: "Send", exact: true })).toBeEnabled();
   await box.fill("x".repeat(4001));
-  assert.ok(await page.getByRole("button", { name: "Send", exact: true }).isDisabled());
+  await expect(page.getByRole("button", { name: "Send", exact: true })).toBeDisabled();
   await page.keyboard.press("Enter");
-  assert.equal((await messages(page)).length, 0);
-  assert.equal(await box.getAttribute("aria-invalid"), "true");
+  await expect(message_rows(page)).toHaveCount(0);
+  await expect(box).toHaveAttribute("aria-invalid", "true");
 
   const lines = Array.from({ length: 300 }, (_, n) => `${n} is the *number* of this line`);
   await box.fill(["```", ...lines, "```"].join("\n"));
@@ -275,20 +269,16 @@ test("the character count warns near the limit; longer texts go as several messa
   // Enter presses this button.
   await page.keyboard.press("Enter");
   const send_parts = page.getByRole("button", { name: "Send as 3 messages" });
-  await until("the button has the focus", () => has_focus(send_parts));
-  assert.equal((await messages(page)).length, 0);
+  await expect(send_parts).toBeFocused();
+  await expect(message_rows(page)).toHaveCount(0);
   await show_all(page, 8000);
   await page.keyboard.press("Enter");
-  await until("the messages are sent", async () => {
-    const sent = await messages(page);
-    return sent.length === 3 && sent.every(({ status }) => status === "sent");
-  });
+  await expect.poll(async () => (await messages(page)).map(({ status }) => status)).toEqual(["sent", "sent", "sent"]);
   const blocks = await page.locator("article pre").allInnerTexts();
   assert.deepEqual(blocks.flatMap((block) => block.trim().split("\n")), lines);
-  assert.equal(await box.inputValue(), "");
+  await expect(box).toHaveValue("");
   await box.fill("x".repeat(40_001));
   await page.getByText("Even 10 messages cannot hold this text.").waitFor();
-  await page.context().close();
 });
 
 test("a pasted log becomes a code block if the user wants that", async () => {
@@ -301,16 +291,15 @@ test("a pasted log becomes a code block if the user wants that", async () => {
   };
   const offer = page.getByRole("button", { name: "Make it a code block" });
   await paste("See you at noon.\nBring the *keys*!");
-  assert.equal(await offer.count(), 0);
+  await expect(offer).toHaveCount(0);
   const log = "2026-01-31 10:15:02 ERROR *pool* is_full\n2026-01-31 10:15:03 retry_after=5 *pool*";
   await box.fill("look: ");
   await paste(`${log}\n`);
   await offer.click();
-  assert.equal(await box.inputValue(), `look: \n\`\`\`\n${log}\n\`\`\`\n`);
-  assert.equal(await offer.count(), 0);
+  await expect(box).toHaveValue(`look: \n\`\`\`\n${log}\n\`\`\`\n`);
+  await expect(offer).toHaveCount(0);
   await page.keyboard.press("Enter");
-  assert.equal((await page.locator("article pre").innerText()).trim(), log);
-  await page.context().close();
+  await expect.poll(async () => (await page.locator("article pre").innerText()).trim()).toBe(log);
 });
 
 test("a refused message shows the reason, and its Retry button sends it again", async () => {
@@ -343,7 +332,6 @@ test("a refused message shows the reason, and its Retry button sends it again", 
   globalThis.let_through = true;
   await row.getByRole("button", { name: "Retry" }).click();
   await row.and(page.locator('[data-status="sent"]')).waitFor();
-  await page.context().close();
 });
 
 test("a command that is typed right after a reload runs without a further download", async () => {
@@ -353,6 +341,5 @@ test("a command that is typed right after a reload runs without a further downlo
   await is(page, "online");
   await say(page, "/join later");
   await page.getByRole("heading", { name: "later", level: 1 }).waitFor();
-  assert.equal(await page.getByText("could not be fetched").count(), 0);
-  await page.context().close();
+  await expect(page.getByText("could not be fetched")).toHaveCount(0, WHILE_TOASTS_LAST);
 });

@@ -2,17 +2,14 @@
 
 import assert from "node:assert/strict";
 import { readFileSync } from "node:fs";
-import { test } from "node:test";
 
 import { say } from "./support/browser.mjs";
-import { until } from "./support/programs.mjs";
-import { article, composer, has_focus } from "./support/stack.mjs";
+import { article, composer } from "./support/stack.mjs";
 import { empty_team, room_link, show_rooms, TOUCH_PHONE } from "./support/team.mjs";
+import { expect, test } from "./support/test.mjs";
 
-const TIMEOUT = { timeout: 60_000 };
-
-test("a picture reaches the others, who fetch it once, and a click on the author shows the card", TIMEOUT, async (t) => {
-  const team = await empty_team(t);
+test("a picture reaches the others, who fetch it once, and a click on the author shows the card", async ({ browser, on_end }) => {
+  const team = await empty_team(browser, on_end);
   const [lena] = [await team.member("lena"), await team.member("ivo")];
   await lena.ask({ type: "profile", full_name: "Lena Berg", status: "on call" });
   await lena.send("good morning");
@@ -25,7 +22,7 @@ test("a picture reaches the others, who fetch it once, and a click on the author
   await own.getByLabel("Zoom").press("ArrowRight");
   await own.getByRole("button", { name: "Save", exact: true }).click();
   const picture = article(other, "good morning").locator(".avatar img");
-  await until("the picture is shown", async () => (await picture.evaluate((image) => image.naturalWidth)) === 96);
+  await expect(picture).toHaveJSProperty("naturalWidth", 96);
 
   const requests = [];
   other.on("websocket", (socket) => socket.on("framesent", ({ payload }) => requests.push(payload)));
@@ -39,12 +36,12 @@ test("a picture reaches the others, who fetch it once, and a click on the author
 
   await article(own, "good morning").focus();
   await own.keyboard.type("hi");
-  assert.ok(await has_focus(composer(own)));
-  assert.equal(await composer(own).inputValue(), "hi");
+  await expect(composer(own)).toBeFocused();
+  await expect(composer(own)).toHaveValue("hi");
 });
 
-test("on a phone, Back closes what covers the room, and Return breaks the line", TIMEOUT, async (t) => {
-  const team = await empty_team(t);
+test("on a phone, Back closes what covers the room, and Return breaks the line", async ({ browser, on_end }) => {
+  const team = await empty_team(browser, on_end);
   const maya = await team.member("maya", "incident", "lobby");
   await maya.send("looking", { reply_to: (await maya.send("Why does checkout fail?")).id });
   const page = await team.sign_in("maya", TOUCH_PHONE, `${team.url}#lobby`);
@@ -60,11 +57,11 @@ test("on a phone, Back closes what covers the room, and Return breaks the line",
     await cover.waitFor();
     await page.goBack();
     await cover.waitFor({ state: "hidden" });
-    assert.match(page.url(), /#incident$/);
+    await expect(page).toHaveURL(/#incident$/);
   }
 
   await composer(page).pressSequentially("one\ntwo");
-  assert.equal(await composer(page).inputValue(), "one\ntwo");
+  await expect(composer(page)).toHaveValue("one\ntwo");
 
   // A cover that the user has closed costs no further step back.
   await page.getByRole("button", { name: "1 reply" }).tap();

@@ -3,14 +3,14 @@
 import assert from "node:assert/strict";
 import { mkdirSync, readdirSync, readFileSync, writeFileSync } from "node:fs";
 import { createRequire } from "node:module";
-import { after, afterEach, before, test } from "node:test";
 
-import { join_as, join_in, launch, room_is_open, say_and_wait } from "./support/browser.mjs";
-import { enter, is, room_menu, sign_out } from "./support/page-checks.mjs";
+import { join_as, join_in, room_is_open, say_and_wait } from "./support/browser.mjs";
+import { enter, is, room_menu, sign_out, WHILE_TOASTS_LAST } from "./support/page-checks.mjs";
 import { root, start, until, workspace } from "./support/programs.mjs";
 import { choose, CLIP, drop, LATITUDE, paste, photo, png } from "./support/sample-files.mjs";
 import { article, composer } from "./support/stack.mjs";
 import { TOUCH_PHONE } from "./support/team.mjs";
+import { expect, test } from "./support/test.mjs";
 
 const { source: AXE_SOURCE } = createRequire(`${root}/web/package.json`)("axe-core");
 
@@ -18,9 +18,8 @@ const MIB = 1 << 20;
 const DAY_MS = 86_400_000;
 const UPLOADS = /\/files\/[^/]+\?room=/;
 
-const space = workspace();
 const running = [];
-let browser, first, second;
+let space, first, second;
 
 /** Starts a node and a bridge, and returns the node's peer address and the page's URL. */
 async function serve(name, node_args, path = "") {
@@ -34,27 +33,26 @@ async function serve(name, node_args, path = "") {
   return { peer, url: `http://${web.ready.web}/${path}` };
 }
 
-before(async () => {
-  browser = await launch();
+test.beforeAll(async () => {
+  space = workspace();
   first = await serve("n1", ["--keep-free", "0"], "chat/");
   second = await serve("n2", ["--keep-free", "0", "--join", first.peer]);
 });
 
-afterEach(() => Promise.all(browser.contexts().map((context) => context.close())));
-
-after(async () => {
-  await browser?.close();
+test.afterAll(async () => {
   await Promise.all(running.map((program) => program.kill()));
   space.close();
 });
 
 /** Signs a user in, in a room of that name. */
-const user = (name, options) => join_as(browser, `${first.url}#${name}`, name, options);
+const user = (browser, name, options) => join_as(browser, `${first.url}#${name}`, name, options);
 const tray = (scope) => scope.getByRole("list", { name: "Attached files" });
 const sent = (page, text = "") => article(page, text).and(page.locator("[data-status=sent]"));
 const preview = (scope, name) => scope.getByRole("link", { name: `Image ${name}`, exact: true });
 const is_loaded = (image) =>
-  until("the image is loaded", () => image.evaluate((it) => it.currentSrc.startsWith("http") && it.naturalWidth > 0));
+  expect
+    .poll(() => image.evaluate((it) => it.currentSrc.startsWith("http") && it.naturalWidth > 0), "the image is loaded")
+    .toBe(true);
 
 /** Sends files with a text, and returns the message. */
 async function send(page, text, files) {
@@ -85,8 +83,8 @@ async function act_on(message, action) {
   await message.getByRole("button", { name: action }).click();
 }
 
-test("a pasted screenshot appears at another node without a jump of the list, and opens in the viewer", async () => {
-  const [ann, bob] = await Promise.all([user("ann"), join_as(browser, `${second.url}#ann`, "bob")]);
+test("a pasted screenshot appears at another node without a jump of the list, and opens in the viewer", async ({ browser }) => {
+  const [ann, bob] = await Promise.all([user(browser, "ann"), join_as(browser, `${second.url}#ann`, "bob")]);
   const release = await hold(bob, /\?preview$/);
   await paste(ann, png(1280, 720));
   await tray(ann).getByText("image.png").waitFor();
@@ -99,36 +97,36 @@ test("a pasted screenshot appears at another node without a jump of the list, an
   release();
   await is_loaded(preview(bob, "image.png").locator("img"));
   assert.deepEqual(await places(), reserved);
-  assert.doesNotMatch(await bob.getByRole("log").innerText(), /files\//);
+  await expect(bob.getByRole("log")).not.toHaveText(/files\//, { useInnerText: true });
   await is_loaded(preview(ann, "image.png").locator("img"));
 
   await preview(bob, "image.png").press("Enter");
   const original = bob.getByRole("dialog").getByRole("img", { name: "image.png" });
   await is_loaded(original);
-  assert.equal(await original.evaluate((image) => image.naturalWidth), 1280);
+  await expect(original).toHaveJSProperty("naturalWidth", 1280);
   await original.click();
-  assert.equal((await original.boundingBox()).width, 1280);
+  await expect.poll(async () => (await original.boundingBox()).width).toBe(1280);
   await bob.keyboard.press("Escape");
   await preview(bob, "image.png").and(bob.locator(":focus")).waitFor();
 
   await send(ann, "notes", { "bob.txt": "a", "@bob.txt": "b" });
   await article(bob, "@bob.txt").waitFor();
-  assert.equal(await bob.locator("article.to-me").count(), 0, "a file's name mentions nobody");
+  await expect(bob.locator("article.to-me"), "a file's name mentions nobody").toHaveCount(0);
 
   await paste(ann, png(40, 20), "cells of a table");
-  await until("the text wins", async () => (await composer(ann).inputValue()) === "cells of a table");
-  assert.equal(await tray(ann).count(), 0);
+  await expect(composer(ann)).toHaveValue("cells of a table");
+  await expect(tray(ann)).toHaveCount(0);
 });
 
-test("files with odd names come back whole, are listed, and are found by a search", async () => {
-  const cat = await user("cat");
+test("files with odd names come back whole, are listed, and are found by a search", async ({ browser }) => {
+  const cat = await user(browser, "cat");
   const pdf = Buffer.from("%PDF-1.7\nnot much");
   const log = Array.from({ length: 500 }, (_, at) => `\x1b[32mstep\x1b[0m ${at}`).join("\n");
   const message = await send(cat, "papers", { "Größe (2) [final].pdf": pdf, "empty.txt": "", "build.log": log });
   assert.deepEqual(await download(cat, "Größe (2) [final].pdf"), { name: "Größe (2) [final].pdf", bytes: pdf });
   assert.equal((await download(cat, "empty.txt")).bytes.length, 0);
   await message.getByText("step 5").waitFor();
-  assert.equal(await message.locator("pre").innerText(), "step 0\nstep 1\nstep 2\nstep 3\nstep 4\nstep 5");
+  await expect(message.locator("pre")).toHaveJSProperty("innerText", "step 0\nstep 1\nstep 2\nstep 3\nstep 4\nstep 5");
 
   await room_menu(cat, "Files");
   const list = cat.getByRole("complementary", { name: "Files" });
@@ -139,15 +137,17 @@ test("files with odd names come back whole, are listed, and are found by a searc
 
   await cat.getByRole("button", { name: "Search messages" }).click();
   await cat.getByRole("textbox", { name: "Words to find" }).fill("größe");
-  await until("the index has the name", async () => {
+  await expect(async () => {
     await cat.keyboard.press("Enter");
-    await cat.getByRole("group", { name: "Results" }).getByText("(2) -final-.pdf empty.txt build.log").waitFor({ timeout: 2000 });
-    return true;
-  });
+    await cat
+      .getByRole("group", { name: "Results" })
+      .getByText("(2) -final-.pdf empty.txt build.log")
+      .waitFor({ timeout: 2000 });
+  }, "the index has the name").toPass();
 });
 
-test("photos of all eight orientations stand upright, and their downloads have no location", async () => {
-  const dan = await user("dan");
+test("photos of all eight orientations stand upright, and their downloads have no location", async ({ browser }) => {
+  const dan = await user(browser, "dan");
   const photos = {};
   for (let orientation = 1; orientation <= 8; orientation++) photos[`${orientation}.jpg`] = await photo(dan, orientation);
   await send(dan, "holiday", photos);
@@ -163,7 +163,7 @@ test("photos of all eight orientations stand upright, and their downloads have n
     const original = dan.getByRole("dialog").getByRole("img", { name });
     for (const image of [dan.locator(`a[aria-label="Image ${name}"] img`), original]) {
       await is_loaded(image);
-      assert.deepEqual(await red_quarters(image), [120, 80, true, false, false, false], name);
+      await expect.poll(() => red_quarters(image), name).toEqual([120, 80, true, false, false, false]);
     }
     const stored = await (await dan.request.get(await original.getAttribute("src"))).body();
     assert.deepEqual([bytes.includes(LATITUDE), stored.includes(LATITUDE)], [true, false], name);
@@ -171,8 +171,8 @@ test("photos of all eight orientations stand upright, and their downloads have n
   }
 });
 
-test("scripts and broken images become plain files, and the page says so", async () => {
-  const eve = await user("eve");
+test("scripts and broken images become plain files, and the page says so", async ({ browser }) => {
+  const eve = await user(browser, "eve");
   const script = "<script>document.title = 'ran'</script>";
   const broken = {
     "cut.jpg": (await photo(eve, 1)).subarray(0, -200),
@@ -184,39 +184,39 @@ test("scripts and broken images become plain files, and the page says so", async
   const message = await send(eve, "odd ones", { "page.html": script, "fake.mp4": "no video" });
   await message.locator("pre", { hasText: script }).waitFor();
   await message.getByText("This cannot be played here").waitFor();
-  assert.equal(await message.getByText("damaged, too large to show, or not an image").count(), 3);
-  assert.equal(await message.locator("img, script").count(), 0);
+  await expect(message.getByText("damaged, too large to show, or not an image")).toHaveCount(3);
+  await expect(message.locator("img, script")).toHaveCount(0);
 });
 
-test("a video in a direct conversation waits, plays and seeks, also in its own tab", async () => {
-  const [fay, gus] = [await user("fay"), await user("gus")];
+test("a video in a direct conversation waits, plays and seeks, also in its own tab", async ({ browser }) => {
+  const [fay, gus] = [await user(browser, "fay"), await user(browser, "gus")];
   await gus.goto(`${first.url}#@fay`);
   await gus.getByRole("heading", { name: "fay", level: 1 }).waitFor();
   const message = await send(gus, "watch", { "clip.webm": CLIP });
   const plays_to_the_end = async (video) => {
-    await until("the video is known", () => video.evaluate((it) => it.duration === 4));
+    await expect(video).toHaveJSProperty("duration", 4);
     await video.evaluate((it) => Object.assign(it, { muted: true, currentTime: 3.8 }).play());
-    await until("the video has ended", () => video.evaluate((it) => it.ended));
+    await expect(video).toHaveJSProperty("ended", true);
   };
   await fay.goto(`${first.url}#@gus`);
   const video = fay.locator("video");
-  await until("the video is known", () => video.evaluate((it) => it.readyState > 0));
-  assert.equal(await video.evaluate((it) => it.paused), true);
+  await expect.poll(() => video.evaluate((it) => it.readyState > 0), "the video is known").toBe(true);
+  await expect(video).toHaveJSProperty("paused", true);
   await plays_to_the_end(video);
   await act_on(message, "React with thumbs up");
   await article(fay, "👍").waitFor();
-  assert.equal(await video.evaluate((it) => it.currentTime), 4, "a reaction leaves the player as it is");
+  await expect(video, "a reaction leaves the player as it is").toHaveJSProperty("currentTime", 4);
 
   const opened = fay.context().waitForEvent("page");
   await fay.getByRole("link", { name: "clip.webm", exact: true }).click();
   await plays_to_the_end((await opened).locator("video"));
 
   await sign_out(fay);
-  await until("the cookie is gone", async () => (await fay.context().cookies()).length === 0);
+  await expect.poll(async () => (await fay.context().cookies()).length, "the cookie is gone").toBe(0);
 });
 
-test("an upload can be cancelled, and retried after it was cut off; Enter waits for it", async () => {
-  const hal = await user("hal");
+test("an upload can be cancelled, and retried after it was cut off; Enter waits for it", async ({ browser }) => {
+  const hal = await user(browser, "hal");
   await hal.route(UPLOADS, (route) => route.abort("connectionreset"));
   await composer(hal).fill("the report");
   await choose(hal, { "report.txt": "all is well" });
@@ -234,18 +234,18 @@ test("an upload can be cancelled, and retried after it was cut off; Enter waits 
   await hal.getByRole("button", { name: "Cancel wrong.txt" }).click();
   await hal.keyboard.press("Enter");
   await waiting.waitFor();
-  assert.equal(await article(hal, "the report").count(), 0);
+  await expect(article(hal, "the report")).toHaveCount(0);
   await enter(hal, "elsewhere");
   await hal.getByTitle("Unsent draft").waitFor();
   release();
   await hal.getByTitle("Unsent draft").waitFor({ state: "detached" });
   await enter(hal, "hal");
   await sent(hal, "the report").getByText("all is well").waitFor();
-  assert.equal(await hal.getByText("wrong.txt").count(), 0);
+  await expect(hal.getByText("wrong.txt")).toHaveCount(0, WHILE_TOASTS_LAST);
 });
 
-test("a slow upload shows its progress, and leaves nothing when it is cancelled halfway", async () => {
-  const max = await user("max");
+test("a slow upload shows its progress, and leaves nothing when it is cancelled halfway", async ({ browser }) => {
+  const max = await user(browser, "max");
   const session = await max.context().newCDPSession(max);
   await session.send("Network.enable");
   const slow = { offline: false, latency: 0, downloadThroughput: -1, uploadThroughput: 30_000 };
@@ -258,7 +258,7 @@ test("a slow upload shows its progress, and leaves nothing when it is cancelled 
   await until("the node has dropped it", () => begun() === 0);
 });
 
-test("a large file, a used-up quota and a full disk are refused in words, and the text stays", async () => {
+test("a large file, a used-up quota and a full disk are refused in words, and the text stays", async ({ browser }) => {
   const [strict, full] = await Promise.all([
     serve("strict", ["--keep-free", "0", "--file-max", "2MiB", "--files-per-day", "20KiB"]),
     serve("full", ["--keep-free", "1000TiB"]),
@@ -275,7 +275,7 @@ test("a large file, a used-up quota and a full disk are refused in words, and th
     await choose(page, { "data.bin": Buffer.alloc(size) });
     await composer(page).press("Enter");
     await page.getByRole("alert").getByText(words).waitFor();
-    assert.equal(await composer(page).inputValue(), "my words");
+    await expect(composer(page)).toHaveValue("my words");
     if (size > MIB) assert.equal(bodies.length, 0, "the page asks before it sends a large file");
     await page.getByRole("button", { name: "Remove data.bin" }).click();
     await composer(page).press("Enter");
@@ -283,13 +283,13 @@ test("a large file, a used-up quota and a full disk are refused in words, and th
   }
 });
 
-test("a long text goes as a file, and a message takes ten files", async () => {
-  const ivy = await user("ivy");
+test("a long text goes as a file, and a message takes ten files", async ({ browser }) => {
+  const ivy = await user(browser, "ivy");
   const text = "/var/log: a line of the log\n".repeat(200);
   await composer(ivy).fill(text);
   await ivy.getByRole("button", { name: "Send as a file" }).click();
   await sent(ivy, "paste.txt").getByText("a line of the log").waitFor();
-  assert.equal(await composer(ivy).inputValue(), "");
+  await expect(composer(ivy)).toHaveValue("");
   assert.equal((await download(ivy, "paste.txt")).bytes.toString(), text);
 
   await choose(ivy, Object.fromEntries(Array.from({ length: 11 }, (_, at) => [`part${at}.bin`, `${at}`])));
@@ -298,17 +298,17 @@ test("a long text goes as a file, and a message takes ten files", async () => {
   await sent(ivy, "part9.bin").waitFor();
 });
 
-test("an edit keeps the files, and can remove one; a drop goes to the room or its thread", async () => {
-  const jon = await user("jon");
+test("an edit keeps the files, and can remove one; a drop goes to the room or its thread", async ({ browser }) => {
+  const jon = await user(browser, "jon");
   await send(jon, "two plans", { "a.png": png(60, 60), "b.png": png(70, 60) });
   await composer(jon).press("ArrowUp");
   await tray(jon).getByText("a.png").waitFor();
-  assert.equal(await composer(jon).inputValue(), "two plans");
+  await expect(composer(jon)).toHaveValue("two plans");
   await jon.getByRole("button", { name: "Remove b.png" }).click();
   await composer(jon).fill("one plan");
   await composer(jon).press("Enter");
   await preview(sent(jon, "one plan"), "a.png").waitFor();
-  assert.equal(await preview(jon, "b.png").count(), 0);
+  await expect(preview(jon, "b.png")).toHaveCount(0);
 
   const [notes, folder] = [`${space.folder}/notes.txt`, `${space.folder}/folder`];
   writeFileSync(notes, "in the thread");
@@ -324,7 +324,7 @@ test("an edit keeps the files, and can remove one; a drop goes to the room or it
   await thread.getByText("1 reply").waitFor();
 });
 
-test("a message that has waited in the outbox for a week uploads its file again, after a reload too", async () => {
+test("a message that has waited in the outbox for a week uploads its file again, after a reload too", async ({ browser }) => {
   const context = await browser.newContext();
   let loses_messages = true;
   await context.routeWebSocket(/\/ws\b/, (socket) => {
@@ -336,13 +336,17 @@ test("a message that has waited in the outbox for a week uploads its file again,
   await choose(kim, { "minutes.txt": "what we said" });
   await composer(kim).press("Enter");
   await article(kim, "minutes.txt").waitFor();
-  await until("the file is saved", () =>
-    kim.evaluate(async () => {
-      const result = (request) => new Promise((resolve) => (request.onsuccess = () => resolve(request.result)));
-      const database = await result(indexedDB.open("chat/chat/.files"));
-      return result(database.transaction("unsent").objectStore("unsent").count());
-    }),
-  );
+  await expect
+    .poll(
+      () =>
+        kim.evaluate(async () => {
+          const result = (request) => new Promise((resolve) => (request.onsuccess = () => resolve(request.result)));
+          const database = await result(indexedDB.open("chat/chat/.files"));
+          return result(database.transaction("unsent").objectStore("unsent").count());
+        }),
+      "the file is saved",
+    )
+    .toBeGreaterThan(0);
   await kim.close();
   loses_messages = false;
   const later = await context.newPage();
@@ -351,12 +355,12 @@ test("a message that has waited in the outbox for a week uploads its file again,
   const upload = later.waitForRequest(UPLOADS);
   await later.goto(first.url);
   await Promise.all([upload, room_is_open(later)]);
-  assert.equal(await article(later, "minutes.txt").getAttribute("data-status"), "pending");
+  await expect(article(later, "minutes.txt")).toHaveAttribute("data-status", "pending");
   release();
   await sent(later, "minutes.txt").getByText("what we said").waitFor();
 });
 
-test("after a session has ended, the next user of the page does not get the files of the draft", async () => {
+test("after a session has ended, the next user of the page does not get the files of the draft", async ({ browser }) => {
   const context = await browser.newContext();
   let socket, refuses_sign_in;
   await context.routeWebSocket(/\/ws\b/, (opened) => {
@@ -380,11 +384,11 @@ test("after a session has ended, the next user of the page does not get the file
   await page.getByRole("textbox", { name: "Your name" }).fill("otto");
   await page.getByRole("button", { name: "Join" }).click();
   await room_is_open(page);
-  assert.equal(await page.getByText("diary.txt").count(), 0);
+  await expect(page.getByText("diary.txt")).toHaveCount(0, WHILE_TOASTS_LAST);
 });
 
-test("on a phone, files fit the screen and meet the accessibility rules, in light and dark", async () => {
-  const lea = await user("lea", TOUCH_PHONE);
+test("on a phone, files fit the screen and meet the accessibility rules, in light and dark", async ({ browser }) => {
+  const lea = await user(browser, "lea", TOUCH_PHONE);
   await choose(lea, { "wide.png": png(2000, 400), "tall.png": png(300, 900), "a.txt": "one\ntwo", "clip.webm": CLIP });
   await lea.getByRole("button", { name: "Send" }).tap();
   await sent(lea).getByText("two").waitFor();
@@ -413,8 +417,8 @@ test("on a phone, files fit the screen and meet the accessibility rules, in ligh
   await check();
 });
 
-test("a private file is forwarded as a copy, and its bare link gets a warning", async () => {
-  const [vera, walt] = [await user("vera"), await join_as(browser, `${first.url}#vera`, "walt")];
+test("a private file is forwarded as a copy, and its bare link gets a warning", async ({ browser }) => {
+  const [vera, walt] = [await user(browser, "vera"), await join_as(browser, `${first.url}#vera`, "walt")];
   const say = async (text) => {
     await composer(vera).fill(text);
     await composer(vera).press("Enter");
@@ -433,12 +437,12 @@ test("a private file is forwarded as a copy, and its bare link gets a warning", 
   await composer(vera).fill(link);
   await vera.getByRole("button", { name: "Attach a copy instead" }).click();
   await tray(vera).getByText(name).waitFor();
-  assert.equal(await composer(vera).inputValue(), "");
+  await expect(composer(vera)).toHaveValue("");
 });
 
-test("a pasted image is attached although the clipboard has its address too", async () => {
-  const xena = await user("xena");
+test("a pasted image is attached although the clipboard has its address too", async ({ browser }) => {
+  const xena = await user(browser, "xena");
   await paste(xena, png(8, 8), "https://example.org/images?id=7");
   await tray(xena).getByText("image.png").waitFor();
-  assert.equal(await composer(xena).inputValue(), "");
+  await expect(composer(xena)).toHaveValue("");
 });

@@ -1,13 +1,12 @@
 // Links to files in a real browser.
 
-import assert from "node:assert/strict";
-import { after, test } from "node:test";
-
 import { join_as } from "./support/browser.mjs";
 import { stage } from "./support/stack.mjs";
+import { expect, test } from "./support/test.mjs";
 
-const chat = await stage();
-after(() => chat.close());
+let chat;
+test.beforeAll(async ({ browser }) => (chat = await stage(browser)));
+test.afterAll(() => chat?.close());
 
 /** Sends a file, and returns the address in its link. */
 async function send_file(room, name, body) {
@@ -40,7 +39,7 @@ test("HTML and SVG with a script run nothing", async () => {
     ["a.png", `<svg xmlns="http://www.w3.org/2000/svg">${script}</svg>`],
   ]) {
     await page.goto(await send_file("ops", name, body));
-    assert.equal(await page.locator("body").innerText(), body);
-    assert.notEqual(await page.title(), "ran");
+    await expect(page.locator("body")).toHaveText(body, { useInnerText: true });
+    await expect(page).not.toHaveTitle("ran");
   }
 });

@@ -1,15 +1,13 @@
 // Tests that people find things again in the page: where they stopped reading, old messages, saved ones, and their rooms.
 
 import assert from "node:assert/strict";
-import { test } from "node:test";
 
 import { room_is_open, say } from "./support/browser.mjs";
 import { room_menu } from "./support/page-checks.mjs";
 import { until } from "./support/programs.mjs";
-import { article, has_focus } from "./support/stack.mjs";
+import { article } from "./support/stack.mjs";
 import { empty_team, room_link } from "./support/team.mjs";
-
-const TIMEOUT = { timeout: 60_000 };
+import { expect, test } from "./support/test.mjs";
 
 async function from_menu(page, text, item) {
   await page.getByRole("log").locator("article", { hasText: text }).hover();
@@ -17,8 +15,8 @@ async function from_menu(page, text, item) {
   await page.getByRole("menuitem", { name: item }).click();
 }
 
-test("reading goes on where it stopped, a jump reads one message, and a mark outlasts a reload", TIMEOUT, async (t) => {
-  const team = await empty_team(t);
+test("reading goes on where it stopped, a jump reads one message, and a mark outlasts a reload", async ({ browser, on_end }) => {
+  const team = await empty_team(browser, on_end);
   const [maya, ivo] = [await team.member("maya", "lobby", "dev"), await team.member("ivo", "dev")];
   const page = await team.sign_in("maya");
   for (let n = 0; n < 90; n++) await ivo.send(n === 88 ? "@maya item 88." : `item ${n}.`);
@@ -46,8 +44,8 @@ test("reading goes on where it stopped, a jump reads one message, and a mark out
   assert.equal((await counts()).count, 1);
 });
 
-test("search finds a room that the user has left, and a saved message has its reminder", TIMEOUT, async (t) => {
-  const team = await empty_team(t);
+test("search finds a room that the user has left, and a saved message has its reminder", async ({ browser, on_end }) => {
+  const team = await empty_team(browser, on_end);
   const maya = await team.member("maya", "apollo", "lobby");
   await maya.send("Migrations run at night: https://example.org/plan");
   await maya.ask({ type: "leave", room: "apollo" });
@@ -71,19 +69,21 @@ test("search finds a room that the user has left, and a saved message has its re
   assert.equal((await maya.ask({ type: "history", room: "@maya" })).messages.length, 1);
 });
 
-test("among 40 rooms a call is never out of sight, and favourites and muting follow the user", TIMEOUT, async (t) => {
-  const team = await empty_team(t);
+test("among 40 rooms a call is never out of sight, and favourites and muting follow the user", async ({ browser, on_end }) => {
+  const team = await empty_team(browser, on_end);
   const rooms = Array.from({ length: 40 }, (_, n) => `room-${n + 10}`);
   const [maya, lena] = [await team.member("maya", "lobby", ...rooms), await team.member("lena", "room-30")];
   const page = await team.sign_in("maya");
-  const listed = () => page.getByRole("navigation", { name: "Rooms" }).getByRole("link").count();
+  const listed = page.getByRole("navigation", { name: "Rooms" }).getByRole("link");
   await room_link(page, "room-49").waitFor();
   await lena.send("can you call me?", { room: "@maya" });
   await lena.ask({ type: "join", room: "room-48" });
   await lena.send("@maya down here", { room: "room-48" });
   await page.getByRole("button", { name: "Unread below: #room-48" }).click();
-  assert.ok(await has_focus(room_link(page, "room-48")));
-  assert.ok((await room_link(page, "lena").boundingBox()).y > 100, "the direct message stays in sight");
+  await expect(room_link(page, "room-48")).toBeFocused();
+  await expect
+    .poll(async () => (await room_link(page, "lena").boundingBox()).y, "the direct message stays in sight")
+    .toBeGreaterThan(100);
   await page.keyboard.press("ArrowDown");
   await page.keyboard.press("Enter");
   await page.getByRole("heading", { name: "room-49" }).waitFor();
@@ -93,7 +93,7 @@ test("among 40 rooms a call is never out of sight, and favourites and muting fol
   await page.getByRole("button", { name: "Rooms", exact: true }).click();
   await lena.send("@maya look");
   await room_link(page, "room-30").waitFor();
-  assert.equal(await listed(), 4);
+  await expect(listed).toHaveCount(4);
 
   // An earlier version of the page has muted a room in this browser.
   await page.addInitScript(() => {

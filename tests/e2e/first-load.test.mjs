@@ -2,53 +2,59 @@
 // bytes, so they include headers, icons and the WebSocket.
 
 import assert from "node:assert/strict";
-import { after, before, test } from "node:test";
 import { setTimeout as sleep } from "node:timers/promises";
+import { brotliCompressSync, brotliDecompressSync, constants } from "node:zlib";
 
-import { FULL_CHROMIUM, join_as, worker_is_active } from "./support/browser.mjs";
+import { join_as, worker_is_active } from "./support/browser.mjs";
 import { proxy } from "./support/proxy.mjs";
 import { article, stage } from "./support/stack.mjs";
+import { test } from "./support/test.mjs";
 
 /** This much takes about a second at 1 Mbit/s. */
 const FIRST_LOAD_BYTES_MAX = 160 * 1024;
+
+/** The bridge does not compress tiny files. */
+const UNCOMPRESSED_BYTES_MAX = 512;
 
 /** The network counts as idle after this time without HTTP traffic. The WebSocket never falls silent. */
 const IDLE_MS = 2000;
 
 let chat, ann;
-before(async () => {
+test.beforeAll(async ({ full_browser }) => {
   // The full browser also fetches the page's icon.
-  chat = await stage({ chromium: FULL_CHROMIUM });
+  chat = await stage(full_browser);
   ann = await chat.writer("ann", "lobby");
   await ann.send("**Welcome** to the team");
 });
-after(() => {
+test.afterAll(() => {
   ann?.close();
   return chat?.close();
 });
 
-test("a newcomer's first load is at most 160 KiB", { timeout: 90_000 }, async (t) => {
-  const downloads = await first_visit(t, "mia", "block");
-  for (const { path, bytes } of downloads) t.diagnostic(`${kib(bytes).padStart(9)}  ${path}`);
+test("a newcomer's first load is at most 160 KiB", async ({ on_end }) => {
+  const downloads = (await first_visit(on_end, "mia", "block")).map(as_released);
+  for (const { path, encoding, chunks } of downloads.filter(({ path }) => /^\/$|\.(js|css)$/.test(path)))
+    if (Buffer.concat(chunks).length > UNCOMPRESSED_BYTES_MAX) assert.equal(encoding, "br", path);
+  const list = downloads.map(({ path, bytes }) => `${kib(bytes).padStart(9)}  ${path}`).join("\n");
   const bytes = total(downloads);
-  t.diagnostic(`first load: ${kib(bytes)} of ${kib(FIRST_LOAD_BYTES_MAX)}`);
+  console.log(`first load: ${kib(bytes)} of ${kib(FIRST_LOAD_BYTES_MAX)}`);
   assert.ok(total(downloads.filter(({ path }) => path.endsWith(".js"))) > 0, "the proxy has counted no script");
-  assert.ok(bytes <= FIRST_LOAD_BYTES_MAX, `the first load is ${kib(bytes)}: load large or rare parts on demand`);
+  assert.ok(bytes <= FIRST_LOAD_BYTES_MAX, `load large or rare parts on demand:\n${list}`);
 });
 
 // After the sign-in, the service worker saves all other parts of the page for starts without a network. The user does
 // not wait for this copy, so the limit does not cover it.
-test("the offline copy downloads no asset a second time", { timeout: 90_000 }, async (t) => {
-  const downloads = await first_visit(t, "ben", "allow");
-  t.diagnostic(`first load and offline copy: ${kib(total(downloads))}`);
+test("the offline copy downloads no asset a second time", async ({ on_end }) => {
+  const downloads = await first_visit(on_end, "ben", "allow");
+  console.log(`first load and offline copy: ${kib(total(downloads.map(as_released)))}`);
   const assets = downloads.map(({ path }) => path).filter((path) => path.startsWith("/assets/"));
   assert.deepEqual(assets, [...new Set(assets)]);
 });
 
 /** Signs in with a new browser context, and returns its downloads when the network is idle. */
-async function first_visit(t, name, serviceWorkers) {
+async function first_visit(on_end, name, serviceWorkers) {
   const { address, downloads, close } = await proxy(new URL(chat.url).host);
-  t.after(close);
+  on_end(close);
   const page = await join_as(chat.browser, `http://${address}/`, name, { serviceWorkers });
   await article(page, "Welcome to the team").waitFor();
   if (serviceWorkers === "allow") await worker_is_active(page);
@@ -60,6 +66,14 @@ async function first_visit(t, name, serviceWorkers) {
   } while (total(requests()) > earlier);
   await page.context().close();
   return downloads;
+}
+
+/** Returns the download with its size in a release. An unoptimised build compresses less, to compile faster. */
+function as_released(download) {
+  if (download.encoding !== "br") return download;
+  const served = Buffer.concat(download.chunks);
+  const released = brotliCompressSync(brotliDecompressSync(served), { params: { [constants.BROTLI_PARAM_QUALITY]: 11 } });
+  return { ...download, bytes: download.bytes - served.length + released.length };
 }
 
 function total(downloads) {

@@ -1,20 +1,14 @@
 // Tests the status view, and the alarms that reach an owner in the page.
 
-import assert from "node:assert/strict";
-import { after, before, test } from "node:test";
-
 import { administer } from "./support/administration.mjs";
-import { join_as, launch, say } from "./support/browser.mjs";
+import { join_as, say } from "./support/browser.mjs";
 import { machines, owner_in } from "./support/machines.mjs";
 import { article } from "./support/page-checks.mjs";
 import { room_link } from "./support/team.mjs";
+import { expect, test } from "./support/test.mjs";
 
-let browser;
-before(async () => (browser = await launch()));
-after(() => browser?.close());
-
-test("an owner watches a machine die in the status view, and gets a message about it", async (t) => {
-  const chat = await machines(t, ["a", "b"], ["--alarm-minute", "3000"]);
+test("an owner watches a machine die in the status view, and gets a message about it", async ({ browser, on_end }) => {
+  const chat = await machines(on_end, ["a", "b"], ["--alarm-minute", "3000"]);
   const olga = await owner_in(browser, chat);
   await administer(olga, "Status");
   const dialog = olga.getByRole("dialog");
@@ -30,11 +24,10 @@ test("an owner watches a machine die in the status view, and gets a message abou
   await olga.keyboard.press("Escape");
   await room_link(olga, "alarms").click();
   await article(olga, "chat machine forget").first().waitFor();
-  await olga.context().close();
 });
 
-test("a member is told who sees the status, and an owner that the node is too old for it", async (t) => {
-  const chat = await machines(t, ["a"]);
+test("a member is told who sees the status, and an owner that the node is too old for it", async ({ browser, on_end }) => {
+  const chat = await machines(on_end, ["a"]);
   const ben = await join_as(browser, chat.url, "ben");
   await say(ben, "/health");
   await ben.getByText("Only administrators can see this").waitFor();
@@ -48,6 +41,5 @@ test("a member is told who sees the status, and an owner that the node is too ol
   await olga.reload();
   await olga.locator('[data-state="online"]').waitFor();
   await say(olga, "/health");
-  assert.match(await olga.getByRole("dialog").getByText("too old").innerText(), /needs an upgrade/);
-  await olga.context().close();
+  await expect(olga.getByRole("dialog").getByText("too old")).toHaveText(/needs an upgrade/, { useInnerText: true });
 });

@@ -2,27 +2,24 @@
 // working.
 
 import assert from "node:assert/strict";
-import { after, before, test } from "node:test";
 
-import { launch } from "./support/browser.mjs";
 import { hostile, hostile_lines, hostile_texts } from "./support/hostile-server.mjs";
-import { start, until, workspace } from "./support/programs.mjs";
+import { start, workspace } from "./support/programs.mjs";
+import { expect, test } from "./support/test.mjs";
 
 const WIDTH = 360;
 
-let space, browser, web, server;
+let space, web, server;
 
-before(async () => {
+test.beforeAll(async () => {
   space = workspace();
-  browser = await launch();
   // In this test the web bridge only serves the page's files, so it needs no node. The hostile server sends all frames.
   web = await start("chat-web", ["--listen", "127.0.0.1:0", "--node", "127.0.0.1:9", "--secret-file", space.secret], space);
   server = await hostile(web.ready.web);
 });
 
-after(async () => {
+test.afterAll(async () => {
   server?.close();
-  await browser?.close();
   await web?.kill();
   space?.close();
 });
@@ -31,7 +28,7 @@ after(async () => {
  * Opens the page in a phone-sized viewport, and records everything that the page must not do, such as a request to
  * another server.
  */
-async function victim() {
+async function victim(browser) {
   const context = await browser.newContext({ viewport: { width: WIDTH, height: 740 }, hasTouch: true });
   const page = await context.newPage();
   const seen = [];
@@ -100,8 +97,8 @@ async function broken(page) {
   }, WIDTH);
 }
 
-test("hostile names, rooms, topics and texts run no scripts and load nothing", { timeout: 180_000 }, async () => {
-  const { page, seen } = await victim();
+test("hostile names, rooms, topics and texts run no scripts and load nothing", async ({ browser }) => {
+  const { page, seen } = await victim(browser);
   const texts = hostile_texts();
   assert.ok(texts.length >= 300);
   const room_info = (room) => ({ room, topic: room, total: 5, private: false, joined: false, last: 1, unread: 1 });
@@ -139,11 +136,10 @@ test("hostile names, rooms, topics and texts run no scripts and load nothing", {
   await page.getByRole("heading").first().waitFor();
   assert.deepEqual(await broken(page), []);
   assert.deepEqual(seen, []);
-  await page.context().close();
 });
 
-test("the page ignores invalid frames and keeps working", { timeout: 120_000 }, async () => {
-  const { page, seen } = await victim();
+test("the page ignores invalid frames and keeps working", async ({ browser }) => {
+  const { page, seen } = await victim(browser);
   const lines = hostile_lines();
   for (let from = 0; from < lines.length; from += 20) {
     server.say(...lines.slice(from, from + 20));
@@ -153,12 +149,9 @@ test("the page ignores invalid frames and keeps working", { timeout: 120_000 }, 
     assert.deepEqual(await broken(page), []);
   }
   assert.deepEqual(seen, []);
-  await until("the page is still of use", async () => {
-    await page.getByRole("textbox", { name: "Message" }).fill("still here");
-    await page.getByRole("button", { name: "Send" }).click();
-    return (await page.locator("article", { hasText: "still here" }).count()) > 0;
-  });
-  await page.context().close();
+  await page.getByRole("textbox", { name: "Message" }).fill("still here");
+  await page.getByRole("button", { name: "Send" }).click();
+  await expect(page.locator("article", { hasText: "still here" })).toBeVisible();
 });
 
 test("every response of the bridge has the security headers", async () => {

@@ -2,13 +2,13 @@
 
 import assert from "node:assert/strict";
 import { execFileSync } from "node:child_process";
-import { after, before, test } from "node:test";
 import { connect } from "node:tls";
 
-import { join_as, launch, say } from "./support/browser.mjs";
+import { join_as, say } from "./support/browser.mjs";
 import { start, until, workspace } from "./support/programs.mjs";
+import { expect, test } from "./support/test.mjs";
 
-let space, browser, node, web, url;
+let space, node, web, url;
 
 /** Writes a new certificate and key to the files that the web bridge was started with. */
 function renew() {
@@ -18,9 +18,8 @@ function renew() {
   execFileSync("openssl", ["req", ...kind, ...subject, ...files], { stdio: "pipe" });
 }
 
-before(async () => {
+test.beforeAll(async () => {
   space = workspace();
-  browser = await launch();
   renew();
   const args = ["--name", "n1", "--listen", "127.0.0.1:0", "--peer", "127.0.0.1:0", "--rate", "0"];
   node = await start("chat-node", [...args, "--data", `${space.folder}/n1`, "--secret-file", space.secret], space);
@@ -31,8 +30,7 @@ before(async () => {
   url = `https://${web.ready.web}/`;
 });
 
-after(async () => {
-  await browser?.close();
+test.afterAll(async () => {
   await web?.kill();
   await node?.kill();
   space?.close();
@@ -48,13 +46,13 @@ const shown = () =>
     socket.on("error", reject);
   });
 
-test("users chat over https, and a new certificate interrupts no connection", async () => {
+test("users chat over https, and a new certificate interrupts no connection", async ({ browser }) => {
   const secure = { ignoreHTTPSErrors: true };
   const alice = await join_as(browser, `${url}#safe`, "alice", secure);
   const online = alice.getByRole("status", { name: "Connection" }).and(alice.locator('[data-state="online"]'));
   await online.waitFor();
   // The page must be a secure context, because browsers offer some features only in secure contexts.
-  assert.equal(await alice.evaluate(() => isSecureContext && location.protocol === "https:"), true);
+  await expect.poll(() => alice.evaluate(() => isSecureContext && location.protocol === "https:")).toBe(true);
   let sockets = 0;
   alice.on("websocket", () => sockets++);
   const old = await shown();
@@ -68,22 +66,16 @@ test("users chat over https, and a new certificate interrupts no connection", as
   await bob.locator("article", { hasText: "by the old one" }).waitFor();
   await online.waitFor();
   assert.equal(sockets, 0, "she connected again");
-  await alice.context().close();
-  await bob.context().close();
 });
 
-test("another device opens the page by a QR code", async () => {
+test("another device opens the page by a QR code", async ({ launch_browser }) => {
   const phone_book = "--host-resolver-rules=MAP chat.test 127.0.0.1";
-  const team = await launch(undefined, [phone_book]);
-  try {
-    const page = `https://chat.test:${web.ready.web.split(":")[1]}/`;
-    const carol = await join_as(team, page, "carol", { ignoreHTTPSErrors: true });
-    await carol.getByRole("button", { name: "carol: your account" }).click();
-    await carol.getByRole("menuitem", { name: "Sign in another device" }).click();
-    await carol.getByRole("img", { name: "QR code" }).locator("path[d^=M]").waitFor();
-  } finally {
-    await team.close();
-  }
+  const team = await launch_browser(phone_book);
+  const page = `https://chat.test:${web.ready.web.split(":")[1]}/`;
+  const carol = await join_as(team, page, "carol", { ignoreHTTPSErrors: true });
+  await carol.getByRole("button", { name: "carol: your account" }).click();
+  await carol.getByRole("menuitem", { name: "Sign in another device" }).click();
+  await carol.getByRole("img", { name: "QR code" }).locator("path[d^=M]").waitFor();
 });
 
 test("a plain http request gets an answer that points to https", async () => {

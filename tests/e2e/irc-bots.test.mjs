@@ -2,13 +2,13 @@
 
 import assert from "node:assert/strict";
 import { mkdirSync, writeFileSync } from "node:fs";
-import { test } from "node:test";
 
 import { messages, say_and_wait } from "./support/browser.mjs";
 import { irc_team } from "./support/irc.mjs";
 import { until } from "./support/programs.mjs";
 import { article } from "./support/stack.mjs";
 import { DESKTOP, PASSWORD } from "./support/team.mjs";
+import { test } from "./support/test.mjs";
 
 /** Python takes this long at most to start a bot on a busy machine. */
 const START_MS = 60_000;
@@ -37,8 +37,8 @@ function limnoria({ tmux, folder, certificate, port }, name, secret) {
   };
 }
 
-test("Limnoria answers a command from the page, and not again after its restart", async (t) => {
-  const team = await irc_team(t);
+test("Limnoria answers a command from the page, and not again after its restart", async ({ browser, on_end }) => {
+  const team = await irc_team(browser, on_end);
   for (const name of ["carol", "butler"]) (await team.member(name, "ops")).close();
   const { token } = team.people("app", "robot", "--room", "ops", "--read");
   const starters = [limnoria(team.server, "robot", token), limnoria(team.server, "butler", PASSWORD)];

@@ -1,20 +1,20 @@
 // Tests weechat and irssi in the same rooms as the page: talk, long texts, and what arrived while one was away.
 
 import assert from "node:assert/strict";
-import { test } from "node:test";
 
 import { messages, say_and_wait, say, show_all } from "./support/browser.mjs";
 import { irc_team } from "./support/irc.mjs";
 import { count, until } from "./support/programs.mjs";
 import { article } from "./support/stack.mjs";
 import { DESKTOP, room_link } from "./support/team.mjs";
+import { expect, test } from "./support/test.mjs";
 
 const MULTILINE = ["batch", "message-tags", "draft/multiline"];
 const HISTORY = ["batch", "message-tags", "server-time", "draft/chathistory", "draft/read-marker"];
 
 /** Starts a chat whose members have joined #ops, and opens that room in carol's page. */
-async function in_ops(t, names, options) {
-  const team = await irc_team(t, options);
+async function in_ops(browser, on_end, names, options) {
+  const team = await irc_team(browser, on_end, options);
   for (const name of ["carol", ...names]) (await team.member(name, "ops")).close();
   return { team, carol: await team.sign_in("carol", DESKTOP, `${team.url}#ops`) };
 }
@@ -22,8 +22,8 @@ async function in_ops(t, names, options) {
 const numbered = (word, length) => Array.from({ length }, (_, n) => `${word} ${n + 1}.`);
 const texts_like = async (page, pattern) => (await messages(page)).flatMap(({ text }) => text.match(pattern) ?? []);
 
-test("weechat, irssi and the page talk in a room and directly, and each shows every message once", async (t) => {
-  const { team, carol } = await in_ops(t, ["alice", "bob"], { rate: 5 });
+test("weechat, irssi and the page talk in a room and directly, and each shows every message once", async ({ browser, on_end }) => {
+  const { team, carol } = await in_ops(browser, on_end, ["alice", "bob"], { rate: 5 });
   const [alice, bob] = await Promise.all([team.weechat("alice"), team.irssi("bob")]);
   await Promise.all([alice.go_to("#ops"), bob.go_to("#ops")]);
   const everybody_shows = (text) => Promise.all([alice.shows(text), bob.shows(text), article(carol, text).waitFor()]);
@@ -42,7 +42,7 @@ test("weechat, irssi and the page talk in a room and directly, and each shows ev
   const views = [await alice.settled(), await bob.settled(), (await messages(carol)).map(({ text }) => text).join("\n")];
   for (const view of views) for (const text of said) assert.equal(count(view, text), 1, `${text}\n${view}`);
 
-  await t.test("60 pasted lines arrive in order, although the node takes 5 a second", async () => {
+  await test.step("60 pasted lines arrive in order, although the node takes 5 a second", async () => {
     const pasted = numbered("pasted", 60);
     await show_all(carol);
     alice.paste(`${pasted.join("\n")}\n`);
@@ -50,7 +50,7 @@ test("weechat, irssi and the page talk in a room and directly, and each shows ev
     alice.press("C-y");
     await bob.shows("pasted 60.", 60_000);
     await article(carol, "pasted 60.").waitFor();
-    assert.deepEqual(await texts_like(carol, /pasted \d+\./), pasted);
+    await expect.poll(() => texts_like(carol, /pasted \d+\./)).toEqual(pasted);
     assert.deepEqual((await bob.settled()).match(/pasted \d+\./g), pasted);
   });
 
@@ -70,11 +70,11 @@ test("weechat, irssi and the page talk in a room and directly, and each shows ev
   await bob.go_to("carol");
   await bob.shows("only from carol");
   assert.deepEqual((await bob.settled()).match(/only \w+ \w+/g), ["only for carol", "only from carol"]);
-  assert.deepEqual(await texts_like(carol, /only \w+ \w+/), ["only for carol", "only from carol"]);
+  await expect.poll(() => texts_like(carol, /only \w+ \w+/)).toEqual(["only for carol", "only from carol"]);
 });
 
-test("long texts and code reach irssi whole, and no text becomes a command", async (t) => {
-  const { team, carol } = await in_ops(t, ["bob", "dora", "emil"]);
+test("long texts and code reach irssi whole, and no text becomes a command", async ({ browser, on_end }) => {
+  const { team, carol } = await in_ops(browser, on_end, ["bob", "dora", "emil"]);
   const [bob, dora, emil] = await Promise.all([team.irssi("bob"), team.raw("dora"), team.raw("emil", MULTILINE)]);
   await bob.go_to("#ops");
   const shown_from = async (name) => [...(await bob.settled()).matchAll(new RegExp(`<.${name}> (.*)`, "g"))].map((row) => row[1]);
@@ -96,13 +96,13 @@ test("long texts and code reach irssi whole, and no text becomes a command", asy
   const batch = ["the plan:", "QUIT", "and then lunch"];
   await emil.ask("BATCH +1 draft/multiline #ops", ...batch.map((text) => `@batch=1 PRIVMSG #ops :${text}`), "BATCH -1");
   await article(carol, "and then lunch").waitFor();
-  assert.deepEqual(await texts_like(carol, /the plan:\nQUIT\nand then lunch/), [batch.join("\n")]);
+  await expect.poll(() => texts_like(carol, /the plan:\nQUIT\nand then lunch/)).toEqual([batch.join("\n")]);
   await bob.shows("and then lunch");
   assert.deepEqual(await shown_from("emil"), batch);
 });
 
-test("irssi gets what it has missed on connecting, and not again at the next reconnect", async (t) => {
-  const team = await irc_team(t);
+test("irssi gets what it has missed on connecting, and not again at the next reconnect", async ({ browser, on_end }) => {
+  const team = await irc_team(browser, on_end);
   (await team.member("alice", "ops")).close();
   const carol = await team.member("carol", "ops");
   const alice = await team.irssi("alice");
@@ -141,8 +141,8 @@ test("irssi gets what it has missed on connecting, and not again at the next rec
   assert.equal(count(await alice.settled(), "missed directly"), 1);
 });
 
-test("CHATHISTORY pages through 1,000 messages, and IRC and the page share what is read", async (t) => {
-  const team = await irc_team(t);
+test("CHATHISTORY pages through 1,000 messages, and IRC and the page share what is read", async ({ browser, on_end }) => {
+  const team = await irc_team(browser, on_end);
   (await team.member("alice", "lobby", "ops")).close();
   const carol = await team.member("carol", "ops");
   const sent = numbered("old", 1000);

@@ -2,35 +2,38 @@
 
 import assert from "node:assert/strict";
 import { dirname } from "node:path";
-import { after, test } from "node:test";
 
 import { open_script } from "../../bench/day/clients/script.mjs";
 import { histories } from "../../bench/day/history.mjs";
 import { PASSWORD } from "../../bench/day/history/rows.mjs";
 import { Servers } from "../../bench/day/servers.mjs";
-import { launch, room_is_open, say } from "./support/browser.mjs";
+import { room_is_open, say } from "./support/browser.mjs";
 import { program } from "./support/programs.mjs";
 import { article, composer } from "./support/stack.mjs";
 import { DESKTOP } from "./support/team.mjs";
+import { test } from "./support/test.mjs";
 import { terminals } from "./support/tmux.mjs";
 
 const version = { name: "tested", programs: dirname(program("chat")), is_released: false };
-const servers = new Servers(version.programs);
-after(() => servers.close());
-const [history] = await histories({ people: 6, absent: 900, messages: 100, boots: 1, is_plain: true }, [version], servers.space.folder);
-const node = await servers.start_node("n1", { copy_of: history.data });
+let servers, history, node;
+
+test.beforeAll(async () => {
+  servers = new Servers(version.programs);
+  [history] = await histories({ people: 6, absent: 900, messages: 100, boots: 1, is_plain: true }, [version], servers.space.folder);
+  node = await servers.start_node("n1", { copy_of: history.data });
+});
+test.afterAll(() => servers.close());
 
 /** Signs in as somebody whom no client has loaded. */
-async function stranger(t, name, full_name) {
+async function stranger(on_end, name, full_name) {
   const script = await open_script(node.address, { name, password: PASSWORD });
-  t.after(script.close);
+  on_end(script.close);
   await script.ask({ type: "profile", full_name });
   return script;
 }
 
-test("the page loads the people whom it shows, and finds the others and their rooms", async (t) => {
-  const [bridge, browser] = [await servers.start_bridge(node), await launch()];
-  t.after(() => browser.close());
+test("the page loads the people whom it shows, and finds the others and their rooms", async ({ browser, on_end }) => {
+  const bridge = await servers.start_bridge(node);
   const page = await browser.newPage({ ...DESKTOP, serviceWorkers: "block" });
   const errors = [];
   page.on("pageerror", (error) => errors.push(error));
@@ -40,17 +43,17 @@ test("the page loads the people whom it shows, and finds the others and their ro
   await room_is_open(page);
   await page.getByText("and many more").waitFor();
 
-  const writer = await stranger(t, "absent701", "Wanda Writer");
+  const writer = await stranger(on_end, "absent701", "Wanda Writer");
   await writer.ask({ type: "join", room: "lobby" });
   await writer.ask({ type: "send", room: "lobby", text: "hello from afar" });
   await article(page, "hello from afar").getByText("Wanda Writer").waitFor();
   await writer.ask({ type: "profile", full_name: "Wanda Wedded" });
   await article(page, "hello from afar").getByText("Wanda Wedded").waitFor();
 
-  await stranger(t, "absent702", "Quentin Zabriskie");
+  await stranger(on_end, "absent702", "Quentin Zabriskie");
   await composer(page).pressSequentially("@zabr");
   await page.getByRole("option", { name: /absent702/ }).waitFor();
-  await stranger(t, "absent703", "Carla Card");
+  await stranger(on_end, "absent703", "Carla Card");
   await say(page, "/whois absent703");
   await page.getByRole("dialog").getByText("Carla Card").waitFor();
   await page.keyboard.press("Escape");
@@ -71,10 +74,10 @@ test("the page loads the people whom it shows, and finds the others and their ro
   assert.deepEqual(errors, []);
 });
 
-test("the terminal's switcher finds people and rooms that the client has not loaded", async (t) => {
-  await stranger(t, "absent704", "Tamara Yablonsky");
+test("the terminal's switcher finds people and rooms that the client has not loaded", async ({ on_end }) => {
+  await stranger(on_end, "absent704", "Tamara Yablonsky");
   const tmux = terminals(servers.space);
-  t.after(() => tmux.close());
+  on_end(() => tmux.close());
   const window = tmux.open([program("chat-tui"), "--node", node.address, "--name", "gil"]);
   await window.shows("many more");
   window.press("C-k");

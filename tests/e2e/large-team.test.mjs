@@ -1,11 +1,11 @@
 // Measures how long the page takes to start in a small and in a large team, and tests that it asks for little more.
 
 import assert from "node:assert/strict";
-import { test } from "node:test";
 
-import { join_as, launch } from "./support/browser.mjs";
+import { join_as } from "./support/browser.mjs";
 import { stop_clock_while_connecting } from "./support/recorded-clients.mjs";
 import { scripted } from "./support/scripted-server.mjs";
+import { test } from "./support/test.mjs";
 
 const ROUNDS = 5;
 
@@ -39,16 +39,14 @@ function record_start() {
   }).observe(document, { subtree: true, childList: true });
 }
 
-test("with 1,000 members and 200 rooms, the page shows its first room before it joins the others", async (t) => {
-  const browser = await launch();
-  t.after(() => browser.close());
+test("with 1,000 members and 200 rooms, the page shows its first room before it joins the others", async ({ browser, on_end }) => {
   const teams = [];
   for (const [members, rooms] of [
     [10, 5],
     [1000, 200],
   ]) {
     const server = await scripted({ messages: 100, respond: team_of(members, rooms) });
-    t.after(() => server.close());
+    on_end(() => server.close());
     const page = await join_as(browser, server.url, "mia");
     await page.addInitScript(record_start);
     await page.addInitScript(stop_clock_while_connecting);
@@ -63,7 +61,7 @@ test("with 1,000 members and 200 rooms, the page shows its first room before it 
       await page.goto("about:blank");
     }
   for (const { label, times } of teams)
-    t.diagnostic(`${label}: ${Math.round(times.sort((a, b) => a - b)[ROUNDS >> 1])} ms (median of ${ROUNDS})`);
+    console.log(`${label}: ${Math.round(times.sort((a, b) => a - b)[ROUNDS >> 1])} ms (median of ${ROUNDS})`);
   const { said } = teams[1].server;
   const [first, ...others] = said.filter(({ type }) => type === "join");
   assert.deepEqual([first.room, others.filter(({ limit }) => limit > 1)], ["lobby", []]);

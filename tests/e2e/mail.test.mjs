@@ -5,18 +5,18 @@ import { execFile, execFileSync } from "node:child_process";
 import { readFileSync } from "node:fs";
 import { createRequire } from "node:module";
 import { text } from "node:stream/consumers";
-import { test } from "node:test";
 import { promisify } from "node:util";
 
 import { program, root, start, until, workspace } from "./support/programs.mjs";
 import { tcp_client } from "./support/tcp-client.mjs";
+import { test } from "./support/test.mjs";
 
 const { SMTPServer } = createRequire(`${root}/web/package.json`)("smtp-server");
 
 const ADD = { type: "notify_target", kind: "mail", to: "ann@example.org", page: "https://chat.example/" };
 
 /** Starts a mail server that wants a login. `refusals` are its next answers to a mail. */
-async function mail_server(t, options = {}) {
+async function mail_server(on_end, options = {}) {
   const [mails, refusals, refused_heads] = [[], [], []];
   const server = new SMTPServer({
     allowInsecureAuth: true,
@@ -38,19 +38,19 @@ async function mail_server(t, options = {}) {
   });
   server.on("error", () => {});
   await new Promise((resolve) => server.listen(0, "127.0.0.1", resolve));
-  t.after(() => server.close());
+  on_end(() => server.close());
   const next = () => until("a mail arrives", () => mails.shift(), 30_000);
   return { port: server.server.address().port, mails, refusals, refused_heads, next };
 }
 
 /** Returns a function that starts the node, or starts it again, and signs ann and bob in. */
-function chat_with(t, smtp, env = {}, space = workspace()) {
+function chat_with(on_end, smtp, env = {}, space = workspace()) {
   let [node, clients] = [null, []];
   const stop = async () => {
     for (const client of clients) client.close();
     await node?.stop();
   };
-  t.after(() => stop().then(space.close));
+  on_end(() => stop().then(space.close));
   return async (waits) => {
     const is_new = node === null;
     await stop();
@@ -77,9 +77,9 @@ async function confirm(ann, server) {
   return target;
 }
 
-test("three unseen mentions make one mail, which tells nothing of a private room", async (t) => {
-  const server = await mail_server(t);
-  const restart = chat_with(t, url_of(server));
+test("three unseen mentions make one mail, which tells nothing of a private room", async ({ on_end }) => {
+  const server = await mail_server(on_end);
+  const restart = chat_with(on_end, url_of(server));
   const [ann, bob] = await restart("mail=600000");
   const id = await confirm(ann, server);
   await ann.expect({ type: "notify", room: "ops", level: "all" });
@@ -116,9 +116,9 @@ test("three unseen mentions make one mail, which tells nothing of a private room
   assert.deepEqual(server.mails, []);
 });
 
-test("an address gets nothing but its code until that has come back, and three codes a day", async (t) => {
-  const server = await mail_server(t);
-  const [ann, bob] = await chat_with(t, url_of(server))("mail=0");
+test("an address gets nothing but its code until that has come back, and three codes a day", async ({ on_end }) => {
+  const server = await mail_server(on_end);
+  const [ann, bob] = await chat_with(on_end, url_of(server))("mail=0");
   const { target: id, targets } = await ann.expect(ADD);
   assert.deepEqual(targets, [{ id, kind: "mail", name: "a…@example.org", text: "open", this_device: true, unconfirmed: true }]);
   await bob.send("ann, too early");
@@ -136,9 +136,9 @@ test("an address gets nothing but its code until that has come back, and three c
   assert.match((await server.next()).body, /^bob in ops\n> ann, in time\n/);
 });
 
-test("chat test-mail shows what the server says, and codes that it refused do not count", async (t) => {
-  const [server, space] = [await mail_server(t), workspace()];
-  const [ann] = await chat_with(t, url_of(server), {}, space)("mail=0");
+test("chat test-mail shows what the server says, and codes that it refused do not count", async ({ on_end }) => {
+  const [server, space] = [await mail_server(on_end), workspace()];
+  const [ann] = await chat_with(on_end, url_of(server), {}, space)("mail=0");
   const words = ["test-mail", "ops@example.org", "--data", `${space.folder}/n1`];
   const test_mail = () => promisify(execFile)(program("chat"), words, { env: space.env() });
   server.refusals.push(550, 451, 451, 451);
@@ -149,15 +149,15 @@ test("chat test-mail shows what the server says, and codes that it refused do no
   assert.deepEqual((await server.next()).to, ["ops@example.org"]);
 });
 
-test("mail goes over TLS only to a server with a valid certificate, and a wrong login is named", async (t) => {
+test("mail goes over TLS only to a server with a valid certificate, and a wrong login is named", async ({ on_end }) => {
   const space = workspace();
-  t.after(space.close);
+  on_end(space.close);
   const [key, cert] = [`${space.folder}/key.pem`, `${space.folder}/cert.pem`];
   const subject = "-subj /CN=localhost -addext subjectAltName=DNS:localhost -addext basicConstraints=CA:FALSE";
   const request = `req -x509 -newkey ec -pkeyopt ec_paramgen_curve:P-256 -nodes ${subject}`.split(" ");
   execFileSync("openssl", [...request, "-keyout", key, "-out", cert], { stdio: "ignore" });
-  const server = await mail_server(t, { secure: true, key: readFileSync(key), cert: readFileSync(cert) });
-  const add_with = async (url, env) => (await chat_with(t, url, env)("mail=0"))[0].ask(ADD);
+  const server = await mail_server(on_end, { secure: true, key: readFileSync(key), cert: readFileSync(cert) });
+  const add_with = async (url, env) => (await chat_with(on_end, url, env)("mail=0"))[0].ask(ADD);
   const url = url_of(server, "smtps");
   assert.match((await add_with(url, {})).message, /cannot be reached$/);
   assert.match((await add_with(url.replace("word", "wort"), { SSL_CERT_FILE: cert })).message, /answers 535$/);

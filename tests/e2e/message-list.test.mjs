@@ -1,20 +1,15 @@
 // Tests the page's message list: new content does not move the messages that the reader looks at.
 
 import assert from "node:assert/strict";
-import { after, before, test } from "node:test";
 
-import { launch } from "./support/browser.mjs";
 import { numbers, open_list, ROWS_MAX, scroll_back, text } from "./support/message-list.mjs";
-import { until } from "./support/programs.mjs";
+import { ALONE, expect, test } from "./support/test.mjs";
 
-let browser;
-before(async () => (browser = await launch()));
-after(() => browser?.close());
+// These stories check positions frame by frame, and a busy machine drops frames.
+test.describe.configure(ALONE);
 
-const open = (t, script, options) => open_list(browser, t, script, options);
-
-test("scrolling back through 5,000 messages renders few rows and causes no jumps", async (t) => {
-  const { page } = await open(t, { messages: 5000, text }, { fed: true });
+test("scrolling back through 5,000 messages renders few rows and causes no jumps", async ({ browser, on_end }) => {
+  const { page } = await open_list(browser, on_end, { messages: 5000, text }, { fed: true });
   const { moved, rows, lowest } = await scroll_back(page, 8000);
   assert.equal(lowest, 0);
   assert.ok(rows <= ROWS_MAX, `${rows} rows`);
@@ -26,13 +21,13 @@ test("scrolling back through 5,000 messages renders few rows and causes no jumps
   );
 });
 
-test("new messages, edits and resizing do not move the reader's position", async (t) => {
-  const { page, server } = await open(t, { messages: 2000, text });
+test("new messages, edits and resizing do not move the reader's position", async ({ browser, on_end }) => {
+  const { page, server } = await open_list(browser, on_end, { messages: 2000, text });
   const end = () =>
     page.evaluate(() => list.view.scrollHeight - list.view.scrollTop - list.view.clientHeight);
   for (let i = 0; i < 30; i++) server.post();
   await page.locator(`article[data-message-id="m2029"]`).waitFor();
-  assert.ok((await end()) <= 1, "at the end, and there still");
+  await expect.poll(end, "at the end, and there still").toBeLessThanOrEqual(1);
 
   await page.evaluate(() => {
     list.view.scrollTop -= 5000;
@@ -55,7 +50,7 @@ test("new messages, edits and resizing do not move the reader's position", async
     }, [watched, await place()]);
     await act();
     const moved = await watching;
-    await until(what, there);
+    await expect.poll(there, what).toBe(true);
     assert.ok(moved <= 0.5, `${what}: moved by ${moved} px`);
     assert.ok(Math.abs((await place()) - top) <= 1, `${what}: ${await place()} instead of ${top}`);
   };
@@ -136,12 +131,12 @@ test("new messages, edits and resizing do not move the reader's position", async
 
   await page.getByRole("button", { name: /^4\d new messages/ }).click();
   await page.locator(`article[data-message-id="m2069"]`).waitFor();
-  assert.ok((await end()) <= 1, "jumped to the newest");
-  assert.equal(await page.evaluate(() => document.activeElement.dataset.messageId), "m2069");
+  await expect.poll(end, "jumped to the newest").toBeLessThanOrEqual(1);
+  await expect(page.locator(`article[data-message-id="m2069"]`)).toBeFocused();
 });
 
-test("the keyboard moves between messages, and scrolling does not lose the focus", async (t) => {
-  const { page } = await open(t, { messages: 3000, text });
+test("the keyboard moves between messages, and scrolling does not lose the focus", async ({ browser, on_end }) => {
+  const { page } = await open_list(browser, on_end, { messages: 3000, text });
   const focused = () =>
     page.evaluate(() => Number(document.activeElement.dataset.messageId?.slice(1) ?? NaN));
   const visible = () =>
@@ -152,42 +147,44 @@ test("the keyboard moves between messages, and scrolling does not lose the focus
   await page.locator(`article[data-message-id="m2999"]`).focus();
   for (let n = 2998; n > 2900; n--) {
     // The page loads older messages as the focus comes near them.
-    await until(`message ${n} is loaded`, async () => (await numbers(page)).includes(n));
+    await expect.poll(() => numbers(page), `message ${n} is loaded`).toContain(n);
     await page.keyboard.press("ArrowUp");
-    assert.equal(await focused(), n);
+    await expect.poll(focused).toBe(n);
   }
-  assert.ok(await visible());
+  await expect.poll(visible).toBe(true);
   await page.keyboard.press("PageUp");
   const paged = await focused();
   assert.ok(paged < 2895 && paged > 2850, `${paged}`);
   await page.keyboard.press("PageDown");
-  assert.ok((await focused()) > paged && (await visible()));
+  await expect.poll(focused).toBeGreaterThan(paged);
+  await expect.poll(visible).toBe(true);
   await page.keyboard.press("End");
-  assert.equal(await focused(), 2999);
+  await expect.poll(focused).toBe(2999);
   await page.keyboard.press("Home");
   const first = await focused();
-  assert.ok(first < 2900 && (await visible()), `the first that is loaded: ${first}`);
+  assert.ok(first < 2900, `the first that is loaded: ${first}`);
+  await expect.poll(visible).toBe(true);
   await page.keyboard.press("ArrowDown");
   const here = first + 1;
-  assert.equal(await focused(), here);
+  await expect.poll(focused).toBe(here);
   // The page renders only the rows near the viewport. The focused message is an exception: it stays in the DOM however
   // far the reader scrolls.
   for (const step of [9000, 9000, -30_000, 15_000]) {
     await page.evaluate((step) => (list.view.scrollTop += step), step);
     await page.waitForTimeout(250);
-    assert.equal(await focused(), here, `scrolled by ${step}`);
+    await expect.poll(focused, `scrolled by ${step}`).toBe(here);
   }
-  assert.ok((await numbers(page)).length <= ROWS_MAX);
+  await expect.poll(async () => (await numbers(page)).length).toBeLessThanOrEqual(ROWS_MAX);
   await page.keyboard.press("ArrowDown");
-  assert.equal(await focused(), here + 1);
-  assert.ok(await visible());
-  const stops = await page.locator("[role=log] article[tabindex='0']").count();
-  assert.equal(stops, 1, "one message is in the order of the Tab key");
+  await expect.poll(focused).toBe(here + 1);
+  await expect.poll(visible).toBe(true);
+  const stops = page.locator("[role=log] article[tabindex='0']");
+  await expect(stops, "one message is in the order of the Tab key").toHaveCount(1);
 });
 
-test("clicking a quote shows the quoted message; separators mark days and new messages", async (t) => {
+test("clicking a quote shows the quoted message; separators mark days and new messages", async ({ browser, on_end }) => {
   const over = (n) => (n === 1999 ? { reply_to: "m1700" } : {});
-  const { page, server } = await open(t, { messages: 2000, text, over });
+  const { page, server } = await open_list(browser, on_end, { messages: 2000, text, over });
   await scroll_up_to(page, 1650);
   await page.getByRole("button", { name: "Jump to newest" }).click();
   const quote = page.locator(`article[data-message-id="m1999"] button`, {
@@ -195,20 +192,18 @@ test("clicking a quote shows the quoted message; separators mark days and new me
   });
   await quote.click();
   await page.locator(`article[data-message-id="m1700"]`).waitFor();
-  assert.equal(await page.evaluate(() => document.activeElement.dataset.messageId), "m1700");
+  await expect(page.locator(`article[data-message-id="m1700"]`)).toBeFocused();
   // The times of the 2,000 messages span eleven hours, which may include a midnight. Each date may have only one
   // separator.
   const days = await page.getByRole("separator").allInnerTexts();
   assert.equal(new Set(days).size, days.length);
   server.post({ uid: "other", from: "other" });
   await page.getByRole("button", { name: "1 new message" }).click();
-  await until("the line is there", async () =>
-    (await page.getByRole("separator").allInnerTexts()).includes("New"),
-  );
+  await expect.poll(() => page.getByRole("separator").allInnerTexts()).toContain("New");
 });
 
-test("a reader at the end still sees the newest message while writing many lines", async (t) => {
-  const { page } = await open(t, { messages: 100, text });
+test("a reader at the end still sees the newest message while writing many lines", async ({ browser, on_end }) => {
+  const { page } = await open_list(browser, on_end, { messages: 100, text });
   await page.getByRole("textbox", { name: "Message", exact: true }).focus();
   for (let line = 0; line < 8; line++) {
     await page.keyboard.press("Shift+Enter");
@@ -218,60 +213,60 @@ test("a reader at the end still sees the newest message while writing many lines
   }
 });
 
-test("a toast covers neither the newest message nor the composer", async (t) => {
-  const { page, server } = await open(t, { messages: 100, text });
+test("a toast covers neither the newest message nor the composer", async ({ browser, on_end }) => {
+  const { page, server } = await open_list(browser, on_end, { messages: 100, text });
   server.say({ type: "signed_in", device: "chat-tui", address: "10.0.0.7" });
   const toast = page.getByText("has signed in as you.");
   await toast.waitFor();
-  await until("the newest message, the toast and the composer follow each other", async () => {
+  await expect(async () => {
     const newest = await page.locator('article[data-message-id="m99"]').boundingBox();
     const shown = await toast.boundingBox();
     const field = await page.getByRole("textbox", { name: "Message", exact: true }).boundingBox();
-    return newest.y + newest.height <= shown.y && shown.y + shown.height <= field.y;
-  });
+    assert.ok(newest.y + newest.height <= shown.y && shown.y + shown.height <= field.y);
+  }, "the newest message, the toast and the composer follow each other").toPass();
 });
 
-test("a room with many unread messages opens at the first of them, with its line", async (t) => {
+test("a room with many unread messages opens at the first of them, with its line", async ({ browser, on_end }) => {
   const lobby = { room: "lobby", membership: "member", count: 900, mentions: 0, first: { id: "m1100", ts: 1 }, last: 1 };
   const respond = ({ type }) => (type === "unread" ? { type, rooms: [lobby], since: { "n1-aaaa2222": 2000 } } : undefined);
-  const { page } = await open(t, { messages: 2000, text, respond }, { opens_at: "m1100" });
+  const { page } = await open_list(browser, on_end, { messages: 2000, text, respond }, { opens_at: "m1100" });
   const button = page.getByRole("button", { name: "First new message" });
   const first = page.locator('article[data-message-id="m1100"]');
   await first.waitFor();
-  await until("the line is in view", () =>
-    page.evaluate(() => {
-      const line = [...list.view.querySelectorAll("[role=separator]")].find((one) => one.textContent === "New");
-      const top = line?.getBoundingClientRect().top ?? -1;
-      return top > 0 && top < innerHeight && line.nextElementSibling.dataset.messageId === "m1100";
-    }),
-  );
+  await expect
+    .poll(
+      () =>
+        page.evaluate(() => {
+          const line = [...list.view.querySelectorAll("[role=separator]")].find((one) => one.textContent === "New");
+          const top = line?.getBoundingClientRect().top ?? -1;
+          return top > 0 && top < innerHeight && line.nextElementSibling.dataset.messageId === "m1100";
+        }),
+      "the line is in view",
+    )
+    .toBe(true);
   await page.getByRole("button", { name: "900 new messages" }).click();
   await page.locator('article[data-message-id="m1999"]').waitFor();
-  assert.equal(await button.count(), 0, "the reader has seen the line");
+  await expect(button, "the reader has seen the line").toHaveCount(0);
 });
 
-test("messages are numbered for screen readers only if the whole room is loaded", async (t) => {
+test("messages are numbered for screen readers only if the whole room is loaded", async ({ browser, on_end }) => {
   const of = (page) =>
     page
       .locator("article")
       .evaluateAll((all) => all.map((one) => [one.ariaPosInSet, one.ariaSetSize].join("/")));
-  const few = await open(t, { messages: 3, text });
-  await until("they are numbered", async () => (await of(few.page)).join() === "1/3,2/3,3/3");
+  const few = await open_list(browser, on_end, { messages: 3, text });
+  await expect.poll(async () => (await of(few.page)).join(), "they are numbered").toBe("1/3,2/3,3/3");
   few.server.post();
-  await until("one more", async () => (await of(few.page)).join() === "1/4,2/4,3/4,4/4");
-  const many = await open(t, { messages: 500, text });
-  assert.ok((await of(many.page)).every((one) => one === "/"));
+  await expect.poll(async () => (await of(few.page)).join(), "one more").toBe("1/4,2/4,3/4,4/4");
+  const many = await open_list(browser, on_end, { messages: 500, text });
+  await expect.poll(async () => (await of(many.page)).every((one) => one === "/")).toBe(true);
 });
 
 /** Scrolls up until the page contains the message with that number. */
 async function scroll_up_to(page, number) {
-  await until(
-    `message ${number} is loaded`,
-    async () => {
-      await page.evaluate(() => (list.view.scrollTop -= 1500));
-      await page.waitForTimeout(60);
-      return (await numbers(page)).some((one) => one <= number);
-    },
-    30_000,
-  );
+  await expect(async () => {
+    await page.evaluate(() => (list.view.scrollTop -= 1500));
+    await page.waitForTimeout(60);
+    expect(Math.min(...(await numbers(page)))).toBeLessThanOrEqual(number);
+  }).toPass({ timeout: 30_000 });
 }

@@ -2,15 +2,15 @@
 // user.
 
 import assert from "node:assert/strict";
-import { after, before, test } from "node:test";
 
 import { join_as } from "./support/browser.mjs";
 import { article, stage } from "./support/stack.mjs";
+import { expect, test } from "./support/test.mjs";
 
 let on;
 
-before(async () => (on = await stage()));
-after(async () => on?.close());
+test.beforeAll(async ({ browser }) => (on = await stage(browser)));
+test.afterAll(async () => on?.close());
 
 /** Returns the text that the browser copies when a whole message is selected. */
 async function copied(page, message) {
@@ -35,7 +35,6 @@ test("a long list number is fully visible and is copied", async () => {
   await code.waitFor();
   assert.equal(await copied(page, code.first()), "all:\n\tcc -o x x.c");
   story.close();
-  await page.context().close();
 });
 
 test("a user with a Thai name sees only real mentions highlighted", async () => {
@@ -43,8 +42,6 @@ test("a user with a Thai name sees only real mentions highlighted", async () => 
   const page = await join_as(on.browser, `${on.url}#names`, "กิ่ง");
   for (const text of ["@กิ่งครับ one", "กิ่ง: two", "`กิ่ง` three", "@กา four"]) await story.send(text);
   await article(page, "four").waitFor();
-  const marked = await page.locator("article.to-me .message-text").allInnerTexts();
-  assert.deepEqual(marked, ["@กิ่งครับ one", "กิ่ง: two"]);
+  await expect(page.locator("article.to-me .message-text")).toHaveText(["@กิ่งครับ one", "กิ่ง: two"]);
   story.close();
-  await page.context().close();
 });

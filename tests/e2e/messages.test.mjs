@@ -1,17 +1,15 @@
 // Tests how the page shows messages, and what users can do with them.
 
 import assert from "node:assert/strict";
-import { after, before, test } from "node:test";
 
 import { join_as, join_in, messages, say } from "./support/browser.mjs";
-import { enter } from "./support/page-checks.mjs";
-import { until } from "./support/programs.mjs";
-import { article, composer, has_focus, stage } from "./support/stack.mjs";
+import { article, composer, stage } from "./support/stack.mjs";
+import { expect, test } from "./support/test.mjs";
 
 let on;
 
-before(async () => (on = await stage()));
-after(async () => on?.close());
+test.beforeAll(async ({ browser }) => (on = await stage(browser)));
+test.afterAll(async () => on?.close());
 
 test("Markdown is formatted, and HTML in a message is shown as text", async () => {
   const story = await on.writer("ulla", "marks");
@@ -21,25 +19,24 @@ test("Markdown is formatted, and HTML in a message is shown as text", async () =
   await story.send("**bold** *it* ~~gone~~ `co<b>de` snake_case 2*3*4 <b>no</b>");
   const line = article(page, "snake_case");
   await line.waitFor();
-  assert.equal(await line.locator("strong").innerText(), "bold");
-  assert.equal(await line.locator("em").innerText(), "it");
-  assert.equal(await line.locator("s").innerText(), "gone");
-  assert.equal(await line.locator("code").innerText(), "co<b>de");
-  assert.match(await line.innerText(), /snake_case 2\*3\*4 <b>no<\/b>/);
+  await expect(line.locator("strong")).toHaveText("bold", { useInnerText: true });
+  await expect(line.locator("em")).toHaveText("it", { useInnerText: true });
+  await expect(line.locator("s")).toHaveText("gone", { useInnerText: true });
+  await expect(line.locator("code")).toHaveText("co<b>de", { useInnerText: true });
+  await expect(line).toHaveText(/snake_case 2\*3\*4 <b>no<\/b>/, { useInnerText: true });
   await story.send("> they said\n> so\n\nand:\n1. one\n2. two\n   - deep");
   const blocks = article(page, "they said");
   await blocks.waitFor();
-  assert.equal(await blocks.locator("blockquote").innerText(), "they said\nso");
-  assert.deepEqual(await blocks.locator("ol > li > ul > li").allInnerTexts(), ["• deep"]);
+  await expect(blocks.locator("blockquote")).toHaveJSProperty("innerText", "they said\nso");
+  await expect(blocks.locator("ol > li > ul > li")).toHaveText(["• deep"], { useInnerText: true });
   assert.ok(!requests.some((path) => path.includes("codeHighlight")), "nothing to highlight yet");
   await story.send('```rust\nfn main() { println!("<i>"); } // hi\n```');
   const code = article(page, "println");
   await code.locator(".code-keyword", { hasText: "fn" }).waitFor();
-  assert.equal(await code.locator("code").innerText(), 'fn main() { println!("<i>"); } // hi');
-  assert.equal(await page.getByRole("log").locator("b, i").count(), 0);
+  await expect(code.locator("code")).toHaveText('fn main() { println!("<i>"); } // hi', { useInnerText: true });
+  await expect(page.getByRole("log").locator("b, i")).toHaveCount(0);
   assert.ok(requests.some((path) => path.includes("codeHighlight")));
   story.close();
-  await page.context().close();
 });
 
 test("links open in a new tab, and misleading ones show their real address", async () => {
@@ -55,7 +52,6 @@ test("links open in a new tab, and misleading ones show their real address", asy
     ["https://plain.test/a", "https://plain.test/a", "_blank", "noopener noreferrer"],
   ]);
   story.close();
-  await page.context().close();
 });
 
 test("messages that mention the user are highlighted, and room names are links", async () => {
@@ -65,13 +61,12 @@ test("messages that mention the user are highlighted, and room names are links",
   await story.send("hey @nia, and @moe, look into #elsewhere, not #nowhere");
   const row = article(page, "look into");
   await row.waitFor();
-  await until("the row stands out", () => row.evaluate((a) => a.classList.contains("to-me")));
-  assert.equal(await row.getByRole("link", { name: "#nowhere" }).count(), 0);
+  await expect(row).toContainClass("to-me");
+  await expect(row.getByRole("link", { name: "#nowhere" })).toHaveCount(0);
   await row.getByRole("link", { name: "#elsewhere" }).click();
   await page.getByRole("heading", { name: "elsewhere", level: 1 }).waitFor();
   other.close();
   story.close();
-  await page.context().close();
 });
 
 test("the keyboard can add any emoji as a reaction, which shows its users", async () => {
@@ -83,17 +78,17 @@ test("the keyboard can add any emoji as a reaction, which shows its users", asyn
   await composer(page).press("Shift+Tab");
   await row.getByRole("button", { name: "More reactions" }).press("Enter");
   const search = page.getByRole("textbox", { name: "Search emoji" });
-  await until("the search has the focus", () => has_focus(search));
+  await expect(search).toBeFocused();
   await page.keyboard.type("rocket");
   await page.getByRole("button", { name: "rocket", exact: true }).waitFor();
   await page.keyboard.press("Enter");
   const mine = row.getByRole("button", { name: "🚀 1: you" });
   await mine.waitFor();
-  assert.equal(await mine.getAttribute("aria-pressed"), "true");
-  assert.equal(await mine.getAttribute("title"), "you");
-  await until("the focus is back in the row", () =>
-    row.evaluate((a) => a.contains(document.activeElement)),
-  );
+  await expect(mine).toHaveAttribute("aria-pressed", "true");
+  await expect(mine).toHaveAttribute("title", "you");
+  await expect
+    .poll(() => row.evaluate((a) => a.contains(document.activeElement)), "the focus is back in the row")
+    .toBe(true);
   const { id } = (await messages(page))[0];
   await story.ask({ type: "react", room: "reactions", id, emoji: "🚀", on: true });
   await row.getByRole("button", { name: "🚀 2: you and olga" }).click();
@@ -101,16 +96,15 @@ test("the keyboard can add any emoji as a reaction, which shows its users", asyn
 
   // In the emoji picker, the arrow keys move the focus, and Escape closes the picker without adding a reaction.
   await row.getByRole("button", { name: "Add a reaction" }).click();
-  await until("the search has the focus", () => has_focus(search));
+  await expect(search).toBeFocused();
   await page.keyboard.press("ArrowDown");
   await page.keyboard.press("ArrowRight");
   await page.keyboard.press("ArrowDown");
-  assert.ok(await page.evaluate(() => document.activeElement.matches("dialog button.emoji")));
+  await expect.poll(() => page.evaluate(() => document.activeElement.matches("dialog button.emoji"))).toBe(true);
   await page.keyboard.press("Escape");
-  await until("the picker is gone", async () => (await page.locator("dialog").count()) === 0);
-  assert.equal(await row.getByRole("button", { name: /^\S+ \d+: / }).count(), 1);
+  await expect(page.locator("dialog")).toHaveCount(0);
+  await expect(row.getByRole("button", { name: /^\S+ \d+: / })).toHaveCount(1);
   story.close();
-  await page.context().close();
 });
 
 test("clicking the quote in a reply opens the original message, however old", async () => {
@@ -123,15 +117,18 @@ test("clicking the quote in a reply opens the original message, however old", as
   const answer = article(page, "an answer to it");
   await answer.getByRole("button", { name: /an earlier message/ }).click();
   const first = article(page, "the very first").first();
-  await until("it has the focus", () => has_focus(first));
-  assert.ok(await first.evaluate((row) => {
-    const box = row.getBoundingClientRect();
-    return box.top > 0 && box.bottom < innerHeight;
-  }));
+  await expect(first).toBeFocused();
+  await expect
+    .poll(() =>
+      first.evaluate((row) => {
+        const box = row.getBoundingClientRect();
+        return box.top > 0 && box.bottom < innerHeight;
+      }),
+    )
+    .toBe(true);
   await page.getByRole("button", { name: "Jump to newest" }).click();
   await answer.waitFor();
   story.close();
-  await page.context().close();
 });
 
 test("a message is copied as it was written", async () => {
@@ -158,8 +155,7 @@ test("a message is copied as it was written", async () => {
   await row.getByRole("button", { name: "More actions" }).click();
   await page.getByRole("menuitem", { name: "Copy text" }).click();
   await page.getByText("Copied.").waitFor();
-  assert.equal(await page.evaluate(() => globalThis.clipboard_kept.readText()), "a **bold** word");
-  await page.context().close();
+  await expect.poll(() => page.evaluate(() => globalThis.clipboard_kept.readText())).toBe("a **bold** word");
 });
 
 test("copied conversations include times and names; copied parts of a message do not", async () => {
@@ -183,7 +179,6 @@ test("copied conversations include times and names; copied parts of a message do
   await page.mouse.click(5, 5);
   assert.equal(await copy(question.locator("strong"), question.locator("strong")), "up");
   story.close();
-  await page.context().close();
 });
 
 test("deleting a message needs a confirmation, which Escape cancels", async () => {
@@ -192,21 +187,20 @@ test("deleting a message needs a confirmation, which Escape cancels", async () =
   const row = article(page, "to be kept").and(page.locator('[data-status="sent"]'));
   await row.waitFor();
   await composer(page).press("Shift+Tab");
-  await until("the bar is there", () => row.getByRole("toolbar").isVisible());
+  await expect(row.getByRole("toolbar")).toBeVisible();
   await row.getByRole("button", { name: "More actions" }).press("Enter");
   await row.getByRole("menuitem", { name: "Delete" }).press("Enter");
   const keep = row.getByRole("button", { name: "Keep" });
-  await until("the second question has the focus", () => has_focus(keep));
+  await expect(keep).toBeFocused();
   await page.keyboard.press("Escape");
-  await until("the first is back", () => has_focus(row.getByRole("button", { name: "More actions" })));
+  await expect(row.getByRole("button", { name: "More actions" })).toBeFocused();
   for (const key of ["Enter", "ArrowUp", "Enter"]) await page.keyboard.press(key);
-  await until("the second question has the focus", () => has_focus(keep));
+  await expect(keep).toBeFocused();
   await page.keyboard.press("ArrowLeft");
   await page.keyboard.press("Enter");
   const gone = article(page, "This message was deleted.");
   await gone.waitFor();
-  assert.ok(await has_focus(gone), "the focus stays in the row");
-  await page.context().close();
+  await expect(gone, "the focus stays in the row").toBeFocused();
 });
 
 test("an open page updates its dates and times after midnight and time-zone changes", async () => {
@@ -218,18 +212,17 @@ test("an open page updates its dates and times after midnight and time-zone chan
   await day.getByText("Today").waitFor();
   await page.clock.fastForward("24:00:00");
   await day.getByText("Yesterday").waitFor();
-  assert.equal(await day.count(), 1);
+  await expect(day).toHaveCount(1);
 
   const time = article(page, "said in the evening").locator("time");
   const before = await time.innerText();
   const devtools = await context.newCDPSession(page);
   await devtools.send("Emulation.setTimezoneOverride", { timezoneId: "Asia/Kathmandu" });
   await page.clock.fastForward("00:02");
-  await until("the time is that of the new zone", async () => (await time.innerText()) !== before);
+  await expect(time).not.toHaveText(before, { useInnerText: true });
   const { datetime, there } = await time.evaluate((element) => ({
     datetime: element.dateTime,
     there: new Date(element.dateTime).toTimeString().slice(0, 5),
   }));
-  assert.equal((await time.innerText()).split(", ").at(-1), there, datetime);
-  await context.close();
+  await expect.poll(async () => (await time.innerText()).split(", ").at(-1), datetime).toBe(there);
 });

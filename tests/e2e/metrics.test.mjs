@@ -2,13 +2,13 @@
 
 import assert from "node:assert/strict";
 import { spawnSync } from "node:child_process";
-import { test } from "node:test";
 
 import { start, until, workspace } from "./support/programs.mjs";
+import { test } from "./support/test.mjs";
 
-test("promtool finds nothing wrong with the metrics of a bridge and of a node", async (t) => {
+test("promtool finds nothing wrong with the metrics of a bridge and of a node", async ({ on_end }) => {
   const [space, running] = [workspace(), []];
-  t.after(async () => {
+  on_end(async () => {
     for (const program of running) await program.kill();
     space.close();
   });

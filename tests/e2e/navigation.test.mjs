@@ -1,17 +1,17 @@
 // Tests the keyboard shortcuts and the search of the page.
 
 import assert from "node:assert/strict";
-import { after, before, test } from "node:test";
 
-import { join_as, say } from "./support/browser.mjs";
+import { join_as } from "./support/browser.mjs";
 import { enter } from "./support/page-checks.mjs";
 import { until } from "./support/programs.mjs";
-import { article, composer, has_focus, stage } from "./support/stack.mjs";
+import { article, composer, stage } from "./support/stack.mjs";
+import { expect, test } from "./support/test.mjs";
 
 let on;
 
-before(async () => (on = await stage()));
-after(async () => on?.close());
+test.beforeAll(async ({ browser }) => (on = await stage(browser)));
+test.afterAll(async () => on?.close());
 
 const heading = (page, name) => page.getByRole("heading", { name, level: 1 }).waitFor();
 
@@ -25,25 +25,24 @@ test("Ctrl+K finds rooms and people by a few letters, unread rooms first", async
   await box.focus();
   await page.keyboard.press("Control+k");
   const input = page.getByRole("combobox", { name: "Room or person" });
-  await until("the switcher has the focus", () => has_focus(input));
+  await expect(input).toBeFocused();
   const options = page.getByRole("listbox", { name: "Rooms and people" }).getByRole("option");
-  assert.match(await options.first().innerText(), /deploys[^]*1/);
+  await expect(options.first()).toHaveText(/deploys[^]*1/, { useInnerText: true });
   await page.keyboard.press("Escape");
-  await until("the composer has the focus", () => has_focus(box));
+  await expect(box).toBeFocused();
 
   await page.keyboard.press("Control+k");
-  await until("the switcher has the focus", () => has_focus(input));
+  await expect(input).toBeFocused();
   await page.keyboard.type("op");
   await page.keyboard.press("Enter");
   await heading(page, "ops");
-  await until("the composer has the focus", () => has_focus(composer(page)));
+  await expect(composer(page)).toBeFocused();
   await page.keyboard.press("Control+k");
-  await until("the switcher has the focus", () => has_focus(input));
+  await expect(input).toBeFocused();
   await page.keyboard.type("@be");
   await page.getByRole("option", { name: "bea" }).click();
   await heading(page, "bea");
   story.close();
-  await page.context().close();
 });
 
 test("Alt with the arrow keys switches rooms, and Ctrl+/ lists the shortcuts", async () => {
@@ -62,7 +61,7 @@ test("Alt with the arrow keys switches rooms, and Ctrl+/ lists the shortcuts", a
   await page.keyboard.press("Control+/");
   await page.getByRole("dialog", { name: "Keys" }).getByText("jump to a room or a person").waitFor();
   await page.keyboard.press("Escape");
-  await until("the keys are gone", async () => (await page.getByRole("dialog").count()) === 0);
+  await expect(page.getByRole("dialog")).toHaveCount(0);
   // Some keyboard layouts have `-` where the US layout has `/`. The page must not treat Ctrl+minus as its Ctrl+/
   // shortcut, because Ctrl+minus zooms the browser out.
   const kept = await page.evaluate(() => {
@@ -72,9 +71,8 @@ test("Alt with the arrow keys switches rooms, and Ctrl+/ lists the shortcuts", a
   assert.deepEqual(kept, { minus: false, cyrillic_k: true });
   await page.getByRole("dialog", { name: "Go to" }).waitFor();
   await page.keyboard.press("Escape");
-  await until("the switcher is gone", async () => (await page.getByRole("dialog").count()) === 0);
+  await expect(page.getByRole("dialog")).toHaveCount(0);
   story.close();
-  await page.context().close();
 });
 
 test("Back and Forward of the browser go between the rooms", async () => {
@@ -96,7 +94,6 @@ test("Back and Forward of the browser go between the rooms", async () => {
   await heading(page, "one");
   await page.goForward();
   await heading(page, "two");
-  await page.context().close();
 });
 
 test("a step back is not followed by another change of the address", async () => {
@@ -114,8 +111,7 @@ test("a step back is not followed by another change of the address", async () =>
   await page.goBack();
   await heading(page, "lobby");
   await page.waitForTimeout(500);
-  assert.equal(await page.evaluate(() => window.changes), 0);
-  await page.context().close();
+  await expect.poll(() => page.evaluate(() => window.changes)).toBe(0);
 });
 
 test("text typed while the room switcher loads goes to the switcher, and not to the room", async () => {
@@ -131,14 +127,13 @@ test("text typed while the room switcher loads goes to the switcher, and not to 
   await page.keyboard.press("Enter");
   let_through();
   const input = page.getByRole("combobox", { name: "Room or person" });
-  await until("the switcher has the focus", () => has_focus(input));
+  await expect(input).toBeFocused();
   await page.keyboard.type("by");
-  assert.equal(await input.inputValue(), "bobby");
+  await expect(input).toHaveValue("bobby");
   await page.keyboard.press("Escape");
-  await until("the composer has the focus", () => has_focus(composer(page)));
-  assert.equal(await composer(page).inputValue(), "");
-  assert.equal(await page.locator("article", { hasText: "bob" }).count(), 0);
-  await page.context().close();
+  await expect(composer(page)).toBeFocused();
+  await expect(composer(page)).toHaveValue("");
+  await expect(page.locator("article", { hasText: "bob" })).toHaveCount(0);
 });
 
 /** Answers the page's `find` requests with `answer`; all other frames go to the real web bridge. */
@@ -181,21 +176,21 @@ test("search lists results newest first and opens the selected message", async (
   await box.focus();
   await page.keyboard.press("Control+Shift+f");
   const input = page.getByRole("textbox", { name: "Words to find" });
-  await until("the search has the focus", () => has_focus(input));
+  await expect(input).toBeFocused();
   await input.fill("disk full");
   await page.keyboard.press("Enter");
   const results = page.getByRole("group", { name: "Results" }).getByRole("listitem");
-  await until("a page of results is there", async () => (await results.count()) === 20);
-  assert.match(await results.first().innerText(), /disk 319 is full/);
-  assert.deepEqual(await results.first().locator("mark").allInnerTexts(), ["disk", "full"]);
+  await expect(results).toHaveCount(20);
+  await expect(results.first()).toHaveText(/disk 319 is full/, { useInnerText: true });
+  await expect(results.first().locator("mark")).toHaveText(["disk", "full"], { useInnerText: true });
   await page.getByRole("button", { name: "Show older ones" }).click();
-  await until("all are there", async () => (await results.count()) === 30);
-  assert.equal(await page.getByRole("button", { name: "Show older ones" }).count(), 0);
+  await expect(results).toHaveCount(30);
+  await expect(page.getByRole("button", { name: "Show older ones" })).toHaveCount(0);
   await results.last().getByRole("button").click();
   const found = article(page, "disk 0 is full");
-  await until("it has the focus", () => has_focus(found));
+  await expect(found).toBeFocused();
   await results.first().getByRole("button").click();
-  await until("the newest has it", () => has_focus(article(page, "disk 319 is full")));
+  await expect(article(page, "disk 319 is full")).toBeFocused();
 
   await page.getByRole("checkbox").check();
   await until("the room is asked for", () => asked.at(-1).room === "archive");
@@ -203,7 +198,6 @@ test("search lists results newest first and opens the selected message", async (
   await page.keyboard.press("Enter");
   await page.getByRole("alert").getByText("the quote is not closed").waitFor();
   await page.keyboard.press("Escape");
-  await until("the panel is gone", async () => (await input.count()) === 0);
+  await expect(input).toHaveCount(0);
   story.close();
-  await page.context().close();
 });

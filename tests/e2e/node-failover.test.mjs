@@ -2,23 +2,22 @@
 // else.
 
 import assert from "node:assert/strict";
-import { after, before, test } from "node:test";
 
-import { join_as, launch, messages, say } from "./support/browser.mjs";
-import { lasting_address, start, until, workspace } from "./support/programs.mjs";
+import { join_as, message_rows, messages, say } from "./support/browser.mjs";
+import { connection } from "./support/page-checks.mjs";
+import { lasting_address, start, workspace } from "./support/programs.mjs";
 import { silentProxy } from "./support/silent-proxy.mjs";
+import { ALONE, expect, test } from "./support/test.mjs";
 
-let space, browser;
+let space;
 const running = [];
 
-before(async () => {
+test.beforeEach(() => {
   space = workspace();
-  browser = await launch();
 });
 
-after(async () => {
-  await browser?.close();
-  await Promise.all(running.map((program) => program.kill()));
+test.afterEach(async () => {
+  await Promise.all(running.splice(0).map((program) => program.kill()));
   space?.close();
 });
 
@@ -39,10 +38,9 @@ async function node(name, join = [], listen = "127.0.0.1:0") {
 const bridge = (nodes) =>
   keep(start("chat-web", ["--listen", "127.0.0.1:0", ...nodes.flatMap((n) => ["--node", n.listen]), "--secret-file", space.secret], space));
 
-const texts = async (page) => (await messages(page)).map((m) => m.text);
-const shows = (page, text) => until(`the page shows ${text}`, async () => (await texts(page)).some((t) => t.includes(text)));
-const sent = (page, text) =>
-  until(`${text} is sent`, async () => (await messages(page)).some((m) => m.text.includes(text) && m.status === "sent"));
+const row = (page, text) => message_rows(page).filter({ hasText: text });
+const shows = (page, text) => expect(row(page, text)).toBeVisible();
+const sent = (page, text) => expect(row(page, text)).toHaveAttribute("data-status", "sent");
 
 async function each_once(page, expected) {
   const shown = await messages(page);
@@ -50,7 +48,7 @@ async function each_once(page, expected) {
   assert.equal(new Set(shown.map((m) => m.id)).size, shown.length);
 }
 
-test("an open page stays connected when its node is killed", async () => {
+test("an open page stays connected when its node is killed", async ({ browser }) => {
   const n1 = await node("a1");
   const n2 = await node("a2", [n1.peer]);
   const web = await bridge([n1, n2]);
@@ -77,17 +75,16 @@ test("an open page stays connected when its node is killed", async () => {
   await each_once(other, ["before the kill", "into the outage", "an answer"]);
 });
 
-test("the page shows when its only node is lost and when it returns", async () => {
+test("the page shows when its only node is lost and when it returns", ALONE, async ({ browser }) => {
   const only = await node("l1", [], await lasting_address());
   const web = await bridge([only]);
   const page = await join_as(browser, `http://${web.ready.web}/`, "ann");
-  const state = () => page.$eval("[role=status][data-state]", (status) => status.dataset.state);
-  await until("the page is connected", async () => (await state()) === "online");
+  await expect(connection(page)).toHaveAttribute("data-state", "online");
   await only.kill();
-  await until("the page says that it is not", async () => (await state()) === "connecting", 1000);
+  await expect(connection(page)).toHaveAttribute("data-state", "connecting", { timeout: 1000 });
 
   await node("l1", [], only.listen);
-  await until("the page is connected again", async () => (await state()) === "online");
+  await expect(connection(page)).toHaveAttribute("data-state", "online");
 });
 
 /** When the page's node is killed or hangs, the page must show a message from the other node within these times. */
@@ -114,7 +111,8 @@ const note = (page, text) =>
     new MutationObserver(look).observe(log, { childList: true, subtree: true });
   }, text);
 
-const shown_at = (page) => until("it is noted", () => page.evaluate(() => globalThis.shown_at), 40_000);
+const shown_at = async (page) =>
+  (await page.waitForFunction(() => globalThis.shown_at, null, { polling: 100, timeout: 40_000 })).jsonValue();
 
 async function shows_once(page, expected) {
   const shown = (await messages(page)).flatMap((m) => expected.filter((text) => m.text.includes(text)));
@@ -125,7 +123,7 @@ async function shows_once(page, expected) {
  * Starts two nodes and calls `lose`, which kills or suspends the first. Returns the time until the page shows a message
  * from the second node, in ms.
  */
-async function lose_a_node(name, search, lose) {
+async function lose_a_node(browser, name, search, lose) {
   const n1 = await node(`${name}1`);
   const n2 = await node(`${name}2`, [n1.peer]);
   const [web, other_web] = [await bridge([n1, n2]), await bridge([n2])];
@@ -155,7 +153,7 @@ async function lose_a_node(name, search, lose) {
  * Makes the page's open connections to the web bridge drop all data without closing; new connections still work.
  * Returns the time until the page shows a new message, in ms.
  */
-async function lose_the_way(name, search) {
+async function lose_the_way(browser, name, search) {
   const n1 = await node(name);
   const web = await bridge([n1]);
   const to_web = await silentProxy(web.ready.web);
@@ -170,18 +168,18 @@ async function lose_the_way(name, search) {
   await say(page, "into the outage");
   const took_ms = (await shown_at(page)) - lost_at;
   // The page sent this message over the dead connection. It receives no response, so it sends the message again.
-  await until("it is said", async () => (await texts(other)).some((t) => t.includes("into the outage")), 60_000);
+  await expect(row(other, "into the outage")).toBeVisible({ timeout: 60_000 });
   for (const one of [page, other]) await shows_once(one, ["before", "meanwhile", "into the outage"]);
   await Promise.all([page.context().close(), other.context().close(), n1.kill(), web.kill()]);
   to_web.close();
   return took_ms;
 }
 
-async function within(t, limit_ms, attempt) {
+async function within(limit_ms, attempt) {
   const took = [];
   for (let n = 0; n < TRIES; n++) {
     took.push(await attempt(n));
-    if (took.at(-1) <= limit_ms) return t.diagnostic(`${took} ms`);
+    if (took.at(-1) <= limit_ms) return console.log(`${test.info().title}: ${took} ms`);
   }
   assert.fail(`not within ${limit_ms} ms: ${took}`);
 }
@@ -189,13 +187,13 @@ async function within(t, limit_ms, attempt) {
 for (const [transport, search] of [["WebSocket", ""], ["polling", "?transport=poll"]]) {
   const name = transport[0].toLowerCase();
 
-  test(`over ${transport}, a page whose node is killed recovers within a second`, (t) =>
-    within(t, AFTER_A_KILL_MS, (n) => lose_a_node(`${name}k${n}`, search, (lost) => void lost.kill())));
+  test(`over ${transport}, a page whose node is killed recovers within a second`, ALONE, ({ browser }) =>
+    within(AFTER_A_KILL_MS, (n) => lose_a_node(browser, `${name}k${n}`, search, (lost) => void lost.kill())));
 
-  test(`over ${transport}, a page whose node hangs recovers within ten seconds`, (t) =>
-    within(t, AFTER_SILENCE_MS, (n) => lose_a_node(`${name}s${n}`, search, (lost) => lost.pause())));
+  test(`over ${transport}, a page whose node hangs recovers within ten seconds`, ({ browser }) =>
+    within(AFTER_SILENCE_MS, (n) => lose_a_node(browser, `${name}s${n}`, search, (lost) => lost.pause())));
 
   const limit_ms = search === "" ? AFTER_SILENCE_MS : POLLING_ANOTHER_WAY_MS;
-  test(`over ${transport}, a page whose connection to the bridge hangs recovers within ${limit_ms / 1000} s`, (t) =>
-    within(t, limit_ms, (n) => lose_the_way(`${name}w${n}`, search)));
+  test(`over ${transport}, a page whose connection to the bridge hangs recovers within ${limit_ms / 1000} s`, ({ browser }) =>
+    within(limit_ms, (n) => lose_the_way(browser, `${name}w${n}`, search)));
 }

@@ -1,21 +1,17 @@
 // Tests the page's notifications and badges: for mentions, in muted rooms and from ignored users.
 
-import assert from "node:assert/strict";
-import { after, before, test } from "node:test";
-
 import { join_as, room_is_open, say } from "./support/browser.mjs";
-import { enter } from "./support/page-checks.mjs";
-import { until } from "./support/programs.mjs";
-import { article, composer, has_focus, stage } from "./support/stack.mjs";
+import { enter, WHILE_TOASTS_LAST } from "./support/page-checks.mjs";
+import { article, composer, stage } from "./support/stack.mjs";
+import { expect, test } from "./support/test.mjs";
 
 let on;
 
-before(async () => (on = await stage()));
-after(async () => on?.close());
+test.beforeAll(async ({ browser }) => (on = await stage(browser)));
+test.afterAll(async () => on?.close());
 
 const link = (page, name) => page.getByRole("navigation", { name: "Rooms" }).getByRole("link", { name });
-const icon = (page) => page.locator('link[rel="icon"]').getAttribute("href");
-const titled = (page, pattern) => until(`the title is ${pattern}`, async () => pattern.test(await page.title()));
+const icon = (page) => page.locator('link[rel="icon"]');
 
 test("a mention stays marked until the user has read the room", async () => {
   const story = await on.writer("moa", "marks");
@@ -26,19 +22,20 @@ test("a mention stays marked until the user has read the room", async () => {
   for (let i = 0; i < 120; i++) await story.send(`and then ${i}`);
   await story.send("@nell, look at this");
   await link(page, /marks.*@1 mention of you/).waitFor();
-  await titled(page, /^\(1\) elsewhere/);
-  await until("the icon has the number", async () => decodeURIComponent(await icon(page)).includes(">1</text>"));
+  await expect(page).toHaveTitle(/^\(1\) elsewhere/);
+  await expect
+    .poll(async () => decodeURIComponent(await icon(page).getAttribute("href")), "the icon has the number")
+    .toContain(">1</text>");
 
   await link(page, /marks/).click();
   await article(page, "and then 0").waitFor();
   await page.waitForURL(/#marks$/);
   await page.reload();
-  await titled(page, /^\(1\) marks/);
+  await expect(page).toHaveTitle(/^\(1\) marks/);
   await page.getByRole("button", { name: /\d new messages/ }).click();
-  await titled(page, /^marks/);
-  assert.match(await icon(page), /favicon\.svg$/);
+  await expect(page).toHaveTitle(/^marks/);
+  await expect(icon(page)).toHaveAttribute("href", /favicon\.svg$/);
   story.close();
-  await page.context().close();
 });
 
 test("in a muted room only mentions count as unread, even after a reload", async () => {
@@ -53,15 +50,14 @@ test("in a muted room only mentions count as unread, even after a reload", async
   await story.send("chatter");
   await story.send("@pim, a question");
   await link(page, /busy.*@1 mention of you/).waitFor();
-  assert.match(await page.title(), /^\(1\) quiet/);
-  assert.ok(!(await link(page, /busy/).innerText()).includes("2"));
+  await expect(page).toHaveTitle(/^\(1\) quiet/);
+  await expect(link(page, /busy/)).not.toContainText("2", { useInnerText: true });
 
   await composer(page).fill("/mute busy");
   await page.keyboard.press("Enter");
   await page.getByTestId("note").getByText("Unmuted busy.").waitFor();
   await link(page, /busy/).getByTitle("1 mention of you, 2 unread").waitFor();
   story.close();
-  await page.context().close();
 });
 
 test("messages of an ignored user are hidden and return when ignoring ends", async () => {
@@ -82,11 +78,11 @@ test("messages of an ignored user are hidden and return when ignoring ends", asy
   await loud.ask({ type: "send", room: "@quin", text: "noise between us" });
   await calm.send("sense after");
   await link(page, /crowd.*1 unread/).waitFor();
-  assert.match(await page.title(), /^• aside/);
-  assert.equal(await link(page, /lars/).count(), 0);
+  await expect(page).toHaveTitle(/^• aside/);
+  await expect(link(page, /lars/)).toHaveCount(0);
   await link(page, /crowd/).click();
   await article(page, "sense after").waitFor();
-  assert.equal(await page.getByText("noise").count(), 0);
+  await expect(page.getByText("noise")).toHaveCount(0, WHILE_TOASTS_LAST);
 
   await composer(page).fill("/ignore lars");
   await page.keyboard.press("Enter");
@@ -96,7 +92,6 @@ test("messages of an ignored user are hidden and return when ignoring ends", asy
   await page.keyboard.press("ArrowDown");
   await page.getByRole("menuitem", { name: "Ignore lars" }).press("Enter");
   await article(page, "noise after").waitFor({ state: "detached" });
-  await until("the composer has the focus", () => has_focus(composer(page)));
+  await expect(composer(page)).toBeFocused();
   for (const one of [loud, calm]) one.close();
-  await page.context().close();
 });

@@ -1,20 +1,19 @@
 // Tests that levels, do not disturb and quiet hours follow a user from the page to other devices.
 
 import assert from "node:assert/strict";
-import { test } from "node:test";
 
 import { join_as, room_is_open, say } from "./support/browser.mjs";
 import { account, room_menu } from "./support/page-checks.mjs";
-import { until } from "./support/programs.mjs";
 import { DESKTOP, empty_team } from "./support/team.mjs";
+import { expect, test } from "./support/test.mjs";
 
 async function answers(page, command, answer) {
   await say(page, command);
   await page.getByTestId("note").getByText(answer).waitFor();
 }
 
-test("what ann sets in the page holds on her other devices, and others see her pause", async (t) => {
-  const team = await empty_team(t);
+test("what ann sets in the page holds on her other devices, and others see her pause", async ({ browser, on_end }) => {
+  const team = await empty_team(browser, on_end);
   const terminal = await team.member("ann", "ops");
   const page = await team.sign_in("ann", { ...DESKTOP, timezoneId: "Europe/Berlin" }, `${team.url}#ops`);
   const bob = await join_as(team.browser, `${team.url}#ops`, "bob");
@@ -36,7 +35,7 @@ test("what ann sets in the page holds on her other devices, and others see her p
 
   await terminal.ask({ type: "notify", room: "ops", level: "none", pause: 30 });
   await dialog.getByText("Do not disturb until").waitFor();
-  await until("the level is shown", async () => (await dialog.getByLabel("#ops").inputValue()) === "none");
+  await expect(dialog.getByLabel("#ops")).toHaveValue("none");
 
   // A window without input reads nothing, until the mouse moves.
   await bob.clock.install();
@@ -44,9 +43,9 @@ test("what ann sets in the page holds on her other devices, and others see her p
   await room_is_open(bob);
   await bob.clock.fastForward("02:00");
   await terminal.send("@bob are you there?");
-  await until("the mention stays unread", async () => (await bob.title()).startsWith("(1) ops"));
+  await expect(bob).toHaveTitle(/^\(1\) ops/);
   await bob.mouse.move(600, 300);
-  await until("the mention is read", async () => (await bob.title()).startsWith("ops"));
+  await expect(bob).toHaveTitle(/^ops/);
 
   // A guest's quiet hours stay in the browser.
   await answers(bob, "/quiet 22-7", "Saved only on this device.");

@@ -1,39 +1,36 @@
 // Tests the copy of the page that the service worker keeps: starts without the bridge, and upgrades.
 
 import assert from "node:assert/strict";
-import { after, before, test } from "node:test";
 
-import { join_as, join_in, launch, room_is_open, say, say_and_wait, worker_is_active } from "./support/browser.mjs";
+import { join_as, join_in, room_is_open, say, say_and_wait, worker_is_active } from "./support/browser.mjs";
 import { enter, is, shows } from "./support/page-checks.mjs";
-import { lasting_address, start, until, workspace } from "./support/programs.mjs";
+import { lasting_address, start, workspace } from "./support/programs.mjs";
 import { article, composer } from "./support/stack.mjs";
 import { room_link } from "./support/team.mjs";
+import { expect, test } from "./support/test.mjs";
 
-let space, browser, node, web, url;
+let space, node, web, url;
 
 const bridge = (listen) =>
   start("chat-web", ["--listen", listen, "--node", node.ready.nodes[0].listen, "--secret-file", space.secret], space);
 
-before(async () => {
+test.beforeAll(async () => {
   space = workspace();
-  browser = await launch();
   const args = ["--name", "n1", "--listen", "127.0.0.1:0", "--peer", "127.0.0.1:0", "--rate", "0"];
   node = await start("chat-node", [...args, "--data", `${space.folder}/n1`, "--secret-file", space.secret], space);
   web = await bridge(await lasting_address());
   url = `http://${web.ready.web}/`;
 });
 
-after(async () => {
-  await browser?.close();
+test.afterAll(async () => {
   await web?.kill();
   await node?.kill();
   space?.close();
 });
 
-test("without the bridge the page opens and takes a message, which arrives once when the bridge is back", async (t) => {
+test("without the bridge the page opens and takes a message, which arrives once when the bridge is back", async ({ browser }) => {
   const first = await join_as(browser, `${url}#ops`, "ann");
   const context = first.context();
-  t.after(() => context.close());
   await say_and_wait(first, "an old message");
   await enter(first, "dev");
   await composer(first).fill("half a thought");
@@ -45,14 +42,14 @@ test("without the bridge the page opens and takes a message, which arrives once 
   const page = await context.newPage();
   await page.goto(url);
   await is(page, "offline");
-  assert.equal(await composer(page).inputValue(), "half a thought");
+  await expect(composer(page)).toHaveValue("half a thought");
   await room_link(page, "ops").click();
   await say(page, "from the tunnel");
   // The page writes the room into its address after a moment.
   await page.waitForURL(`${url}#ops`);
   await page.reload();
   await article(page, "from the tunnel").and(page.locator('[data-status="pending"]')).waitFor();
-  assert.equal(await article(page, "an old message").count(), 0, "the browser keeps no history");
+  await expect(article(page, "an old message"), "the browser keeps no history").toHaveCount(0);
   await page.getByRole("button", { name: "Settings" }).click();
   await page.getByRole("dialog").getByRole("button", { name: "Close" }).click();
 
@@ -62,9 +59,8 @@ test("without the bridge the page opens and takes a message, which arrives once 
   await shows(page, ["an old message", "from the tunnel"]);
 });
 
-test("the copy stands in for an error or silence, but one reload shows an upgraded page", async (t) => {
+test("the copy stands in for an error or silence, but one reload shows an upgraded page", async ({ browser }) => {
   const context = await browser.newContext();
-  t.after(() => context.close());
   const page = await join_in(context, url, "bob");
   await worker_is_active(page);
   const reload_with = async (answer) => {
@@ -80,16 +76,15 @@ test("the copy stands in for an error or silence, but one reload shows an upgrad
   await page.getByRole("heading", { name: "The next version" }).waitFor();
 });
 
-test("a new worker deletes the older copies of its own chat only, and keeps nothing but the page", async (t) => {
+test("a new worker deletes the older copies of its own chat only, and keeps nothing but the page", async ({ browser }) => {
   const context = await browser.newContext();
-  t.after(() => context.close());
   const other = await context.newPage();
   await other.goto(`${url}favicon.svg`);
   await other.evaluate(() => Promise.all(["chat / older", "chat /team/ older"].map((name) => caches.open(name))));
   const page = await join_in(context, url, "cleo");
   await worker_is_active(page);
   const names = () => page.evaluate(() => caches.keys());
-  await until("the older copy is gone", async () => !(await names()).includes("chat / older"));
+  await expect.poll(names, "the older copy is gone").not.toContain("chat / older");
   const [foreign, own] = await names();
   assert.equal(foreign, "chat /team/ older");
   const kept = await page.evaluate(async (name) => (await (await caches.open(name)).keys()).map(({ url }) => url), own);

@@ -1,24 +1,24 @@
 // Tests reading in the browser while all servers are down, and that stored messages leave the device.
 
 import assert from "node:assert/strict";
-import { test } from "node:test";
 
 import { assert_accessible } from "./support/axe.mjs";
 import { room_is_open, say_and_wait, worker_is_active } from "./support/browser.mjs";
 import { account, article, in_settings, is, room_menu } from "./support/page-checks.mjs";
 import { until } from "./support/programs.mjs";
 import { empty_team, room_link } from "./support/team.mjs";
+import { expect, test } from "./support/test.mjs";
 
 const RUNBOOK = "promote db2";
 
 /** Returns all that the page keeps in IndexedDB and in local storage. */
 const stored = async (page) => JSON.stringify(await page.context().storageState({ indexedDB: true }));
-const keeps = (page, text) => until(`${text} is stored`, async () => (await stored(page)).includes(text));
-const drops = (page, text) => until(`${text} is gone`, async () => !(await stored(page)).includes(text));
+const keeps = (page, text) => expect.poll(() => stored(page), `${text} is stored`).toContain(text);
+const drops = (page, text) => expect.poll(() => stored(page), `${text} is gone`).not.toContain(text);
 
 /** Starts a chat whose room #ops has an old pin. ann's page shows the lobby. */
-async function with_runbook(t) {
-  const team = await empty_team(t, { is_restartable: true });
+async function with_runbook(browser, on_end) {
+  const team = await empty_team(browser, on_end, { is_restartable: true });
   const [ann, bob] = [await team.member("ann", "ops"), await team.member("bob", "ops")];
   const { id } = await bob.send(`**Failover**\n${"- check\n".repeat(20)}- ${RUNBOOK}`);
   await bob.ask({ type: "react", room: "ops", id, emoji: "📌", on: true });
@@ -29,8 +29,8 @@ async function with_runbook(t) {
   return { team, ann, bob, page, id };
 }
 
-test("after a restart without servers a pin of another room is read, and its deletion reaches the device", async (t) => {
-  const { team, bob, page, id } = await with_runbook(t);
+test("after a restart without servers a pin of another room is read, and its deletion reaches the device", async ({ browser, on_end }) => {
+  const { team, bob, page, id } = await with_runbook(browser, on_end);
   const question = await bob.send("is the disk full?");
   await bob.send("yes, since noon", { reply_to: question.id });
   await Promise.all([keeps(page, "since noon"), worker_is_active(page)]);
@@ -58,24 +58,24 @@ test("after a restart without servers a pin of another room is read, and its del
   await room_link(page, "ops").getByText("73 unread").waitFor();
 });
 
-test("an acknowledgement waits for the servers, also through a reload", async (t) => {
-  const { team, bob, page } = await with_runbook(t);
+test("an acknowledgement waits for the servers, also through a reload", async ({ browser, on_end }) => {
+  const { team, bob, page } = await with_runbook(browser, on_end);
   await bob.ask({ type: "urgent", id: (await bob.send("@ann the shop is down")).id });
   const button = page.getByRole("button", { name: "Acknowledge" });
   await Promise.all([button.waitFor(), worker_is_active(page)]);
   await team.stop_servers();
   await is(page, "offline");
-  assert.ok(await page.getByText("No connection.").isHidden(), "one banner shows at a time");
+  await expect(page.getByText("No connection."), "one banner shows at a time").toBeHidden();
   await button.click();
   await page.reload();
   await team.start_servers();
   const again = await team.writer("bob", "ops", { token: bob.token });
-  t.after(again.close);
+  on_end(again.close);
   await until("bob sees it", async () => (await again.ask({ type: "urgent_messages" })).messages[0].state === "acknowledged");
 });
 
-test("the copy goes when the person or the owner turns it off, and at each kind of sign-out", async (t) => {
-  const { team, ann, page } = await with_runbook(t);
+test("the copy goes when the person or the owner turns it off, and at each kind of sign-out", async ({ browser, on_end }) => {
+  const { team, ann, page } = await with_runbook(browser, on_end);
   const switches = [
     (on) => in_settings(page, () => page.getByLabel("Offline copy").setChecked(on)),
     (on) => team.people("team", "set", "--offline-copies", on ? "on" : "off", "--yes"),
@@ -98,8 +98,8 @@ test("the copy goes when the person or the owner turns it off, and at each kind 
   await drops(lost, RUNBOOK);
 });
 
-test("a damaged copy is replaced, and a full storage keeps no old one", async (t) => {
-  const { team, page } = await with_runbook(t);
+test("a damaged copy is replaced, and a full storage keeps no old one", async ({ browser, on_end }) => {
+  const { team, page } = await with_runbook(browser, on_end);
   await page.goto(`${team.url}favicon.svg`);
   await page.evaluate(async () => {
     const done = (request) => new Promise((resolve) => (request.onsuccess = () => resolve(request.result)));

@@ -3,27 +3,17 @@
 import assert from "node:assert/strict";
 import { readFileSync } from "node:fs";
 import { createServer } from "node:http";
-import { after, before, test } from "node:test";
 
-import { join_as, join_in, launch, room_is_open, say, say_and_wait, worker_is_active } from "./support/browser.mjs";
+import { join_as, join_in, room_is_open, say, say_and_wait, worker_is_active } from "./support/browser.mjs";
 import { machines } from "./support/machines.mjs";
 import { article, is, shows } from "./support/page-checks.mjs";
 import { until } from "./support/programs.mjs";
 import { choose, CLIP, png } from "./support/sample-files.mjs";
 import { composer } from "./support/stack.mjs";
+import { expect, test } from "./support/test.mjs";
 
 /** What the manual promises. */
 const GOES_ON_MS = 15_000;
-
-let browser;
-before(async () => (browser = await launch()));
-after(() => browser?.close());
-
-async function visit(t, url, name, options) {
-  const page = await join_as(browser, url, name, options);
-  t.after(() => page.context().close());
-  return page;
-}
 
 async function send_files(page, text, files) {
   await choose(page, files);
@@ -31,26 +21,21 @@ async function send_files(page, text, files) {
 }
 
 const shows_image = (page, name) =>
-  until(`the page shows ${name}`, () =>
-    page
-      .getByRole("link", { name: `Image ${name}` })
-      .locator("img")
-      .evaluate((image) => image.naturalWidth > 0, undefined, { timeout: 1000 }),
-  );
+  expect(page.getByRole("link", { name: `Image ${name}` }).locator("img")).not.toHaveJSProperty("naturalWidth", 0);
 
-async function in_time(t, what, act) {
+async function in_time(what, act) {
   const began = Date.now();
   await act();
   const ms = Date.now() - began;
-  t.diagnostic(`${what}: ${ms} ms`);
+  console.log(`${what}: ${ms} ms`);
   assert.ok(ms < GOES_ON_MS, `${what} took ${ms} ms`);
 }
 
 for (const [state, query] of [["online", ""], ["polling", "?transport=poll"]])
-  test(`a page that is ${state} goes on while two of three machines go silent in turn`, async (t) => {
-    const chat = await machines(t, ["a", "b", "c"]);
+  test(`a page that is ${state} goes on while two of three machines go silent in turn`, async ({ browser, on_end }) => {
+    const chat = await machines(on_end, ["a", "b", "c"]);
     const [a, b, c] = chat.all;
-    const page = await visit(t, chat.url + query, "ann");
+    const page = await join_as(browser, chat.url + query, "ann");
     await send_files(page, "before", { "old.png": png(40, 30), "notes.txt": "first line" });
     await shows(page, ["before"]);
     await worker_is_active(page);
@@ -58,7 +43,7 @@ for (const [state, query] of [["online", ""], ["polling", "?transport=poll"]])
     page.on("request", (request) => request.url().includes("/files/") && asked.push(new URL(request.url()).origin));
 
     a.go_silent();
-    await in_time(t, "the open page", async () => {
+    await in_time("the open page", async () => {
       await say(page, "into the silence");
       await send_files(page, "an upload", { "new.png": png(50, 30) });
       await shows(page, ["before", "into the silence", "an upload"]);
@@ -68,14 +53,14 @@ for (const [state, query] of [["online", ""], ["polling", "?transport=poll"]])
     await page.getByRole("dialog").getByRole("button", { name: "Close" }).click();
     await composer(page).fill("half a thought");
 
-    await in_time(t, "a reload", async () => {
+    await in_time("a reload", async () => {
       await page.reload();
       await shows(page, ["before", "into the silence", "an upload"]);
       await shows_image(page, "old.png");
       await article(page, "first line").waitFor();
     });
     await is(page, state);
-    assert.equal(await composer(page).inputValue(), "half a thought");
+    await expect(composer(page)).toHaveValue("half a thought");
     assert.ok(page.url().startsWith(chat.url));
     const saving = page.waitForEvent("download");
     await page.getByRole("link", { name: "Download notes.txt" }).click();
@@ -83,16 +68,16 @@ for (const [state, query] of [["online", ""], ["polling", "?transport=poll"]])
     assert.deepEqual([saved.suggestedFilename(), readFileSync(await saved.path(), "utf8")], ["notes.txt", "first line"]);
 
     [b, c].find(({ origin }) => origin === asked.at(-1)).go_silent();
-    await in_time(t, "the last machine", async () => {
+    await in_time("the last machine", async () => {
       await say(page, "still here");
       await shows(page, ["before", "into the silence", "an upload", "still here"]);
     });
   });
 
-test("a page leaves a bridge that has no node, and plays a video from the other", async (t) => {
-  const chat = await machines(t, ["a", "b"]);
+test("a page leaves a bridge that has no node, and plays a video from the other", async ({ browser, on_end }) => {
+  const chat = await machines(on_end, ["a", "b"]);
   const [a, b] = chat.all;
-  const page = await visit(t, chat.url, "ann");
+  const page = await join_as(browser, chat.url, "ann");
   await send_files(page, "a clip", { "clip.webm": CLIP });
   await shows(page, ["a clip"]);
   await until("the second node has the clip", async () => {
@@ -107,13 +92,15 @@ test("a page leaves a bridge that has no node, and plays a video from the other"
   await b.start_bridge();
   await shows(page, ["a clip", "without a node"]);
   await page.getByRole("button", { name: "Load to play" }).click();
-  await until("the clip can play", () => page.locator("video").evaluate((video) => video.readyState > 0));
+  await expect
+    .poll(() => page.locator("video").evaluate((video) => video.readyState > 0), "the clip can play")
+    .toBe(true);
 });
 
-test("a polling page whose next request lands on another bridge opens a new session and loses nothing", async (t) => {
-  const chat = await machines(t, ["a", "b"]);
-  const ann = await visit(t, `${chat.url}?transport=poll`, "ann", { serviceWorkers: "block" });
-  const ben = await visit(t, chat.url, "ben");
+test("a polling page whose next request lands on another bridge opens a new session and loses nothing", async ({ browser, on_end }) => {
+  const chat = await machines(on_end, ["a", "b"]);
+  const ann = await join_as(browser, `${chat.url}?transport=poll`, "ann", { serviceWorkers: "block" });
+  const ben = await join_as(browser, chat.url, "ben");
   await say_and_wait(ann, "one");
   await ann.route(/chat\.localhost.*\/(send|poll)/, async (route) => {
     const url = route.request().url().replace(chat.url, `http://${chat.all[1].address}/`);
@@ -125,10 +112,10 @@ test("a polling page whose next request lands on another bridge opens a new sess
   await shows(ann, ["one", "two", "three"]);
 });
 
-test("files move to another bridge although the connection still works", async (t) => {
-  const chat = await machines(t, ["a", "b"]);
+test("files move to another bridge although the connection still works", async ({ browser, on_end }) => {
+  const chat = await machines(on_end, ["a", "b"]);
   const silent_at_home = (page, pattern) => page.context().route(`${chat.url}${pattern}`, () => undefined);
-  const [ann, ben] = [await visit(t, chat.url, "ann"), await visit(t, chat.url, "ben")];
+  const [ann, ben] = [await join_as(browser, chat.url, "ann"), await join_as(browser, chat.url, "ben")];
   await silent_at_home(ann, "files/**");
   await silent_at_home(ben, "files/*/**");
   await send_files(ann, "an upload", { "new.png": png(50, 30) });
@@ -136,10 +123,10 @@ test("files move to another bridge although the connection still works", async (
   await shows_image(ben, "new.png");
 });
 
-test("a stranger at a bridge's name gets only nonces, although it passes them on to a real bridge", async (t) => {
-  const chat = await machines(t, ["a", "b"]);
+test("a stranger at a bridge's name gets only nonces, although it passes them on to a real bridge", async ({ browser, on_end }) => {
+  const chat = await machines(on_end, ["a", "b"]);
   const [a, b] = chat.all;
-  const page = await visit(t, chat.url, "ann");
+  const page = await join_as(browser, chat.url, "ann");
   await worker_is_active(page);
   await b.bridge.kill();
   const seen = [];
@@ -149,7 +136,7 @@ test("a stranger at a bridge's name gets only nonces, although it passes them on
     response.writeHead(200, { "access-control-allow-origin": "*" }).end(await real.text());
   });
   await new Promise((resolve) => stranger.listen(Number(b.address.split(":")[1]), "127.0.0.1", resolve));
-  t.after(() => stranger.close().closeAllConnections());
+  on_end(() => stranger.close().closeAllConnections());
   for (const address of [chat.url, `${a.origin}/`]) await page.context().route(`${address}**`, (route) => route.abort());
 
   await page.reload();
@@ -158,10 +145,9 @@ test("a stranger at a bridge's name gets only nonces, although it passes them on
   assert.deepEqual([...new Set(seen)], ["GET /bridge?nonce undefined"]);
 });
 
-test("an open page and its copy learn of a machine that is added later", async (t) => {
-  const chat = await machines(t, ["a"]);
+test("an open page and its copy learn of a machine that is added later", async ({ browser, on_end }) => {
+  const chat = await machines(on_end, ["a"]);
   const context = await browser.newContext();
-  t.after(() => context.close());
   await context.clock.install();
   const page = await join_in(context, chat.url, "ann");
   await worker_is_active(page);
@@ -176,17 +162,17 @@ test("an open page and its copy learn of a machine that is added later", async (
   await say_and_wait(page, "at the new machine");
 });
 
-test("a person who opens a machine's own name gets the chat, which goes on without that machine", async (t) => {
-  const chat = await machines(t, ["a", "b"]);
-  const page = await visit(t, chat.all[1].origin, "ann");
+test("a person who opens a machine's own name gets the chat, which goes on without that machine", async ({ browser, on_end }) => {
+  const chat = await machines(on_end, ["a", "b"]);
+  const page = await join_as(browser, chat.all[1].origin, "ann");
   await chat.all[1].bridge.kill();
   await say_and_wait(page, "from the side door");
 });
 
-test("after a change of the address, a new tab and a cached page at the former one are led to the new one", async (t) => {
-  const chat = await machines(t, ["a"]);
+test("after a change of the address, a new tab and a cached page at the former one are led to the new one", async ({ browser, on_end }) => {
+  const chat = await machines(on_end, ["a"]);
   const [a] = chat.all;
-  const cached = await visit(t, `${chat.url}#ops`, "ann");
+  const cached = await join_as(browser, `${chat.url}#ops`, "ann");
   await worker_is_active(cached);
   await a.bridge.kill();
   await cached.reload();
@@ -197,6 +183,6 @@ test("after a change of the address, a new tab and a cached page at the former o
   await cached.waitForURL(`${url}#ops`);
   const tab = await cached.context().newPage();
   await tab.goto(`${chat.url}#dev`);
-  assert.equal(tab.url(), `${url}#dev`);
-  await shows(await visit(t, `${url}#ops`, "ben"), ["written at the former address"]);
+  await expect(tab).toHaveURL(`${url}#dev`);
+  await shows(await join_as(browser, `${url}#ops`, "ben"), ["written at the former address"]);
 });

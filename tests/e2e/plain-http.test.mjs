@@ -3,19 +3,22 @@
 
 import assert from "node:assert/strict";
 import { spawnSync } from "node:child_process";
-import { after, before, test } from "node:test";
 
 import { join_as, launch, room_is_open, say, say_and_wait } from "./support/browser.mjs";
 import { can_make_lan, lan } from "./support/lan.mjs";
-import { program, start, until, workspace } from "./support/programs.mjs";
+import { COMMAND_TIMEOUT, program, start, until, workspace } from "./support/programs.mjs";
+import { ALONE, expect, test } from "./support/test.mjs";
 import { accept, PASSWORD } from "./support/welcome.mjs";
 import { article, complaints, enter, figure, in_settings, is, shows, sign_out } from "./support/page-checks.mjs";
 
-const skip = can_make_lan() ? false : "network namespaces need root";
+test.skip(!can_make_lan(), "network namespaces need root");
+
+// Every running Chromium drops its requests when a network interface appears.
+test.describe.configure(ALONE);
+
 let space, office, browser, node, web, url;
 
-before(async () => {
-  if (skip) return;
+test.beforeAll(async () => {
   space = workspace();
   office = lan(space.folder);
   browser = await launch(office.chromium);
@@ -29,7 +32,7 @@ before(async () => {
   url = `http://${web.ready.web}/`;
 });
 
-after(async () => {
+test.afterAll(async () => {
   await browser?.close();
   await web?.kill();
   await node?.kill();
@@ -47,7 +50,7 @@ async function open(page, room) {
   await room_is_open(page);
 }
 
-test("over plain http, two tabs use separate connections and stay in sync", { skip }, async () => {
+test("over plain http, two tabs use separate connections and stay in sync", async () => {
   const first = await join_as(browser, `${url}#plain`, "ann", { colorScheme: "light" });
   const second = await first.context().newPage();
   const seen = [first, second].map(complaints);
@@ -68,7 +71,7 @@ test("over plain http, two tabs use separate connections and stay in sync", { sk
   seen.push(complaints(bob));
   await composer(second).pressSequentially("from the se");
   await bob.getByTestId("typing").getByText("ann is typing").waitFor();
-  await until("the draft follows", async () => (await composer(first).inputValue()) === "from the se");
+  await expect(composer(first)).toHaveValue("from the se");
   await say_and_wait(second, "from the second");
   await say_and_wait(first, "from the first");
   await say(bob, "from bob");
@@ -76,7 +79,7 @@ test("over plain http, two tabs use separate connections and stay in sync", { sk
   for (const page of [first, second, bob]) await shows(page, all);
 
   await in_settings(first, (dialog) => dialog.getByLabel("Theme").selectOption("dark"));
-  await until("the theme follows", async () => (await second.locator("html").getAttribute("data-theme")) === "dark");
+  await expect(second.locator("html")).toHaveAttribute("data-theme", "dark");
   await second.reload();
   await is(second, "online");
   await shows(second, all);
@@ -88,7 +91,7 @@ test("over plain http, two tabs use separate connections and stay in sync", { sk
   await say(bob, "not read yet");
   for (const page of [first, second]) await room_link(page, /plain.*1/).waitFor();
   await room_link(second, "plain").click();
-  await until("it is read in the other", async () => /^elsewhere/.test(await first.title()));
+  await expect(first).toHaveTitle(/^elsewhere/);
 
   await sign_out(second);
   for (const page of [first, second]) await page.getByRole("textbox", { name: "Your name" }).waitFor();
@@ -97,7 +100,7 @@ test("over plain http, two tabs use separate connections and stay in sync", { sk
   await bob.context().close();
 });
 
-test("over plain http, the next tab sends a closed tab's unsent message", { skip }, async () => {
+test("over plain http, the next tab sends a closed tab's unsent message", async () => {
   const first = await join_as(browser, `${url}#kept`, "cid");
   const other = await join_as(browser, `${url}#kept`, "dot");
   process.kill(web.pid, "SIGSTOP");
@@ -118,15 +121,15 @@ test("over plain http, the next tab sends a closed tab's unsent message", { skip
   await other.context().close();
 });
 
-test("in an encrypted network, a command sends a password only if its user names the network too", { skip }, async (t) => {
+test("in an encrypted network, a command sends a password only if its user names the network too", async ({ on_end }) => {
   const network = `${office.server}/30`;
   const up = await start("chat", ["up", "--team", "Acme", "--ports", "0", "--web", `${office.server}:0`, "--encrypted-network", network], space);
-  t.after(up.kill);
+  on_end(up.kill);
   const page = await (await browser.newContext()).newPage();
   await page.goto(`http://${up.ready.web}/${/#code=\w+/.exec(up.output())[0]}`);
   await accept(page, "olga");
   const login = (CHAT_ENCRYPTED_NETWORK) =>
-    spawnSync(program("chat"), ["login", `http://${up.ready.web}`, "--name", "olga"], { env: space.env({ CHAT_ENCRYPTED_NETWORK }), input: PASSWORD, encoding: "utf8" });
+    spawnSync(program("chat"), ["login", `http://${up.ready.web}`, "--name", "olga"], { ...COMMAND_TIMEOUT, env: space.env({ CHAT_ENCRYPTED_NETWORK }), input: PASSWORD, encoding: "utf8" });
   for (const other of ["", "10.8.0.0/24"]) assert.match(login(other).stderr, /not sent.*CHAT_ENCRYPTED_NETWORK/s);
   assert.equal(login(network).status, 0);
 });

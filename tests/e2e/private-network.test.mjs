@@ -2,37 +2,35 @@
 
 import assert from "node:assert/strict";
 import { execFileSync } from "node:child_process";
-import { test } from "node:test";
 
-import { launch } from "./support/browser.mjs";
-import { lasting_address, program, start, until, workspace } from "./support/programs.mjs";
+import { COMMAND_TIMEOUT, lasting_address, program, start, until, workspace } from "./support/programs.mjs";
+import { test } from "./support/test.mjs";
 import { accept } from "./support/welcome.mjs";
 
 const [VPN, LAPTOP, PROXY, OUTSIDER] = ["127.0.0.0/24", "127.0.0.2", "127.0.0.3", "127.0.1.1"];
 
-async function owner_opens_link(t, args) {
+async function owner_opens_link(launch_browser, on_end, args) {
   const [space, address] = [workspace(), await lasting_address()];
   const url = `http://${address.replace("127.0.0.1", "chat.lan")}/`;
   const up = await start("chat", ["up", "--team", "Acme", "--ports", "0", "--web", address, "--public-url", url, ...args], space);
-  const browser = await launch(undefined, ["--host-resolver-rules=MAP chat.lan 127.0.0.1"]);
-  t.after(async () => {
-    await browser.close();
+  const browser = await launch_browser("--host-resolver-rules=MAP chat.lan 127.0.0.1");
+  on_end(async () => {
     await up.kill();
     space.close();
   });
   const page = await (await browser.newContext()).newPage();
   await page.goto(/http\S+#code=\w+/.exec(up.output())[0]);
-  const run = (file, ...words) => execFileSync(file, words, { env: space.env(), stdio: "pipe" }).toString().trim();
+  const run = (file, ...words) => execFileSync(file, words, { ...COMMAND_TIMEOUT, env: space.env(), stdio: "pipe" }).toString().trim();
   return { up, page, address, run };
 }
 
-test("by default, plain http takes no password, and the web app names the ways out", async (t) => {
-  const { page } = await owner_opens_link(t, []);
+test("by default, plain http takes no password, and the web app names the ways out", async ({ launch_browser, on_end }) => {
+  const { page } = await owner_opens_link(launch_browser, on_end, []);
   await page.getByText("tailscale serve, --tls-cert or --encrypted-network").waitFor();
 });
 
-test("in an encrypted network, the owner signs in, and only its clients can use a webhook", async (t) => {
-  const { up, page, address, run } = await owner_opens_link(t, ["--encrypted-network", VPN, "--trusted-proxy", PROXY]);
+test("in an encrypted network, the owner signs in, and only its clients can use a webhook", async ({ launch_browser, on_end }) => {
+  const { up, page, address, run } = await owner_opens_link(launch_browser, on_end, ["--encrypted-network", VPN, "--trusted-proxy", PROXY]);
   await accept(page, "olga");
   const hook = run(program("chat"), "app", "create", "alerts", "--room", "lobby", "--webhook");
   const curl = (...words) => run("curl", "--silent", "--connect-to", `::${address}`, ...words);

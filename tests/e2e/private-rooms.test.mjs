@@ -2,22 +2,20 @@
 // can do.
 
 import assert from "node:assert/strict";
-import { after, afterEach, before, test } from "node:test";
 
 import { press } from "./support/administration.mjs";
 import { join_as, say } from "./support/browser.mjs";
-import { account, article, complaints, enter, is, message_action, new_private_room, room_menu, shows } from "./support/page-checks.mjs";
-import { until } from "./support/programs.mjs";
-import { composer, has_focus, stage } from "./support/stack.mjs";
+import { account, article, complaints, enter, is, message_action, new_private_room, room_menu, shows, WHILE_TOASTS_LAST } from "./support/page-checks.mjs";
+import { composer, stage } from "./support/stack.mjs";
+import { expect, test } from "./support/test.mjs";
 
 const PHONE = { viewport: { width: 375, height: 667 }, hasTouch: true, isMobile: true };
 
 let chat;
-before(async () => {
-  chat = await stage();
+test.beforeAll(async ({ browser }) => {
+  chat = await stage(browser);
 });
-after(() => chat?.close());
-afterEach(() => Promise.all(chat.browser.contexts().map((context) => context.close())));
+test.afterAll(() => chat?.close());
 
 const room_link = (page, name) => page.getByRole("navigation", { name: "Rooms" }).getByRole("link", { name });
 const heading = (page, name) => page.getByRole("heading", { name, level: 1 }).waitFor();
@@ -64,11 +62,9 @@ test("people in a private room talk, and nobody else sees anything of it", async
   const carol = await join_as(chat.browser, chat.url, "carol");
   const seen = [alice, bob, carol].map(complaints);
   await create_room(alice, "leads", ["bob"]);
-  await until("alice can type at once", () => has_focus(composer(alice)));
+  await expect(composer(alice)).toBeFocused();
   await bob.getByText("alice added you to &leads.").waitFor();
-  await until("the composer says who can read", async () =>
-    (await composer(alice).getAttribute("placeholder")).endsWith("&leads, private: 2 people can read this"),
-  );
+  await expect(composer(alice)).toHaveAttribute("placeholder", /&leads, private: 2 people can read this$/);
   await say(alice, "the plan for next year");
   // Bob stays in the lobby, and his list of rooms shows an unread message in the new room.
   await heading(bob, "lobby");
@@ -79,7 +75,7 @@ test("people in a private room talk, and nobody else sees anything of it", async
   await command(carol, "/join &leads");
   await carol.getByRole("dialog").getByText("ask somebody who is in it").waitFor();
   await carol.keyboard.press("Escape");
-  assert.equal(await carol.getByText("leads").count(), 0);
+  await expect(carol.getByText("leads")).toHaveCount(0, WHILE_TOASTS_LAST);
 
   // Before a member adds somebody, the page warns that new members can read all earlier messages.
   await command(alice, "/add carol");
@@ -112,13 +108,13 @@ test("somebody who is taken out of a private room keeps only what they had not s
   // Emil was removed from the room while he was typing. The page must not switch to another room, because he would type
   // the rest of his text into the wrong room.
   await emil.getByText("No room is open.").waitFor();
-  assert.equal(await composer(emil).count(), 0);
-  assert.equal(await emil.getByText("a secret").count(), 0);
+  await expect(composer(emil)).toHaveCount(0);
+  await expect(emil.getByText("a secret")).toHaveCount(0, WHILE_TOASTS_LAST);
   // The page keeps emil's unsent text until he discards it, even after a reload.
   await emil.reload();
   const unsent = emil.getByRole("list", { name: "Unsent texts" });
   await unsent.getByText("half a thought").waitFor();
-  assert.equal(await emil.getByText("a secret").count(), 0);
+  await expect(emil.getByText("a secret")).toHaveCount(0, WHILE_TOASTS_LAST);
   await unsent.getByRole("button", { name: "Copy" }).click();
   await emil.getByText("Copied.").waitFor();
   await unsent.getByRole("button", { name: "Discard" }).click();
@@ -145,16 +141,16 @@ test("a conversation goes on in a private room, with its people and a quote that
   await kim.getByRole("menuitem", { name: "Continue in a private room" }).click();
   const dialog = kim.getByRole("dialog");
   const name = dialog.getByRole("textbox", { name: "Name" });
-  assert.equal(await name.inputValue(), "party-private");
+  await expect(name).toHaveValue("party-private");
   // The page shows the prefix `&` of private rooms in front of the name field, and removes an `&` that the user types.
   await name.fill("");
   await name.pressSequentially("&cake");
-  assert.equal(await name.inputValue(), "cake");
+  await expect(name).toHaveValue("cake");
   await dialog.getByRole("button", { name: "Create room" }).click();
   await lea.getByText("kim added you to &cake.").waitFor();
   await heading(kim, "&cake");
-  assert.equal(await composer(kim).inputValue(), "> lea in #party:\n> who brings the cake?\n\n");
-  assert.equal(await kim.getByRole("article").count(), 0);
+  await expect(composer(kim)).toHaveValue("> lea in #party:\n> who brings the cake?\n\n");
+  await expect(kim.getByRole("article")).toHaveCount(0);
 });
 
 test("an administrator makes a room private, and those who stay go on where they were", async () => {
@@ -176,7 +172,7 @@ test("an administrator makes a room private, and those who stay go on where they
     await heading(page, "&ops");
     await shows(page, ["the password of the switch"]);
   }
-  assert.equal(await composer(gert).inputValue(), "half a thought");
+  await expect(composer(gert)).toHaveValue("half a thought");
   await gert.getByRole("button", { name: "Send" }).click();
   await shows(owner, ["the password of the switch", "half a thought"]);
 

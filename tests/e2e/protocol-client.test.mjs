@@ -2,15 +2,15 @@
 
 import assert from "node:assert/strict";
 import { readFileSync } from "node:fs";
-import { test } from "node:test";
 
 import { bot_chat } from "./support/bot-chat.mjs";
 import { root, until } from "./support/programs.mjs";
+import { test } from "./support/test.mjs";
 
-test("the manual's client of twenty lines reads a room, and answers", async (t) => {
+test("the manual's client of twenty lines reads a room, and answers", async ({ on_end }) => {
   const [, source] = /```python\n(.*?)\n```/s.exec(readFileSync(`${root}/docs/PROTOCOL.md`, "utf8"));
   assert.ok(source.split("\n").length <= 20);
-  const { nodes, ann, run } = await bot_chat(t);
+  const { nodes, ann, run } = await bot_chat(on_end);
   const client = run(["python3", "-u", "-c", source.replace("9001", nodes[1].listen.split(":")[1])]);
   await until("it has joined", () => client.output.includes("joined ops"));
   await ann.send("ping", "ops");

@@ -3,26 +3,26 @@
 import assert from "node:assert/strict";
 import { createRequire } from "node:module";
 import { text } from "node:stream/consumers";
-import { test } from "node:test";
 
 import { press, settings } from "./support/administration.mjs";
-import { FULL_CHROMIUM, HEADLESS_SHELL, room_is_open, say } from "./support/browser.mjs";
+import { room_is_open, say } from "./support/browser.mjs";
 import { account, in_settings } from "./support/page-checks.mjs";
 import { root, until } from "./support/programs.mjs";
 import { push_service } from "./support/push-service.mjs";
 import { article, composer } from "./support/stack.mjs";
 import { DESKTOP, empty_team, room_link, TOUCH_PHONE } from "./support/team.mjs";
+import { expect, test } from "./support/test.mjs";
 
 const { SMTPServer } = createRequire(`${root}/web/package.json`)("smtp-server");
 
 const WAITS = "idle=50,active=300,turn=500,settle=0,room=0,test=0";
 
 /** Starts a chat with ann and bob in #ops, and signs ann in. The headless shell has no notifications. */
-async function ann_and_bob(t, { more_args = [], waits = WAITS, device = DESKTOP, chromium = FULL_CHROMIUM } = {}) {
+async function ann_and_bob(browser, on_end, { more_args = [], waits = WAITS, device = DESKTOP } = {}) {
   const service = await push_service();
-  t.after(service.close);
+  on_end(service.close);
   const node_args = ["--push-allow", "127.0.0.1", "--notify-waits", waits, ...more_args];
-  const team = await empty_team(t, { node_args, chromium, prepare: service.serve });
+  const team = await empty_team(browser, on_end, { node_args, prepare: service.serve });
   (await team.member("ann", "ops")).close();
   const bob = await team.member("bob", "ops");
   const page = await team.sign_in("ann", { ...device, permissions: ["notifications"] }, `${team.url}#lobby`);
@@ -66,15 +66,14 @@ async function worker_controls(context, url) {
       const all = await navigator.locks.request("chat.notifications", () => worker.getNotifications());
       return all.map(({ title, body }) => `${title}: ${body}`).sort();
     });
-  const shows = (expected) =>
-    until(`the browser shows ${expected}`, async () => (assert.deepEqual(await shown(), expected), true));
+  const shows = (expected) => expect.poll(shown).toEqual(expected);
   return { deliver, shows };
 }
 
-test("ann takes the offer and closes the page; a mention is pushed and shown, and its link opens the room", async (t) => {
-  const { service, bob, page, context, url } = await ann_and_bob(t);
+test("ann takes the offer and closes the page; a mention is pushed and shown, and its link opens the room", async ({ full_browser, on_end }) => {
+  const { service, bob, page, context, url } = await ann_and_bob(full_browser, on_end);
   const offer = page.getByRole("region", { name: "Offer of notifications" });
-  assert.equal(await offer.count(), 0);
+  await expect(offer).toHaveCount(0);
   await bob.send("hello", { room: "@ann" });
   await offer.getByText("even when the app is closed").waitFor();
   await room_link(page, /bob/).click();
@@ -103,8 +102,8 @@ test("ann takes the offer and closes the page; a mention is pushed and shown, an
   assert.deepEqual([service.subscriptions.length, service.waiting()], [1, 0]);
 });
 
-test("a test shows the service's answer; after 410 the next start subscribes again, and signing out ends it", async (t) => {
-  const { service, page, bob } = await ann_and_bob(t);
+test("a test shows the service's answer; after 410 the next start subscribes again, and signing out ends it", async ({ full_browser, on_end }) => {
+  const { service, page, bob } = await ann_and_bob(full_browser, on_end);
   await turn_on(page);
   await answers(page, "/notify test", "Browser (127.0.0.1): sent (201 Created)");
   assert.equal((await service.next()).notification.title, "Test");
@@ -146,8 +145,8 @@ test("a test shows the service's answer; after 410 the next start subscribes aga
   await until("the browser has unsubscribed", () => ended()[3]);
 });
 
-test("pushes go on after the chat's key has changed, and after the account was secured", async (t) => {
-  const { service, page } = await ann_and_bob(t);
+test("pushes go on after the chat's key has changed, and after the account was secured", async ({ full_browser, on_end }) => {
+  const { service, page } = await ann_and_bob(full_browser, on_end);
   await turn_on(page);
   await page.evaluate(async () => {
     const cache = await caches.open((await caches.keys()).find((name) => name.endsWith("push")));
@@ -164,17 +163,17 @@ test("pushes go on after the chat's key has changed, and after the account was s
   await page.keyboard.press("Enter");
   await page.getByRole("list", { name: "What was revoked" }).getByText("notifications to a browser").waitFor();
   await page.keyboard.press("Escape");
-  await until("the node has a target again", async () => {
+  await expect(async () => {
     await say(page, "/devices");
     await page.getByText("your password:").waitFor();
     const targets = await page.getByText("notifications to a browser").count();
     await page.keyboard.press("Escape");
-    return targets === 1;
-  });
+    assert.equal(targets, 1);
+  }, "the node has a target again").toPass();
 });
 
-test("the page and the worker replace a lost subscription, and say when they cannot", async (t) => {
-  const { service, bob, page, context, url } = await ann_and_bob(t);
+test("the page and the worker replace a lost subscription, and say when they cannot", async ({ full_browser, on_end }) => {
+  const { service, bob, page, context, url } = await ann_and_bob(full_browser, on_end);
   await turn_on(page);
   await answers(page, "/notify text 1 none", "gets no text of messages");
   const is_pushed = async (index) => {
@@ -188,9 +187,13 @@ test("the page and the worker replace a lost subscription, and say when they can
     await set_visibility(tab, "visible");
   };
   await lose_and_return(page);
-  await until("the page has subscribed again", () =>
-    page.evaluate((endpoint) => localStorage["chat.push"].includes(endpoint), service.subscriptions[1]?.endpoint),
-  );
+  await expect
+    .poll(
+      () =>
+        page.evaluate((endpoint) => localStorage["chat.push"]?.includes(endpoint), service.subscriptions[1]?.endpoint),
+      "the page has subscribed again",
+    )
+    .toBe(true);
   await in_settings(page, is_pushing);
   await is_pushed(1);
 
@@ -216,25 +219,29 @@ test("the page and the worker replace a lost subscription, and say when they can
   await notice.waitFor();
   await opened.getByRole("button", { name: "No, thanks" }).click();
   await notice.waitFor({ state: "detached" });
-  await until("the worker's copy of the token is gone", () => opened.evaluate(async () => !(await caches.has("chat.push"))));
+  await expect
+    .poll(() => opened.evaluate(async () => !(await caches.has("chat.push"))), "the worker's copy of the token is gone")
+    .toBe(true);
 });
 
-test("a phone is offered notifications at once, and its hidden page does not delay them", async (t) => {
+test("a phone is offered notifications at once, and its hidden page does not delay them", async ({ full_browser, on_end }) => {
   const waits = WAITS.replace("active=300", "active=600000");
-  const { service, bob, page } = await ann_and_bob(t, { waits, device: TOUCH_PHONE });
+  const { service, bob, page } = await ann_and_bob(full_browser, on_end, { waits, device: TOUCH_PHONE });
   await page.getByRole("button", { name: "Turn on notifications" }).click();
-  await until("the node has the target", () => page.evaluate(() => localStorage["chat.push"]?.includes("endpoint")));
+  await expect
+    .poll(() => page.evaluate(() => localStorage["chat.push"]?.includes("endpoint")), "the node has the target")
+    .toBe(true);
   await set_visibility(page, "hidden");
   await bob.send("are you there?", { room: "@ann" });
   assert.equal((await service.next()).notification.body, "are you there?");
   await set_visibility(page, "visible");
   await bob.send("welcome back", { room: "@ann" });
-  await until("both messages are counted", async () => (await page.title()).startsWith("(2)"));
+  await expect(page).toHaveTitle(/^\(2\)/);
 });
 
-test("a key after an alert prevents the push; a window that is left open reads nothing", async (t) => {
+test("a key after an alert prevents the push; a window that is left open reads nothing", async ({ full_browser, on_end }) => {
   // Nothing is due until ann is offline.
-  const { service, bob, page } = await ann_and_bob(t, { waits: WAITS.replace("active=300", "active=600000") });
+  const { service, bob, page } = await ann_and_bob(full_browser, on_end, { waits: WAITS.replace("active=300", "active=600000") });
   await turn_on(page);
   const sent = [];
   page.on("websocket", (socket) => socket.on("framesent", ({ payload }) => sent.push(`${payload}`)));
@@ -258,14 +265,14 @@ test("a key after an alert prevents the push; a window that is left open reads n
   assert.equal(service.waiting(), 0);
 });
 
-test("the dialog adds an ntfy topic, and an e-mail address with its code", async (t) => {
+test("the dialog adds an ntfy topic, and an e-mail address with its code", async ({ browser, on_end }) => {
   const mails = [];
   const onData = (stream, _session, done) => void text(stream).then((mail) => (mails.push(mail), done()));
   const smtp = new SMTPServer({ authOptional: true, disabledCommands: ["STARTTLS"], closeTimeout: 1, onData });
   await new Promise((resolve) => smtp.listen(0, "127.0.0.1", resolve));
-  t.after(() => smtp.close());
+  on_end(() => smtp.close());
   const more_args = ["--smtp", `smtp://127.0.0.1:${smtp.server.address().port}`, "--mail-from", "chat@example.org"];
-  const { service, page } = await ann_and_bob(t, { more_args, chromium: HEADLESS_SHELL });
+  const { service, page } = await ann_and_bob(browser, on_end, { more_args });
   await say(page, "/notify");
   const dialog = page.getByRole("dialog", { name: "Notifications" });
   const fill = async (label, value) => {
@@ -287,9 +294,9 @@ test("the dialog adds an ntfy topic, and an e-mail address with its code", async
   await dialog.getByText("1. E-mail").waitFor();
 });
 
-test("an iPhone's tab explains the Home Screen and offers a code, but not again after an answer", async (t) => {
+test("an iPhone's tab explains the Home Screen and offers a code, but not again after an answer", async ({ browser, on_end }) => {
   const userAgent = "Mozilla/5.0 (iPhone; CPU iPhone OS 18_4 like Mac OS X) AppleWebKit/605.1.15 Mobile/15E148";
-  const { bob, page } = await ann_and_bob(t, { device: { ...TOUCH_PHONE, userAgent }, chromium: HEADLESS_SHELL });
+  const { bob, page } = await ann_and_bob(browser, on_end, { device: { ...TOUCH_PHONE, userAgent } });
   await page.getByRole("button", { name: "Show how" }).click();
   await bob.send("@ann look");
   await page.getByRole("dialog").getByText('"Add to Home Screen"').waitFor();
@@ -297,6 +304,6 @@ test("an iPhone's tab explains the Home Screen and offers a code, but not again 
   await page.getByRole("dialog", { name: "Sign in another device" }).waitFor();
   await page.reload();
   await room_is_open(page);
-  await until("the mention is counted", async () => (await page.title()).startsWith("(1)"));
-  assert.equal(await page.getByRole("region", { name: "Offer of notifications" }).count(), 0);
+  await expect(page).toHaveTitle(/^\(1\)/);
+  await expect(page.getByRole("region", { name: "Offer of notifications" })).toHaveCount(0);
 });

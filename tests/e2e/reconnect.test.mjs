@@ -2,27 +2,25 @@
 // hangs, and when the computer has slept.
 
 import assert from "node:assert/strict";
-import { after, before, test } from "node:test";
 
-import { join_as, launch, messages, say, say_and_wait } from "./support/browser.mjs";
+import { join_as, message_rows, say, say_and_wait } from "./support/browser.mjs";
 import { lasting_address, start, until, workspace } from "./support/programs.mjs";
 import { proxy } from "./support/proxy.mjs";
 import { article, connection, is, shows } from "./support/page-checks.mjs";
 import { silentProxy } from "./support/silent-proxy.mjs";
+import { expect, test } from "./support/test.mjs";
 
-let space, browser, node, web, url;
+let space, node, web, url;
 
-before(async () => {
+test.beforeAll(async () => {
   space = workspace();
-  browser = await launch();
   const args = ["--name", "n1", "--listen", "127.0.0.1:0", "--peer", "127.0.0.1:0", "--rate", "0"];
   node = await start("chat-node", [...args, "--data", `${space.folder}/n1`, "--secret-file", space.secret], space);
   web = await bridge(await lasting_address());
   url = `http://${web.ready.web}/`;
 });
 
-after(async () => {
-  await browser?.close();
+test.afterAll(async () => {
   await web?.kill();
   await node?.kill();
   space?.close();
@@ -31,10 +29,9 @@ after(async () => {
 const bridge = (listen) =>
   start("chat-web", ["--listen", listen, "--node", node.ready.nodes[0].listen, "--secret-file", space.secret], space);
 
-const state = (page) => connection(page).getAttribute("data-state");
 const pending = (page, text) => article(page, text).and(page.locator('[data-status="pending"]')).waitFor();
 
-test("an idle page asks nothing, lists a new room by itself, and asks for its open room first after a restart", async () => {
+test("an idle page asks nothing, lists a new room by itself, and asks for its open room first after a restart", async ({ browser }) => {
   const page = await join_as(browser, `${url}#idle`, "al");
   const frames = { sent: [], pongs: 0 };
   page.on("websocket", (socket) => {
@@ -48,7 +45,7 @@ test("an idle page asks nothing, lists a new room by itself, and asks for its op
   const first = types().lastIndexOf("user_join") + 1;
   assert.deepEqual([frames.sent[first].room, types()[first + 1]], ["idle", "unread"]);
 
-  const other = await join_as(browser, `${url}#brand-new`, "bea");
+  await join_as(browser, `${url}#brand-new`, "bea");
   const link = page.getByRole("navigation", { name: "Rooms" }).getByRole("link", { name: "brand-new" });
   await link.waitFor();
   Object.assign(frames, { sent: [], pongs: 0 });
@@ -57,8 +54,6 @@ test("an idle page asks nothing, lists a new room by itself, and asks for its op
   assert.deepEqual(types().filter((type) => type !== "ping" && type !== "browse_rooms"), []);
   await link.hover();
   await link.getByText("1 online").waitFor();
-  await page.context().close();
-  await other.context().close();
 });
 
 // `noticed_s` is the time within which the page must notice that the web bridge hangs. Polling takes longer, because
@@ -67,7 +62,7 @@ for (const [transport, search, up, noticed_s] of [
   ["WebSocket", "", "online", 10],
   ["polling", "?transport=poll", "polling", 25],
 ]) {
-  test(`over ${transport}, offline messages and reactions survive a reload and are sent once`, async () => {
+  test(`over ${transport}, offline messages and reactions survive a reload and are sent once`, async ({ browser }) => {
     const office = await proxy(web.ready.web);
     const room = `kept-${up}`;
     const page = await join_as(browser, `http://${office.address}/${search}#${room}`, `bo-${up}`);
@@ -76,7 +71,7 @@ for (const [transport, search, up, noticed_s] of [
     await shows(other, ["before"]);
     Object.assign(office, { sockets: "refuse", requests: "refuse" });
     office.cut();
-    await until("it is noticed", async () => (await state(page)) !== up);
+    await expect(connection(page)).not.toHaveAttribute("data-state", up);
     await say(page, "meanwhile one");
     await say(page, "meanwhile two");
     await article(page, "before").hover();
@@ -85,42 +80,39 @@ for (const [transport, search, up, noticed_s] of [
     for (const text of ["meanwhile one", "meanwhile two"]) await pending(page, text);
     await page.reload();
     for (const text of ["meanwhile one", "meanwhile two"]) await pending(page, text);
-    assert.equal(await page.getByRole("textbox", { name: "Message" }).inputValue(), "a draft");
+    await expect(page.getByRole("textbox", { name: "Message" })).toHaveValue("a draft");
     Object.assign(office, { sockets: "pass", requests: "pass" });
     await is(page, up, 45_000);
     for (const one of [page, other]) {
       await shows(one, ["before", "meanwhile one", "meanwhile two"]);
       await article(one, "before").getByRole("button", { name: "👍 1" }).waitFor();
     }
-    assert.equal((await messages(other)).length, 3);
-    await page.context().close();
-    await other.context().close();
+    await expect(message_rows(other)).toHaveCount(3);
     office.close();
   });
 
-  test(`over ${transport}, the page reconnects after the bridge restarts`, async () => {
+  test(`over ${transport}, the page reconnects after the bridge restarts`, async ({ browser }) => {
     const room = `again-${up}`;
     const page = await join_as(browser, `${url}${search}#${room}`, `di-${up}`);
     await say(page, "before");
     await shows(page, ["before"]);
     await web.kill();
-    await until("it is noticed", async () => (await state(page)) !== up);
+    await expect(connection(page)).not.toHaveAttribute("data-state", up);
     await say(page, "meanwhile");
     await is(page, "offline");
     web = await bridge(web.ready.web);
     await is(page, up, 45_000);
     await shows(page, ["before", "meanwhile"]);
-    await page.context().close();
   });
 
-  test(`over ${transport}, the page notices a hanging bridge within ${noticed_s} s and reconnects later`, async () => {
+  test(`over ${transport}, the page notices a hanging bridge within ${noticed_s} s and reconnects later`, async ({ browser }) => {
     const room = `still-${up}`;
     const page = await join_as(browser, `${url}${search}#${room}`, `ed-${up}`);
     await say(page, "before");
     await shows(page, ["before"]);
     web.pause();
     try {
-      await until("it is noticed", async () => (await state(page)) !== up, noticed_s * 1000);
+      await expect(connection(page)).not.toHaveAttribute("data-state", up, { timeout: noticed_s * 1000 });
       await say(page, "meanwhile");
       await pending(page, "meanwhile");
     } finally {
@@ -128,11 +120,10 @@ for (const [transport, search, up, noticed_s] of [
     }
     await is(page, up, 45_000);
     await shows(page, ["before", "meanwhile"]);
-    await page.context().close();
   });
 
-  test(`over ${transport}, the page reconnects within seconds after the computer wakes from sleep`, async () => {
-    const sleeper = await launch();
+  test(`over ${transport}, the page reconnects within seconds after the computer wakes from sleep`, async ({ browser, launch_browser }) => {
+    const sleeper = await launch_browser();
     const road = await silentProxy(web.ready.web);
     const room = `slept-${up}`;
     const page = await join_as(sleeper, `http://${road.address}/${search}#${room}`, `flo-${up}`);
@@ -153,8 +144,6 @@ for (const [transport, search, up, noticed_s] of [
     const took_ms = Date.now() - woken_at;
     assert.ok(took_ms < (up === "online" ? 7000 : 20_000), `${took_ms} ms`);
     await is(page, up);
-    await sleeper.close();
-    await other.context().close();
     road.close();
   });
 }

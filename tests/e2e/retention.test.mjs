@@ -2,19 +2,18 @@
 // an incoming webhook.
 
 import assert from "node:assert/strict";
-import { after, afterEach, before, test } from "node:test";
 
 import { administer, credential, press } from "./support/administration.mjs";
 import { join_as, say } from "./support/browser.mjs";
-import { complaints, enter } from "./support/page-checks.mjs";
+import { complaints, enter, WHILE_TOASTS_LAST } from "./support/page-checks.mjs";
 import { article, stage } from "./support/stack.mjs";
+import { expect, QUICK, test } from "./support/test.mjs";
 
 const PHONE = { viewport: { width: 375, height: 667 }, hasTouch: true, isMobile: true };
 
 let chat;
-before(async () => (chat = await stage()));
-after(() => chat?.close());
-afterEach(() => Promise.all(chat.browser.contexts().map((context) => context.close())));
+test.beforeAll(async ({ browser }) => (chat = await stage(browser)));
+test.afterAll(() => chat?.close());
 
 const limit = (page, text = /^kept for/) => page.locator("header").getByText(text, { exact: true });
 const note = (page, text) => page.getByTestId("note").filter({ hasText: text });
@@ -33,7 +32,7 @@ async function assert_readable(page) {
   const label = await limit(page).boundingBox();
   const search = await page.getByRole("button", { name: "Search messages" }).boundingBox();
   assert.ok(label.x + label.width <= search.x, JSON.stringify({ label, search }));
-  assert.ok(await limit(page).evaluate((element) => element.scrollWidth <= element.clientWidth));
+  await expect.poll(() => limit(page).evaluate((element) => element.scrollWidth <= element.clientWidth)).toBe(true);
 }
 
 test("everybody in a room sees its limit, which an operator sets and an owner changes", async () => {
@@ -45,7 +44,7 @@ test("everybody in a room sees its limit, which an operator sets and an owner ch
   await enter(olga, room);
   await say(olga, `/topic ${"deploys, rollbacks and who is on call; ".repeat(5)}`);
   await olga.locator("header").getByText("deploys, rollbacks").waitFor();
-  assert.equal(await limit(olga).count(), 0);
+  await expect(limit(olga)).toHaveCount(0);
 
   chat.people("retain", "30", "--room", room);
   await limit(olga, "kept for 30 days").waitFor();
@@ -65,7 +64,7 @@ test("everybody in a room sees its limit, which an operator sets and an owner ch
   await say(olga, "/retain 7");
   await note(olga, "To keep them, type /retain forever before then.").waitFor();
   await limit(olga, "kept for 7 days").waitFor();
-  assert.equal(await olga.getByText("are kept for 7 days").count(), 1);
+  await expect(olga.getByText("are kept for 7 days")).toHaveCount(1, WHILE_TOASTS_LAST);
   await limit(phone, "kept for 7 days").waitFor();
   await say(olga, "/retain forever");
   await limit(phone).waitFor({ state: "detached" });
@@ -78,7 +77,7 @@ test("everybody in a room sees its limit, which an operator sets and an owner ch
   assert.deepEqual(seen, []);
 });
 
-test("/hook shows an address that posts to the open room", async () => {
+test("/hook shows an address that posts to the open room", QUICK, async () => {
   const page = await join_as(chat.browser, chat.url, "sandra");
   const dialog = page.getByRole("dialog");
   await enter(page, "alerts");
@@ -110,7 +109,7 @@ test("/erase first says what would go, and then takes the person's messages off 
 
   await say(owner, "/erase spammer");
   await owner.getByRole("dialog").getByText("spammer will be banned, and their 2 messages").waitFor();
-  assert.equal(await article(owner, "watches").count(), 2);
+  await expect(article(owner, "watches")).toHaveCount(2);
   await press(owner, "Erase spammer", "Done");
   await article(owner, "watches").first().waitFor({ state: "detached" });
   await article(owner, "please stop").waitFor();

@@ -1,32 +1,23 @@
 // Tests how the page shows the members of a private room: their online status, changes of membership, and the hint that
 // a mentioned user cannot read the room.
 
-import { after, before, test } from "node:test";
-
-import { join_as, launch } from "./support/browser.mjs";
-import { until } from "./support/programs.mjs";
+import { join_as } from "./support/browser.mjs";
 import { scripted } from "./support/scripted-server.mjs";
+import { expect, test } from "./support/test.mjs";
 
 const MIA = { name: "mia", uid: "mia234567" };
 const DORA = { name: "dora", uid: "dora23456" };
 const OLGA = { name: "olga", uid: "olga23456" };
 
-let browser;
-before(async () => (browser = await launch()));
-after(() => browser?.close());
-
 /** Opens the page in the private room `&leads`, in which dora is online. */
-async function open_leads(t, members = [MIA, DORA, OLGA]) {
+async function open_leads(browser, on_end, members = [MIA, DORA, OLGA]) {
   const list = () => ({ type: "user_list_update", room: "&leads", total: 2, members });
   const server = await scripted({
     users: [DORA],
     respond: ({ type, room }) => (type === "who" && room === "&leads" ? list() : undefined),
   });
   const page = await join_as(browser, server.url, "mia");
-  t.after(async () => {
-    await page.context().close();
-    server.close();
-  });
+  on_end(server.close);
   server.say({ type: "joined", room: "&leads" });
   await page.getByRole("navigation", { name: "Rooms" }).getByRole("link", { name: "&leads" }).click();
   await page.getByPlaceholder(`private: ${members.length} people can read this`).waitFor();
@@ -44,14 +35,10 @@ async function open_leads(t, members = [MIA, DORA, OLGA]) {
 
 /** Waits until the room shows this notice, and nothing else. */
 const shows_notice = (page, expected) =>
-  until(`the notice "${expected}"`, async () => {
-    const shown = await page.locator("[role=log] p.remote").allInnerTexts();
-    if (shown.join("\n") === expected) return true;
-    throw new Error(`it shows ${JSON.stringify(shown)}`);
-  });
+  expect(page.locator("[role=log] p.remote")).toHaveText([expected], { useInnerText: true });
 
-test("guests come online and go offline, in private and in open rooms", async (t) => {
-  const { page, come, go } = await open_leads(t);
+test("guests come online and go offline, in private and in open rooms", async ({ browser, on_end }) => {
+  const { page, come, go } = await open_leads(browser, on_end);
   for (const room of ["&leads", "lobby"]) {
     go(DORA, room);
     come(OLGA, room);
@@ -61,8 +48,8 @@ test("guests come online and go offline, in private and in open rooms", async (t
   await shows_notice(page, "dora went offline · olga came online");
 });
 
-test("a private room shows who is a member now, and who is none any more", async (t) => {
-  const { page, set_members, go } = await open_leads(t);
+test("a private room shows who is a member now, and who is none any more", async ({ browser, on_end }) => {
+  const { page, set_members, go } = await open_leads(browser, on_end);
   set_members([MIA, OLGA]);
   go(DORA);
   await shows_notice(page, "dora is not a member any more");
@@ -70,15 +57,15 @@ test("a private room shows who is a member now, and who is none any more", async
   await shows_notice(page, "dora is not a member any more · emil and finn are members now");
 });
 
-test("the composer says that a mentioned person cannot read the room, and a manager can add them", async (t) => {
-  const { page, set_members, come } = await open_leads(t, [MIA, DORA]);
+test("the composer says that a mentioned person cannot read the room, and a manager can add them", async ({ browser, on_end }) => {
+  const { page, set_members, come } = await open_leads(browser, on_end, [MIA, DORA]);
   come(OLGA, "lobby");
   const hint = page.getByText("olga is not in this room and cannot read this.");
   const text = page.getByRole("textbox", { name: "Message" });
   await text.pressSequentially("@dora and @olga: lunch?");
   await hint.waitFor();
   const add = page.getByRole("button", { name: "Add olga…" });
-  await until("only managers can add her", async () => (await add.count()) === 0);
+  await expect(add).toHaveCount(0);
   set_members([{ ...MIA, manager: true }, DORA]);
   await add.click();
   const dialog = page.getByRole("dialog");

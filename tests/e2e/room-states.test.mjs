@@ -1,17 +1,15 @@
 // An owner renames a room, invites an outsider to it and archives it, all in the page.
 
-import assert from "node:assert/strict";
-import { test } from "node:test";
-
 import { administer, credential, press } from "./support/administration.mjs";
 import { say, say_and_wait } from "./support/browser.mjs";
-import { message_action, room_menu } from "./support/page-checks.mjs";
+import { message_action, room_menu, WHILE_TOASTS_LAST } from "./support/page-checks.mjs";
 import { until } from "./support/programs.mjs";
 import { article, composer } from "./support/stack.mjs";
 import { empty_team, PASSWORD, room_link, TOUCH_PHONE } from "./support/team.mjs";
+import { expect, test } from "./support/test.mjs";
 
-test("a room is renamed, shared with an external member, and archived", { timeout: 90_000 }, async (t) => {
-  const team = await empty_team(t);
+test("a room is renamed, shared with an external member, and archived", async ({ browser, on_end }) => {
+  const team = await empty_team(browser, on_end);
   const script = await team.member("olga", "desgin");
   team.people("owner", "olga");
   team.people("invite-only");
@@ -26,7 +24,7 @@ test("a room is renamed, shared with an external member, and archived", { timeou
   await olga.waitForURL(/#design$/);
   await script.send("by the former name");
   await article(olga, "by the former name").waitFor();
-  assert.equal(await composer(olga).inputValue(), "half a thought");
+  await expect(composer(olga)).toHaveValue("half a thought");
 
   await administer(olga, "Invite an external member", "+ design", "Continue", "Create invitation");
   const link = await credential(olga, "Link");
@@ -39,7 +37,7 @@ test("a room is renamed, shared with an external member, and archived", { timeou
   await cleo.getByLabel("New password").fill(PASSWORD);
   await cleo.keyboard.press("Enter");
   await article(cleo, "by the former name").waitFor();
-  assert.doesNotMatch(await cleo.locator("body").textContent(), /lobby/);
+  await expect(cleo.locator("body")).not.toHaveText(/lobby/, WHILE_TOASTS_LAST);
   await olga.getByText("cleo is external and can read this").waitFor();
   await cleo.locator("[data-state=online]").waitFor({ state: "attached" });
   await say_and_wait(cleo, "my phone number");
@@ -57,7 +55,7 @@ test("a room is renamed, shared with an external member, and archived", { timeou
   await olga.getByRole("button", { name: "Unarchive" }).click();
   await composer(cleo).waitFor();
   await article(olga, "my phone number").waitFor({ state: "detached" });
-  assert.equal(await composer(olga).inputValue(), "half a thought");
+  await expect(composer(olga)).toHaveValue("half a thought");
 
   await say(cleo, "/msg olga goodbye");
   await room_link(olga, "cleo").waitFor();

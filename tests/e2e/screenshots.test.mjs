@@ -4,7 +4,6 @@
 
 import assert from "node:assert/strict";
 import { join } from "node:path";
-import { after, before, test } from "node:test";
 
 import { administer, settings } from "./support/administration.mjs";
 import { join_as, say } from "./support/browser.mjs";
@@ -14,6 +13,7 @@ import { each_security_view } from "./support/second-factor.mjs";
 import { article, composer, stage } from "./support/stack.mjs";
 import { account, complaints, enter, new_private_room } from "./support/page-checks.mjs";
 import { DESKTOP, each_team_view, room_link, team_at_work, TOUCH_PHONE } from "./support/team.mjs";
+import { expect, test } from "./support/test.mjs";
 import { each_welcome_view, new_team } from "./support/welcome.mjs";
 
 const TAKES_PICTURES = process.env.CHAT_E2E_PICTURES === "1";
@@ -28,10 +28,10 @@ const SIZES = {
 const SCHEMES = TAKES_PICTURES ? ["light", "dark"] : ["dark"];
 
 let chat;
-before(async () => {
-  chat = await stage();
+test.beforeAll(async ({ browser }) => {
+  chat = await stage(browser);
 });
-after(() => chat?.close());
+test.afterAll(() => chat?.close());
 
 /** Fills a room with a morning's conversation that shows every kind of content. */
 async function morning(mia) {
@@ -85,12 +85,12 @@ async function check_fit(page, what, sizes = Object.keys(SIZES), afterwards = "w
       await page.waitForTimeout(150);
       if (TAKES_PICTURES) await page.screenshot({ path: join(folder, `${what}-${size}-${colorScheme}.png`) });
     }
-    assert.deepEqual(await outside(page), [], `${what}, ${size}`);
+    await expect.poll(() => outside(page), `${what}, ${size}`).toEqual([]);
   }
   await page.setViewportSize(SIZES[afterwards]);
 }
 
-test("the page fits every screen size", { timeout: 240_000 }, async () => {
+test("the page fits every screen size", async () => {
   const entry = await (await chat.browser.newContext()).newPage();
   await entry.goto(chat.url);
   await entry.getByRole("button", { name: "Join" }).waitFor();
@@ -153,7 +153,6 @@ test("the page fits every screen size", { timeout: 240_000 }, async () => {
   await kim.getByRole("toolbar").waitFor();
   await check_fit(kim, "touched-actions", ["phone", "small"]);
   for (const one of others) one.close();
-  await kim.context().close();
 });
 
 test("signing in and out and choosing a password fit every screen size", async () => {
@@ -177,11 +176,9 @@ test("signing in and out and choosing a password fit every screen size", async (
   await other.keyboard.press("Enter");
   await other.getByLabel("Password", { exact: true }).waitFor();
   await check_fit(other, "member", ["wide", "phone", "small"]);
-  await other.context().close();
-  await ina.context().close();
 });
 
-test("private rooms and their dialogs fit every screen size", { timeout: 240_000 }, async () => {
+test("private rooms and their dialogs fit every screen size", async () => {
   const ava = await join_as(chat.browser, chat.url, "ava", { viewport: SIZES.wide });
   const others = [];
   for (const name of ["ulf-of-the-far-too-long-name-xyz", "uma", "uli"]) others.push(await chat.writer(name, "lobby"));
@@ -205,11 +202,10 @@ test("private rooms and their dialogs fit every screen size", { timeout: 240_000
   await dialog.getByRole("button", { name: "Leave permanently" }).click();
   await check_fit(ava, "leave-for-good", ["wide", "small"]);
   for (const one of others) one.close();
-  await ava.context().close();
 });
 
-test("a team's threads, pins, mentions and settings fit the screen", { timeout: 240_000 }, async (t) => {
-  const team = await team_at_work(t);
+test("a team's threads, pins, mentions and settings fit the screen", async ({ browser, on_end }) => {
+  const team = await team_at_work(browser, on_end);
   for (const [size, device] of Object.entries({ wide: DESKTOP, phone: TOUCH_PHONE })) {
     const page = await team.sign_in("maya", device);
     const complained = complaints(page);
@@ -219,18 +215,18 @@ test("a team's threads, pins, mentions and settings fit the screen", { timeout: 
   }
 });
 
-test("the screens of a team's first day fit a desktop and a phone", { timeout: 240_000 }, async (t) => {
+test("the screens of a team's first day fit a desktop and a phone", async ({ browser, on_end }) => {
   for (const [device, sizes] of [[DESKTOP, ["wide"]], [TOUCH_PHONE, ["phone", "small"]]]) {
     const look = (page, what) => check_fit(page, what.replaceAll(" ", "-"), sizes, sizes[0]);
-    await each_welcome_view(await new_team(t), device, look);
+    await each_welcome_view(await new_team(browser, on_end), device, look);
   }
 });
 
-test("the views that protect an account fit a desktop and a phone", { timeout: 240_000 }, (t) =>
-  each_security_view(t, DESKTOP, (page, what) => check_fit(page, what.replaceAll(" ", "-"), ["wide", "phone", "small"])));
+test("the views that protect an account fit a desktop and a phone", ({ browser, on_end }) =>
+  each_security_view(browser, on_end, DESKTOP, (page, what) => check_fit(page, what.replaceAll(" ", "-"), ["wide", "phone", "small"])));
 
-test("the status of a chat that has lost a machine fits every screen size, and so do its alarms", async (t) => {
-  const cluster = await machines(t, ["a", "b", "c"], ["--alarm-minute", "3000"]);
+test("the status of a chat that has lost a machine fits every screen size, and so do its alarms", async ({ on_end }) => {
+  const cluster = await machines(on_end, ["a", "b", "c"], ["--alarm-minute", "3000"]);
   const olga = await owner_in(chat.browser, cluster);
   await administer(olga, "Status");
   await olga.getByRole("list", { name: "Nodes" }).waitFor();
@@ -242,5 +238,4 @@ test("the status of a chat that has lost a machine fits every screen size, and s
   await room_link(olga, "alarms").click();
   await article(olga, "chat machine forget").first().waitFor();
   await check_fit(olga, "alarms", ["wide", "phone"]);
-  await olga.context().close();
 });

@@ -2,12 +2,12 @@
 
 import assert from "node:assert/strict";
 import { readFileSync } from "node:fs";
-import { test } from "node:test";
 
 import { settings } from "./support/administration.mjs";
 import { room_is_open, say } from "./support/browser.mjs";
 import { button, code_field, code_of, give_password, read_setup, type_code } from "./support/second-factor.mjs";
 import { DESKTOP, empty_team, PASSWORD } from "./support/team.mjs";
+import { expect, test } from "./support/test.mjs";
 
 const refusal = (page, text) => page.getByRole("alert").getByText(text).waitFor();
 
@@ -21,8 +21,8 @@ async function follow(team, code, name, password) {
   return page;
 }
 
-test("a member sets it up, signs in with a code by WebSocket and by polling, and turns it off", async (t) => {
-  const team = await empty_team(t);
+test("a member sets it up, signs in with a code by WebSocket and by polling, and turns it off", async ({ browser, on_end }) => {
+  const team = await empty_team(browser, on_end);
   await team.member("maya");
   const page = await team.sign_in("maya");
   await settings(page, "Two-factor authentication");
@@ -52,8 +52,8 @@ test("a member sets it up, signs in with a code by WebSocket and by polling, and
   await page.getByText("It is off.").waitFor();
 });
 
-test("where it is required, an invitation sets it up, and the team's link and a reset link ask for a code", async (t) => {
-  const team = await empty_team(t);
+test("where it is required, an invitation sets it up, and the team's link and a reset link ask for a code", async ({ browser, on_end }) => {
+  const team = await empty_team(browser, on_end);
   const olga = await team.member("olga");
   team.people("owner", "olga");
   await olga.ask({ type: "second_factor_policy", required: true });
@@ -72,13 +72,13 @@ test("where it is required, an invitation sets it up, and the team's link and a 
   const reset = await olga.ask({ type: "ticket", for: "password", user: "tom" });
   const laptop = await follow(team, reset.ticket, null, "coffee at nine");
   await code_field(laptop).waitFor();
-  assert.equal(await laptop.getByRole("alert").innerText(), "");
+  await expect(laptop.getByRole("alert")).toHaveText("", { useInnerText: true });
   await type_code(laptop, recovery[0]);
   await room_is_open(laptop);
 });
 
-test("a member ends one webhook, and then secures her account", async (t) => {
-  const team = await empty_team(t);
+test("a member ends one webhook, and then secures her account", async ({ browser, on_end }) => {
+  const team = await empty_team(browser, on_end);
   const thief = await team.member("maya");
   const hooks = [];
   for (const name of ["backup", "spy"]) hooks.push(await thief.ask({ type: "app", name, rooms: ["lobby"] }));

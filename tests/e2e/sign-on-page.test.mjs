@@ -1,32 +1,27 @@
 // Tests single sign-on in Chromium, with a real provider.
 
 import assert from "node:assert/strict";
-import { after, before, test } from "node:test";
 
-import { join_as, launch, room_is_open, say_and_wait } from "./support/browser.mjs";
+import { join_as, room_is_open, say_and_wait } from "./support/browser.mjs";
 import { account, article, complaints, is } from "./support/page-checks.mjs";
 import { code_of, type_code } from "./support/second-factor.mjs";
 import { days_later, PASSWORD, real_provider, team_chat, visitor } from "./support/sign-on.mjs";
-
-let browser;
-before(async () => (browser = await launch()));
-after(() => browser?.close());
+import { expect, test } from "./support/test.mjs";
 
 const staff = (name) => ({ preferred_username: name, groups: ["staff"] });
 const button = (page, name) => page.getByRole("button", { name, exact: true });
 const sign_on_link = (page) => page.getByRole("link", { name: "Sign in with Acme ID" });
 const is_user = (page, name) => button(page, `${name}: your account`).waitFor();
 
-async function chat_with_provider(t, people, { args = [], ...options } = {}) {
-  const chat = await team_chat(t, options);
-  const provider = await real_provider(t, chat.url, people);
+async function chat_with_provider(on_end, people, { args = [], ...options } = {}) {
+  const chat = await team_chat(on_end, options);
+  const provider = await real_provider(on_end, chat.url, people);
   const bridge = await chat.start_bridge([...chat.options(provider), ...args]);
   return { chat, provider, bridge };
 }
 
-async function open(t, url) {
+async function open(browser, url) {
   const page = await (await browser.newContext({ viewport: { width: 1200, height: 800 } })).newPage();
-  t.after(() => page.context().close());
   await page.goto(url);
   return page;
 }
@@ -41,34 +36,34 @@ async function sign_on(page, who) {
   await at_provider(page, who);
 }
 
-test("alice of the staff follows a link to a message, signs on below a path and writes; bob is refused", async (t) => {
+test("alice of the staff follows a link to a message, signs on below a path and writes; bob is refused", async ({ browser, on_end }) => {
   const people = { 1: staff("alice"), 2: { preferred_username: "<b>bob</b>", groups: ["sales"] } };
-  const { chat } = await chat_with_provider(t, people, { path: "/chat/" });
+  const { chat } = await chat_with_provider(on_end, people, { path: "/chat/" });
   const olga = await chat.client({ name: "olga", password: PASSWORD });
   await olga.expect({ type: "join", room: "ops" });
   const { id } = await olga.send("the plan for Monday", "ops");
 
-  const alice = await open(t, `${chat.url}#message=${id}`);
+  const alice = await open(browser, `${chat.url}#message=${id}`);
   const seen = complaints(alice);
   await sign_on(alice, "1");
   await alice.getByText("This is your first time here").waitFor();
-  assert.equal(await alice.getByLabel("Your name").inputValue(), "alice");
+  await expect(alice.getByLabel("Your name")).toHaveValue("alice");
   await button(alice, "Join").click();
   await article(alice, "the plan for Monday").waitFor();
   await say_and_wait(alice, "I have read it");
-  assert.deepEqual((await alice.context().cookies(chat.url)).map(({ name }) => name), []);
+  await expect.poll(async () => (await alice.context().cookies(chat.url)).map(({ name }) => name)).toEqual([]);
   assert.deepEqual(seen, []);
 
-  const bob = await open(t, chat.url);
+  const bob = await open(browser, chat.url);
   await sign_on(bob, "2");
   await bob.getByRole("alert").getByText("Your account <b>bob</b> is not allowed").waitFor();
   assert.doesNotMatch(chat.command("signon"), /bob/);
 });
 
-test("a new member takes the proposal for her full name, and lands in the owner's rooms, also on her next device", async (t) => {
-  const { chat } = await chat_with_provider(t, { 1: staff("nh1042") });
+test("a new member takes the proposal for her full name, and lands in the owner's rooms, also on her next device", async ({ browser, on_end }) => {
+  const { chat } = await chat_with_provider(on_end, { 1: staff("nh1042") });
   chat.command("team", "rooms", "general", "ops");
-  const page = await open(t, chat.url);
+  const page = await open(browser, chat.url);
   await sign_on(page, "1");
   await page.getByText("This is your first time here").waitFor();
   await page.getByLabel("Your name").fill("Noor Haddad");
@@ -79,15 +74,15 @@ test("a new member takes the proposal for her full name, and lands in the owner'
   await say_and_wait(page, "hello");
   await article(page, "hello").getByText("Noor Haddad").waitFor();
 
-  const phone = await open(t, chat.url);
+  const phone = await open(browser, chat.url);
   await sign_on(phone, "1");
   await phone.getByRole("heading", { name: "general", level: 1 }).waitFor();
   await article(phone, "hello").waitFor();
 });
 
-test("a member opens #terminal, links her account by its password, and gets a code for the terminal", async (t) => {
-  const { chat } = await chat_with_provider(t, { 1: staff("alice") }, { members: ["alice"] });
-  const page = await open(t, `${chat.url}#terminal`);
+test("a member opens #terminal, links her account by its password, and gets a code for the terminal", async ({ browser, on_end }) => {
+  const { chat } = await chat_with_provider(on_end, { 1: staff("alice") }, { members: ["alice"] });
+  const page = await open(browser, `${chat.url}#terminal`);
   await at_provider(page, "1");
   await page.getByText("Somebody here has this name").waitFor();
   await button(page, "I have an account already").click();
@@ -104,12 +99,12 @@ test("a member opens #terminal, links her account by its password, and gets a co
   await is_user(page, "alice");
 });
 
-test("linking an account with two-factor authentication needs a code, and the password only once", async (t) => {
-  const { chat } = await chat_with_provider(t, { 1: staff("alice") }, { members: ["alice"] });
+test("linking an account with two-factor authentication needs a code, and the password only once", async ({ browser, on_end }) => {
+  const { chat } = await chat_with_provider(on_end, { 1: staff("alice") }, { members: ["alice"] });
   const alice = await chat.client({ name: "alice", password: PASSWORD });
   const { setup } = await alice.expect({ type: "second_factor", action: "begin" });
   await alice.expect({ type: "second_factor", action: "on", setup: setup.id, code: code_of(setup.key), password: PASSWORD });
-  const page = await open(t, chat.url);
+  const page = await open(browser, chat.url);
   await sign_on(page, "1");
   await button(page, "I have an account already").click();
   await page.getByLabel("Password", { exact: true }).fill(PASSWORD);
@@ -120,11 +115,10 @@ test("linking an account with two-factor authentication needs a code, and the pa
   await is_user(page, "alice");
 });
 
-test("a guest keeps his name, and another person's sign-on in his browser asks first", async (t) => {
-  const { chat } = await chat_with_provider(t, { 1: staff("gustav"), 2: staff("dora") }, { is_open: true });
+test("a guest keeps his name, and another person's sign-on in his browser asks first", async ({ browser, on_end }) => {
+  const { chat } = await chat_with_provider(on_end, { 1: staff("gustav"), 2: staff("dora") }, { is_open: true });
   await visitor(chat.url).sign_on("2", { name: "dora" });
   const page = await join_as(browser, chat.url, "gus");
-  t.after(() => page.context().close());
   await account(page, "Set a password");
   await sign_on(page, "1");
   await button(page, "I am gus").click();
@@ -141,13 +135,13 @@ test("a guest keeps his name, and another person's sign-on in his browser asks f
   await is_user(page, "dora");
 });
 
-test("carol is reminded, runs out when alice signs on, and comes back with her devices and rooms", async (t) => {
+test("carol is reminded, runs out when alice signs on, and comes back with her devices and rooms", async ({ browser, on_end }) => {
   const people = { 1: staff("alice"), 3: staff("carol") };
-  const { chat } = await chat_with_provider(t, people, { args: ["--signon-days", "5"] });
+  const { chat } = await chat_with_provider(on_end, people, { args: ["--signon-days", "5"] });
   const { token } = await visitor(chat.url).sign_on("3", { name: "carol" });
   await (await chat.client({ token })).expect({ type: "create", room: "&leads" });
 
-  const page = await open(t, chat.url);
+  const page = await open(browser, chat.url);
   await sign_on(page, "3");
   await room_is_open(page);
   await chat.node.stop();
@@ -163,7 +157,7 @@ test("carol is reminded, runs out when alice signs on, and comes back with her d
   await page.waitForURL(/#lobby$/);
   await is(page, "online");
   await say_and_wait(page, "back again");
-  assert.equal(await bar.count(), 0);
+  await expect(bar).toHaveCount(0);
   await page.getByRole("navigation", { name: "Rooms" }).getByRole("link", { name: /leads/ }).waitFor();
   await (await chat.client({ token })).expect({ type: "join", room: "&leads" });
 
@@ -171,8 +165,8 @@ test("carol is reminded, runs out when alice signs on, and comes back with her d
   assert.match((await visitor(chat.url).sign_on("3")).message, /has banned you from this chat/);
 });
 
-test("while the provider is down, everybody stays in after the limit, and the button says what is wrong", async (t) => {
-  const { chat, provider, bridge } = await chat_with_provider(t, { 1: staff("alice") });
+test("while the provider is down, everybody stays in after the limit, and the button says what is wrong", async ({ browser, on_end }) => {
+  const { chat, provider, bridge } = await chat_with_provider(on_end, { 1: staff("alice") });
   const { token } = await visitor(chat.url).sign_on("1", { name: "alice" });
   provider.stop();
   await Promise.all([bridge.stop(), chat.node.stop()]);
@@ -181,7 +175,7 @@ test("while the provider is down, everybody stays in after the limit, and the bu
   const { ticket } = await (await chat.client({ token })).expect({ type: "ticket", for: "device" });
   await chat.client({ ticket });
 
-  const page = await open(t, chat.url);
+  const page = await open(browser, chat.url);
   await sign_on_link(page).click();
   await page.getByRole("alert").getByText("the provider at localhost cannot be reached").waitFor();
   await page.getByLabel("Your name").fill("olga");
@@ -190,11 +184,10 @@ test("while the provider is down, everybody stays in after the limit, and the bu
   await is_user(page, "olga");
 });
 
-test("without single sign-on there is no button, and #terminal is a room", async (t) => {
-  const chat = await team_chat(t, { is_open: true });
+test("without single sign-on there is no button, and #terminal is a room", async ({ browser, on_end }) => {
+  const chat = await team_chat(on_end, { is_open: true });
   await chat.start_bridge([]);
   assert.equal((await fetch(`${chat.url}signon`)).status, 404);
   const page = await join_as(browser, `${chat.url}#terminal`, "gus");
-  t.after(() => page.context().close());
   await page.getByRole("heading", { name: /terminal/ }).waitFor();
 });

@@ -6,18 +6,18 @@ import { createHmac, generateKeyPairSync, sign } from "node:crypto";
 import { mkdirSync, readFileSync } from "node:fs";
 import { get } from "node:http";
 import { dirname } from "node:path";
-import { test } from "node:test";
 
 import { lasting_address, root, until } from "./support/programs.mjs";
 import { body_of, CLIENT_SECRET, PASSWORD, real_provider, serve, team_chat, visitor } from "./support/sign-on.mjs";
+import { test } from "./support/test.mjs";
 
 const staff = (name, ...groups) => ({ preferred_username: name, groups: ["staff", ...groups] });
 const NOT_STARTED = /did not begin in this browser/;
 
-test("each step may be at another bridge, and the result gives one token, to the chat's own page", async (t) => {
-  const chat = await team_chat(t, { path: "/chat/" });
+test("each step may be at another bridge, and the result gives one token, to the chat's own page", async ({ on_end }) => {
+  const chat = await team_chat(on_end, { path: "/chat/" });
   const many = Array.from({ length: 500 }, (_, n) => `a-group-with-a-long-name-${n}`);
-  const provider = await real_provider(t, chat.url, { 1: staff("alice", ...many) });
+  const provider = await real_provider(on_end, chat.url, { 1: staff("alice", ...many) });
   await chat.start_bridge(chat.options(provider));
   const second = await chat.start_bridge(chat.options(provider), { at: "127.0.0.1:0" });
   assert.equal((await (await fetch(`${chat.url}signon`)).json()).label, "Acme ID");
@@ -39,9 +39,9 @@ test("each step may be at another bridge, and the result gives one token, to the
   assert.match((await alice.finish()).message, NOT_STARTED);
 });
 
-test("a member who signs on for the first time lands in the rooms that the owner chose", async (t) => {
-  const chat = await team_chat(t);
-  await chat.start_bridge(chat.options(await real_provider(t, chat.url, { 1: staff("alice") })));
+test("a member who signs on for the first time lands in the rooms that the owner chose", async ({ on_end }) => {
+  const chat = await team_chat(on_end);
+  await chat.start_bridge(chat.options(await real_provider(on_end, chat.url, { 1: staff("alice") })));
   const olga = await chat.client({ name: "olga", password: PASSWORD });
   await olga.expect({ type: "set_team", rooms: ["general", "ops"] });
   await olga.expect({ type: "join", room: "random" });
@@ -51,9 +51,9 @@ test("a member who signs on for the first time lands in the rooms that the owner
   assert.deepEqual(own.map(({ room }) => room).sort(), ["general", "ops"]);
 });
 
-test("a wrong slash in the issuer, two tabs and a first try with the wrong account all end in the chat", async (t) => {
-  const chat = await team_chat(t);
-  const provider = await real_provider(t, chat.url, { 1: staff("alice"), 2: { preferred_username: "private" } });
+test("a wrong slash in the issuer, two tabs and a first try with the wrong account all end in the chat", async ({ on_end }) => {
+  const chat = await team_chat(on_end);
+  const provider = await real_provider(on_end, chat.url, { 1: staff("alice"), 2: { preferred_username: "private" } });
   await chat.start_bridge(chat.options({ issuer: `${provider.issuer}/` }));
   const alice = visitor(chat.url);
   assert.match((await alice.sign_on("2")).message, /choose another account/);
@@ -69,10 +69,10 @@ test("a wrong slash in the issuer, two tabs and a first try with the wrong accou
   assert.equal((await chat.session((await elsewhere.finish({ name: "alice" })).token)).user, "alice");
 });
 
-test("only her password links alice's account, and the link outlasts a new name at the provider", async (t) => {
-  const chat = await team_chat(t, { members: ["alice"] });
+test("only her password links alice's account, and the link outlasts a new name at the provider", async ({ on_end }) => {
+  const chat = await team_chat(on_end, { members: ["alice"] });
   const people = { 1: staff("alice"), 66: staff("alice") };
-  await chat.start_bridge(chat.options(await real_provider(t, chat.url, people)));
+  await chat.start_bridge(chat.options(await real_provider(on_end, chat.url, people)));
   const olga = await chat.client({ name: "olga", password: PASSWORD });
   await olga.send("between us", "@alice");
   const body = JSON.stringify({ type: "user_join", name: "alice", password: PASSWORD });
@@ -93,11 +93,11 @@ test("only her password links alice's account, and the link outlasts a new name 
   assert.match(JSON.stringify(conversation), /between us/);
 });
 
-test("each sign-on sets the rank by the group, the audit log says why, and an owner stays one", async (t) => {
-  const chat = await team_chat(t);
+test("each sign-on sets the rank by the group, the audit log says why, and an owner stays one", async ({ on_end }) => {
+  const chat = await team_chat(on_end);
   const admins = "cn=admins,dc=example";
   const people = { 1: staff("alice", "dc=example"), 9: staff("olga") };
-  const provider = await real_provider(t, chat.url, people);
+  const provider = await real_provider(on_end, chat.url, people);
   await chat.start_bridge([...chat.options(provider), "--signon-admin", `groups=${admins}`]);
   const rank = async (who, choice) => (await chat.session((await visitor(chat.url).sign_on(who, choice)).token)).rank;
 
@@ -122,8 +122,8 @@ function import_people(chat, users) {
   chat.command("import", "slack", folder);
 }
 
-test("with --signon-claim, only a verified address of one active, unclaimed person claims them", async (t) => {
-  const chat = await team_chat(t);
+test("with --signon-claim, only a verified address of one active, unclaimed person claims them", async ({ on_end }) => {
+  const chat = await team_chat(on_end);
   import_people(chat, [
     ["ann", "ann@example.org"],
     ["bob", "bob@example.org"],
@@ -139,7 +139,7 @@ test("with --signon-claim, only a verified address of one active, unclaimed pers
     first: having("Ann"),
     second: having("ann"),
   };
-  const provider = await real_provider(t, chat.url, people);
+  const provider = await real_provider(on_end, chat.url, people);
   const unasked = await chat.start_bridge(chat.options(provider));
   assert.equal((await visitor(chat.url).sign_on("first")).name, "new");
   await unasked.stop();
@@ -159,11 +159,11 @@ test("with --signon-claim, only a verified address of one active, unclaimed pers
   );
 });
 
-test("--signon-external makes an external member for as long as the rule matches", async (t) => {
-  const chat = await team_chat(t);
+test("--signon-external makes an external member for as long as the rule matches", async ({ on_end }) => {
+  const chat = await team_chat(on_end);
   const people = { 1: { preferred_username: "cleo", groups: ["contractors", "admins"] } };
   const rules = ["--signon-external", "groups=contractors", "--signon-admin", "groups=admins"];
-  await chat.start_bridge([...chat.options(await real_provider(t, chat.url, people)), ...rules]);
+  await chat.start_bridge([...chat.options(await real_provider(on_end, chat.url, people)), ...rules]);
   const olga = await chat.client({ name: "olga", password: PASSWORD });
   for (const room of ["design", "finance"]) await olga.expect({ type: "join", room });
   const { token } = await visitor(chat.url).sign_on("1", { name: "cleo" });
@@ -189,9 +189,9 @@ test("--signon-external makes an external member for as long as the rule matches
   assert.match(chat.command("audit-log"), /by --signon-external/);
 });
 
-test("dora signs on for the first time on both sides of a partition, and is one person afterwards", async (t) => {
-  const chat = await team_chat(t);
-  const provider = await real_provider(t, chat.url, { 4: staff("dora") });
+test("dora signs on for the first time on both sides of a partition, and is one person afterwards", async ({ on_end }) => {
+  const chat = await team_chat(on_end);
+  const provider = await real_provider(on_end, chat.url, { 4: staff("dora") });
   const [at, peer1, peer2] = [await lasting_address(), await lasting_address(), await lasting_address()];
   const start_n1 = () => chat.start_node({ peer: peer1, args: ["--join", peer2] });
   const start_n2 = () => chat.start_node({ name: "n2", at, peer: peer2, args: ["--join", peer1] });
@@ -221,7 +221,7 @@ test("dora signs on for the first time on both sides of a partition, and is one 
 });
 
 /** A provider that signs everybody in as alice at once, and changes its answers by `self.lie`. */
-async function lying_provider(t) {
+async function lying_provider(on_end) {
   const new_key = (kid) => ({ kid, ...generateKeyPairSync("rsa", { modulusLength: 2048 }) });
   const encode = (part) => Buffer.from(JSON.stringify(part)).toString("base64url");
   const self = { lie: {}, key: new_key("first"), new_key, key_loads: 0 };
@@ -238,7 +238,7 @@ async function lying_provider(t) {
     };
     return `${text}.${signers[header.alg]().toString("base64url")}`;
   };
-  const { port } = await serve(t, async (request, response) => {
+  const { port } = await serve(on_end, async (request, response) => {
     const { pathname, searchParams: query } = new URL(request.url, self.issuer);
     const json = (body, status = 200) => response.writeHead(status).end(JSON.stringify(body));
     if (pathname === "/auth") {
@@ -271,9 +271,9 @@ async function lying_provider(t) {
   return Object.assign(self, { issuer: `http://127.0.0.1:${port}` });
 }
 
-test("no lie of a provider gives a token, and its new key works without a restart", async (t) => {
-  const chat = await team_chat(t);
-  const provider = await lying_provider(t);
+test("no lie of a provider gives a token, and its new key works without a restart", async ({ on_end }) => {
+  const chat = await team_chat(on_end);
+  const provider = await lying_provider(on_end);
   await chat.start_bridge(chat.options(provider));
   const sign_on = (lie) => {
     provider.lie = lie;
@@ -312,13 +312,13 @@ test("no lie of a provider gives a token, and its new key works without a restar
   assert.equal(provider.key_loads, 2);
 });
 
-test("behind Caddy its header signs alice on, and from anybody else it does nothing", async (t) => {
-  const chat = await team_chat(t);
+test("behind Caddy its header signs alice on, and from anybody else it does nothing", async ({ on_end }) => {
+  const chat = await team_chat(on_end);
   const secret = "what only the proxy knows";
   const options = ["--signon-header", "Remote-User", "--signon-groups-header", "Remote-Groups"];
   options.push("--signon-proxy-secret-file", chat.file("proxy-secret", secret), "--signon-allow", "groups=staff");
   await chat.start_bridge([...options, "--trusted-proxy", "127.0.0.1"]);
-  const login = await serve(t, (request, response) => {
+  const login = await serve(on_end, (request, response) => {
     const [, name] = /user=(\w+)/.exec(request.headers.cookie ?? "") ?? [];
     const groups = name === "alice" ? "ops, staff" : "sales";
     response.writeHead(name ? 200 : 401, name ? { "Remote-User": name, "Remote-Groups": groups } : {}).end();
@@ -334,7 +334,7 @@ test("behind Caddy its header signs alice on, and from anybody else it does noth
     .replace("header_up", "header_up X-Forwarded-Proto https\nheader_up");
   const config = ["--adapter", "caddyfile", "--config", chat.file("Caddyfile", `{\nadmin off\n}\n${site}`)];
   const caddy = spawn("caddy", ["run", ...config], { env: chat.env({ CHAT_PROXY_SECRET: secret }), stdio: "ignore" });
-  t.after(() => caddy.kill("SIGKILL"));
+  on_end(() => caddy.kill("SIGKILL"));
   const url = `http://${address}/`;
   await until("Caddy serves the page", async () => (await fetch(`${url}signon`)).ok);
 

@@ -5,7 +5,6 @@
 
 import assert from "node:assert/strict";
 import { dirname } from "node:path";
-import { after, describe, test } from "node:test";
 import { setTimeout as sleep } from "node:timers/promises";
 
 import { open_script } from "../../bench/day/clients/script.mjs";
@@ -14,14 +13,19 @@ import { CLIENT_CLASSES } from "../../bench/day/crowd.mjs";
 import { histories, RETENTION_DAYS } from "../../bench/day/history.mjs";
 import { Servers } from "../../bench/day/servers.mjs";
 import { Random } from "../../bench/day/texts.mjs";
-import { program, until, workspace } from "./support/programs.mjs";
+import { program, workspace } from "./support/programs.mjs";
 import { real_page, real_terminal } from "./support/recorded-clients.mjs";
+import { expect, test } from "./support/test.mjs";
 
 const version = { name: "tested", programs: dirname(program("chat")), is_released: false };
 
-const cache = workspace();
-after(cache.close);
-const [history] = await histories({ people: 6, messages: 2000, boots: 60, is_plain: true }, [version], cache.folder);
+let cache, history;
+
+test.beforeAll(async () => {
+  cache = workspace();
+  [history] = await histories({ people: 6, messages: 2000, boots: 60, is_plain: true }, [version], cache.folder);
+});
+test.afterAll(() => cache.close());
 
 /** A step lasts this long at least, because a client sends a read marker once a second at most. */
 const STEP_MS = 1600;
@@ -74,17 +78,18 @@ const STORY = {
   "nothing happens": () => sleep(22_000),
 };
 
-describe("the benchmark's clients", { concurrency: true }, () => {
-  test("the simulated page asks what the real one asks", (t) => compare(t, "page", real_page));
-  test("the simulated terminal client asks what the real one asks", (t) => compare(t, "terminal", real_terminal));
+test.describe("the benchmark's clients", () => {
+  test("the simulated page asks what the real one asks", ({ browser, on_end }) =>
+    compare(on_end, "page", (options) => real_page(browser, options)));
+  test("the simulated terminal client asks what the real one asks", ({ on_end }) => compare(on_end, "terminal", real_terminal));
 });
 
-async function compare(t, kind, open_real) {
+async function compare(on_end, kind, open_real) {
   const open_simulated = ({ node, bridge, ...options }) => {
     const { address } = kind === "page" ? bridge : node;
     return new CLIENT_CLASSES[kind]({ ...options, address, random: new Random(1), tally: new Tally() });
   };
-  const [real, simulated] = [await stage(t, open_real), await stage(t, open_simulated)];
+  const [real, simulated] = [await stage(on_end, open_real), await stage(on_end, open_simulated)];
   const copies = [0, 0];
   const marking_steps = [0, 0];
   for (const [step, act] of Object.entries(STORY)) {
@@ -92,7 +97,7 @@ async function compare(t, kind, open_real) {
     await Promise.all([act(real), act(simulated)]);
     await sleep(STEP_MS);
     const check = () => assert.deepEqual(shapes(simulated.requests, step), shapes(real.requests, step));
-    await t.test(step, () => until(step, () => (check(), true), 20_000).catch(check));
+    await test.step(step, () => expect(check).toPass({ timeout: 20_000 }));
     for (const [at, { requests }] of [real, simulated].entries()) {
       copies[at] += requests.filter(({ type, after }) => type === "offline_copy" && !after).length;
       if (requests.some(({ type }) => READ_MARKERS.includes(type))) marking_steps[at]++;
@@ -104,9 +109,9 @@ async function compare(t, kind, open_real) {
 }
 
 /** Starts a chat with a client of the first person, and a session of the second. */
-async function stage(t, open_client) {
+async function stage(on_end, open_client) {
   const servers = new Servers(version.programs);
-  t.after(() => servers.close());
+  on_end(() => servers.close());
   const node = await servers.start_node("n1", { copy_of: history.data });
   const bridge = await servers.start_bridge(node);
   const [{ name }, second] = history.team.people;

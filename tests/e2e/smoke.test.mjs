@@ -2,23 +2,21 @@
 // test kills one of the nodes.
 
 import assert from "node:assert/strict";
-import { after, before, test } from "node:test";
 
-import { join_as, launch, messages, say } from "./support/browser.mjs";
+import { join_as, message_rows, messages, say } from "./support/browser.mjs";
 import { count, lasting_address, program, start, until, workspace } from "./support/programs.mjs";
+import { expect, QUICK, test } from "./support/test.mjs";
 import { terminals } from "./support/tmux.mjs";
 
-let space, tmux, browser;
+let space, tmux;
 const running = [];
 
-before(async () => {
+test.beforeAll(async () => {
   space = workspace();
   tmux = terminals(space);
-  browser = await launch();
 });
 
-after(async () => {
-  await browser?.close();
+test.afterAll(async () => {
   tmux?.close();
   await Promise.all(running.map((program) => program.kill()));
   space?.close();
@@ -32,7 +30,7 @@ async function node(name, { listen = "127.0.0.1:0", peer = "127.0.0.1:0", join =
   return { ...started, ...started.ready.nodes[0] };
 }
 
-test("a terminal, a browser and a telnet talk through different nodes, and a killed node loses nothing", async () => {
+test("a terminal, a browser and a telnet talk through different nodes, and a killed node loses nothing", QUICK, async ({ browser }) => {
   const n1 = await node("n1", { listen: await lasting_address(), peer: await lasting_address() });
   const n2 = await node("n2", { join: [n1.peer] });
   const web = await start(
@@ -56,7 +54,7 @@ test("a terminal, a browser and a telnet talk through different nodes, and a kil
   const everybody_shows = async (text) => {
     await telnet.shows(text);
     await tui.shows(text);
-    await until(`the browser shows ${text}`, async () => (await messages(page)).some((m) => m.text.includes(text)));
+    await expect(message_rows(page).filter({ hasText: text })).toHaveCount(1);
   };
   telnet.say("one from the telnet");
   await everybody_shows("one from the telnet");
@@ -69,7 +67,7 @@ test("a terminal, a browser and a telnet talk through different nodes, and a kil
   await n1.kill();
   tui.say("four, said into the outage");
   await say(page, "five, from the browser meanwhile");
-  await until("the browser shows four", async () => (await messages(page)).some((m) => m.text.includes("four, said")));
+  await expect(message_rows(page).filter({ hasText: "four, said" })).toHaveCount(1);
   await tui.shows("five, from the browser meanwhile");
   tui.say("/whoami");
   await tui.shows("connection to n2");
@@ -85,7 +83,7 @@ test("a terminal, a browser and a telnet talk through different nodes, and a kil
     return true;
   });
   again.say("six, after the return");
-  await until("the browser shows six", async () => (await messages(page)).some((m) => m.text.includes("six, after")));
+  await expect(message_rows(page).filter({ hasText: "six, after" })).toHaveCount(1);
   await tui.shows("six, after the return");
 
   const said = ["one from", "two from", "three from", "four, said", "five, from", "six, after"];

@@ -1,24 +1,23 @@
 // Tests OpenSSH's client in tmux beside a browser: both write, and the page signs the SSH key out.
 
 import assert from "node:assert/strict";
-import { test } from "node:test";
 
 import { settings } from "./support/administration.mjs";
-import { join_as, launch, say } from "./support/browser.mjs";
+import { join_as, say } from "./support/browser.mjs";
 import { article } from "./support/page-checks.mjs";
 import { workspace } from "./support/programs.mjs";
 import { ssh_chat } from "./support/ssh.mjs";
+import { QUICK, test } from "./support/test.mjs";
 import { terminals } from "./support/tmux.mjs";
 
 const PASSWORD = "tea at four";
 const PROMPT = "belongs to somebody with a password";
 
-test("a member's key signs in over SSH until the page signs that device out", async (t) => {
+test("a member's key signs in over SSH until the page signs that device out", QUICK, async ({ browser, on_end }) => {
   const space = workspace();
-  const [chat, browser, tmux] = [await ssh_chat(space), await launch(), terminals(space)];
-  t.after(async () => {
+  const [chat, tmux] = [await ssh_chat(space), terminals(space)];
+  on_end(async () => {
     tmux.close();
-    await browser.close();
     await chat.stop();
     space.close();
   });

@@ -1,17 +1,17 @@
 // Sentences that are typed while the composer has no focus write text, and do nothing else.
 
 import assert from "node:assert/strict";
-import { test } from "node:test";
 
 import { say } from "./support/browser.mjs";
 import { room_menu } from "./support/page-checks.mjs";
 import { article, composer } from "./support/stack.mjs";
 import { empty_team, room_link } from "./support/team.mjs";
+import { expect, test } from "./support/test.mjs";
 
-test("typing outside the composer", { timeout: 120_000 }, async (t) => {
+test("typing outside the composer", async ({ browser, on_end }) => {
   let sent = [];
   const record = (socket) => socket.on("framesent", ({ payload }) => sent.push(JSON.parse(payload)));
-  const team = await empty_team(t, { prepare: (context) => context.on("page", (page) => page.on("websocket", record)) });
+  const team = await empty_team(browser, on_end, { prepare: (context) => context.on("page", (page) => page.on("websocket", record)) });
   await team.member("olga", "ops");
   const bo = await team.member("bo", "ops");
   team.people("owner", "olga");
@@ -19,7 +19,10 @@ test("typing outside the composer", { timeout: 120_000 }, async (t) => {
   const page = await team.sign_in("olga");
   await room_link(page, "ops").click();
   await page.locator("[data-state=online]").waitFor();
-  t.beforeEach(() => (sent = []));
+  const step = (title, body) => {
+    sent = [];
+    return test.step(title, body);
+  };
   const sent_of = (...types) => sent.filter(({ type }) => types.includes(type));
   const click = (name) => page.getByRole("button", { name, exact: true }).click();
   const use_tool = async (name) => {
@@ -31,7 +34,7 @@ test("typing outside the composer", { timeout: 120_000 }, async (t) => {
     await page.locator("article[data-status=sent]", { hasText: text }).first().waitFor();
   };
 
-  await t.test("presses no button after a click", async () => {
+  await step("presses no button after a click", async () => {
     for (const name of ["React with thumbs up", "Delete", "More actions"]) {
       await use_tool(name === "Delete" ? "More actions" : name);
       if (name === "Delete") await page.getByRole("menuitem", { name }).click();
@@ -50,7 +53,7 @@ test("typing outside the composer", { timeout: 120_000 }, async (t) => {
     );
   });
 
-  await t.test("keeps the slash of a command", async () => {
+  await step("keeps the slash of a command", async () => {
     const openers = [() => page.keyboard.press("Control+/"), () => click("Keys and formats"), () => say(page, "/help")];
     for (const [n, open] of [...openers, () => click("More for this room")].entries()) {
       await open();
@@ -65,13 +68,13 @@ test("typing outside the composer", { timeout: 120_000 }, async (t) => {
     );
   });
 
-  await t.test("confirms no dialog, and posts no part of the text", async () => {
+  await step("confirms no dialog, and posts no part of the text", async () => {
     for (const open of [() => room_menu(page, "Archive…"), () => say(page, "/ban bo"), () => say(page, "/app ci off")]) {
       await open();
       await page.getByRole("dialog").waitFor();
       await page.keyboard.type("/msg bo a secret\nyes do it\n");
       await click("Close");
-      assert.equal(await composer(page).inputValue(), "");
+      await expect(composer(page)).toHaveValue("");
     }
     await room_menu(page, "Archive…");
     await page.getByRole("dialog").waitFor();
@@ -80,7 +83,7 @@ test("typing outside the composer", { timeout: 120_000 }, async (t) => {
     assert.ok(sent_of("admin_change").every(({ confirm }) => !confirm));
   });
 
-  await t.test("stays in a thread", async () => {
+  await step("stays in a thread", async () => {
     await use_tool("Reply in thread");
     const thread = page.getByRole("complementary", { name: "Thread" });
     await thread.getByText("the runbook").click({ position: { x: 5, y: 5 } });
@@ -89,7 +92,7 @@ test("typing outside the composer", { timeout: 120_000 }, async (t) => {
     await click("Close thread");
   });
 
-  await t.test("leaves the keyboard a way to confirm", async () => {
+  await step("leaves the keyboard a way to confirm", async () => {
     await room_menu(page, "Archive…");
     await page.getByRole("dialog").waitFor();
     for (const key of ["x", "Shift+Tab", "Space"]) await page.keyboard.press(key);

@@ -2,17 +2,16 @@
 // the others.
 
 import assert from "node:assert/strict";
-import { after, afterEach, before, test } from "node:test";
 
-import { join_as, launch, messages, room_is_open, say, say_and_wait, show_all } from "./support/browser.mjs";
-import { lasting_address, start, until, workspace } from "./support/programs.mjs";
-import { article, complaints, connection, enter, figure, in_settings, is, shows, sign_out } from "./support/page-checks.mjs";
+import { join_as, messages, room_is_open, say, say_and_wait, show_all } from "./support/browser.mjs";
+import { lasting_address, start, workspace } from "./support/programs.mjs";
+import { article, complaints, connection, enter, in_settings, is, shows, sign_out } from "./support/page-checks.mjs";
+import { expect, test } from "./support/test.mjs";
 
-let space, browser, node, web, url;
+let space, node, web, url;
 
-before(async () => {
+test.beforeAll(async () => {
   space = workspace();
-  browser = await launch();
   const args = [
     "--name",
     "n1",
@@ -32,16 +31,11 @@ before(async () => {
   url = `http://${web.ready.web}/`;
 });
 
-after(async () => {
-  await browser?.close();
+test.afterAll(async () => {
   await web?.kill();
   await node?.kill();
   space?.close();
 });
-
-afterEach(() =>
-  Promise.all(browser.contexts().map((context) => context.close())),
-);
 
 const bridge = (listen) =>
   start(
@@ -67,7 +61,7 @@ async function another(page, search = "") {
 }
 
 /** Opens the page with the room in its URL, and logs in as `name`. */
-async function in_room(name, room, options) {
+async function in_room(browser, name, room, options) {
   const page = await join_as(browser, `${url}#${room}`, name, options);
   await page.getByRole("heading", { name: room }).waitFor();
   return page;
@@ -76,22 +70,19 @@ async function in_room(name, room, options) {
 const composer = (page) => page.getByRole("textbox", { name: "Message" });
 const room_link = (page, name) =>
   page.getByRole("navigation", { name: "Rooms" }).getByRole("link", { name });
-const theme = (page) => page.locator("html").getAttribute("data-theme");
-test("two tabs of one browser are one user and show the same messages", async () => {
-  const first = await in_room("ann", "two");
+
+test("two tabs of one browser are one user and show the same messages", async ({ browser }) => {
+  const first = await in_room(browser, "ann", "two");
   const second = await another(first);
   const seen = [first, second].map(complaints);
-  const bob = await in_room("bob", "two");
+  const bob = await in_room(browser, "bob", "two");
   await say_and_wait(second, "from the second");
   await say_and_wait(first, "from the first");
   await say(bob, "from bob");
   for (const page of [first, second, bob])
     await shows(page, ["from the second", "from the first", "from bob"]);
   // Both tabs belong to one user: the list of people shows this user once, and closing a tab does not count as leaving.
-  assert.equal(
-    await bob.getByRole("list", { name: "People" }).getByText("ann").count(),
-    1,
-  );
+  await expect(bob.getByRole("list", { name: "People" }).getByText("ann")).toHaveCount(1);
   await second.close();
   await say(first, "after closing");
   await shows(bob, [
@@ -100,14 +91,14 @@ test("two tabs of one browser are one user and show the same messages", async ()
     "from bob",
     "after closing",
   ]);
-  assert.equal(await bob.getByText(/ann (joined|left)/).count(), 0);
+  await expect(bob.getByText(/ann (joined|left)/)).toHaveCount(0);
   assert.deepEqual(seen.flat(), []);
 });
 
-test("closing tabs while all of them send loses and repeats no message", async () => {
-  const pages = [await in_room("cid", "five")];
+test("closing tabs while all of them send loses and repeats no message", async ({ browser }) => {
+  const pages = [await in_room(browser, "cid", "five")];
   for (let i = 0; i < 4; i++) pages.push(await another(pages[0]));
-  const reader = await in_room("dot", "five");
+  const reader = await in_room(browser, "dot", "five");
   for (const page of [...pages, reader]) await show_all(page);
   const said = [];
   for (let round = 0; pages.length > 1; round++) {
@@ -136,92 +127,60 @@ test("closing tabs while all of them send loses and repeats no message", async (
     const late = `round ${round} late`;
     await say(pages[0], late);
     said.push(late);
-    await until("all of it is there", async () => {
-      const shown = (await messages(reader))
-        .map((m) => m.text.split("\n"))
-        .flat();
+    await expect(async () => {
+      const shown = (await messages(reader)).map((m) => m.text.split("\n")).flat();
       assert.deepEqual(
         said.filter((text) => !shown.includes(text)),
         [],
       );
-      return true;
-    });
+    }, "all of it is there").toPass();
   }
   for (const page of [...pages, reader]) {
-    await until("each is there once, and sent", async () => {
-      const shown = (await messages(page)).filter((m) =>
-        m.text.includes("round "),
-      );
+    await expect(async () => {
+      const shown = (await messages(page)).filter((m) => m.text.includes("round "));
       assert.deepEqual(
-        said.map((text) =>
-          shown
-            .filter((m) => m.text.split("\n").includes(text))
-            .map((m) => m.status),
-        ),
+        said.map((text) => shown.filter((m) => m.text.split("\n").includes(text)).map((m) => m.status)),
         said.map(() => ["sent"]),
       );
       assert.equal(new Set(shown.map((m) => m.id)).size, said.length);
-      return true;
-    });
+    }, "each is there once, and sent").toPass();
   }
 });
 
-test("theme, sound, drafts, rooms and read messages are synchronized between tabs", async () => {
-  const first = await in_room("eli", "follow", { colorScheme: "light" });
+test("theme, sound, drafts, rooms and read messages are synchronized between tabs", async ({ browser }) => {
+  const first = await in_room(browser, "eli", "follow", { colorScheme: "light" });
   const second = await another(first);
   await in_settings(first, (dialog) => dialog.getByLabel("Theme").selectOption("dark"));
-  await until(
-    "the theme follows",
-    async () => (await theme(second)) === "dark",
-  );
+  await expect(second.locator("html")).toHaveAttribute("data-theme", "dark");
   await in_settings(second, (dialog) => dialog.getByRole("checkbox", { name: "Sound" }).check());
   await in_settings(first, (dialog) => dialog.getByRole("checkbox", { name: "Sound", checked: true }).waitFor());
 
   await composer(first).pressSequentially("a thought, half");
-  await until(
-    "the draft follows",
-    async () => (await composer(second).inputValue()) === "a thought, half",
-  );
+  await expect(composer(second)).toHaveValue("a thought, half");
   // When a draft arrives from the other tab, the cursor keeps its position in the text.
   await composer(second).evaluate(
     (area) => (area.focus(), area.setSelectionRange(2, 2)),
   );
   await composer(first).pressSequentially(" and more");
-  await until(
-    "the draft follows",
-    async () =>
-      (await composer(second).inputValue()) === "a thought, half and more",
-  );
-  assert.deepEqual(
-    await composer(second).evaluate((area) => [
-      area.selectionStart,
-      area.selectionEnd,
-    ]),
-    [2, 2],
-  );
+  await expect(composer(second)).toHaveValue("a thought, half and more");
+  await expect
+    .poll(() => composer(second).evaluate((area) => [area.selectionStart, area.selectionEnd]))
+    .toEqual([2, 2]);
   await composer(second).press("Enter");
-  await until(
-    "the draft is gone",
-    async () => (await composer(first).inputValue()) === "",
-  );
+  await expect(composer(first)).toHaveValue("");
   await shows(first, ["a thought, half and more"]);
 
   await enter(second, "follow-2");
   await room_link(first, "follow-2").waitFor();
-  assert.equal(
-    await first.getByRole("heading", { name: "follow", exact: true }).count(),
-    1,
-  );
-  const fae = await in_room("fae", "follow-2");
+  await expect(first.getByRole("heading", { name: "follow", exact: true })).toHaveCount(1);
+  const fae = await in_room(browser, "fae", "follow-2");
   await room_link(second, "follow").first().click();
   await second.getByRole("heading", { name: "follow", exact: true }).waitFor();
   await say(fae, "not read yet");
   for (const page of [first, second])
     await room_link(page, /follow-2.*1/).waitFor();
   await room_link(second, "follow-2").click();
-  await until("it is read in the other tab", async () =>
-    /^follow /.test(await first.title()),
-  );
+  await expect(first).toHaveTitle(/^follow /);
   await second.getByRole("button", { name: "Set a topic" }).click();
   await second.getByRole("textbox", { name: "Topic" }).fill("the same for all");
   await second.keyboard.press("Enter");
@@ -230,11 +189,11 @@ test("theme, sound, drafts, rooms and read messages are synchronized between tab
   await say(second, "/leave");
   // Only the rooms that the user is not in say how many people are online.
   await room_link(first, "follow-2").filter({ hasText: "online" }).waitFor();
-  assert.equal(await room_link(first, "follow-2").count(), 1);
+  await expect(room_link(first, "follow-2")).toHaveCount(1);
 });
 
-test("only the tab that was last used plays the notification sound", async () => {
-  const first = await in_room("gil", "sounds");
+test("only the tab that was last used plays the notification sound", async ({ browser }) => {
+  const first = await in_room(browser, "gil", "sounds");
   const second = await another(first);
   const third = await another(first);
   const tabs = [first, second, third];
@@ -252,21 +211,21 @@ test("only the tab that was last used plays the notification sound", async () =>
     Promise.all(tabs.map((page) => page.evaluate(() => globalThis.tones)));
   await in_settings(first, (dialog) => dialog.getByRole("checkbox", { name: "Sound" }).check());
   // Switching the sound on plays it once. It consists of two tones.
-  await until("a sample is heard", async () => (await tones())[0] === 2);
+  await expect.poll(async () => (await tones())[0], "a sample is heard").toBe(2);
   await first.evaluate(() => (globalThis.tones = 0));
   for (const page of tabs)
     await in_settings(page, (dialog) => dialog.getByRole("checkbox", { name: "Sound", checked: true }).waitFor());
   await second.getByRole("heading", { name: "sounds" }).click();
   await enter(second, "elsewhere");
-  const hue = await in_room("hue", "sounds");
+  const hue = await in_room(browser, "hue", "sounds");
   await say(hue, "listen");
   for (const page of [first, third]) await article(page, "listen").waitFor();
-  await until("it is heard", async () => (await tones())[1] === 2);
-  assert.deepEqual(await tones(), [0, 2, 0]);
+  await expect.poll(async () => (await tones())[1], "it is heard").toBe(2);
+  await expect.poll(tones).toEqual([0, 2, 0]);
 });
 
-test("unsent messages of a closed tab are shown and sent by another tab", async () => {
-  const first = await in_room("ian", "left-over");
+test("unsent messages of a closed tab are shown and sent by another tab", async ({ browser }) => {
+  const first = await in_room(browser, "ian", "left-over");
   const second = await another(first);
   const third = await another(first);
   await web.kill();
@@ -285,25 +244,17 @@ test("unsent messages of a closed tab are shown and sent by another tab", async 
   web = await bridge(web.ready.web);
   await is(third, "online");
   await shows(third, ["written in the first", "written in the second"]);
-  assert.equal(
-    await third.evaluate(
-      () =>
-        Object.keys(localStorage).filter((key) => key.includes("deed")).length,
-    ),
-    0,
-  );
+  await expect
+    .poll(() => third.evaluate(() => Object.keys(localStorage).filter((key) => key.includes("deed")).length))
+    .toBe(0);
 });
 
-test("all tabs reconnect after the bridge restarts", async () => {
-  const first = await in_room("jan", "restart");
+test("all tabs reconnect after the bridge restarts", async ({ browser }) => {
+  const first = await in_room(browser, "jan", "restart");
   const pages = [first, await another(first), await another(first)];
   await web.stop();
   for (const page of pages)
-    await until(
-      "it is noticed",
-      async () =>
-        (await connection(page).getAttribute("data-state")) !== "online",
-    );
+    await expect(connection(page)).not.toHaveAttribute("data-state", "online");
   web = await bridge(web.ready.web);
   for (const page of pages) await is(page, "online");
   for (const [n, page] of pages.entries()) {
@@ -315,7 +266,7 @@ test("all tabs reconnect after the bridge restarts", async () => {
   for (const page of pages) await shows(page, ["back 0", "back 1", "back 2"]);
 });
 
-test("signing in or out in one tab affects all tabs", async () => {
+test("signing in or out in one tab affects all tabs", async ({ browser }) => {
   const context = await browser.newContext();
   const [first, second] = [await context.newPage(), await context.newPage()];
   for (const page of [first, second]) await page.goto(url);
@@ -342,13 +293,13 @@ test("signing in or out in one tab affects all tabs", async () => {
     .waitFor();
 });
 
-test("a polling tab shares messages and the theme with other tabs", async () => {
-  const first = await in_room("nat", "mixed", { colorScheme: "light" });
+test("a polling tab shares messages and the theme with other tabs", async ({ browser }) => {
+  const first = await in_room(browser, "nat", "mixed", { colorScheme: "light" });
   const second = await another(first, "?transport=poll");
   await say_and_wait(second, "polled");
   await say(first, "not polled");
   for (const page of [first, second])
     await shows(page, ["polled", "not polled"]);
   await in_settings(second, (dialog) => dialog.getByLabel("Theme").selectOption("dark"));
-  await until("the theme follows", async () => (await theme(first)) === "dark");
+  await expect(first.locator("html")).toHaveAttribute("data-theme", "dark");
 });

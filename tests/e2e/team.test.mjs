@@ -1,14 +1,13 @@
 // Tests a team's day in the page: unread messages, calls, threads, pins, links, conversations and members.
 
 import assert from "node:assert/strict";
-import { test } from "node:test";
 
 import { credential } from "./support/administration.mjs";
 import { say } from "./support/browser.mjs";
 import { complaints, in_settings, room_menu } from "./support/page-checks.mjs";
-import { until } from "./support/programs.mjs";
-import { article, composer, has_focus } from "./support/stack.mjs";
+import { article, composer } from "./support/stack.mjs";
 import { DESKTOP, empty_team, room_link, show_rooms, team_at_work, TOUCH_PHONE } from "./support/team.mjs";
+import { expect, test } from "./support/test.mjs";
 
 const heading = (page, name) => page.getByRole("heading", { name, level: 1 }).waitFor();
 const in_room = (page, text) => page.getByRole("log").locator("article", { has: page.locator(".message-text", { hasText: text }) });
@@ -19,8 +18,8 @@ async function message_menu(page, text, item) {
   await page.getByRole("menuitem", { name: item, exact: true }).click();
 }
 
-test("a room opens at its first unread message, and all devices agree on what is unread", async (t) => {
-  const team = await empty_team(t);
+test("a room opens at its first unread message, and all devices agree on what is unread", async ({ browser, on_end }) => {
+  const team = await empty_team(browser, on_end);
   await team.member("maya", "dev");
   const ivo = await team.member("ivo", "dev");
   for (let n = 1; n <= 80; n++) await ivo.send(`news ${n}.`);
@@ -30,8 +29,10 @@ test("a room opens at its first unread message, and all devices agree on what is
   await room_link(phone, "dev 80 unread").waitFor();
 
   await laptop.getByRole("button", { name: "Next unread" }).click();
-  await until("the first unread message is in view", async () => (await in_room(laptop, "news 1.").boundingBox())?.y > 0);
-  assert.ok(await has_focus(composer(laptop)));
+  await expect
+    .poll(async () => (await in_room(laptop, "news 1.").boundingBox())?.y, "the first unread message is in view")
+    .toBeGreaterThan(0);
+  await expect(composer(laptop)).toBeFocused();
   await ivo.send("news 81, for @maya");
   await room_link(phone, "dev @1 mention of you").waitFor();
   // The number falls as soon as the messages on the screen count as read.
@@ -48,8 +49,8 @@ test("a room opens at its first unread message, and all devices agree on what is
   assert.deepEqual(complained, []);
 });
 
-test("calls arrive from all rooms, and one view lists them", async (t) => {
-  const team = await team_at_work(t);
+test("calls arrive from all rooms, and one view lists them", async ({ browser, on_end }) => {
+  const team = await team_at_work(browser, on_end);
   const maya = await team.sign_in("maya");
   for (const name of ["incident @", "dev 2 unread", "ops @1", "ivo, lena 1 unread", "noor 1 unread"]) await room_link(maya, name).waitFor();
   await maya.getByRole("button", { name: "Dismiss ops" }).click();
@@ -73,16 +74,16 @@ test("calls arrive from all rooms, and one view lists them", async (t) => {
   await people.getByRole("button", { name: "Lena Berg on call" }).waitFor();
   team.lena.close();
   await people.getByRole("button", { name: /^Lena.*offline/ }).waitFor();
-  assert.equal(await maya.getByRole("log").getByText(/offline|left/).count(), 0);
+  await expect(maya.getByRole("log").getByText(/offline|left/)).toHaveCount(0);
 });
 
-test("a thread has its own composer, and its replies stay out of the room", async (t) => {
-  const team = await team_at_work(t);
+test("a thread has its own composer, and its replies stay out of the room", async ({ browser, on_end }) => {
+  const team = await team_at_work(browser, on_end);
   const maya = await team.sign_in("maya", DESKTOP, `${team.url}#incident`);
   await maya.getByRole("button", { name: /2 replies.*Lena Berg and ivo/ }).click();
   const thread = maya.getByRole("complementary", { name: "Thread" });
   await thread.getByText("roll back").waitFor();
-  assert.equal(await thread.locator("article").count(), 3);
+  await expect(thread.locator("article")).toHaveCount(3);
   await maya.keyboard.type("Agreed");
   await maya.keyboard.press("Enter");
   await article(thread, "Agreed").and(maya.locator("[data-status=sent]")).waitFor();
@@ -94,15 +95,15 @@ test("a thread has its own composer, and its replies stay out of the room", asyn
   await maya.keyboard.press("Escape");
   await thread.waitFor({ state: "detached" });
 
-  assert.equal(await in_room(maya, /roll back|since noon|Agreed/).count(), 0);
+  await expect(in_room(maya, /roll back|since noon|Agreed/)).toHaveCount(0);
   await team.ivo.send("One more thing", { reply_to: (await team.lena.send("And the cache?")).id });
   await in_room(maya, "And the cache?").getByRole("button", { name: "1 reply" }).waitFor();
   await in_room(maya, "One more thing").waitFor({ state: "detached" });
   await room_link(maya, /^incident$/).waitFor();
 });
 
-test("a pin is listed from the heading, and a link opens its message after signing in", async (t) => {
-  const team = await team_at_work(t);
+test("a pin is listed from the heading, and a link opens its message after signing in", async ({ browser, on_end }) => {
+  const team = await team_at_work(browser, on_end);
   const maya = await team.sign_in("maya", { ...DESKTOP, permissions: ["clipboard-read", "clipboard-write"] }, `${team.url}#incident`);
   await maya.getByRole("button", { name: "Pinned messages" }).click();
   const pins = maya.getByRole("complementary", { name: "Pinned messages" });
@@ -116,7 +117,7 @@ test("a pin is listed from the heading, and a link opens its message after signi
   for (let n = 0; n < 60; n++) await team.ivo.send(`later ${n}`);
   const noor = await team.sign_in("noor", DESKTOP, link);
   await heading(noor, "incident");
-  await until("the message has the focus", () => has_focus(in_room(noor, "Which version")));
+  await expect(in_room(noor, "Which version")).toBeFocused();
 
   await room_link(maya, "dev").click();
   await say(maya, `see ${link}`);
@@ -124,8 +125,8 @@ test("a pin is listed from the heading, and a link opens its message after signi
   await heading(maya, "incident");
 });
 
-test("picking people finds their conversation again, and the switcher finds who is offline", async (t) => {
-  const team = await team_at_work(t);
+test("picking people finds their conversation again, and the switcher finds who is offline", async ({ browser, on_end }) => {
+  const team = await team_at_work(browser, on_end);
   const maya = await team.sign_in("maya", TOUCH_PHONE);
   await show_rooms(maya);
   await maya.getByRole("button", { name: "New direct message" }).tap();
@@ -136,7 +137,7 @@ test("picking people finds their conversation again, and the switcher finds who 
 
   await say(maya, "/msg ivo,nobody hello");
   await maya.getByTestId("note").getByText("nobody").waitFor();
-  assert.equal(await composer(maya).inputValue(), "/msg ivo,nobody hello");
+  await expect(composer(maya)).toHaveValue("/msg ivo,nobody hello");
   await say(maya, "/msg ivo,noor hello");
   await heading(maya, "ivo, noor");
   await in_room(maya, "hello").and(maya.locator('[data-status="sent"]')).waitFor();
@@ -144,16 +145,16 @@ test("picking people finds their conversation again, and the switcher finds who 
   const noor = await team.sign_in("noor");
   await room_link(noor, "ivo, maya 1 unread").waitFor();
   team.lena.close();
-  await until("lena is found, offline", async () => {
+  await expect(async () => {
     await noor.reload();
     await noor.getByRole("button", { name: "Jump to…" }).click();
     await noor.getByRole("combobox").fill("lena");
-    return /lena.*offline/s.test(await noor.getByRole("option").first().innerText());
-  });
+    await expect(noor.getByRole("option").first()).toHaveText(/lena.*offline/s, { timeout: 1000 });
+  }, "lena is found, offline").toPass();
 });
 
-test("the settings follow the user, and an app's messages are marked", async (t) => {
-  const team = await team_at_work(t);
+test("the settings follow the user, and an app's messages are marked", async ({ browser, on_end }) => {
+  const team = await team_at_work(browser, on_end);
   const [laptop, other] = [await team.sign_in("maya"), await team.sign_in("maya")];
   await in_settings(laptop, async (dialog) => {
     await dialog.getByRole("button", { name: "Account" }).click();
@@ -172,8 +173,8 @@ test("the settings follow the user, and an app's messages are marked", async (t)
   await in_room(other, "Disk is full").getByText("app", { exact: true }).waitFor();
 });
 
-test("an open list of mentions drops a private room's text after an expulsion, and after a ban", async (t) => {
-  const team = await empty_team(t);
+test("an open list of mentions drops a private room's text after an expulsion, and after a ban", async ({ browser, on_end }) => {
+  const team = await empty_team(browser, on_end);
   const ivo = await team.member("ivo");
   (await team.member("maya")).close();
   for (const room of ["&leads", "&pay"]) {

@@ -2,26 +2,25 @@
 // ignores the highest bit of each typed byte when it looks for its command keys. So it mistakes the last byte of “
 // (0x9C) for Ctrl+\ (0x1C), and the first such line arrives damaged.
 
-import { after, before, test } from "node:test";
-
 import { start, workspace } from "./support/programs.mjs";
+import { QUICK, test } from "./support/test.mjs";
 import { terminals } from "./support/tmux.mjs";
 
 let space, tmux, node;
 
-before(async () => {
+test.beforeAll(async () => {
   space = workspace();
   tmux = terminals(space);
   node = await start("chat-node", ["0", "--data", `${space.folder}/n1`, "--secret-file", space.secret], space);
 });
 
-after(async () => {
+test.afterAll(async () => {
   tmux?.close();
   await node?.kill();
   space?.close();
 });
 
-test("the node switches telnet to 8-bit text after a damaged line", async () => {
+test("the node switches telnet to 8-bit text after a damaged line", QUICK, async () => {
   const [host, port] = node.ready.nodes[0].listen.split(":");
   const telnet = tmux.open(["telnet", host, port]);
   await telnet.shows("Connected to");

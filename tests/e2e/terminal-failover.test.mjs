@@ -3,24 +3,22 @@
 // last message.
 
 import assert from "node:assert/strict";
-import { execFileSync } from "node:child_process";
-import { after, before, test } from "node:test";
 
-import { join_as, launch, messages, say } from "./support/browser.mjs";
-import { count, lasting_address, program, start, until, workspace } from "./support/programs.mjs";
+import { join_as, message_rows, say } from "./support/browser.mjs";
+import { count, lasting_address, program, run_chat, start, until, workspace } from "./support/programs.mjs";
+import { tcp_client } from "./support/tcp-client.mjs";
+import { expect, test } from "./support/test.mjs";
 import { terminals } from "./support/tmux.mjs";
 
-let space, tmux, browser;
+let space, tmux;
 const running = [];
 
-before(async () => {
+test.beforeAll(async () => {
   space = workspace();
   tmux = terminals(space);
-  browser = await launch();
 });
 
-after(async () => {
-  await browser?.close();
+test.afterAll(async () => {
   tmux?.close();
   await Promise.all(running.map((program) => program.kill()));
   space?.close();
@@ -36,15 +34,12 @@ async function node(name, { listen = "127.0.0.1:0", peer = "127.0.0.1:0", join =
 
 /** Returns the texts of the messages in the lobby, as the node at this address has stored them. */
 const stored = (at) =>
-  execFileSync(program("chat"), ["tail", "--node", at, "--name", "script", "--room", "lobby", "--json", "-n", "500"], {
-    env: space.env(),
-    encoding: "utf8",
-  })
+  run_chat(["tail", "--node", at, "--name", "script", "--room", "lobby", "--json", "-n", "500"], space.env())
     .split("\n")
     .filter((line) => line !== "")
     .map((line) => JSON.parse(line).text);
 
-test("a killed node, a resize and a quit lose and repeat no message", async () => {
+test("a killed node, a resize and a quit lose and repeat no message", async ({ browser }) => {
   const n1 = await node("n1");
   const n2 = await node("n2", { listen: await lasting_address(), peer: await lasting_address(), join: [n1.peer] });
   const web = await start("chat-web", ["--listen", "127.0.0.1:0", "--node", n2.listen, "--secret-file", space.secret], space);
@@ -56,8 +51,7 @@ test("a killed node, a resize and a quit lose and repeat no message", async () =
   await ann.shows("connected to n1");
   await ben.shows("connected to n1");
   const page = await join_as(browser, `http://${web.ready.web}/`, "bea");
-  const page_shows = (text) =>
-    until(`the browser shows ${text}`, async () => (await messages(page)).some((m) => m.text.includes(text)));
+  const page_shows = (text) => expect(message_rows(page).filter({ hasText: text })).toHaveCount(1);
 
   ann.say("one, from a terminal");
   await ben.shows("one, from a terminal");
@@ -76,9 +70,9 @@ test("a killed node, a resize and a quit lose and repeat no message", async () =
   await page_shows("three, into the outage");
 
   // Ann reads the history: neither new messages nor a new window size changes her scroll position.
-  for (let i = 0; i < 120; i++) {
-    execFileSync(program("chat"), ["send", "--node", n2.listen, "--name", "script", "--room", "lobby", `line ${i} ${"and words ".repeat(i % 9)}`], { env: space.env() });
-  }
+  const writer = await tcp_client(n2.listen, { name: "writer" }, "lobby");
+  for (let i = 0; i < 120; i++) await writer.send(`line ${i} ${"and words ".repeat(i % 9)}`);
+  writer.close();
   await ann.shows("line 119 ");
   for (let i = 0; i < 3; i++) {
     ann.press("PageUp");

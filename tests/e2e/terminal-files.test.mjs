@@ -2,16 +2,20 @@
 
 import assert from "node:assert/strict";
 import { writeFileSync } from "node:fs";
-import { after, test } from "node:test";
 
 import { count, program, start, until, workspace } from "./support/programs.mjs";
+import { test } from "./support/test.mjs";
 import { terminals } from "./support/tmux.mjs";
 
-const space = workspace();
-const tmux = terminals(space);
+let space, tmux;
 const nodes = [];
 
-after(async () => {
+test.beforeAll(() => {
+  space = workspace();
+  tmux = terminals(space);
+});
+
+test.afterAll(async () => {
   tmux.close();
   await Promise.all(nodes.map((node) => node.kill()));
   space.close();

@@ -1,19 +1,18 @@
 // The terminal client without a server: what it still shows, and what it leaves on the disk.
 
 import assert from "node:assert/strict";
-import { execFileSync } from "node:child_process";
 import { existsSync, readdirSync, readFileSync, rmSync, statSync, writeFileSync } from "node:fs";
 import { dirname, join } from "node:path";
-import { test } from "node:test";
 
-import { program, until } from "./support/programs.mjs";
+import { program, run_chat, until } from "./support/programs.mjs";
 import { empty_team, PASSWORD } from "./support/team.mjs";
+import { test } from "./support/test.mjs";
 import { terminals } from "./support/tmux.mjs";
 
 /** Signs ann in. Her client shows the lobby, and has stored the runbook that is pinned in #ops. */
-async function with_runbook(t, { via_bridge = false } = {}) {
-  t.after(() => tmux.close());
-  const team = await empty_team(t, { is_restartable: true });
+async function with_runbook(browser, on_end, { via_bridge = false } = {}) {
+  on_end(() => tmux.close());
+  const team = await empty_team(browser, on_end, { is_restartable: true });
   const tmux = terminals(team);
   const [ann, bob] = [await team.member("ann", "lobby", "ops"), await team.member("bob", "ops")];
   const runbook = await bob.send("Runbook\n1. check the lag\n2. stop the writers\n3. patronictl failover");
@@ -40,8 +39,8 @@ async function quit(terminal) {
   await terminal.shows("[ended 0]");
 }
 
-test("a pinned runbook is readable after a restart in an outage, and leaves the disk once it is deleted", async (t) => {
-  const { team, bob, runbook, terminal, open, gone, file } = await with_runbook(t);
+test("a pinned runbook is readable after a restart in an outage, and leaves the disk once it is deleted", async ({ browser, on_end }) => {
+  const { team, bob, runbook, terminal, open, gone, file } = await with_runbook(browser, on_end);
   assert.equal(statSync(file).mode & 0o777, 0o600);
   await bob.ask({ type: "urgent", id: (await bob.send("@ann the disk is full")).id });
   await terminal.shows("URGENT");
@@ -71,8 +70,8 @@ test("a pinned runbook is readable after a restart in an outage, and leaves the 
   await quit(connected);
 });
 
-test("a damaged or unwritable copy does not stop the client", async (t) => {
-  const { terminal, open, stored, file } = await with_runbook(t);
+test("a damaged or unwritable copy does not stop the client", async ({ browser, on_end }) => {
+  const { terminal, open, stored, file } = await with_runbook(browser, on_end);
   await quit(terminal);
   writeFileSync(file, readFileSync(file).subarray(0, 100));
   const repairing = open();
@@ -88,8 +87,8 @@ test("a damaged or unwritable copy does not stop the client", async (t) => {
   await quit(blocked);
 });
 
-test("the copy goes with /offline off, a remote sign-out and chat logout", async (t) => {
-  const { team, ann, terminal, open, stored, gone, file } = await with_runbook(t, { via_bridge: true });
+test("the copy goes with /offline off, a remote sign-out and chat logout", async ({ browser, on_end }) => {
+  const { team, ann, terminal, open, stored, gone, file } = await with_runbook(browser, on_end, { via_bridge: true });
   terminal.say("/offline off");
   await gone();
   terminal.say("/offline on");
@@ -104,6 +103,6 @@ test("the copy goes with /offline off, a remote sign-out and chat logout", async
   await stored();
   await quit(signed_out);
 
-  execFileSync(program("chat"), ["logout"], { env: team.env({ CHAT_NODE: team.url, CHAT_NAME: "ann" }) });
+  run_chat(["logout"], team.env({ CHAT_NODE: team.url, CHAT_NAME: "ann" }));
   assert.ok(!existsSync(file));
 });

@@ -2,17 +2,17 @@
 
 import assert from "node:assert/strict";
 import { execSync } from "node:child_process";
-import { test } from "node:test";
 
-import { program, start, until, workspace } from "./support/programs.mjs";
+import { COMMAND_TIMEOUT, program, start, until, workspace } from "./support/programs.mjs";
+import { test } from "./support/test.mjs";
 import { terminals } from "./support/tmux.mjs";
 
 /** Starts a trial, and the client as a job of an interactive shell. */
-async function in_shell(t, variables = "") {
+async function in_shell(on_end, variables = "") {
   const space = workspace();
   const tmux = terminals(space);
   const chat = await start("chat", ["up", "--ports", "0", "--web", "127.0.0.1:0"], space);
-  t.after(async () => {
+  on_end(async () => {
     tmux.close();
     await chat.kill();
     space.close();
@@ -29,8 +29,8 @@ async function quit(terminal) {
   await until("the client has ended", () => /\[ended 0\]|bash-[\d.]+[#$]$/.test(terminal.screen().trimEnd()));
 }
 
-test("the commands in the empty lobby work", async (t) => {
-  const { space, tmux, terminal } = await in_shell(t);
+test("the commands in the empty lobby work", async ({ on_end }) => {
+  const { space, tmux, terminal } = await in_shell(on_end);
   const rows = (await terminal.settled()).split("\n");
   const below = (title) => rows[rows.findIndex((row) => row.includes(title)) + 1].split("│")[1].trim();
   for (const [title, text] of Object.entries({ "From another terminal": "● sam", "Watch the servers": "nodes:" })) {
@@ -39,14 +39,14 @@ test("the commands in the empty lobby work", async (t) => {
     await quit(other);
   }
   await tmux.open(["sh", "-c", below("Without a client")]).shows("name");
-  execSync(below("From a script"), { env: space.env({ USER: "ann" }) });
+  execSync(below("From a script"), { ...COMMAND_TIMEOUT, env: space.env({ USER: "ann" }) });
   await terminal.shows("│ hello");
   assert.ok(!(await terminal.settled()).includes("Welcome."));
   await quit(terminal);
 });
 
-test("the key and SIGTSTP give the terminal back to the shell, and fg returns to the draft", async (t) => {
-  const { terminal } = await in_shell(t);
+test("the key and SIGTSTP give the terminal back to the shell, and fg returns to the draft", async ({ on_end }) => {
+  const { terminal } = await in_shell(on_end);
   const resume = async (typed) => {
     await terminal.shows("Stopped");
     assert.ok(!terminal.screen().includes("Welcome."));
@@ -66,8 +66,8 @@ test("the key and SIGTSTP give the terminal back to the shell, and fg returns to
 });
 
 // The client's threads continue in a different order each time.
-test("the first key after the client continues is shown without a second one", async (t) => {
-  const { terminal } = await in_shell(t);
+test("the first key after the client continues is shown without a second one", async ({ on_end }) => {
+  const { terminal } = await in_shell(on_end);
   let draft = "";
   for (const key of "0123456789".repeat(4)) {
     terminal.press("M-q");
@@ -81,8 +81,8 @@ test("the first key after the client continues is shown without a second one", a
   await quit(terminal);
 });
 
-test("a client that was suspended together with its editor ends in the background", async (t) => {
-  const { terminal } = await in_shell(t, "VISUAL='tail -v -f'");
+test("a client that was suspended together with its editor ends in the background", async ({ on_end }) => {
+  const { terminal } = await in_shell(on_end, "VISUAL='tail -v -f'");
   terminal.press("F4");
   await terminal.shows("message.md");
   terminal.press("C-z");

@@ -2,26 +2,24 @@
 // later. (reconnect.test.mjs covers interruptions, and node-failover.test.mjs covers node failures.)
 
 import assert from "node:assert/strict";
-import { after, before, test } from "node:test";
 
-import { join_as, launch, say, say_and_wait } from "./support/browser.mjs";
-import { start, until, workspace } from "./support/programs.mjs";
+import { join_as, say, say_and_wait } from "./support/browser.mjs";
+import { start, workspace } from "./support/programs.mjs";
 import { proxy } from "./support/proxy.mjs";
 import { connection, enter, is, shows } from "./support/page-checks.mjs";
+import { expect, test } from "./support/test.mjs";
 
-let space, browser, node, web, url;
+let space, node, web, url;
 
-before(async () => {
+test.beforeAll(async () => {
   space = workspace();
-  browser = await launch();
   const args = ["--name", "n1", "--listen", "127.0.0.1:0", "--peer", "127.0.0.1:0", "--rate", "0"];
   node = await start("chat-node", [...args, "--data", `${space.folder}/n1`, "--secret-file", space.secret], space);
   web = await bridge("127.0.0.1:0");
   url = `http://${web.ready.web}/`;
 });
 
-after(async () => {
-  await browser?.close();
+test.afterAll(async () => {
   await web?.kill();
   await node?.kill();
   space?.close();
@@ -29,8 +27,6 @@ after(async () => {
 
 const bridge = (listen) =>
   start("chat-web", ["--listen", listen, "--node", node.ready.nodes[0].listen, "--secret-file", space.secret], space);
-
-const state = (page) => connection(page).getAttribute("data-state");
 
 /** Lets WebSockets through the proxy, and checks that the page uses one. Then blocks WebSockets again. */
 async function pass_and_refuse(office, page, other) {
@@ -49,7 +45,7 @@ async function pass_and_refuse(office, page, other) {
 }
 
 for (const sockets of ["refuse", "cut", "mute"]) {
-  test(`behind a proxy that will ${sockets} WebSockets the page polls by itself${sockets === "refuse" ? ", and uses WebSockets again once the proxy allows them" : ""}`, async () => {
+  test(`behind a proxy that will ${sockets} WebSockets the page polls by itself${sockets === "refuse" ? ", and uses WebSockets again once the proxy allows them" : ""}`, async ({ browser }) => {
     const office = await proxy(web.ready.web);
     office.sockets = sockets;
     const page = await join_as(browser, `http://${office.address}/#${sockets}`, `in-${sockets}`);
@@ -59,13 +55,11 @@ for (const sockets of ["refuse", "cut", "mute"]) {
     await say(other, "polled in");
     for (const one of [page, other]) await shows(one, ["polled out", "polled in"]);
     if (sockets === "refuse") await pass_and_refuse(office, page, other);
-    await page.context().close();
-    await other.context().close();
     office.close();
   });
 }
 
-test("?transport=poll in the address makes the page poll without trying WebSockets", async () => {
+test("?transport=poll in the address makes the page poll without trying WebSockets", async ({ browser }) => {
   const office = await proxy(web.ready.web);
   const page = await join_as(browser, `http://${office.address}/?transport=poll#asked`, "amy");
   await is(page, "polling");
@@ -74,14 +68,13 @@ test("?transport=poll in the address makes the page poll without trying WebSocke
   // Without `?transport=poll`, a polling page tries a WebSocket after two seconds. With the parameter, the page must
   // never try one, so the test waits more than two seconds.
   await new Promise((resolve) => setTimeout(resolve, 4000));
-  assert.equal(await state(page), "polling");
+  await expect(connection(page)).toHaveAttribute("data-state", "polling");
   assert.equal(office.tried, 0);
-  assert.match(page.url(), /transport=poll/);
-  await page.context().close();
+  await expect(page).toHaveURL(/transport=poll/);
   office.close();
 });
 
-test("reconnection attempts slow down, and the user can retry at once", async () => {
+test("reconnection attempts slow down, and the user can retry at once", async ({ browser }) => {
   const office = await proxy(web.ready.web);
   const page = await join_as(browser, `http://${office.address}/#tries`, "hal");
   await enter(page, "tries");
@@ -99,7 +92,6 @@ test("reconnection attempts slow down, and the user can retry at once", async ()
     .getByRole("button", { name: "Try now" })
     .click({ timeout: 2000 })
     .catch(() => undefined);
-  await until("it is back", async () => ["online", "polling"].includes(await state(page)), 6000);
-  await page.context().close();
+  await expect(connection(page)).toHaveAttribute("data-state", /^(online|polling)$/, { timeout: 6000 });
   office.close();
 });

@@ -4,33 +4,25 @@
 import assert from "node:assert/strict";
 import { once } from "node:events";
 import { connect, createServer } from "node:net";
-import { after, before, describe, test } from "node:test";
 import { setTimeout as sleep } from "node:timers/promises";
 
-import { join_as, launch, room_is_open, say_and_wait } from "./support/browser.mjs";
+import { join_as, room_is_open, say_and_wait } from "./support/browser.mjs";
 import { machines } from "./support/machines.mjs";
 import { article, shows } from "./support/page-checks.mjs";
 import { stage } from "./support/stack.mjs";
+import { expect, test } from "./support/test.mjs";
 
 const TRANSPORTS = [["a WebSocket", ""], ["polling", "?transport=poll"]];
 
-let browser;
-before(async () => (browser = await launch()));
-after(() => browser?.close());
-
-async function visit(t, url, name) {
-  const page = await join_as(browser, url, name, { serviceWorkers: "block" });
-  t.after(() => page.context().close());
-  return page;
-}
+const visit = (browser, url, name) => join_as(browser, url, name, { serviceWorkers: "block" });
 
 const status = (page) => page.getByRole("status", { name: "Connection" });
 
-describe("unfit servers", { concurrency: true }, () => {
-  test("pages at a lone survivor say so, and take their messages along to a fitter machine", async (t) => {
-    const chat = await machines(t, ["a", "b", "c"]);
+test.describe("unfit servers", () => {
+  test("pages at a lone survivor say so, and take their messages along to a fitter machine", async ({ browser, on_end }) => {
+    const chat = await machines(on_end, ["a", "b", "c"]);
     const [a, ...others] = chat.all;
-    const pages = await Promise.all(TRANSPORTS.map(([, query], at) => visit(t, `${chat.url}${query}#room${at}`, `ann${at}`)));
+    const pages = await Promise.all(TRANSPORTS.map(([, query], at) => visit(browser, `${chat.url}${query}#room${at}`, `ann${at}`)));
     const each_page = (act) => Promise.all(pages.map(act));
     await each_page((page) => say_and_wait(page, "before"));
     await pages[0].locator("[data-state=online]").waitFor();
@@ -41,7 +33,7 @@ describe("unfit servers", { concurrency: true }, () => {
       await page.getByRole("alert").getByText("Some people may not see new messages yet").waitFor();
       await article(page, "on fire").getByTitle("Saved on a server that is cut off").waitFor();
       await status(page).getByText("Cut off").waitFor();
-      assert.equal(await article(page, "on fire").getByText("Sent").count(), 0);
+      await expect(article(page, "on fire").getByText("Sent")).toHaveCount(0);
     });
 
     // The other two return at new ports, so the first bridge still answers, but reaches no node.
@@ -57,8 +49,8 @@ describe("unfit servers", { concurrency: true }, () => {
     });
   });
 
-  test("a page passes a machine that answers the race under two names, but gives no session", async (t) => {
-    const chat = await machines(t, ["a", "b"]);
+  test("a page passes a machine that answers the race under two names, but gives no session", async ({ browser, on_end }) => {
+    const chat = await machines(on_end, ["a", "b"]);
     const refusal = { type: "error", code: "unavailable", message: "not now" };
     const faults = [
       ["", () => {}],
@@ -66,7 +58,7 @@ describe("unfit servers", { concurrency: true }, () => {
       ["?transport=poll", () => assert.fail("a page that polls has opened a WebSocket")],
     ];
     const passes = async ([query, on_sign_in], at) => {
-      const page = await visit(t, chat.url + query, `ann${at}`);
+      const page = await visit(browser, chat.url + query, `ann${at}`);
       await page.routeWebSocket(/\/\/(chat|a)\.localhost/, (socket) => {
         const server = socket.connectToServer();
         socket.onMessage((text) => (text.includes("user_join") ? on_sign_in(socket, JSON.parse(text).re) : server.send(text)));
@@ -81,17 +73,17 @@ describe("unfit servers", { concurrency: true }, () => {
     await Promise.all(faults.map(passes));
   });
 
-  test("a room whose messages take longer than all timeouts opens on the same connection", async (t) => {
-    const chat = await stage();
-    t.after(chat.close);
+  test("a room whose messages take longer than all timeouts opens on the same connection", async ({ browser, on_end }) => {
+    const chat = await stage(browser);
+    on_end(chat.close);
     const ben = await chat.writer("ben", "logs");
-    t.after(ben.close);
+    on_end(ben.close);
     // 140 kB, with characters of several bytes at the ends of the parts.
     const text = (number) => `${number} ${"a日本語 ".repeat(320)}end`;
     for (let number = 1; number <= 40; number++) await ben.send(text(number));
     const opens = async ([name, query], at) => {
-      const line = await slow_line(t, new URL(chat.url).port);
-      const page = await visit(t, line.url + query, `ann${at}`);
+      const line = await slow_line(on_end, new URL(chat.url).port);
+      const page = await visit(browser, line.url + query, `ann${at}`);
       await page.locator(`[data-state=${query ? "polling" : "online"}]`).waitFor();
       let connections = 0;
       page.on("websocket", () => connections++);
@@ -107,7 +99,7 @@ describe("unfit servers", { concurrency: true }, () => {
 });
 
 /** Opens a relay that loses nothing, and passes `bytes_a_second` to the browser on each connection. */
-async function slow_line(t, port) {
+async function slow_line(on_end, port) {
   const line = { bytes_a_second: Infinity };
   const pass_slowly = async (from, to) => {
     for await (const chunk of from)
@@ -122,6 +114,6 @@ async function slow_line(t, port) {
     pass_slowly(far, near).then(() => near.end(), () => near.destroy());
   });
   await once(server.listen(0, "127.0.0.1"), "listening");
-  t.after(() => server.close());
+  on_end(() => server.close());
   return Object.assign(line, { url: `http://127.0.0.1:${server.address().port}/` });
 }

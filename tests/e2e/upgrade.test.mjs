@@ -1,25 +1,16 @@
 // Tests that a page which is open during an upgrade reloads once, and keeps what the user has written.
 
-import assert from "node:assert/strict";
-import { after, before, test } from "node:test";
-
-import { join_as, launch, room_is_open, say } from "./support/browser.mjs";
+import { join_as, room_is_open, say } from "./support/browser.mjs";
 import { scripted } from "./support/scripted-server.mjs";
 import { article, composer } from "./support/stack.mjs";
-
-let browser;
-before(async () => (browser = await launch()));
-after(() => browser?.close());
+import { expect, test } from "./support/test.mjs";
 
 /** Opens the page at a server that acknowledges no message. From then on, the server claims to have a newer page. */
-async function open_old_page(t) {
+async function open_old_page(browser, on_end) {
   const server = await scripted({ respond: ({ type }) => (type === "send" ? { type: "pong", time: 0 } : undefined) });
   // The service worker would answer from its copy, before the routes below.
   const page = await join_as(browser, server.url, "mia", { serviceWorkers: "block" });
-  t.after(async () => {
-    await page.context().close();
-    server.close();
-  });
+  on_end(server.close);
   const newer = '<script type="module" src="./assets/newer.js"></script><div id="app"></div>';
   await page.route(server.url, (route) =>
     route.request().isNavigationRequest() ? route.continue() : route.fulfill({ body: newer }),
@@ -28,28 +19,28 @@ async function open_old_page(t) {
   return { page, server };
 }
 
-test("after an upgrade the page reloads by itself, and keeps its draft and its unsent message", async (t) => {
-  const { page, server } = await open_old_page(t);
+test("after an upgrade the page reloads by itself, and keeps its draft and its unsent message", async ({ browser, on_end }) => {
+  const { page, server } = await open_old_page(browser, on_end);
   await say(page, "not stored yet");
   await composer(page).fill("half a thought");
   const reloaded = page.waitForEvent("load");
   server.cut();
   await reloaded;
   await room_is_open(page);
-  assert.equal(await composer(page).inputValue(), "half a thought");
+  await expect(composer(page)).toHaveValue("half a thought");
   await article(page, "not stored yet").waitFor();
 });
 
-test("a part that is gone reloads the page, but only once", async (t) => {
-  const { page } = await open_old_page(t);
+test("a part that is gone reloads the page, but only once", async ({ browser, on_end }) => {
+  const { page } = await open_old_page(browser, on_end);
   await Promise.all([page.waitForEvent("load"), page.keyboard.press("Control+k")]);
   await room_is_open(page);
   await page.keyboard.press("Control+k");
   await page.getByText("This page is out of date. Reload it.").waitFor();
 });
 
-test("the page does not reload while a draft cannot be saved", async (t) => {
-  const { page } = await open_old_page(t);
+test("the page does not reload while a draft cannot be saved", async ({ browser, on_end }) => {
+  const { page } = await open_old_page(browser, on_end);
   await page.evaluate(() => (Storage.prototype.setItem = new Proxy(Storage.prototype.setItem, {
     apply: (save, storage, args) => storage === sessionStorage && save.apply(storage, args),
   })));

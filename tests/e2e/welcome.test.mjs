@@ -1,18 +1,15 @@
 // Tests a team's first day in Chromium: the owner's link, the welcome, the invitation, and where new members land.
 
 import assert from "node:assert/strict";
-import { test } from "node:test";
 
 import { administer, credential, press, settings, table_row } from "./support/administration.mjs";
-import { join_as, launch, room_is_open, say, say_and_wait } from "./support/browser.mjs";
+import { join_as, room_is_open, say, say_and_wait } from "./support/browser.mjs";
 import { account, article, complaints } from "./support/page-checks.mjs";
-import { until } from "./support/programs.mjs";
 import { scripted } from "./support/scripted-server.mjs";
-import { has_focus } from "./support/stack.mjs";
 import { room_link, TOUCH_PHONE } from "./support/team.mjs";
+import { expect, QUICK, test } from "./support/test.mjs";
 import { accept, add_rooms, button, create_link, new_team, PASSWORD, PUBLIC_URL, welcome } from "./support/welcome.mjs";
 
-const has_title = (page, title) => until(`the title is ${title}`, async () => (await page.title()) === title);
 const is_in = (page, room) => page.getByRole("heading", { name: room, level: 1 }).waitFor();
 
 /** Returns the bridge's first frame on a new WebSocket. */
@@ -31,12 +28,12 @@ async function owner_of(team) {
   return owner;
 }
 
-test("the printed link makes the owner, whose one link lands people in her rooms; a stranger stays out", async (t) => {
-  const team = await new_team(t);
+test("the printed link makes the owner, whose one link lands people in her rooms; a stranger stays out", QUICK, async ({ browser, on_end }) => {
+  const team = await new_team(browser, on_end);
   const olga = await team.open(team.owner_link);
   const seen = complaints(olga);
   await olga.getByText("This link makes you the owner of Acme.").waitFor();
-  await has_title(olga, "Acme");
+  await expect(olga).toHaveTitle("Acme");
   await accept(olga, "olga");
   await welcome(olga).getByText("You own Acme.").waitFor();
   await button(olga, "Add general").click();
@@ -48,7 +45,7 @@ test("the printed link makes the owner, whose one link lands people in her rooms
   await olga.context().grantPermissions(["clipboard-read", "clipboard-write"]);
   await button(olga, "Copy").click();
   await olga.getByText("Copied.").waitFor();
-  assert.equal(await olga.evaluate(() => navigator.clipboard.readText()), link);
+  await expect.poll(() => olga.evaluate(() => navigator.clipboard.readText())).toBe(link);
   await welcome(olga).getByRole("checkbox", { name: "Notifications" }).waitFor();
   await button(olga, "Done").click();
   await is_in(olga, "general");
@@ -58,10 +55,10 @@ test("the printed link makes the owner, whose one link lands people in her rooms
   await noor.getByLabel("Your name").fill("Noor Haddad");
   await noor.getByText("Names can't have spaces.").waitFor();
   await noor.keyboard.press("Enter");
-  assert.ok(await has_focus(button(noor, "Use noor.haddad")));
+  await expect(button(noor, "Use noor.haddad")).toBeFocused();
   await noor.keyboard.press("Enter");
   await noor.keyboard.type(`${PASSWORD}\n`);
-  await has_title(noor, "general · Acme");
+  await expect(noor).toHaveTitle("general · Acme");
   await room_is_open(noor);
   await noor.getByRole("complementary", { name: "Rooms and settings" }).getByText("Acme").waitFor();
   for (const room of ["lobby", "ops"]) await room_link(noor, new RegExp(`^${room}$`)).waitFor();
@@ -82,7 +79,7 @@ test("the printed link makes the owner, whose one link lands people in her rooms
   await laptop.getByText("ivo has an account with another password. If that is not you, take ivo-2.").waitFor();
   await button(laptop, "I have an account").click();
   await button(laptop, "Sign in").waitFor();
-  assert.equal(await laptop.getByLabel("Your name").inputValue(), "ivo");
+  await expect(laptop.getByLabel("Your name")).toHaveValue("ivo");
   await laptop.goto(link.replace(PUBLIC_URL, team.url));
   await laptop.getByText("invites you").waitFor();
   await accept(laptop, "ivo");
@@ -97,17 +94,17 @@ test("the printed link makes the owner, whose one link lands people in her rooms
   await stranger.locator("#notice").getByText("Acme").waitFor();
   await stranger.goto(team.owner_link.replace(PUBLIC_URL, team.url));
   await stranger.getByRole("alert").getByText(/code/).waitFor();
-  assert.equal(await stranger.getByRole("log").count(), 0);
+  await expect(stranger.getByRole("log")).toHaveCount(0);
   assert.doesNotMatch(team.command("people"), /eve/);
   assert.deepEqual(seen, []);
 });
 
-test("the welcome returns until it is done, and the owner changes name, rooms and link later", async (t) => {
-  const team = await new_team(t);
+test("the welcome returns until it is done, and the owner changes name, rooms and link later", async ({ browser, on_end }) => {
+  const team = await new_team(browser, on_end);
   const olga = await owner_of(team);
   const first = await create_link(olga);
   await olga.reload();
-  assert.equal(await olga.getByRole("textbox", { name: "Invitation link" }).inputValue(), first);
+  await expect(olga.getByRole("textbox", { name: "Invitation link" })).toHaveValue(first);
   await olga.getByLabel("Rooms to add").fill("#general, Release Planning");
   await button(olga, "Use release-planning").click();
   await button(olga, "Remove release-planning from the list").waitFor();
@@ -119,7 +116,7 @@ test("the welcome returns until it is done, and the owner changes name, rooms an
   await button(olga, "Done").click();
   await olga.waitForURL(/#general$/);
   await olga.reload();
-  await has_title(olga, "general · Acme & <Söhne>");
+  await expect(olga).toHaveTitle("general · Acme & <Söhne>");
   await room_is_open(olga);
   const app = await olga.evaluate(async () => document.querySelector("link[rel=manifest]").href);
   const { name, short_name, start_url } = await (await fetch(app)).json();
@@ -142,14 +139,14 @@ test("the welcome returns until it is done, and the owner changes name, rooms an
   await press(olga, "Team settings", "Team name", "Rename");
   await olga.getByLabel("Team name").fill("Initech");
   await press(olga, "Continue", "Done", "Invitations");
-  await has_title(ivo, "release-planning · Initech");
+  await expect(ivo).toHaveTitle("release-planning · Initech");
   await table_row(olga, "team link").click();
   await press(olga, "Revoke", "Revoke invitation", "Done");
   await (await team.open(second)).getByRole("alert").getByText(/code/).waitFor();
 });
 
-test("an open chat warns its owner but no guest, who lands in the team's rooms with a first password", async (t) => {
-  const team = await new_team(t);
+test("an open chat warns its owner but no guest, who lands in the team's rooms with a first password", async ({ browser, on_end }) => {
+  const team = await new_team(browser, on_end);
   const olga = await owner_of(team);
   await add_rooms(olga, "general", "ops");
   await button(olga, "Done").click();
@@ -157,7 +154,9 @@ test("an open chat warns its owner but no guest, who lands in the team's rooms w
   team.command("open");
   await bar(olga).getByText("everybody who can reach it can read and write").waitFor();
 
-  await until("the bridge has heard that the chat is open", async () => (await greeting(olga)).access !== "closed");
+  await expect
+    .poll(async () => (await greeting(olga)).access, "the bridge has heard that the chat is open")
+    .not.toBe("closed");
   const gus = await team.open();
   await gus.getByLabel("Your name").fill("Gus O'Neill");
   await button(gus, "Use gus.oneill").click();
@@ -176,7 +175,7 @@ test("an open chat warns its owner but no guest, who lands in the team's rooms w
   await gus.keyboard.press("Escape");
   await is_in(gus, "general");
   await room_link(gus, /^ops$/).waitFor();
-  assert.equal(await bar(gus).count(), 0);
+  await expect(bar(gus)).toHaveCount(0);
 
   await button(olga, "Make it invite-only…").click();
   await press(olga, "Make invite-only", "Make invite-only", "Done", "Close");
@@ -186,22 +185,21 @@ test("an open chat warns its owner but no guest, who lands in the team's rooms w
   await olga.reload();
   await administer(olga, "Team settings");
   await table_row(olga, "Access").getByText("open").waitFor();
-  assert.equal(await olga.locator('[aria-label="Open chat"]').count(), 0);
+  await expect(olga.locator('[aria-label="Open chat"]')).toHaveCount(0);
 });
 
-test("without a public address, the welcome says that its link works only on this machine", async (t) => {
-  const olga = await owner_of(await new_team(t, { args: [] }));
+test("without a public address, the welcome says that its link works only on this machine", async ({ browser, on_end }) => {
+  const olga = await owner_of(await new_team(browser, on_end, { args: [] }));
   await create_link(olga);
   await olga.getByText("This link works only on this machine.").waitFor();
 });
 
-test("at a node that knows no team, the page goes on without one", async (t) => {
+test("at a node that knows no team, the page goes on without one", async ({ browser, on_end }) => {
   const too_old = { type: "error", code: "unknown_type", message: "unknown type" };
   const server = await scripted({ respond: ({ type }) => (/team|admin/.test(type) ? too_old : undefined) });
-  const browser = await launch();
-  t.after(() => browser.close().then(server.close));
+  on_end(server.close);
   const page = await join_as(browser, server.url, "mia");
-  await has_title(page, "lobby · chat");
+  await expect(page).toHaveTitle("lobby · chat");
   server.say({ type: "rank", rank: "owner" });
   await administer(page, "Team settings");
   await page.getByText("The server is too old for this").waitFor();

@@ -4,6 +4,8 @@ import assert from "node:assert/strict";
 import { appendFileSync, mkdirSync, mkdtempSync, writeFileSync } from "node:fs";
 import { createRequire } from "node:module";
 
+import { FULL_CHROMIUM } from "../../e2e/support/browser.mjs";
+import { on_path } from "../../e2e/support/programs.mjs";
 import { png } from "../../e2e/support/sample-files.mjs";
 import { ROOT } from "../support/authority.mjs";
 import { SHARED_NAME } from "../support/network.mjs";
@@ -18,11 +20,11 @@ const COMPOSER = "textarea[data-composer]";
 const BROWSERS = {
   Chromium: {
     certificates: ".pki/nssdb",
-    options: { executablePath: "/usr/bin/chromium", args: ["--no-sandbox", "--disable-gpu"] },
+    options: { executablePath: FULL_CHROMIUM, args: ["--no-sandbox", "--disable-gpu"] },
   },
   Firefox: {
     certificates: "profile",
-    options: { executablePath: "/usr/bin/firefox-esr", browser: "firefox" },
+    options: { executablePath: on_path("firefox-esr", "firefox"), browser: "firefox" },
   },
 };
 

@@ -6,26 +6,26 @@ import { execFileSync } from "node:child_process";
 import { mkdirSync, readFileSync, writeFileSync } from "node:fs";
 import { networkInterfaces } from "node:os";
 import { createInterface } from "node:readline";
-import { test } from "node:test";
 
 import { bot_chat } from "../support/bot-chat.mjs";
 import { root, target, until } from "../support/programs.mjs";
+import { test } from "../support/test.mjs";
 
 const BOT_MS = 30_000;
 const installed = `${target}/bots`;
 
 assert.deepEqual(Object.keys(networkInterfaces()), ["lo"], "run this by ./test bots");
 
-test("ready-made programs behind a proxy for slack.com", async (t) => {
-  const chat = await behind_proxy(t);
-  await t.test("Errbot answers a command in a room and in a direct message", () => errbot(chat));
-  await t.test("slack-machine answers a mention", () => slack_machine(chat));
-  await t.test("slack-mcp-server lists rooms, and reads and posts by a room's name", () => mcp_server(chat));
-  await t.test("Ansible posts, replies and updates", () => ansible(chat));
+test("ready-made programs behind a proxy for slack.com", async ({ on_end }) => {
+  const chat = await behind_proxy(on_end);
+  await test.step("Errbot answers a command in a room and in a direct message", () => errbot(chat));
+  await test.step("slack-machine answers a mention", () => slack_machine(chat));
+  await test.step("slack-mcp-server lists rooms, and reads and posts by a room's name", () => mcp_server(chat));
+  await test.step("Ansible posts, replies and updates", () => ansible(chat));
 });
 
-async function behind_proxy(t) {
-  const chat = await bot_chat(t, { rate: 5 });
+async function behind_proxy(on_end) {
+  const chat = await bot_chat(on_end, { rate: 5 });
   const path = (name) => `${chat.space.folder}/${name}`;
   const write = (name, text) => writeFileSync(path(name), text);
   const request = "req -x509 -newkey rsa:2048 -nodes -subj /CN=chat.example.org -addext subjectAltName=DNS:chat.example.org";

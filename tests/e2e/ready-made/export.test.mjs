@@ -4,9 +4,9 @@ import assert from "node:assert/strict";
 import { execFileSync } from "node:child_process";
 import { mkdirSync, readdirSync, readFileSync, writeFileSync } from "node:fs";
 import { dirname } from "node:path";
-import { test } from "node:test";
 
 import { program, start, target, workspace } from "../support/programs.mjs";
+import { test } from "../support/test.mjs";
 
 const ROOMS = ["ops", "leads", "mpdm", "D1"];
 const MESSAGES_PER_DAY = 25;
@@ -32,12 +32,12 @@ function write_history(folder, days) {
 }
 
 /** `peaks` has the peak memory of the command and of the node, in KiB. */
-async function exported(t, days) {
+async function exported(on_end, days) {
   const space = workspace();
-  const run = (file, ...words) => execFileSync(file, words, { env: space.env(), cwd: space.folder, stdio: "pipe" }).toString();
+  const run = (file, ...words) => execFileSync(file, words, { timeout: test.info().timeout, env: space.env(), cwd: space.folder, stdio: "pipe" }).toString();
   const up = () => start("chat", ["up", "--team", "Acme", "--ports", "0", "--no-web"], space);
   let node = await up();
-  t.after(() => node.kill().then(space.close));
+  on_end(() => node.kill().then(space.close));
   write_history(`${space.folder}/slack`, days);
   run(program("chat"), "import", "slack", "slack");
   await node.stop();
@@ -45,12 +45,12 @@ async function exported(t, days) {
   const count = days * ROOMS.length * MESSAGES_PER_DAY;
   assert.match(run("/usr/bin/time", "-f", "%M", "-o", "peak", program("chat"), "export", "--all", "team.zip"), new RegExp(`messages: ${count},`));
   const peaks = [run("cat", "peak"), /VmHWM:\s*(\d+)/.exec(readFileSync(`/proc/${node.pid}/status`, "utf8"))[1]].map(Number);
-  t.diagnostic(`${count} messages: ${peaks[0]} KiB in the command, ${peaks[1]} KiB in the node`);
+  console.log(`${count} messages: ${peaks[0]} KiB in the command, ${peaks[1]} KiB in the node`);
   return { folder: space.folder, run, count, peaks };
 }
 
-test("slack-export-viewer shows every message of an export", async (t) => {
-  const { folder, run, count } = await exported(t, 3);
+test("slack-export-viewer shows every message of an export", async ({ on_end }) => {
+  const { folder, run, count } = await exported(on_end, 3);
   run(`${target}/python/bin/slack-export-viewer`, "-z", "team.zip", "--show-dms", "--no-browser", "--html-only", "--output-dir", `${folder}/html`);
   const pages = readdirSync(`${folder}/html`, { recursive: true }).filter((name) => name.endsWith(".html"));
   const html = pages.map((name) => readFileSync(`${folder}/html/${name}`, "utf8")).join("");
@@ -58,7 +58,7 @@ test("slack-export-viewer shows every message of an export", async (t) => {
   for (const part of ["<strong>note</strong>", "@bob", "🎉", "plan.txt", 'class="reply"']) assert.ok(html.includes(part), part);
 });
 
-test("ten times the messages, on ten times the days, need at most twice the memory", async (t) => {
-  const [small, large] = [await exported(t, 100), await exported(t, 1000)];
+test("ten times the messages, on ten times the days, need at most twice the memory", async ({ on_end }) => {
+  const [small, large] = [await exported(on_end, 100), await exported(on_end, 1000)];
   for (const [at, peak] of large.peaks.entries()) assert.ok(peak <= 2 * small.peaks[at]);
 });

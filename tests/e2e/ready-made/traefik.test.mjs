@@ -4,18 +4,18 @@ import assert from "node:assert/strict";
 import { execFileSync } from "node:child_process";
 import { readFileSync, writeFileSync } from "node:fs";
 import { networkInterfaces } from "node:os";
-import { test } from "node:test";
 
 import { bot_chat } from "../support/bot-chat.mjs";
-import { join_as, launch, say_and_wait } from "../support/browser.mjs";
+import { join_as, say_and_wait } from "../support/browser.mjs";
 import { program, root, until } from "../support/programs.mjs";
+import { test } from "../support/test.mjs";
 
 const PAGE = "https://chat.example.org/";
 
 assert.deepEqual(Object.keys(networkInterfaces()), ["lo"], "run this by ./test traefik");
 
-test("the chat behind Traefik", async (t) => {
-  const { space, nodes, token, server, run } = await bot_chat(t);
+test("the chat behind Traefik", async ({ browser, on_end }) => {
+  const { space, nodes, token, server, run } = await bot_chat(on_end);
   const path = (name) => `${space.folder}/${name}`;
   const output = async (...command) => {
     const it = run(command, { SSL_CERT_FILE: path("fullchain.pem") });
@@ -34,7 +34,7 @@ test("the chat behind Traefik", async (t) => {
   const webhook = () => output("curl", "-sS", `${PAGE}hook/${token}`, "-d", '{"text":"by webhook"}');
   const doctor = () => output(program("chat"), "doctor", "--data", path("n0"));
 
-  await t.test("the error, the log and the doctor name a missing --trusted-proxy", async () => {
+  await test.step("the error, the log and the doctor name a missing --trusted-proxy", async () => {
     const web = await bridge();
     await until("Traefik forwards", async () => (await output("curl", "-s", `${PAGE}ready`)).includes("true"));
     for (const text of [await doctor(), await webhook(), web.output()]) assert.match(text, /--trusted-proxy 127\.0\.0\.1/);
@@ -42,10 +42,8 @@ test("the chat behind Traefik", async (t) => {
   });
 
   await bridge("--trusted-proxy", "127.0.0.1");
-  await t.test("with it, webhooks and browsers work", async (inner) => {
+  await test.step("with it, webhooks and browsers work", async () => {
     assert.equal(await webhook(), "ok");
-    const browser = await launch();
-    inner.after(() => browser.close());
     const page = await join_as(browser, `${PAGE}#ops`, "bob", { ignoreHTTPSErrors: true });
     await page.getByText("by webhook").waitFor();
     await say_and_wait(page, "by browser");
@@ -53,7 +51,7 @@ test("the chat behind Traefik", async (t) => {
     assert.doesNotMatch(await doctor(), /--trusted-proxy/);
   });
 
-  await t.test("an upload may take more than a minute", async () => {
+  await test.step("an upload may take more than a minute", async () => {
     writeFileSync(path("slow.bin"), Buffer.alloc(7_000 * 1024));
     const upload = ["--limit-rate", "100k", "-T", "slow.bin", "-H", `Authorization: Bearer ${token}`];
     assert.match(await output("curl", "-sS", ...upload, `${PAGE}files/slow.bin?room=ops&send=true`), /"link":/);

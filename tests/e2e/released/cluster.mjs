@@ -11,11 +11,11 @@ export const RELEASED = { file: process.env.CHAT_RELEASED ?? assert.fail("./test
 export const TODAY = {};
 
 /** Returns functions that start nodes, bridges and clients. All of them end with the test. */
-export function mixed_cluster(t) {
+export function mixed_cluster(on_end) {
   const space = workspace();
   const tmux = terminals(space);
   const closers = [tmux.close];
-  t.after(async () => {
+  on_end(async () => {
     for (const close of closers) await close();
     space.close();
   });

@@ -1,17 +1,17 @@
 // Tests that nodes of the last release serve today's IRC bridge.
 
 import assert from "node:assert/strict";
-import { test } from "node:test";
 
 import { raw_client } from "../support/irc.mjs";
 import { until } from "../support/programs.mjs";
+import { test } from "../support/test.mjs";
 import { mixed_cluster, RELEASED, TODAY } from "./cluster.mjs";
 
 const COUNT = 100;
 const numbered = (word) => Array.from({ length: COUNT }, (_, number) => `${word} ${number}`);
 
-test("an IRC client loses and repeats nothing when its old node is killed while both sides write", async (t) => {
-  const cluster = mixed_cluster(t);
+test("an IRC client loses and repeats nothing when its old node is killed while both sides write", async ({ on_end }) => {
+  const cluster = mixed_cluster(on_end);
   const first = await cluster.node("n1", RELEASED);
   const second = await cluster.node("n2", RELEASED, first);
   await cluster.client(second, { token: (await cluster.member(first, "alice")).token });

@@ -1,19 +1,19 @@
 // Tests notifications in a cluster that still has nodes of the last release, which send none.
 
 import assert from "node:assert/strict";
-import { test } from "node:test";
 import { setTimeout as sleep } from "node:timers/promises";
 
 import { until } from "../support/programs.mjs";
 import { push_service } from "../support/push-service.mjs";
+import { test } from "../support/test.mjs";
 import { mixed_cluster, RELEASED, TODAY } from "./cluster.mjs";
 
 const TURN_MS = 500;
 const NOTIFYING = ["--push-allow", "127.0.0.1", "--notify-waits", `idle=50,active=300,turn=${TURN_MS},settle=0,room=0`];
 
-test("a mention at an old node is pushed once, and settings pass through old nodes unseen", async (t) => {
-  const [cluster, service] = [mixed_cluster(t), await push_service()];
-  t.after(service.close);
+test("a mention at an old node is pushed once, and settings pass through old nodes unseen", async ({ on_end }) => {
+  const [cluster, service] = [mixed_cluster(on_end), await push_service()];
+  on_end(service.close);
   const upgraded = await cluster.node("new1", TODAY, null, NOTIFYING);
   const old = await cluster.node("old1", RELEASED, upgraded);
   const other = await cluster.node("old2", RELEASED, upgraded);

@@ -1,11 +1,11 @@
 // Tests SSH keys in a cluster that still has a node or a bridge of the last release.
 
 import assert from "node:assert/strict";
-import { test } from "node:test";
 
-import { join_as, launch } from "../support/browser.mjs";
+import { join_as } from "../support/browser.mjs";
 import { ssh_people } from "../support/ssh.mjs";
 import { PASSWORD } from "../support/team.mjs";
+import { test } from "../support/test.mjs";
 import { mixed_cluster, RELEASED, TODAY } from "./cluster.mjs";
 
 /** Starts a bridge at the node, and returns alice's `ssh` to it. */
@@ -25,8 +25,8 @@ async function remember_key({ tmux }, { command, fingerprint }) {
   await terminal.shows("[ended 0]");
 }
 
-test("a key outlasts a restart of both nodes, and with only the old one its own bridge still knows it", async (t) => {
-  const cluster = mixed_cluster(t);
+test("a key outlasts a restart of both nodes, and with only the old one its own bridge still knows it", async ({ on_end }) => {
+  const cluster = mixed_cluster(on_end);
   const upgraded = await cluster.node("new", TODAY);
   const old = await cluster.node("old", RELEASED, upgraded);
   await cluster.client(old, { token: (await cluster.member(upgraded, "alice")).token });
@@ -44,15 +44,13 @@ test("a key outlasts a restart of both nodes, and with only the old one its own 
   await cluster.tmux.open(again.command).shows("● alice · connected to old");
 });
 
-test("a browser that asks about a key through an old bridge gets no token", async (t) => {
-  const cluster = mixed_cluster(t);
+test("a browser that asks about a key through an old bridge gets no token", async ({ browser, on_end }) => {
+  const cluster = mixed_cluster(on_end);
   const node = await cluster.node("new", TODAY);
   await cluster.member(node, "alice");
   const alice = await alice_at(cluster, "first", node);
   await remember_key(cluster, alice);
   const old = await cluster.bridge("old", RELEASED, node);
-  const browser = await launch();
-  cluster.on_end(() => browser.close());
   const page = await join_as(browser, `http://${old.ready.web}/`, "bob");
 
   const question = JSON.stringify({ type: "ssh_key", ask: "ssh_key", key: alice.fingerprint });

@@ -6,10 +6,10 @@ import { once } from "node:events";
 import { lasting_address, start, until, workspace } from "./programs.mjs";
 import { tcp_client } from "./tcp-client.mjs";
 
-export async function bot_chat(t, { rate = 0 } = {}) {
+export async function bot_chat(on_end, { rate = 0 } = {}) {
   const space = workspace();
   const running = [];
-  t.after(async () => {
+  on_end(async () => {
     await Promise.all(running.map((each) => each.kill()));
     space.close();
   });

@@ -1,10 +1,10 @@
-// Starts a real browser: Debian's Chromium, driven by playwright-core from web/node_modules.
+// Starts a real browser: the installed Chromium, driven by playwright-core from web/node_modules.
 
 import { createRequire } from "node:module";
 import { join } from "node:path";
 
 import { add_lag } from "./lag.mjs";
-import { root } from "./programs.mjs";
+import { on_path, root } from "./programs.mjs";
 
 const require = createRequire(join(root, "web/package.json"));
 const { chromium } = require("playwright-core");
@@ -20,10 +20,12 @@ const flags = [
 ];
 
 /** Chromium as people use it. It builds a whole window with toolbars for each browser context, even when headless. */
-export const FULL_CHROMIUM = "/usr/bin/chromium";
+export const FULL_CHROMIUM =
+  process.env.CHAT_CHROMIUM ?? on_path("chromium", "chromium-browser", "google-chrome") ?? "chromium";
 
 /** The same engine without windows and toolbars. The tests need about half the processor time with it. */
-export const HEADLESS_SHELL = "/usr/bin/chromium-headless-shell";
+export const HEADLESS_SHELL =
+  process.env.CHAT_CHROMIUM ?? on_path("chromium-headless-shell", "chrome-headless-shell") ?? FULL_CHROMIUM;
 
 /** Starts Chromium. `CHAT_E2E_LAG_MS=100` delays the traffic of each page by up to 100 ms. */
 export async function launch(executablePath = HEADLESS_SHELL, more = []) {
@@ -76,9 +78,11 @@ export async function say_and_wait(page, text) {
 /** Makes the viewport tall enough for all message rows, because the page renders only the rows near the viewport. */
 export const show_all = (page, height = 4000) => page.setViewportSize({ width: 1200, height });
 
+export const message_rows = (page) => page.locator("[role=log] article[data-message-id]");
+
 /** Returns the messages on the page in order, each with its id, state and text. */
 export const messages = (page) =>
-  page.locator("[role=log] article[data-message-id]").evaluateAll((articles) =>
+  message_rows(page).evaluateAll((articles) =>
     articles.map((article) => ({
       id: article.dataset.messageId,
       status: article.dataset.status,

@@ -12,16 +12,16 @@ import { terminals } from "./tmux.mjs";
 const LARGE = { columns: 600, rows: 100 };
 
 /** Starts a chat like `empty_team`, and a second bridge for IRC. `options` are those of `stage`. */
-export async function irc_team(t, options = {}) {
+export async function irc_team(browser, on_end, options = {}) {
   const space = workspace();
   const tmux = terminals(space);
   const closers = [tmux.close];
-  t.after(async () => {
+  on_end(async () => {
     for (const close of closers) await close();
     // The clients save their settings when their terminal closes.
     await until("the folder is removed", () => space.close() ?? true);
   });
-  const team = await empty_team(t, options);
+  const team = await empty_team(browser, on_end, options);
   const [certificate, key] = [`${space.folder}/cert.pem`, `${space.folder}/key.pem`];
   const subject = ["-subj", "/CN=127.0.0.1", "-addext", "subjectAltName=DNS:127.0.0.1,IP:127.0.0.1"];
   const kind = ["-x509", "-newkey", "ec", "-pkeyopt", "ec_paramgen_curve:prime256v1", "-noenc", "-days", "2"];

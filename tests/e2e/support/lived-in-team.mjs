@@ -1,10 +1,9 @@
 // A made-up team of 12 with a month of messages in 40 rooms, for pictures. maya.lindqvist owns it, and is offline.
 
-import { execFileSync } from "node:child_process";
 import { mkdtempSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
-import { program } from "./programs.mjs";
+import { run_chat } from "./programs.mjs";
 import { empty_team } from "./team.mjs";
 
 const PEOPLE =
@@ -35,8 +34,8 @@ patronictl failover --candidate db2
 const MONTH_US = 30 * 86_400e6;
 const MESSAGES = 6_000;
 
-export async function lived_in_team(t) {
-  const team = await empty_team(t);
+export async function lived_in_team(browser, on_end) {
+  const team = await empty_team(browser, on_end);
   const people = [];
   for (const full_name of PEOPLE) {
     const name = full_name.toLowerCase().replace(" ", ".");
@@ -66,7 +65,7 @@ function import_month(team, people) {
   ]);
   const folder = mkdtempSync(join(tmpdir(), "chat-month-"));
   writeFileSync(join(folder, "month.jsonl"), frames.map((frame) => `${JSON.stringify(frame)}\n`).join(""));
-  execFileSync(program("chat"), ["import", "json", join(folder, "month.jsonl")], { env: team.env() });
+  run_chat(["import", "json", join(folder, "month.jsonl")], team.env());
   rmSync(folder, { recursive: true });
 }
 

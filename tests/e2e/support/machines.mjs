@@ -1,18 +1,16 @@
 // A chat of several machines, each with a node and a bridge that has its own name. The shared name leads to the first.
 
-import { execFileSync } from "node:child_process";
-
 import { join_as, room_is_open } from "./browser.mjs";
 import { account } from "./page-checks.mjs";
-import { lasting_address, program, start, until, workspace } from "./programs.mjs";
+import { lasting_address, run_chat, start, until, workspace } from "./programs.mjs";
 
 const port_of = (address) => address.split(":")[1];
 
 /** Starts a machine for each name, and waits until the page lists them all. */
-export async function machines(t, names, node_args = []) {
+export async function machines(on_end, names, node_args = []) {
   const space = workspace();
   const running = [];
-  t.after(async () => {
+  on_end(async () => {
     await Promise.all(running.map((one) => one.kill()));
     space.close();
   });
@@ -26,7 +24,7 @@ export async function machines(t, names, node_args = []) {
     url: `http://chat.localhost:${port_of(front)}/`,
     all,
     command: (...words) =>
-      execFileSync(program("chat"), [...words, "--data", `${space.folder}/${names[0]}`], { env: space.env() }).toString(),
+      run_chat([...words, "--data", `${space.folder}/${names[0]}`], space.env()),
     async add(name) {
       const address = all.length === 0 ? front : await lasting_address();
       const joins = all.slice(0, 1).flatMap(({ node }) => ["--join", node.ready.nodes[0].peer]);

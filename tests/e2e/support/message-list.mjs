@@ -14,16 +14,13 @@ export const text = (n) =>
  * Starts a scripted server and opens its page. If `fed` is true, a script in the page generates the room's messages,
  * because transferring them from the server would distort the measured times.
  */
-export async function open_list(browser, t, script, { fed = false, opens_at } = {}) {
+export async function open_list(browser, on_end, script, { fed = false, opens_at } = {}) {
   const server = await scripted(script);
   const context = await browser.newContext({ viewport: { width: 1200, height: 800 } });
   await context.addInitScript(() => localStorage.setItem("chat.fold", "off"));
   if (fed) await context.addInitScript(server.feed);
   const page = await join_in(context, server.url, "mia");
-  t.after(async () => {
-    await page.context().close();
-    server.close();
-  });
+  on_end(server.close);
   const shown = opens_at ?? `m${server.room.count - 1}`;
   if (server.room.count > 0) await page.locator(`article[data-message-id="${shown}"]`).waitFor();
   // Installs the helpers that the tests use inside the page.

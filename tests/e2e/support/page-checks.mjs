@@ -1,7 +1,7 @@
 // Contains functions that many tests of the page use.
 
 import { messages, room_is_open } from "./browser.mjs";
-import { until } from "./programs.mjs";
+import { expect } from "./test.mjs";
 
 export const connection = (page) => page.getByRole("status", { name: "Connection" });
 export const article = (page, text) => page.locator("article", { hasText: text });
@@ -11,21 +11,18 @@ export const is = (page, state, deadline_ms = 15_000) =>
   connection(page).and(page.locator(`[data-state="${state}"]`)).waitFor({ timeout: deadline_ms });
 
 /** Waits until the page shows these texts as sent messages, each once and in this order. */
-export const shows = (page, expected, deadline_ms = 15_000) =>
-  until(
-    `the page shows ${JSON.stringify(expected)}`,
-    async () => {
-      const shown = await messages(page);
-      const found = shown.flatMap((message) => {
-        const text = expected.find((one) => message.text.split("\n").includes(one));
-        return text === undefined ? [] : [{ text, status: message.status }];
-      });
-      const wanted = expected.map((text) => ({ text, status: "sent" }));
-      if (JSON.stringify(found) === JSON.stringify(wanted)) return true;
-      throw new Error(`it shows ${JSON.stringify(found)}`);
-    },
-    deadline_ms,
-  );
+export async function shows(page, expected, deadline_ms = 15_000) {
+  const found = async () =>
+    (await messages(page)).flatMap((message) => {
+      const text = expected.find((one) => message.text.split("\n").includes(one));
+      return text === undefined ? [] : [{ text, status: message.status }];
+    });
+  const wanted = expected.map((text) => ({ text, status: "sent" }));
+  await expect.poll(found, { timeout: deadline_ms, intervals: [100] }).toEqual(wanted);
+}
+
+/** A toast disappears after six seconds, so an assertion that none has appeared must not wait that long. */
+export const WHILE_TOASTS_LAST = { timeout: 3000 };
 
 /** Types a name into the dialog that joins or creates a room. */
 export async function type_room(page, room) {

@@ -1,24 +1,38 @@
 // Starts the built programs on free ports with separate folders, and stops them by their process ids.
 
 import { execFileSync, spawn } from "node:child_process";
-import { mkdirSync, mkdtempSync, openSync, readFileSync, rmSync, writeFileSync } from "node:fs";
+import { existsSync, mkdirSync, mkdtempSync, openSync, readFileSync, rmSync, writeFileSync } from "node:fs";
 import { createServer } from "node:net";
 import { tmpdir } from "node:os";
-import { join } from "node:path";
+import { delimiter, join, resolve as resolve_path } from "node:path";
 import { fileURLToPath } from "node:url";
 
 export const root = fileURLToPath(new URL("../../..", import.meta.url));
 
 /** The folder in which cargo puts the built programs. */
-export const target = JSON.parse(
-  execFileSync("cargo", ["metadata", "--no-deps", "--format-version", "1", "--offline"], {
-    cwd: root,
-    maxBuffer: 1 << 26,
-  }),
-).target_directory;
+export const target = resolve_path(root, process.env.CARGO_TARGET_DIR || cargo_metadata().target_directory);
+
+function cargo_metadata() {
+  const words = ["metadata", "--no-deps", "--format-version", "1", "--offline"];
+  return JSON.parse(execFileSync("cargo", words, { cwd: root, maxBuffer: 1 << 26, encoding: "utf8" }));
+}
 
 /** Returns the path of a built program; `CHAT_E2E_PROFILE=release` selects the optimised build. */
 export const program = (name) => join(target, process.env.CHAT_E2E_PROFILE ?? "debug", name);
+
+/** Returns the path of the first of these programs that is installed. */
+export const on_path = (...names) =>
+  names.flatMap((name) => (process.env.PATH ?? "").split(delimiter).map((folder) => join(folder, name))).find(existsSync);
+
+/** A synchronous command blocks the timer of its story, so it needs a limit of its own. */
+export const COMMAND_TIMEOUT = /** @type {const} */ ({ timeout: 120_000, killSignal: "SIGKILL" });
+
+/** Runs a command of `chat` in this environment, and returns its output. */
+export const run_chat = (words, env) => execFileSync(program("chat"), words, { ...COMMAND_TIMEOUT, env, encoding: "utf8" });
+
+/** A story that fails during its set-up has not yet arranged for its programs to end. */
+const children = new Set();
+process.on("exit", () => children.forEach((child) => child.kill("SIGKILL")));
 
 /**
  * Returns a free address for a program that will restart on it. The port is below the system's range of ephemeral
@@ -74,6 +88,7 @@ export async function start(name, args, space, { env = {}, deadline_ms = 20_000,
     env: space.env(env),
     stdio: ["ignore", log, log, "pipe"],
   });
+  children.add(child.once("exit", () => children.delete(child)));
   const gone = new Promise((resolve) => child.once("exit", (code, signal) => resolve({ code, signal })));
   const ready = await new Promise((resolve, reject) => {
     let line = "";
@@ -104,7 +119,10 @@ export async function start(name, args, space, { env = {}, deadline_ms = 20_000,
   };
 }
 
-/** Repeats `attempt` until it returns a truthy value without throwing, or until the deadline. */
+/**
+ * Repeats `attempt` until it returns a truthy value without throwing, or until the deadline. It waits for programs,
+ * terminals and files; for a page, use Playwright's `expect`.
+ */
 export async function until(what, attempt, deadline_ms = 15_000) {
   const end = Date.now() + deadline_ms;
   let last;

@@ -9,7 +9,7 @@ import { connect } from "node:net";
  * the proxy through two fields of the result. `sockets` applies to WebSockets: `pass`, `refuse` (403), `cut` (no
  * response) or `mute` (completes the handshake but forwards nothing after it). `requests` applies to `/send` and
  * `/poll`: `pass` or `refuse` (502). `downloads` lists the path of each request, and the bytes that the bridge has sent
- * for it so far, compressed and with headers.
+ * for it so far, compressed and with headers. A response also has its `encoding`, and the `chunks` of its body.
  */
 export async function proxy(address, added = {}) {
   const [host, port] = address.split(":");
@@ -22,6 +22,7 @@ export async function proxy(address, added = {}) {
     self.downloads.push(download);
     socket.on("data", add);
     exchange.on("close", () => socket.off("data", add));
+    return download;
   };
   const server = createServer((asked, answer) => {
     if (self.requests === "refuse" && /^\/(send|poll)/.test(asked.url)) {
@@ -30,11 +31,13 @@ export async function proxy(address, added = {}) {
     }
     const headers = { ...asked.headers, ...added, host: address };
     if (headers.origin) headers.origin = `http://${address}`;
+    let download;
     const passed = request({ host, port, method: asked.method, path: asked.url, headers }, (came) => {
       answer.writeHead(came.statusCode, came.headers);
-      came.pipe(answer);
+      Object.assign(download, { encoding: came.headers["content-encoding"], chunks: [] });
+      came.on("data", (chunk) => download.chunks.push(chunk)).pipe(answer);
     });
-    passed.on("socket", (socket) => count(asked.url, socket, passed));
+    passed.on("socket", (socket) => (download = count(asked.url, socket, passed)));
     passed.on("error", () => answer.destroy());
     answer.on("close", () => passed.destroy());
     asked.pipe(passed);

@@ -6,7 +6,7 @@ import { connect, createServer } from "node:net";
 import { join } from "node:path";
 import { createInterface } from "node:readline";
 
-import { launch, room_is_open } from "./browser.mjs";
+import { room_is_open } from "./browser.mjs";
 import { DESKTOP, room_link } from "./team.mjs";
 import { terminals } from "./tmux.mjs";
 
@@ -43,8 +43,8 @@ export function stop_clock_while_connecting() {
 }
 
 /** The browser knows the account and its rooms from an earlier visit. */
-export async function real_page({ bridge, account, rooms, record }) {
-  const [browser, proxy] = [await launch(), await cuttable_proxy(bridge.address)];
+export async function real_page(browser, { bridge, account, rooms, record }) {
+  const proxy = await cuttable_proxy(bridge.address);
   const page = await browser.newPage({ ...DESKTOP, serviceWorkers: "block" });
   page.on("websocket", (socket) => socket.on("framesent", ({ payload }) => record(JSON.parse(payload))));
   const saved = { ...account, member: account.name, rooms: JSON.stringify(rooms), current: rooms[0] };
@@ -92,7 +92,7 @@ export async function real_page({ bridge, account, rooms, record }) {
       await panel.getByRole("button", { name: "Close" }).click();
     },
     lose_connection: proxy.cut,
-    close: () => browser.close().then(proxy.close),
+    close: proxy.close,
   };
 }
 

@@ -1,14 +1,13 @@
 // What the tests of single sign-on share: a real provider, a chat that uses it, and a browser without a page.
 
 import assert from "node:assert/strict";
-import { execFileSync } from "node:child_process";
 import { generateKeyPairSync } from "node:crypto";
 import { existsSync, readdirSync, writeFileSync } from "node:fs";
 import { createServer } from "node:http";
 import { createRequire } from "node:module";
 import { join } from "node:path";
 
-import { lasting_address, program, root, start, workspace } from "./programs.mjs";
+import { lasting_address, root, run_chat, start, workspace } from "./programs.mjs";
 import { tcp_client } from "./tcp-client.mjs";
 
 const require = createRequire(join(root, "web/package.json"));
@@ -18,14 +17,14 @@ export const CLIENT_SECRET = "s3cret +/:%~&=";
 export const PASSWORD = "tea at four o'clock";
 
 /** Serves `handle` on a free port of this machine. */
-export async function serve(t, handle) {
+export async function serve(on_end, handle) {
   const server = createServer(handle);
   await new Promise((resolve) => server.listen(0, "127.0.0.1", resolve));
   const stop = () => {
     server.close();
     server.closeAllConnections();
   };
-  t.after(stop);
+  on_end(stop);
   return { port: server.address().port, stop };
 }
 
@@ -35,9 +34,9 @@ export const body_of = async (request) => Buffer.concat(await request.toArray())
  * Starts `oidc-provider` for the chat at `url`. `people` has the claims by subject, and a test may change them. The
  * provider gives them only in `userinfo`. It is another site than the chat, as for real people.
  */
-export async function real_provider(t, url, people) {
+export async function real_provider(on_end, url, people) {
   const { default: Provider } = await import(require.resolve("oidc-provider"));
-  const { port, stop } = await serve(t, (request, response) => {
+  const { port, stop } = await serve(on_end, (request, response) => {
     if (request.url === "/favicon.ico") return response.writeHead(204).end();
     return request.url.startsWith("/interaction/") ? login(request, response) : handle(request, response);
   });
@@ -74,10 +73,10 @@ export function days_later(days) {
 }
 
 /** Starts a node whose owner is olga, with the `members`, who all have `PASSWORD`. It is invite-only by default. */
-export async function team_chat(t, { path = "/", members = [], is_open = false } = {}) {
+export async function team_chat(on_end, { path = "/", members = [], is_open = false } = {}) {
   const space = workspace();
   const running = [];
-  t.after(async () => {
+  on_end(async () => {
     await Promise.all(running.map((one) => one.kill()));
     space.close();
   });
@@ -111,10 +110,10 @@ export async function team_chat(t, { path = "/", members = [], is_open = false }
         "signon-allow": "groups=staff",
         "signon-label": "Acme ID",
       }).flatMap(([option, value]) => [`--${option}`, value]),
-    command: (...words) => execFileSync(program("chat"), [...words, ...data("n1")], { env: space.env() }).toString(),
+    command: (...words) => run_chat([...words, ...data("n1")], space.env()),
     client: async (claim, { at = listen, on_notice } = {}) => {
       const client = await tcp_client(at, claim, "lobby", on_notice);
-      t.after(client.close);
+      on_end(client.close);
       return client;
     },
     /** Returns the `session` that a token gets, or the error. */

@@ -1,17 +1,14 @@
-// Shared parts of the page's tests: a node with a web bridge and a browser, a client that writes messages over TCP, and
+// Shared parts of the page's tests: a node with a web bridge, a client that writes messages over TCP, and
 // selectors for elements of the page.
 
 import assert from "node:assert/strict";
-import { execFileSync } from "node:child_process";
 import { connect } from "node:net";
 
-import { launch } from "./browser.mjs";
-import { lasting_address, program, start, workspace } from "./programs.mjs";
+import { lasting_address, run_chat, start, workspace } from "./programs.mjs";
 
-/** Starts a node, a web bridge and a browser. `rate` is the node's rate limit, and `node_args` are its other options. */
-export async function stage({ node_args = [], rate = 0, chromium, is_restartable = false } = {}) {
+/** Starts a node and a web bridge. `rate` is the node's rate limit, and `node_args` are its other options. */
+export async function stage(browser, { node_args = [], rate = 0, is_restartable = false } = {}) {
   const space = workspace();
-  const browser = await launch(chromium);
   const address = () => (is_restartable ? lasting_address() : "127.0.0.1:0");
   let [listen, web_address] = [await address(), await address()];
   let node, web;
@@ -34,12 +31,8 @@ export async function stage({ node_args = [], rate = 0, chromium, is_restartable
     env: space.env,
     writer: (name, room, claim = { name }) => writer(listen, claim, room),
     /** Runs one of `chat`'s user management subcommands against the node's data folder, and returns its JSON output. */
-    people: (...command) =>
-      JSON.parse(
-        execFileSync(program("chat"), [...command, "--json", "--data", `${space.folder}/n1`], { env: space.env() }),
-      ),
+    people: (...command) => JSON.parse(run_chat([...command, "--json", "--data", `${space.folder}/n1`], space.env())),
     close: async () => {
-      await browser.close();
       await stop_servers();
       space.close();
     },
@@ -77,5 +70,3 @@ async function writer(listen, claim, room) {
 
 export const article = (page, text) => page.locator("article", { hasText: text });
 export const composer = (page) => page.getByRole("textbox", { name: "Message", exact: true });
-
-export const has_focus = (locator) => locator.evaluate((element) => element === document.activeElement);

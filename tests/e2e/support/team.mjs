@@ -15,10 +15,10 @@ export const PASSWORD = "tea at four";
  * Starts a chat. `member` returns a client with an account, and `sign_in` a page of that account on a new device.
  * `options` are those of `stage`, and `prepare`, which gets each device's browser context before it opens the page.
  */
-export async function empty_team(t, options = {}) {
-  const chat = await stage(options);
+export async function empty_team(browser, on_end, options = {}) {
+  const chat = await stage(browser, options);
   const clients = [];
-  t.after(async () => {
+  on_end(async () => {
     for (const client of clients) client.close();
     await chat.close();
   });
@@ -46,8 +46,8 @@ export async function empty_team(t, options = {}) {
 }
 
 /** Starts a chat in whose room #incident three conversations are interleaved. noor is offline, and not in that room. */
-export async function team_at_work(t) {
-  const team = await empty_team(t);
+export async function team_at_work(browser, on_end) {
+  const team = await empty_team(browser, on_end);
   const [maya, ivo, lena, noor] = [
     await team.member("maya", "incident", "dev"),
     await team.member("ivo", "incident", "dev", "ops"),

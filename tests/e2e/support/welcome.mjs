@@ -1,9 +1,7 @@
 // A chat that has begun with `--team`, and the screens of its first day.
 
-import { execFileSync } from "node:child_process";
-
-import { launch, room_is_open } from "./browser.mjs";
-import { program, start, workspace } from "./programs.mjs";
+import { room_is_open } from "./browser.mjs";
+import { run_chat, start, workspace } from "./programs.mjs";
 import { DESKTOP } from "./team.mjs";
 
 export const PASSWORD = "tea at four o'clock";
@@ -12,13 +10,11 @@ export const PUBLIC_URL = "https://chat.example.org/";
 export const button = (page, name) => page.getByRole("button", { name, exact: true });
 export const welcome = (page) => page.getByRole("dialog", { name: "Set up your team" });
 
-/** Starts `chat up --team` and a browser. `open` opens a link on a new device; a link to `PUBLIC_URL` leads to the bridge. */
-export async function new_team(t, { name = "Acme", args = ["--public-url", PUBLIC_URL], chromium } = {}) {
+/** Starts `chat up --team`. `open` opens a link on a new device; a link to `PUBLIC_URL` leads to the bridge. */
+export async function new_team(browser, on_end, { name = "Acme", args = ["--public-url", PUBLIC_URL] } = {}) {
   const space = workspace();
   const up = await start("chat", ["up", "--team", name, "--ports", "0", "--web", "127.0.0.1:0", ...args], space);
-  const browser = await launch(chromium);
-  t.after(async () => {
-    await browser.close();
+  on_end(async () => {
     await up.kill();
     space.close();
   });
@@ -28,7 +24,7 @@ export async function new_team(t, { name = "Acme", args = ["--public-url", PUBLI
     await page.goto(link.replace(PUBLIC_URL, url));
     return page;
   };
-  const command = (...words) => execFileSync(program("chat"), words, { env: space.env() }).toString();
+  const command = (...words) => run_chat(words, space.env());
   return { url, open, command, owner_link: /http\S+#code=\w+/.exec(up.output())[0] };
 }
 

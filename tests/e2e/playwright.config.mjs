@@ -1,0 +1,54 @@
+// Decides which stories run together. The projects `quick`, `waiting` and `main` have each story of this folder once.
+
+import { availableParallelism } from "node:os";
+import { join } from "node:path";
+
+import { target } from "./support/programs.mjs";
+
+/** These files mostly wait for timers, so they run beside those that keep the processor busy. */
+const WAITING = [
+  "bot-copies",
+  "bots",
+  "busy-apps",
+  "health-page",
+  "node-failover",
+  "offline-reading",
+  "other-bridges",
+  "reconnect",
+  "simulated-clients",
+  "terminal-offline",
+  "transport",
+  "unfit-servers",
+].map((name) => `**/e2e/${name}.test.mjs`);
+
+/** These stories need programs that `./test` builds or downloads only on request. */
+const ON_REQUEST = ["**/e2e/released/*", "**/e2e/ready-made/*"];
+
+const BUSY_WORKERS = Math.max(2, availableParallelism() >> 1);
+const WAITING_WORKERS = 3;
+
+/** @type {import("../../web/node_modules/@playwright/test").PlaywrightTestConfig} */
+export default {
+  outputDir: join(target, "stories"),
+  forbidOnly: true,
+  retries: 0,
+  timeout: 240_000,
+  expect: { toPass: { timeout: 15_000, intervals: [50] } },
+  workers: BUSY_WORKERS + WAITING_WORKERS,
+  reporter: [["dot"], ["./support/slowest-files.mjs"]],
+  reportSlowTests: null,
+  // The stories are plain JavaScript, which Babel need not compile.
+  build: { external: ["**/*.mjs"] },
+  use: {
+    actionTimeout: 30_000,
+    navigationTimeout: 30_000,
+    trace: { mode: "retain-on-failure", screenshots: false, snapshots: false },
+  },
+  projects: [
+    { name: "quick", grep: /@quick/, testIgnore: ON_REQUEST, workers: BUSY_WORKERS },
+    { name: "waiting", grepInvert: /@quick/, testMatch: WAITING, workers: WAITING_WORKERS, fullyParallel: true },
+    { name: "main", grepInvert: /@quick/, testIgnore: [...WAITING, ...ON_REQUEST], workers: BUSY_WORKERS },
+    { name: "released", testDir: "released", workers: 1 },
+    { name: "ready-made", testDir: "ready-made", workers: 1, timeout: 1_800_000 },
+  ],
+};
