@@ -5,7 +5,7 @@ import { editLastMessage, startEdit } from "./messages/editing";
 import { finishJump, jumpToMessage } from "./rooms/jump";
 import { openRoom, stepRoom } from "./rooms/rooms";
 import { loadMoreResults, startSearch } from "./panels/search";
-import { findOrAddRoom } from "./model/state";
+import { findOrAddRoom, initialState } from "./model/state";
 import { TestClient } from "./testClient";
 import { onPartLoadFailed, setOverlay } from "./panels/ui";
 import { MY_UID, ORIGIN, wireMessage, wireMessages } from "./testFrames";
@@ -292,4 +292,30 @@ test("if the code of an overlay fails to load, the client closes the overlay and
   client.run(onPartLoadFailed);
   expect(client.state.overlay.kind).toBe("none");
   expect(client.state.toasts).toHaveLength(1);
+});
+
+test("a search stops at a page without news, and an empty one or one without a connection asks nothing", () => {
+  const client = TestClient.member();
+  const { search } = client.state;
+  client.node.override("find", () => ({
+    type: "found",
+    messages: [wireMessage(1)],
+    more: true,
+    indexed: false,
+  }));
+  client.run(startSearch, "m1", "m1", null);
+  expect(
+    [1, 2, 3].map(() => (client.run(loadMoreResults), client.run(loadMoreResults), client.answer().length)),
+  ).toEqual([1, 1, 0]);
+  expect(search).toMatchObject({ partial: true, byPrefix: false });
+  expect(client.run(startSearch, " ", " ", null)).toEqual([]);
+  expect(search).toEqual({ ...initialState().search, serial: 2 });
+  client.loseConnection();
+  expect(client.run(startSearch, "m1", "m1", null)).toEqual([]);
+  expect([search.phase, search.problem]).toMatchInlineSnapshot(`
+    [
+      "done",
+      "There is no connection at the moment. Search again when it is back.",
+    ]
+  `);
 });

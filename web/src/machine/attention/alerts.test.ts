@@ -198,3 +198,10 @@ describe("a node that is too old", () => {
     expect(only("notify", client.takeSent())).toMatchObject([{ pause: 60 }, { quiet: "22:00-07:00" }]);
   });
 });
+
+test("several alerts of a room are reported as seen in one request", () => {
+  const client = hiddenPage({ targets: [PHONE] });
+  for (const n of [1, 2]) client.post(n, { text: "@mia" });
+  client.dispatch({ type: "pressed" });
+  expect(only("seen", client.settle())).toMatchObject([{ since: { [ORIGIN]: 2 } }]);
+});

@@ -133,3 +133,25 @@ describe("notifications", () => {
     expect(client.state.notify).toBe("unavailable");
   });
 });
+
+test("screen readers hear of the shown room, and of calls elsewhere", () => {
+  const client = TestClient.member([], { rooms: ["lobby", "ops"] });
+  const messages = [
+    {},
+    { reply_to: "bob.1" },
+    { room: "ops" },
+    { room: "ops", text: "@mia" },
+    { room: "@bob" },
+  ];
+  expect(messages.map((fields, at) => (client.post(at + 1, fields), client.state.announcement)))
+    .toMatchInlineSnapshot(`
+    [
+      "bob: m1",
+      "bob in a thread: m2",
+      "bob in a thread: m2",
+      "bob in #ops: @mia",
+      "bob in a direct message: m5",
+    ]
+  `);
+  expect([client.state.alerts.wasCalled, client.saved["rooms"]]).toEqual([true, '["lobby","ops","@bob"]']);
+});

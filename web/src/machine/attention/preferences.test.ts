@@ -5,6 +5,7 @@ import { toggleMute } from "../rooms/muting";
 import { TestClient } from "../testClient";
 import { callsUser } from "./mentions";
 import { MY_UID, only } from "../testFrames";
+import { toggleInList } from "./preferences";
 
 test("the rooms that a browser has muted join those of the account, once", () => {
   const client = new TestClient();
@@ -77,4 +78,42 @@ test("a word with @ calls somebody only if they exist and can read the room", ()
     );
   expect(called(lobby)).toEqual(["@Bob", "@lena", "@oncall", "@here"]);
   expect(called(leads)).toEqual(["@lena", "@here"]);
+});
+
+test.each([
+  ["forbidden", ["forbidden"], 0],
+  ["no_such_room", [], 0],
+  ["unknown_type", [], 1],
+] as const)("a change that gets %s is not sent again", (code, toasts, kept) => {
+  const client = TestClient.member();
+  client.node.refuse("preferences", code);
+  client.run(toggleMute, client.lobby);
+  expect([client.settle(3000).length, client.toasts(), client.state.lists.changes.length]).toEqual([
+    1,
+    toasts,
+    kept,
+  ]);
+});
+
+test("without a connection, the last change of each list and room waits", () => {
+  const client = TestClient.member([], { current: "ops" });
+  client.loseConnection();
+  for (const [list, room] of [
+    ["muted", "ops"],
+    ["favourites", "ops"],
+    ["muted", "lobby"],
+    ["muted", "ops"],
+  ] as const)
+    client.run(toggleInList, list, room);
+  expect(only("preferences", client.connect())).toHaveLength(4);
+  expect(client.state.lists).toMatchObject({ muted: ["lobby"], favourites: ["ops"] });
+});
+
+test("another device's choice about bare names changes the counts", () => {
+  const client = TestClient.member();
+  const announce = (bare_names: boolean) => (
+    client.receive({ type: "preferences", ...client.node.preferences, bare_names }),
+    client.answer()
+  );
+  expect([true, false].map(announce)).toMatchObject([[], [{ type: "unread" }]]);
 });

@@ -1,10 +1,10 @@
 import { expect, test } from "vitest";
-import { markAsUnread } from "../rooms/catchingUp";
+import { markAsUnread, markAsRead, removeSeenLine } from "../rooms/catchingUp";
 import { finishJump, jumpToMessage } from "../rooms/jump";
 import { onMessagesSeen } from "./reading";
-import { onScrolled } from "./unread";
+import { onScrolled, onRoomCovered } from "./unread";
 import { openRoom } from "../rooms/rooms";
-import { entry, newMessageFrame, only, wireMessages } from "../testFrames";
+import { entry, newMessageFrame, only, wireMessages, ORIGIN, wireMessage } from "../testFrames";
 import { TestClient } from "../testClient";
 
 /** Returns a page in the lobby, at the first of its 20 messages, which are all unread. */
@@ -109,3 +109,82 @@ test.each(["offline", "offline, with a new message", "just before an outage"])(
     expect(client.lobby).toMatchObject({ unread: 200, jumpTarget: "bob.1" });
   },
 );
+
+test("leaving a room sends how far it was read, and ends all that belongs to the visit", () => {
+  const client = inBacklog();
+  client.run(onMessagesSeen, "bob.1", "bob.5");
+  client.run(jumpToMessage, "lobby", "bob.9");
+  client.post(21);
+  expect(client.run(openRoom, "ops")).toContainEqual({ type: "focus_composer" });
+  expect(only("read_up_to", client.takeSent())).toMatchObject([{ id: "bob.5" }]);
+  expect(client.lobby).toMatchObject({
+    following: true,
+    newMessagesBelow: 0,
+    jumpTarget: null,
+    hasJumped: false,
+    jumpedTo: null,
+    readUpTo: null,
+  });
+});
+
+test.each([
+  ["rate_limited", ["read_up_to bob.5"]],
+  ["no_such_message", []],
+] as const)("after %s, the page repeats %j", (code, repeated) => {
+  const client = inBacklog();
+  client.node.refuse("read_up_to", code);
+  client.run(onMessagesSeen, "bob.1", "bob.5");
+  expect([readsOf(client), readsOf(client)]).toEqual([["read_up_to bob.5"], repeated]);
+});
+
+test("a covered room is read when it is uncovered, and its New line goes afterwards", () => {
+  const client = TestClient.member();
+  client.run(onRoomCovered, true);
+  client.post(1, { text: "@mia" });
+  client.run(onMessagesSeen, "bob.1", "bob.1");
+  client.run(removeSeenLine, "lobby");
+  expect([readsOf(client), client.lobby.firstUnread]).toEqual([[], "bob.1"]);
+  client.run(onRoomCovered, false);
+  client.run(removeSeenLine, "lobby");
+  expect(client.lobby).toMatchObject({
+    unread: 0,
+    mentions: 0,
+    arrivals: [],
+    newMessagesBelow: 0,
+    firstUnread: null,
+  });
+});
+
+test("a room that another device marks as unread stays so, until the user marks it as read", () => {
+  const client = TestClient.member(wireMessages(1, 2), { rooms: ["lobby", "ops"] });
+  client.post(3, { room: "ops" });
+  client.node.room("lobby").readSeq = 1;
+  client.receive({ type: "unread_changed", room: "lobby" });
+  client.settle();
+  expect(client.lobby).toMatchObject({ unread: 1, isHeldUnread: true });
+  client.run(markAsRead, "lobby");
+  expect(client.state.rooms).toMatchObject([
+    { unread: 0, isHeldUnread: false, firstUnread: null, countedFromTs: null },
+    { unread: 1 },
+  ]);
+});
+
+test("a busy room sends one read marker a second", () => {
+  const client = TestClient.member();
+  expect([1, 2, 3, 4].map((n) => (client.post(n), only("read", client.settle(500)).length))).toEqual([
+    1, 0, 1, 0,
+  ]);
+});
+
+test("at an older node, the page counts the loaded messages after the read marker", () => {
+  const client = TestClient.atOlderNode(
+    [1, 2, 3].map((n) => wireMessage(n, { room: "ops", text: n < 3 ? "@mia" : "hi" })),
+  );
+  client.node.room("ops").readMarker = { [ORIGIN]: 1 };
+  client.receive({ type: "joined", room: "ops" });
+  client.answer();
+  client.receive({ type: "read", room: "ops", since: { [ORIGIN]: 1 } });
+  expect(client.room("ops")).toMatchObject({ unread: 2, mentions: 1, firstUnread: "bob.2" });
+  client.receive({ type: "read", room: "ops", since: { [ORIGIN]: 3 } });
+  expect(client.room("ops")).toMatchObject({ unread: 0, firstUnread: null });
+});

@@ -26,6 +26,7 @@ function openConversation(client: TestClient, messages: WireMessage[]): void {
 test.each([
   ["/msg Bob the plan", "lobby", "the plan"],
   ["the plan", "@bob", "the plan"],
+  ["/urgent help", "@bob", "help"],
   ["/me waves", "@bob", "*waves*"],
 ])("%s stays in the composer with a warning, and the second Enter sends it", (line, room, text) => {
   const client = TestClient.inLobby();

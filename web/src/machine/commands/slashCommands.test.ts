@@ -1,10 +1,10 @@
 import { describe, expect, test } from "vitest";
-import { changeDraft, closeNote } from "../messages/composer";
+import { changeDraft, closeNote, startReply } from "../messages/composer";
 import { openRoom } from "../rooms/rooms";
 import { TestClient } from "../testClient";
 import { startEdit } from "../messages/editing";
 import { jumpToMessage } from "../rooms/jump";
-import { MY_UID, wireMessages } from "../testFrames";
+import { MY_UID, wireMessages, OWN, wireMessage } from "../testFrames";
 
 /** Returns the texts that were sent, each with its room. */
 function sentTexts(client: TestClient): [string, string][] {
@@ -187,4 +187,42 @@ test("/reply answers the target of a jump, and afterwards the newest message aga
   client.submitText("/reply yes", "n1");
   client.submitText("/reply no", "n2");
   expect(client.outbox().map(({ body }) => body)).toMatchObject([{ replyTo: "bob.2" }, { replyTo: "bob.5" }]);
+});
+
+test.each([
+  ["/notify all", "notify"],
+  ["/msg gus hi", "conversation"],
+] as const)("a late refusal of %s leaves the next draft alone", (line, type) => {
+  const client = TestClient.member();
+  client.node.refuse(type, "forbidden");
+  client.submitText(line, "n1");
+  client.run(changeDraft, "next");
+  client.answer();
+  expect([client.lobby.draft.text, (client.lobby.note ?? client.state.toasts[0])?.tone]).toEqual([
+    "next",
+    "warn",
+  ]);
+});
+
+test.each([
+  ["/urgent", 4001],
+  ["/notify words", 65],
+])("%s with %i characters sends nothing", (command, length) => {
+  const client = TestClient.member();
+  client.submitText(`${command} ${"x".repeat(length)}`, "n1");
+  expect([client.takeSent(), client.lobby.note?.tone]).toEqual([[], "warn"]);
+});
+
+test("while the user replies to a message, commands mean no other one", () => {
+  const client = TestClient.member([wireMessage(1), wireMessage(2, OWN)]);
+  client.run(startReply, "bob.1");
+  client.submitText("/delete", "n1");
+  client.submitText("/save", "n2");
+  client.answer();
+  expect([client.texts(), client.node.saved]).toMatchObject([["m1", "m2"], [{ message: { id: "bob.1" } }]]);
+  expect(client.toasts()).toMatchInlineSnapshot(`
+    [
+      "Saved for later.",
+    ]
+  `);
 });

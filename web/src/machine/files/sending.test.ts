@@ -4,8 +4,17 @@ import { removeLink, startEdit } from "../messages/editing";
 import { retryEntry } from "../messages/outbox";
 import { UPLOAD_FRESH_MS } from "../model/outboxEntry";
 import { TestClient } from "../testClient";
-import { onFilesLost, onUploadedAgain, sendWithFiles } from "./sending";
-import { MY_UID, wireMessage } from "../testFrames";
+import {
+  onFilesLost,
+  onUploadedAgain,
+  sendWithFiles,
+  onUploadRefused,
+  showProblem,
+  skipUpload,
+} from "./sending";
+import { MY_UID, wireMessage, BOB, only, wireMessages } from "../testFrames";
+import { openThread } from "../threads/threads";
+import type { Room } from "../model/room";
 
 const link = (name: string, digit = "1") =>
   `[${name}](https://chat.example/files/${MY_UID}.N1/${digit.repeat(32)}-5/${name})`;
@@ -66,4 +75,44 @@ test("an edit keeps the links that the user has not removed", () => {
   client.run(removeLink, A);
   client.run(submitDraft, "E1");
   expect(writes(client)).toEqual([B]);
+});
+
+test("new links are shown and saved, and a refused upload fails the message", () => {
+  const client = sendAfter(2 * UPLOAD_FRESH_MS);
+  client.now += UPLOAD_FRESH_MS;
+client.run(onUploadRefused, "N1", "too large");
+  expect(client.run(onUploadedAgain, "N1", [B])).toMatchObject([{ entry: { body: { text: `look\n${B}` } } }]);
+  expect(client.messages()).toMatchObject([{ text: `look\n${B}`, problem: "too large" }]);
+  client.state.me = BOB;
+  client.run(retryEntry, "N1");
+  expect([writes(client), client.outbox()[0]?.uid]).toEqual([[], "bob"]);
+});
+
+test("the end of an upload does nothing after the user has discarded the message", () => {
+  const { run } = TestClient.inLobby();
+  expect(
+    [
+      run(onUploadedAgain, "N1", [B]),
+      run(skipUpload, "N1"),
+      run(onFilesLost, "N1"),
+      run(onUploadRefused, "N1", ""),
+    ].flat(),
+  ).toEqual([]);
+});
+
+test("files go to their thread even if another one is open by then", () => {
+  const client = TestClient.inLobby(wireMessages(1, 2));
+  client.run(openThread, "bob.1");
+  const thread = client.state.thread as Room;
+  client.run(showProblem, thread, "open");
+  client.run(openThread, "bob.2");
+  client.run(showProblem, thread, "closed");
+  client.run(sendWithFiles, thread, {
+    nonce: "N1",
+    text: "x".repeat(4000),
+    links: [A],
+    uploadedAt: client.now,
+  });
+  expect([thread.note?.text, client.toasts()]).toEqual(["open", ["closed"]]);
+  expect(only("send", client.answer()).map(({ reply_to }) => reply_to)).toEqual(["bob.1", "bob.1"]);
 });

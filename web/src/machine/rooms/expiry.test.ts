@@ -1,6 +1,7 @@
 import { expect, test } from "vitest";
 import { TestClient } from "../testClient";
 import { newMessageFrame, wireMessage, wireMessages } from "../testFrames";
+import { openThread } from "../threads/threads";
 
 test("expired messages leave the room and its unread count", () => {
   const client = TestClient.inLobby(wireMessages(1, 2));
@@ -16,4 +17,17 @@ test("the limit of another room drops nothing", () => {
   const client = TestClient.inLobby(wireMessages(1, 2));
   client.receive({ type: "expired", room: "ops", before: wireMessage(3).ts });
   expect(client.texts()).toHaveLength(2);
+});
+
+test("expired messages leave the open thread too, and nothing older is asked for", () => {
+  const client = TestClient.member(wireMessages(1, 30));
+  client.run(openThread, "bob.15");
+  client.receive({ type: "expired", before: 5000 });
+  expect(client.lobby.hasOlder).toBe(true);
+  client.receive({ type: "expired", before: 20_000 });
+  expect([client.state.thread?.timeline.length, client.lobby.hasOlder, client.lobby.firstUnread]).toEqual([
+    0,
+    false,
+    null,
+  ]);
 });

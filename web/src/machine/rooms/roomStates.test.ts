@@ -3,10 +3,13 @@ import { changeDraft } from "../messages/composer";
 import { isArchived, presentName } from "../model/roomStates";
 import { onTabChange } from "../session/tabSync";
 import { onNoSuchRoom } from "./roomNotices";
-import { openRoom } from "./rooms";
+import { openRoom, sortedRooms } from "./rooms";
 import { lookForRoom } from "./unknownRooms";
-import { entry, errorFrame, only, ORIGIN, wireMessage } from "../testFrames";
+import { entry, errorFrame, only, ORIGIN, wireMessage, MY_UID, notifyFrame } from "../testFrames";
 import { TestClient } from "../testClient";
+import { addToOutbox, discardEntry } from "../messages/outbox";
+import { openThread } from "../threads/threads";
+import type { ServerFrame } from "../../protocol/frames";
 
 const RENAMED = { type: "room_state" as const, room: "design", former: ["desgin"], archived: false };
 
@@ -102,4 +105,51 @@ test.each([
   client.state.rank = "owner";
   client.submitText(line, "n1");
   expect(client.state.overlay).toMatchObject(overlay);
+});
+
+test("a new name takes along the room's thread and level, and leaves other rooms alone", () => {
+  const client = inDesgin();
+  const { state } = client;
+  client.receive(notifyFrame({ levels: { desgin: "all" } }));
+  client.run(openThread, "bob.1");
+  client.run(changeDraft, "reply", true);
+  client.run(changeDraft, "new");
+  state.drafts.set("lobby", "other").set("design", "old");
+  for (const room of ["lobby", "desgin"])
+    client.run(addToOutbox, room, room, { kind: "delete", id: "bob.1" });
+  expect(client.receive(RENAMED).filter(({ type }) => type === "save_outbox_entry")).toMatchObject([
+    { entry: { nonce: "desgin", room: "design" } },
+  ]);
+  expect([
+    state.thread?.name,
+    client.saved["current"],
+    client.room().draft.text,
+    only("notify", client.takeSent()).length,
+  ]).toEqual(["design", "design", "old\nnew", 1]);
+  expect(Object.fromEntries(state.drafts)).toMatchObject({ lobby: "other", "design bob.1": "reply" });
+});
+
+test("a closed room's draft follows its new name, and its former name leaves the list", () => {
+  const client = TestClient.member([], { drafts: new Map([["desgin", "half"]]) });
+  client.listRooms([{ room: "desgin" }, { room: "tea" }]);
+  client.receive(RENAMED);
+  expect([client.state.drafts.get("design"), client.state.otherRooms, client.toasts()]).toMatchObject([
+    "half",
+    [{ name: "tea" }],
+    [],
+  ]);
+});
+
+test.each<ServerFrame>([
+  { type: "room_state", room: "desgin", former: [], archived: true },
+  { type: "member_changed", room: "desgin", user: { name: "mia", uid: MY_UID }, member: false },
+])("$type closes a room only when it has no unsent message", (frame) => {
+  const client = inDesgin();
+  client.submitText("hi", "n1");
+  client.run(openRoom, "lobby");
+  client.receive(frame);
+  expect([sortedRooms(client.state).length, client.saved["rooms"]]).toEqual([2, '["lobby","desgin"]']);
+  client.run(discardEntry, "n1");
+  client.receive(frame);
+  expect([client.roomNames(), only("leave", client.takeSent()).length]).toEqual([["lobby"], 1]);
 });

@@ -2,10 +2,20 @@ import { describe, expect, test } from "vitest";
 import { changeDraft } from "../messages/composer";
 import { leaveRoom, openRoom } from "./rooms";
 import { chooseName, signOut } from "../session/session";
-import { currentRoom, titleOf } from "../model/state";
+import { currentRoom, titleOf, emptyLists } from "../model/state";
 import { TestClient } from "../testClient";
 import { setOverlay, toggleDrawer } from "../panels/ui";
 import { roomFrame, wireMessage, entry, only } from "../testFrames";
+import { finishCreation } from "../panels/privateRooms";
+import { finishJump } from "./jump";
+import { goToNewest } from "../messages/history";
+import type { Handler } from "../model/actionTypes";
+import { inCurrentRoom } from "../model/updateContext";
+import { loadThread, showInThread } from "../threads/threads";
+import { markAsUnread } from "./catchingUp";
+import { onRoomCovered, onScrolled, onWatchedChanged } from "../attention/unread";
+import { reloadConversations } from "../session/codeSession";
+import { setTopic } from "./topic";
 
 test.each([
   ["switcher", (client: TestClient) => client.run(setOverlay, { kind: "switcher" })],
@@ -152,4 +162,82 @@ test("a note tells the user that /join has created a room", () => {
   const other = client.takeSent().find((frame) => frame.type === "join");
   client.receive(roomFrame(other?.re, [], { room: "ops" }));
   expect(currentRoom(client.state)?.note).toBeNull();
+});
+
+test("the list of rooms is read in pages, updates the user's rooms, and is asked for again after silence", () => {
+  const client = TestClient.member();
+  const listed = { topic: "tea", total: 3, private: false, joined: true, last: 7, unread: 9 };
+  client.node.override("browse_rooms", ({ after }) => ({
+    type: "rooms_page",
+    rooms: [{ ...listed, room: after ?? "lobby" }],
+    ...(!after && { next: "ops" }),
+  }));
+  client.receive({ type: "rooms_changed" });
+  client.takeSent();
+  expect(client.settle(10_000)).toMatchObject([{ bounded: true }, { bounded: true, after: "ops" }]);
+  expect(client.state).toMatchObject({
+    rooms: [{ topic: "tea", total: 3, newestTs: 7, unread: 0 }],
+    otherRooms: [{ name: "ops" }],
+  });
+});
+
+test("a new account gets its 20 newest conversations, except those with ignored people", () => {
+  const client = TestClient.member([], { lists: { ...emptyLists(), ignored: ["p0"] } });
+  client.node.override("rooms", ({ type }) => ({
+    type,
+    rooms: Array.from({ length: 30 }, (_, n) => ({
+      room: `@p${n}`,
+      topic: "",
+      total: 2,
+      private: true,
+      joined: true,
+      last: 1,
+      unread: 0,
+    })),
+  }));
+  client.run(reloadConversations);
+  client.answer();
+  client.receive({ type: "joined", room: "@p0" });
+  expect([client.roomNames().length, client.roomNames()[1]]).toEqual([21, "@p1"]);
+});
+
+test("many rooms are joined 25 at a time", () => {
+  const client = new TestClient();
+  client.startAsMember({ rooms: Array.from({ length: 61 }, (_, n) => `room${n}`) });
+  expect([1, 2, 3, 4].map(() => only("join", client.settle(500)).length)).toEqual([25, 25, 10, 0]);
+});
+
+test("a room that is announced twice is joined once, and saved", () => {
+  const client = TestClient.member();
+  for (const room of ["ops", "ops"]) client.receive({ type: "joined", room });
+  expect([client.takeSent(), client.saved["rooms"]]).toMatchObject([
+    [{ type: "join" }, { type: "unread" }],
+    '["lobby","ops"]',
+  ]);
+});
+
+test.each<[string, Handler<[]>]>([
+  ["opening a bare sign", (context) => openRoom(context, "&")],
+  ["scrolling", (context) => onScrolled(context, "lobby", true)],
+  ["ending a jump", (context) => finishJump(context, "lobby")],
+  ["closing a panel", (context) => onRoomCovered(context, false)],
+  ["a change of focus", (context) => onWatchedChanged(context, "focused", true)],
+  ["marking as unread", (context) => markAsUnread(context, "bob.1")],
+  ["opening a thread", (context) => showInThread(context, "bob.1")],
+  ["loading a thread", loadThread],
+  ["setting a topic", (context) => setTopic(context, "tea")],
+  ["going to the end", (context) => inCurrentRoom(context, goToNewest)],
+])("without a room, %s does nothing", (_, handler) => {
+  const client = TestClient.member();
+  client.run(leaveRoom, "lobby");
+  expect([client.run(handler), client.state.overlay.kind]).toEqual([[], "none"]);
+});
+
+test("the dialog that has created a room leaves the focus to the composer", () => {
+  const client = TestClient.member([], { current: "&leads" });
+  client.run(setOverlay, { kind: "create_room", name: "&leads", people: [] });
+  expect([client.run(finishCreation, "&leads"), client.state.overlay.kind]).toMatchObject([
+    [{ type: "focus_composer" }, { frame: { type: "who" } }],
+    "none",
+  ]);
 });

@@ -17,6 +17,7 @@ import {
   wireMessages,
 } from "../testFrames";
 import { TestClient } from "../testClient";
+import { emptyLists } from "../model/state";
 
 /** Returns a client whose user is in the lobby, and has 45 unread messages in #ops, from `bob.6` on. */
 function afterLunch(): TestClient {
@@ -215,4 +216,69 @@ describe("the user's rooms", () => {
     expect(client.roomNames()).toEqual(["lobby", "@robert"]);
     expect(client.room("@robert").draft.text).toBe("half");
   });
+});
+
+test("counts are read in pages, and open a conversation that has news", () => {
+  const client = TestClient.member();
+  const group = entry("&bob-lena", {
+    membership: "member",
+    count: 1,
+    mentions: 1,
+    last: 7,
+    people: [BOB, LENA],
+  });
+  client.node.override("unread", ({ type, after }) => ({
+    type,
+    since: {},
+    ...(after ? { rooms: [entry("@bob")] } : { rooms: [group], next: "a" }),
+  }));
+  client.receive({ type: "unread_changed", room: group.room });
+  expect(only("unread", client.answer())).toHaveLength(2);
+  expect([client.saved["rooms"], client.room(group.room)]).toMatchObject([
+    '["lobby","&bob-lena"]',
+    { phase: "open", unread: 1, newestTs: 7 },
+  ]);
+});
+
+test.each([
+  [12, 13],
+  [13, 2],
+])("%i rooms that change during a count need %i requests in all", (rooms, requests) => {
+  const client = TestClient.member();
+  for (let n = 0; n <= rooms; n++) client.receive({ type: "unread_changed", room: `room${n}` });
+  expect(only("unread", client.answer())).toHaveLength(requests);
+});
+
+test("a count that fails is repeated each second", () => {
+  const client = TestClient.member();
+  client.node.refuse("unread", "rate_limited");
+  client.receive({ type: "unread_changed" });
+  expect(only("unread", client.settle(2000))).toHaveLength(3);
+});
+
+test.each<[string, (client: TestClient) => unknown]>([
+  ["refuses", (client) => client.node.refuse("unread", "no_such_room")],
+  ["no longer lists", (client) => client.receive({ type: "unread_changed" })],
+])("a mention from outside counts once, until the node %s its room", (_, act) => {
+  const client = TestClient.member([], { notify: "on", lists: { ...emptyLists(), ignored: ["=lena"] } });
+  const fields = { room: "far", text: "@mia" };
+  const mention = (more = {}) =>
+    client.receive({ type: "mentioned", message: wireMessage(1, { ...fields, ...more }) });
+  client.post(1, fields);
+  expect(mention({ uid: "lena" })).toEqual([]);
+  expect(mention()).toMatchObject([{ type: "notify" }, { frame: { type: "unread" } }]);
+  mention();
+  expect(counts(client, "far")).toEqual([1, 1]);
+  act(client);
+  client.answer();
+  expect(client.roomNames()).toEqual(["lobby"]);
+});
+
+test("after the upgrade of an older node, the page stops polling the list of rooms", () => {
+  const client = TestClient.atOlderNode();
+  client.node.knowsExtensions = true;
+  client.node.override("rooms", ({ type }) => ({ type, rooms: [] }));
+  client.loseConnection();
+  expect(only("browse_rooms", client.connect())).toHaveLength(1);
+  expect(only("rooms", client.settle(30_000))).toEqual([]);
 });

@@ -1,10 +1,10 @@
 import { describe, expect, test } from "vitest";
 import { changeDraft } from "../messages/composer";
-import { backoffMs, connectionState, retryNow } from "./connection";
+import { backoffMs, connectionState, retryNow, reconnect } from "./connection";
 import { openRoom } from "../rooms/rooms";
 import { changeName, chooseName, signOut } from "./session";
 import { TestClient } from "../testClient";
-import { MY_UID, newMessageFrame, ORIGIN, sessionFrame, wireMessage } from "../testFrames";
+import { MY_UID, newMessageFrame, ORIGIN, sessionFrame, wireMessage, only } from "../testFrames";
 
 const openedTransports = (client: TestClient) =>
   client.effects.filter((effect) => effect.type === "open").map((effect) => effect.transport);
@@ -198,9 +198,9 @@ describe("rooms and people", () => {
     typing("carol", "carol");
     client.receive(newMessageFrame(1));
     expect(client.lobby.typing.map((one) => one.name)).toEqual(["carol"]);
-    client.advance(5500);
+    client.settle(5500);
     expect(client.lobby.typing).toHaveLength(1);
-    client.advance(1000);
+    client.settle(1000);
     expect(client.lobby.typing).toEqual([]);
   });
 
@@ -339,7 +339,57 @@ describe("checking whether a node is reachable", () => {
     const client = TestClient.inLobby();
     client.dispatch({ type: "visible", on: false });
     client.receive({ type: "no_node" });
-    client.advance(30_000);
-    expect(client.takeSent().filter((frame) => frame.type === "stats")).toEqual([]);
+    expect(only("stats", client.settle(30_000))).toEqual([]);
   });
+});
+
+test("a change of the network checks a quiet connection at once, and ends the wait for a new one", () => {
+  const client = TestClient.member();
+  const change = (on: boolean) => client.dispatch({ type: "network", on });
+  client.receive({ type: "pong", time: 1 });
+  client.advance(1000);
+  expect(change(true)).toEqual([]);
+  client.advance(500);
+  expect([change(true), change(false)]).toMatchObject([[{ frame: { type: "ping" } }], []]);
+  client.advance(2000);
+  expect(connectionState(client.state.connection)).toBe("offline");
+  expect(change(true)).toMatchObject([{ type: "open" }]);
+});
+
+test("a new connection inherits nothing of the old one's trouble", () => {
+  const client = TestClient.member();
+  const { connection } = client.state;
+  const { serial } = connection;
+  client.receive({ type: "fitness", state: "no_node" });
+  client.receive({ type: "disconnect", reason: "shutting_down", message: "" });
+  expect(client.run(reconnect)).toMatchObject([{ type: "close", serial }, { type: "open" }]);
+  expect(connection).toMatchObject({
+    fitness: null,
+    search: null,
+    hasNoNode: false,
+    isServerStopping: false,
+  });
+  client.advance(6000);
+  expect(connection).toMatchObject({ phase: "waiting", tries: 1, deadline: null });
+  client.run(retryNow);
+  client.connect();
+  expect([connection.tries, client.run(retryNow)]).toEqual([0, []]);
+});
+
+test("after a sleep, the page asks every five seconds until a node answers", () => {
+  const client = TestClient.member();
+  client.node.refuse("stats", "unavailable");
+  client.now += 12_000;
+  expect(only("stats", client.settle(10_000))).toHaveLength(2);
+});
+
+test("a sign-in without an answer ends the connection after 25 seconds", () => {
+  const client = TestClient.member();
+  client.loseConnection();
+  client.dispatch({ type: "connection_opened", serial: client.state.connection.serial });
+  client.takeSent();
+  expect([25_000, 500].map((ms) => (client.settle(ms), client.state.connection.phase))).toEqual([
+    "signing_in",
+    "waiting",
+  ]);
 });

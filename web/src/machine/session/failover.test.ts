@@ -4,7 +4,7 @@ import { requestOlder } from "../messages/history";
 import { UNREPLICATED_MAX } from "../messages/unreplicated";
 import { TestClient } from "../testClient";
 import { connectionState } from "./connection";
-import { MY_UID, ORIGIN, sessionFrame, wireMessage } from "../testFrames";
+import { MY_UID, ORIGIN, sessionFrame, wireMessage, newMessageFrame, only, OWN } from "../testFrames";
 
 const B = "https://b.example";
 
@@ -201,4 +201,33 @@ describe("a slow connection", () => {
     client.advance(6000);
     expect(client.state.connection.phase).toBe("waiting");
   });
+});
+
+test.each([
+  ["rate_limited", 4],
+  ["forbidden", 1],
+] as const)(
+  "a marked message that gets %s is sent %i times in two seconds, and keeps its mark until it arrives",
+  (code, count) => {
+    const client = clientAt("isolated");
+    client.submitText("hi", "1");
+    client.answer();
+    client.node.refuse("send", code);
+    expect(only("send", client.settle())).toEqual([]);
+    client.receive({ type: "fitness", state: "fit" });
+    expect([only("send", client.settle()).length, client.state.lists.unreplicated.length]).toEqual([
+      count,
+      1,
+    ]);
+    client.receive(newMessageFrame(1, OWN));
+    expect(client.state.lists.unreplicated).toEqual([]);
+  },
+);
+
+test("a move that has helped does not count against the bridge", () => {
+  const client = clientAt("isolated");
+  pass(client, 3, "fit");
+  client.connect();
+  for (const state of ["fit", "isolated"] as const) client.receive({ type: "fitness", state });
+  expect(pass(client, 3, "fit").moves).toEqual([2]);
 });

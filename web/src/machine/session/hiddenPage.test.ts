@@ -1,6 +1,6 @@
 import { describe, expect, test } from "vitest";
 import { TestClient } from "../testClient";
-import { only, ORIGIN } from "../testFrames";
+import { only, ORIGIN, PHONE } from "../testFrames";
 import { AWAY_AFTER_MS, DISCONNECT_AFTER_MS, USED_ELSEWHERE_MS } from "./hiddenPage";
 
 function started({ isPhone = false, hasTarget = true } = {}) {
@@ -89,4 +89,23 @@ describe("a hidden page on a phone", () => {
     wait(60_000);
     expect(state.connection.phase).toBe("up");
   });
+});
+
+test("a hidden phone connects again for a message, and quits when that is stored", () => {
+  const { client, wait, show } = started({ isPhone: true });
+  show(false);
+  wait(2000);
+  client.submitText("hi", "n1");
+  expect(client.state.connection.phase).toBe("opening");
+  client.node.notify.targets = [PHONE];
+  expect([client.connect().at(-1), client.outbox()]).toEqual([{ type: "quit" }, []]);
+});
+
+test("the end of the away state is sent again if its connection is lost", () => {
+  const { client, wait, show } = started();
+  show(false);
+  wait(10_000);
+  show(true);
+  client.loseConnection();
+  expect(only("away", client.connect())).toMatchObject([{ on: false }]);
 });

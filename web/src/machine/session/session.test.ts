@@ -8,6 +8,7 @@ import { chooseAnotherName, chooseName, onSession, signOut } from "./session";
 import { TestClient } from "../testClient";
 import { setOverlay } from "../panels/ui";
 import { MY_UID, newMessageFrame, sessionFrame } from "../testFrames";
+import { DEFAULT_LIMITS } from "../../protocol/limits";
 
 const memberSession = (re: number | string | undefined, overrides: Partial<Frame<"session">> = {}) =>
   ({ ...sessionFrame(re), guest: false, rank: "member", token: "new", ...overrides }) as Frame<"session">;
@@ -435,4 +436,77 @@ describe("codes", () => {
     refuse(client, "bad_token");
     expect(client.state.overlay.kind).toBe("code");
   });
+});
+
+test.each([" ", "K7QF2M4Z"])("%j is not taken as a name", (name) => {
+  const { state, run } = new TestClient();
+  expect([run(chooseName, name), state.signInForm]).toMatchObject([
+    [],
+    { busy: false, problem: expect.any(String) },
+  ]);
+});
+
+test.each(["unavailable", "rate_limited"] as const)("after %s, the page signs in again by itself", (code) => {
+  const client = new TestClient();
+  client.node.refuse("user_join", code);
+  client.run(chooseName, "mia");
+  client.connect();
+  expect(client.state).toMatchObject({
+    connection: { phase: "waiting" },
+    signInForm: { name: "mia", busy: true, problem: code },
+  });
+});
+
+test.each<[string, (client: TestClient) => unknown]>([
+  ["a refusal", (client) => refuse(client, "bad_password")],
+  ["choosing another name", (client) => client.run(chooseAnotherName)],
+])("%s ends all attempts with the typed password", (_, act) => {
+  const client = atMembersName();
+  client.run(chooseName, "mia", "tea at four");
+  act(client);
+  client.loseConnection();
+  expect(client.state).toMatchObject({
+    name: null,
+    password: null,
+    connection: { phase: "idle" },
+    signInForm: { busy: false },
+  });
+});
+
+test("a member is asked for the password once the server says that plain http is encrypted", () => {
+  const client = new TestClient();
+  client.dispatch({
+    type: "started",
+    tab: "",
+    savedState: { ...TestClient.emptySavedState(), member: "mia" },
+    pollOnly: false,
+    room: null,
+    isSecure: false,
+  });
+  for (const secure of [false, true]) {
+    client.dispatch({
+      type: "socket_probe_succeeded",
+      greeting: {
+        type: "connect",
+        protocol: 1,
+        server: "",
+        node: "n1",
+        time: 1,
+        limits: DEFAULT_LIMITS,
+        secure,
+      },
+    });
+    expect(client.state).toMatchObject({
+      connection: { isSecure: secure },
+      signInForm: { member: secure ? "mia" : null },
+    });
+  }
+});
+
+test("a name that has changed since the last visit is announced", () => {
+  expect(TestClient.member([], { name: "maria" }).toasts()).toMatchInlineSnapshot(`
+    [
+      "You are mia now.",
+    ]
+  `);
 });

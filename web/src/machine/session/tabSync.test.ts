@@ -6,7 +6,7 @@ import { leaveRoom, openRoom } from "../rooms/rooms";
 import type { TabChange } from "./tabSync";
 import type { OutboxEntry } from "../model/state";
 import { TestClient } from "../testClient";
-import { MY_UID, newMessageFrame, ORIGIN, roomFrame, wireMessage } from "../testFrames";
+import { MY_UID, newMessageFrame, ORIGIN, roomFrame, wireMessage, sessionFrame } from "../testFrames";
 
 const receiveTabChange = (client: TestClient, change: TabChange) =>
   client.dispatch({ type: "tab_changed", change });
@@ -234,8 +234,13 @@ describe("the user", () => {
       { name: "mia", uid: MY_UID, token: "token", outbox: [outboxEntry("bobs", "B", { uid: "bob" })] },
       "A",
     );
-    client.connect();
-    expect(client.outbox()).toMatchObject([{ problem: expect.stringContaining("another name") }]);
+    client.dispatch({ type: "connection_opened", serial: client.state.connection.serial });
+    client.receive(sessionFrame(client.takeSent()[0]?.re));
+    expect(client.outbox().map(({ problem }) => problem)).toMatchInlineSnapshot(`
+      [
+        "Not sent: you were here under another name.",
+      ]
+    `);
     expect(client.effects.filter((effect) => effect.type === "save_outbox_entry")).toEqual([]);
   });
 
@@ -276,4 +281,53 @@ describe("settings and sounds", () => {
     client.dispatch({ type: "open_tabs_listed", tabs: ["A", "C"] });
     expect(soundCount(5)).toBe(1);
   });
+});
+
+test.each<[TabChange, object]>([
+  [{ kind: "fold", on: false }, { foldsReplies: false }],
+  [{ kind: "offline", on: false }, { offline: { isWanted: false } }],
+  [{ kind: "notify", notify: "on" }, { notify: "on" }],
+  [
+    { kind: "list", key: "muted", names: ["ops"] },
+    { lists: { muted: ["ops"] }, counts: { isAsking: false } },
+  ],
+  [{ kind: "list", key: "keywords", names: ["tea"] }, { counts: { isAsking: true } }],
+  [{ kind: "draft", room: "closed", text: "half" }, { drafts: new Map([["closed", "half"]]) }],
+])("this tab follows %j", (change, state) => {
+  const client = inLobby();
+  receiveTabChange(client, change);
+  expect(client.state).toMatchObject(state);
+});
+
+test.each([
+  [null, 0],
+  ["A", 0],
+  ["B", 2],
+])("if the active tab is %s, the open tabs are listed %i times in four seconds", (tab, count) => {
+  const client = inLobby();
+  receiveTabChange(client, { kind: "active_tab", tab });
+  client.advance(4000);
+  expect(client.effects.filter(({ type }) => type === "list_tabs")).toHaveLength(count);
+});
+
+test("a signed-out tab ignores other tabs, and drops the former user's drafts when somebody else signs in", () => {
+  const client = new TestClient();
+  client.start({ member: "mia", uid: MY_UID, drafts: new Map([["lobby", "half"]]) });
+  receiveTabChange(client, { kind: "rooms", rooms: ["ops"] });
+  receiveTabChange(client, { kind: "signed_out" });
+  expect([client.roomNames(), client.state.drafts.size]).toEqual([[], 1]);
+  receiveTabChange(client, { kind: "signed_in", name: "bob", uid: "bob", token: "his" });
+  expect(client.state).toMatchObject({
+    name: "bob",
+    drafts: new Map(),
+    signInForm: { name: "bob", member: null },
+  });
+});
+
+test("a waiting deletion is not shown as a message", () => {
+  const client = new TestClient();
+  const deletion = (nonce: string) => outboxEntry(nonce, "B", { body: { kind: "delete", id: "bob.1" } });
+  client.start({ name: "mia", uid: MY_UID, token: "token", current: "lobby", outbox: [deletion("n1")] });
+  receiveTabChange(client, { kind: "outbox_entry", entry: deletion("n2") });
+  expect([client.texts(), client.outbox().length]).toEqual([[], 2]);
 });

@@ -3,7 +3,7 @@ import { expect, test } from "vitest";
 import type { WireMessage } from "../../protocol/frames";
 import { foldThreads, isFolded } from "./folding";
 import { TestClient } from "../testClient";
-import { wireMessage } from "../testFrames";
+import { wireMessage, OWN } from "../testFrames";
 
 const reply = (n: number, to: number, more: Partial<WireMessage> = {}) =>
   wireMessage(n, { reply_to: `bob.${to}`, ...more });
@@ -51,4 +51,8 @@ test("urgent replies and those of the chat itself stay in the room", () => {
     reply(3, 2, { uid: "alarms" }),
   ];
   expect(rows(messages)).toEqual(["m1", "m2", "m3"]);
+});
+
+test("deleted replies, and the user's own, lead to no line", () => {
+  expect(rows([wireMessage(1), reply(2, 1, { deleted: true }), reply(3, 1, OWN)], 2)).toEqual(["m1"]);
 });

@@ -1,8 +1,14 @@
 import { expect, test } from "vitest";
 import type { ThreadState } from "../../protocol/generated";
-import { openThreadIn } from "./following";
-import { entry, MY_UID, newMessageFrame, only, wireMessage } from "../testFrames";
+import { openThreadIn, openNextUnread } from "./following";
+import { entry, MY_UID, newMessageFrame, only, wireMessage, notifyFrame } from "../testFrames";
 import { TestClient } from "../testClient";
+import { onScrolled } from "../attention/unread";
+import { onTabChange } from "../session/tabSync";
+import { openThread, setFolding } from "./threads";
+import { toggleIgnore, toggleMute } from "../rooms/muting";
+import { toggleNotify } from "../attention/notifications";
+import { unseenCount } from "../attention/mentions";
 
 const ROOT = `${MY_UID}.1`;
 const THREAD: ThreadState = {
@@ -60,4 +66,61 @@ test("an open thread keeps its New line after it is read", () => {
     openThread: { first_unread: "bob.2", following: false },
     unreadThreads: [],
   });
+});
+
+test("unread threads are read in pages, a second after a failure", () => {
+  const client = start();
+  client.node.refuse("followed_threads", "rate_limited");
+  client.receive({ type: "threads_changed" });
+  expect(only("followed_threads", client.settle(500))).toHaveLength(1);
+  client.node.override("followed_threads", ({ type, before }) => ({
+    type,
+    threads: [{ ...THREAD, id: `bob.${before}` }],
+    next: 7,
+  }));
+  expect(only("followed_threads", client.settle(500))).toMatchObject([{ unread: true }, { before: 7 }]);
+  expect(unseenCount(client.state)).toBe(2);
+});
+
+test.each([
+  [[], 1],
+  [[THREAD], 2],
+])("reading during a request repeats it only if it finds threads (%#)", (threads, count) => {
+  const client = start();
+  client.node.threads = threads;
+  client.receive({ type: "threads_changed" });
+  client.receive({ type: "unread_changed" });
+  expect(only("followed_threads", client.answer())).toHaveLength(count);
+});
+
+test("the next unread place is a mention, then a thread, then any room", () => {
+  const client = TestClient.member([], { rooms: ["lobby", "ops", "tea", "dev"] });
+  client.post(1, { room: "tea" });
+  client.post(2, { room: "dev", text: "@mia" });
+  client.receive({ type: "thread_state", ...THREAD });
+  const next = () => {
+    client.run(openNextUnread);
+    client.run(onScrolled, client.state.current, true);
+    return `${client.state.current} ${client.state.panel}`;
+  };
+  expect([next(), next(), next()]).toEqual(["dev none", "ops thread", "tea none"]);
+});
+
+test.each<[string, (client: TestClient) => unknown, string[]]>([
+  ["its thread is closed", () => undefined, ["notify"]],
+  ["its thread is open", (client) => client.run(openThread, ROOT), []],
+  ["replies are shown in the room", (client) => client.run(setFolding, false), []],
+  ["its room is muted", (client) => client.run(toggleMute, client.lobby), ["play_sound", "notify"]],
+  ["its author is ignored", (client) => client.run(toggleIgnore, "bob"), []],
+  ["notifications are paused", (client) => client.receive(notifyFrame({ paused_until: 9000 })), []],
+  ["notifications are off", (client) => client.run(toggleNotify), []],
+  ["another tab is in use", (client) => client.run(onTabChange, { kind: "active_tab", tab: "B" }), []],
+])("the alerts for a reply in the shown room if %s", (_, arrange, alerts) => {
+  const client = TestClient.member([], { notify: "on", sound: true });
+  arrange(client);
+  client.post(2, { reply_to: ROOT });
+  const call = () =>
+    client.receive({ type: "thread_called", thread: ROOT, message: wireMessage(2, { reply_to: ROOT }) });
+  expect([...call(), ...call()].map(({ type }) => type).filter((type) => type !== "send")).toEqual(alerts);
+  expect(client.state.callCount).toBe(1);
 });

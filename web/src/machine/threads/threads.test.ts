@@ -4,9 +4,13 @@ import { changeDraft } from "../messages/composer";
 import { startEdit } from "../messages/editing";
 import { isSentMessage } from "../model/timeline";
 import { openRoom } from "../rooms/rooms";
-import { loadThread, openThread, requestThreads } from "./threads";
+import { loadThread, openThread, requestThreads, showInThread } from "./threads";
 import { LENA, MY_UID, newMessageFrame, only, ORIGIN, OWN, wireMessage } from "../testFrames";
 import { TestClient } from "../testClient";
+import { jumpToMessage } from "../rooms/jump";
+import { markAsUnread } from "../rooms/catchingUp";
+import { onScrolled } from "../attention/unread";
+import { readThread, requestThreadState } from "./following";
 
 const deletion = (id: string) =>
   ({ type: "message_update", room: "lobby", id, ts: 9, origin: ORIGIN, seq: 9, deleted: true }) as const;
@@ -82,3 +86,92 @@ test("the edit of a message that is deleted becomes an ordinary draft", () => {
   expect(client.lobby.draft).toMatchObject({ text: "better words", editing: null });
   expect(client.lobby.note?.text).toContain("was deleted");
 });
+
+test("without a connection a thread shows the room's replies, which the node's answer replaces", () => {
+  const client = TestClient.member([wireMessage(1), wireMessage(2, { reply_to: "bob.1" }), wireMessage(3)]);
+  const shown = () => [client.state.thread?.timeline.length, client.state.thread?.isCopy];
+  client.loseConnection();
+  client.run(jumpToMessage, "lobby", "bob.2");
+  expect(client.run(showInThread, "bob.2")).toEqual([{ type: "focus_composer", inThread: true }]);
+  client.run(loadThread);
+  client.run(openThread, "bob.1");
+  expect([shown(), client.state.thread, client.lobby.jumpedTo]).toMatchObject([
+    [2, true],
+    { phase: "open", jumpedTo: "bob.2" },
+    null,
+  ]);
+  client.node.messages = [wireMessage(1)];
+  client.connect();
+  expect(client.run(readThread, "bob.2")).toEqual([]);
+  client.run(loadThread);
+  client.answer();
+  expect(shown()).toEqual([1, false]);
+});
+
+test("a thread is loaded in pages from its true start, and shows a failure until then", () => {
+  const client = TestClient.member();
+  client.run(openThread, "bob.2");
+  client.run(loadThread);
+  client.answer();
+  expect(client.state.thread).toMatchObject({ phase: "open", note: { tone: "warn" } });
+  client.node.override("thread", ({ type, room, after }) => ({
+    type,
+    room,
+    id: "bob.1",
+    messages: [wireMessage(after ? 2 : 1)],
+    more: !after,
+  }));
+  client.run(loadThread);
+  expect(client.answer()).toHaveLength(2);
+  expect(client.state.thread).toMatchObject({ threadId: "bob.1", note: null, timeline: { length: 2 } });
+  client.run(loadThread);
+  client.run(openThread, "bob.9");
+  client.answer();
+  expect(client.state.thread?.timeline.length).toBe(0);
+});
+
+test("summaries are asked for again after a reply, a new session or a failure, but not for a new message", () => {
+  const client = inThread();
+  const asked = (...ids: string[]) => (
+    client.run(requestThreads, "lobby", ids),
+    only("threads", client.answer()).flatMap(({ ids }) => ids)
+  );
+  client.post(4);
+  expect([asked("lena.2", "bob.4"), client.lobby.threads.roots]).toEqual([["lena.2"], { "lena.2": "bob.1" }]);
+  client.post(5, { reply_to: "bob.4" });
+  expect([asked(), asked()]).toEqual([["bob.5"], []]);
+  client.loseConnection();
+  expect(asked("bob.1")).toEqual([]);
+  client.connect();
+  client.node.refuse("threads", "rate_limited");
+  expect([asked("bob.4"), asked("bob.4")]).toEqual([["bob.4"], ["bob.4"]]);
+});
+
+test("an open thread is asked about and read, unless its room is marked as unread", () => {
+  const client = inThread();
+  client.run(requestThreadState);
+  client.run(readThread, "lena.2");
+  expect(client.takeSent()).toMatchObject([
+    { type: "thread_state", id: "bob.1" },
+    { type: "read_thread", id: "lena.2" },
+  ]);
+  expect(client.lobby.threads.seen).toEqual({ "bob.1": 2000 });
+  client.run(markAsUnread, "bob.1");
+  expect(client.run(readThread, "lena.2")).toEqual([]);
+  client.loseConnection();
+  expect(client.run(requestThreadState)).toEqual([]);
+});
+
+test.each(["hi", "/me waves", "/urgent @bob help", "/reply yes"])(
+  "%s in a thread leaves the reader's place in the room",
+  (line) => {
+    const client = inThread();
+    client.run(onScrolled, "lobby", false);
+    client.run(changeDraft, line, true);
+    client.run(submitComposer, "n1", true);
+    expect([only("send", client.takeSent()), client.lobby.following]).toMatchObject([
+      [{ reply_to: expect.any(String) }],
+      false,
+    ]);
+  },
+);
