@@ -33,6 +33,12 @@ export default defineConfig(({ mode }) => ({
   test: {
     environment: "node",
     include: ["src/**/*.test.ts"],
+    // Node.js would get Solid's build for servers, in which effects never run.
+    alias: [
+      { find: /^solid-js$/, replacement: "solid-js/dist/solid.js" },
+      { find: /^solid-js\/store$/, replacement: "solid-js/store/dist/store.js" },
+    ],
+    server: { deps: { inline: ["solid-js"] } },
     // Test files share their modules, which more than halves the time. A test must restore the globals that it replaces.
     isolate: false,
     // Some tests try thousands of cases; on a busy machine they take longer than the default of five seconds.

@@ -2,6 +2,9 @@
 import { readFileSync } from "node:fs";
 import { runInNewContext } from "node:vm";
 import { expect, test, vi } from "vitest";
+import { addNotifications } from "./testNotifications";
+import { registerWorker } from "./worker";
+import { TestBrowser } from "./testBrowser";
 
 const SOURCE = readFileSync(new URL("../../public/notify.js", import.meta.url), "utf8");
 
@@ -55,4 +58,19 @@ test("the worker does not subscribe for a user who has signed out", async () => 
   const { fire, titles, subscribe } = startWorker();
   await fire("pushsubscriptionchange");
   expect([titles, subscribe.mock.calls]).toEqual([[], []]);
+});
+
+test.each([
+  ["activated", "fulfilled"],
+  ["redundant", "rejected"],
+])("beside another chat's worker, the page registers its own, which ends as %s", async (state, status) => {
+  const browser = new TestBrowser();
+  const { worker, serviceWorker } = addNotifications(browser);
+  const installing = Object.assign(new EventTarget(), { state: "installing" });
+  worker.scope = "http://localhost/other/";
+  serviceWorker.register.mockResolvedValue({ installing });
+  const results = Promise.allSettled([registerWorker()]);
+  await browser.pass();
+  Object.assign(installing, { state }).dispatchEvent(new Event("statechange"));
+  expect(await results).toMatchObject([{ status }]);
 });

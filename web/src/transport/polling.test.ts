@@ -1,24 +1,21 @@
-import { afterEach, expect, test, vi } from "vitest";
+import { expect, test, vi, describe } from "vitest";
 import { HOME } from "./bridges";
 import { PollingConnection } from "./polling";
+import { sessionFrame } from "../machine/testFrames";
+import { TestBrowser } from "../browser/testBrowser";
 
 const FRAME = { type: "error", code: "forbidden", message: "größer 🐌" };
 const BODY = new TextEncoder().encode(JSON.stringify({ frames: [FRAME] }));
 
-afterEach(() => {
-  vi.unstubAllGlobals();
-  vi.useRealTimers();
-});
-
 /** Sends a request, and answers it with the first `count` bytes of the body, one each second. */
 async function trickle(count: number) {
-  vi.useFakeTimers();
+  const { routes } = new TestBrowser();
   const { readable, writable } = new TransformStream<Uint8Array, Uint8Array>();
   const writer = writable.getWriter();
-  vi.stubGlobal("fetch", async (_: string, { signal }: RequestInit) => {
+  routes["/send"] = ({ signal }) => {
     signal?.addEventListener("abort", () => void writer.abort());
     return new Response(readable);
-  });
+  };
   const events = { opened: vi.fn(), received: vi.fn(), progressed: vi.fn(), frame: vi.fn(), closed: vi.fn() };
   new PollingConnection(HOME, events).send({ type: "ping" });
   for (const byte of BODY.subarray(0, count)) {
@@ -39,4 +36,57 @@ test("a response may take more than a minute while it makes progress", async () 
 
 test("a response that stops halfway ends the connection", async () => {
   expect((await trickle(30)).closed).toHaveBeenCalled();
+});
+
+describe("a session", () => {
+  /** Signs in at a bridge that answers the polls in this way, and fails all later ones. */
+  function signIn(...polls: Response[]) {
+    const browser = new TestBrowser();
+    browser.routes["/send"] = () => Response.json({ frames: [{ ...sessionFrame(1), poll: "secret" }] });
+    browser.routes["/poll"] = () => polls.shift() ?? Response.error();
+    const events = {
+      opened: vi.fn(),
+      received: vi.fn(),
+      progressed: vi.fn(),
+      frame: vi.fn(),
+      closed: vi.fn(),
+    };
+    const connection = new PollingConnection(HOME, events);
+    connection.send({ type: "user_join", token: "token", re: 1 });
+    const requests = (method: string) => browser.fetched.filter((request) => request.method === method);
+    return { browser, events, connection, requests };
+  }
+
+  test("sends its sign-in alone, and then batches", async () => {
+    const { browser, connection, requests } = signIn();
+    for (let n = 0; n < 17; n++) connection.send({ type: "ping" });
+    await browser.pass();
+    expect(requests("POST").map(({ body }) => (body as unknown[]).length)).toEqual([2, 16, 1]);
+    expect(requests("POST")[1]?.headers).toMatchObject({ Authorization: "Bearer secret" });
+  });
+
+  test("repeats a failed poll from the same position, and ends after five failures", async () => {
+    const { browser, events, requests } = signIn(Response.json({ frames: [FRAME], next: 7 }));
+    await browser.pass(2000);
+    expect(requests("GET").map(({ url }) => url)).toEqual([
+      "/poll?after=0&wait=4",
+      "/poll?after=7&wait=4",
+      ...Array(4).fill("/poll?after=7&wait=0"),
+    ]);
+    expect(events.frame).toHaveBeenLastCalledWith(FRAME);
+    expect(events.closed).toHaveBeenCalledOnce();
+  });
+
+  test("ends at once if the bridge has forgotten it", async () => {
+    const { browser, events } = signIn(Response.json({}, { status: 401 }));
+    await browser.pass();
+    expect(events.closed).toHaveBeenCalledOnce();
+  });
+
+  test("that is refused gets the error as the answer to its sign-in", async () => {
+    const { browser, events } = signIn();
+    browser.routes["/send"] = () => Response.json(FRAME, { status: 401 });
+    await browser.pass();
+    expect(events.frame.mock.calls).toEqual([[{ ...FRAME, re: 1 }]]);
+  });
 });
