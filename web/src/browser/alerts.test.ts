@@ -2,7 +2,7 @@
 import { createRoot } from "solid-js";
 import { beforeEach, describe, expect, test } from "vitest";
 import { pausedUntil } from "../machine/attention/alertRules";
-import { toggleNotify, turnNotifyOn } from "../machine/attention/notifications";
+import { toggleNotify, turnNotifyOn, onNotifyPermission } from "../machine/attention/notifications";
 import { initialAlerts } from "../machine/model/alertState";
 import { markAsRead } from "../machine/rooms/catchingUp";
 import { openRoom } from "../machine/rooms/rooms";
@@ -82,6 +82,13 @@ test("saved settings hold for their user, and follow other tabs until the sign-o
   expect(chat.state.alerts).toEqual(initialAlerts());
   stopWatching();
   expect(browser.saved("alerts")).toBeNull();
+});
+
+test("notifications that have turned out not to work stay unavailable", async () => {
+  await open();
+  chat.run(onNotifyPermission, "unavailable");
+  await comeBack();
+  expect(chat.state.notify).toBe("unavailable");
 });
 
 describe("a notification", () => {

@@ -7,7 +7,8 @@ import { openRoom } from "../rooms/rooms";
 import { toggleSound } from "../panels/settings";
 import { findRoom, unreadCount } from "../model/state";
 import { TestClient } from "../testClient";
-import { MY_UID, newMessageFrame, sessionFrame, wireMessage } from "../testFrames";
+import { MY_UID, newMessageFrame, sessionFrame, wireMessage, BOB } from "../testFrames";
+import { ignoredName } from "./ignoring";
 
 /** Returns a client that has joined the lobby, and whose user is looking at another room. */
 function clientInOtherRoom(): TestClient {
@@ -116,4 +117,18 @@ describe("an ignored person", () => {
     client.submitText("/ignore bob", "n4");
     expect(client.state.lists.ignored).toEqual([]);
   });
+});
+
+test("a guest is ignored by uid and name, and a stranger by name", () => {
+  const client = TestClient.member();
+  client.receive({ type: "directory", people: [{ ...BOB, guest: true }], apps: [] });
+  client.run(openRoom, "@lena");
+  for (const name of ["Bob", "Gus"]) client.run(toggleIgnore, name);
+  const { ignored } = client.state.lists;
+  expect([ignored, client.state.current]).toEqual([["=bob bob", "gus"], "@lena"]);
+  expect([...ignored, "=gone eve"].map((entry) => ignoredName(client.state, entry))).toEqual([
+    "bob",
+    "gus",
+    "eve",
+  ]);
 });

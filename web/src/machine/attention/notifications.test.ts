@@ -2,9 +2,18 @@ import { describe, expect, test } from "vitest";
 import type { Effect } from "../model/actionTypes";
 import { onNotifyPermission, toggleNotify } from "./notifications";
 import { openRoom } from "../rooms/rooms";
-import { findRoom } from "../model/state";
+import { findRoom, type State } from "../model/state";
 import { TestClient } from "../testClient";
-import { MY_UID, newMessageFrame, ORIGIN, sessionFrame, wireMessage } from "../testFrames";
+import {
+  MY_UID,
+  newMessageFrame,
+  ORIGIN,
+  sessionFrame,
+  wireMessage,
+  notifyFrame,
+  PHONE,
+} from "../testFrames";
+import { initialAlerts } from "../model/alertState";
 
 const notifyEffects = (effects: Effect[]) => effects.filter((effect) => effect.type === "notify");
 
@@ -154,4 +163,27 @@ test("screen readers hear of the shown room, and of calls elsewhere", () => {
     ]
   `);
   expect([client.state.alerts.wasCalled, client.saved["rooms"]]).toEqual([true, '["lobby","ops","@bob"]']);
+});
+
+test.each([
+  ["lobby", {}, []],
+  ["lobby", { reply_to: "bob.0" }, []],
+  ["lobby", { reply_to: "bob.0", text: "@mia" }, ["play_sound", "notify"]],
+  ["@bob", {}, ["play_sound"]],
+])("while the user looks at %s, the message %j causes %j", (room, fields, effects) => {
+  const client = TestClient.member([], { current: room, notify: "on", sound: true });
+  client.receive(notifyFrame({ targets: [PHONE] }));
+  expect(client.post(1, { room, ...fields }).map(({ type }) => type)).toEqual(effects);
+  expect(client.state.alerts.shown).toEqual([]);
+});
+
+test.each<Partial<State>>([
+  { visible: true },
+  { notify: "off" },
+  { activeTab: "B" },
+  { alerts: { ...initialAlerts(), local: { pausedUntil: Infinity } } },
+])("an invitation notifies only when a message would (%#)", (fields) => {
+  const client = hiddenClient();
+  Object.assign(client.state, fields);
+  expect(notifyEffects(client.receive({ type: "invited", room: "&leads", by: "bob" }))).toEqual([]);
 });

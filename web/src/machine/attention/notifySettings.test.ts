@@ -80,3 +80,17 @@ test("Web Push ends with its own target, or with all notifications", () => {
   expect(["other", "own"].map(stopsAfterRemoving)).toEqual([false, true]);
   expect(client.run(toggleNotify)).toContainEqual({ type: "stop_push" });
 });
+
+test.each([
+  [{ paused_until: 5, quiet: "01:00-02:00" }, true, {}],
+  [{}, false, { quiet: { hours: "22:00-07:00", zone: "UTC" } }],
+])(
+  "local settings are not sent after another device's change, or if the node cannot keep them (%#)",
+  (stored, isSecure, local) => {
+    const client = TestClient.member();
+    client.state.connection.isSecure = isSecure;
+    client.run(changeLocally, { pausedUntil: 1, quiet: { hours: "22:00-07:00", zone: "UTC" } });
+    client.receive(notifyFrame(stored));
+    expect([client.takeSent(), client.state.alerts.local]).toEqual([[], local]);
+  },
+);

@@ -6,6 +6,10 @@ import { onScrolled, onRoomCovered } from "./unread";
 import { openRoom } from "../rooms/rooms";
 import { entry, newMessageFrame, only, wireMessages, ORIGIN, wireMessage } from "../testFrames";
 import { TestClient } from "../testClient";
+import { foldThreads } from "../threads/folding";
+import { goToNewest } from "../messages/history";
+import type { Room } from "../model/room";
+import { setPanel } from "../panels/ui";
 
 /** Returns a page in the lobby, at the first of its 20 messages, which are all unread. */
 function inBacklog(): TestClient {
@@ -187,4 +191,88 @@ test("at an older node, the page counts the loaded messages after the read marke
   expect(client.room("ops")).toMatchObject({ unread: 2, mentions: 1, firstUnread: "bob.2" });
   client.receive({ type: "read", room: "ops", since: { [ORIGIN]: 3 } });
   expect(client.room("ops")).toMatchObject({ unread: 0, firstUnread: null });
+});
+
+test.each<Partial<Room>>([
+  { isCopy: true },
+  { isHeldUnread: true },
+  { jumpTarget: "bob.9" },
+  { readUpTo: { id: "bob.8", ts: 8000, isPending: false } },
+])("nothing on the screen is read in a room with %j", (fields) => {
+  const client = inBacklog();
+  Object.assign(client.lobby, fields);
+  for (const [first, last] of [
+    [1, 5],
+    [0, 5],
+    [1, 99],
+  ])
+    client.run(onMessagesSeen, `bob.${first}`, `bob.${last}`);
+  expect(readsOf(client)).toEqual([]);
+});
+
+test.each<[string, (client: TestClient) => unknown]>([
+  ["is marked as unread", (client) => client.run(markAsUnread, "bob.1")],
+  ["is read", (client) => client.run(markAsRead)],
+  ["has no connection", (client) => client.loseConnection()],
+])("a jump reads nothing in a room that %s", (_, arrange) => {
+  const client = inBacklog();
+  arrange(client);
+  client.run(jumpToMessage, "lobby", "bob.19");
+  expect(client.run(finishJump, "lobby")).toEqual([]);
+});
+
+test.each<[string, (client: TestClient) => unknown]>([
+  ["going to the end", (client) => client.run(goToNewest, client.lobby)],
+  ["a refusal", (client) => [client.node.refuse("mark_unread", "forbidden"), client.answer()]],
+  [
+    "reading elsewhere during an outage",
+    (client) => [client.loseConnection(), (client.node.counts = []), client.connect()],
+  ],
+])("%s ends the mark as unread", (_, act) => {
+  const client = inBacklog();
+  client.run(onMessagesSeen, "bob.1", "bob.5");
+  client.run(markAsUnread, "bob.1");
+  expect(client.lobby).toMatchObject({ isHeldUnread: true, readUpTo: null });
+  act(client);
+  expect(client.lobby.isHeldUnread).toBe(false);
+});
+
+test.each([
+  [999, null],
+  [1000, "bob.1"],
+  [2999, "bob.1"],
+  [3000, null],
+])("after an absence from 1000 to 3000 ms, a late message from %i ms puts the New line at %s", (ms, line) => {
+  const client = TestClient.member();
+  const ts = (client.now + ms) * 1000;
+  for (const on of [false, false, true, true]) {
+    client.settle(1000);
+    client.dispatch({ type: "focused", on });
+  }
+  client.post(1, { ts });
+  expect(client.lobby.firstUnread).toBe(line);
+});
+
+test.each([
+  [3, 0],
+  [4, 4],
+])("of %i messages during an absence, %i stay unread at the return", (count, unread) => {
+  const client = TestClient.member();
+  client.dispatch({ type: "visible", on: false });
+  for (let n = 1; n <= count; n++) client.post(n);
+  client.dispatch({ type: "visible", on: true });
+  expect(client.lobby).toMatchObject({ unread, isQuietJump: unread > 0, following: unread === 0 });
+});
+
+test("a mention that the user sees arrive updates the open list of mentions, and gets a line if it is a reply", () => {
+  const client = TestClient.member([wireMessage(1)]);
+  const lines = () => [...foldThreads(client.state, client.lobby).pointers.values()];
+  const ts = client.now * 1000;
+  client.post(2, { ts, text: "@mia" });
+  client.run(setPanel, "mentions");
+  client.post(3, { ts });
+  client.post(4, { ts, text: "@mia", reply_to: "bob.1" });
+  expect([client.state.callCount, lines()]).toMatchObject([1, [{ mention: "bob.4", unread: 0 }]]);
+  client.run(openRoom, "ops");
+  expect(lines()).toEqual([]);
 });

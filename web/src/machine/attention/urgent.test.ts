@@ -2,6 +2,10 @@ import { expect, test } from "vitest";
 import type { UrgentMessage } from "../../protocol/generated";
 import { TestClient } from "../testClient";
 import { MY_UID, newMessageFrame, only } from "../testFrames";
+import { acknowledgeUrgent } from "../messages/outbox";
+import { onTabChange } from "../session/tabSync";
+import { toggleIgnore } from "../rooms/muting";
+import { waitingUrgent } from "./urgent";
 
 const URGENT: UrgentMessage = {
   room: "lobby",
@@ -94,4 +98,31 @@ test("/ack acknowledges only the message on the screen", () => {
   client.startAsMember();
   client.submitText("/ack", "n1");
   expect(only("acknowledge", client.takeSent())).toMatchObject([{ id: URGENT.id }]);
+});
+
+test.each<[string, (client: TestClient) => unknown, number]>([
+  ["its author is ignored", (client) => client.run(toggleIgnore, "bob"), 0],
+  ["another tab is in use", (client) => client.run(onTabChange, { kind: "active_tab", tab: "B" }), 0],
+  ["its acknowledgement is on its way", (client) => client.run(acknowledgeUrgent, URGENT, "n1"), 0],
+  [
+    "another one is acknowledged",
+    (client) => client.run(acknowledgeUrgent, { ...URGENT, id: "bob.2" }, "n1"),
+    1,
+  ],
+  ["no pause is running", (client) => (client.state.calls.urgentWhenQuiet = false), 1],
+])("whether it sounds if %s", (_, arrange, count) => {
+  const client = TestClient.member();
+  arrange(client);
+  expect(client.receive({ type: "urgent_messages", messages: [URGENT] })).toEqual(
+    Array(count).fill({ type: "play_sound", isUrgent: true }),
+  );
+});
+
+test("a new session forgets those that the node no longer lists", () => {
+  const client = TestClient.member();
+  client.receive({ type: "urgent_messages", messages: [URGENT, { ...URGENT, id: "bob.2" }] });
+  client.node.urgent = [URGENT];
+  client.loseConnection();
+  client.connect();
+  expect(waitingUrgent(client.state)).toEqual([URGENT]);
 });

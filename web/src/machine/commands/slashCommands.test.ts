@@ -113,12 +113,12 @@ describe("commands", () => {
   });
 
   test("/who and /topic show a note, /help a dialog, and they send nothing", () => {
-    const client = TestClient.inLobby([], { topic: "deploys" });
-    client.receive({ type: "user_list_update", room: "lobby", total: 3 });
+    const client = TestClient.inLobby();
+    client.listRooms([{ room: "lobby", topic: "deploys", total: 3 }]);
     client.submitText("/who", "n1");
     expect(client.lobby.note?.text).toMatchInlineSnapshot(`"In lobby: mia, 2 more"`);
     client.submitText("/topic", "n2");
-    expect(client.lobby.note?.text).toMatchInlineSnapshot(`"There is no topic."`);
+    expect(client.lobby.note?.text).toMatchInlineSnapshot(`"Topic: deploys"`);
     client.submitText("/help", "n3");
     expect(client.state.overlay.kind).toBe("commands");
     expect(client.lobby.draft.text).toBe("");

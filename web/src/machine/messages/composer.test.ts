@@ -18,7 +18,11 @@ import {
   toggleReaction,
 } from "./composer";
 import { correctMention, editLastMessage, startEdit } from "./editing";
-import { acknowledgeUrgent, discardEntry, retryEntry } from "./outbox";
+import { acknowledgeUrgent, discardEntry, retryEntry, unsentMessages } from "./outbox";
+import { continueInPrivate } from "../panels/continuation";
+import { infoNote } from "../commands/commandParts";
+import { PIN } from "../model/reactionSigns";
+import { toggleIgnore } from "../rooms/muting";
 
 const MINE = `${MY_UID}.1`;
 const start = () =>
@@ -186,4 +190,66 @@ test("a message for a room that the user has left fails, and holds up no acknowl
   const sent = client.answer(client.takeSent(), ["acknowledge"]);
   expect([only("send", sent).length, only("acknowledge", sent).length, client.toasts()]).toEqual([1, 1, []]);
   expect(client.outbox()[0]?.problem).toMatchInlineSnapshot(`"You have left this room."`);
+});
+
+test("an unsent message can be neither edited nor reacted to, and shows only in its room", () => {
+  const client = start();
+  client.submitText("hi", "n1");
+  expect([client.run(startEdit, "n1"), client.run(toggleReaction, "n1", "👍", "n2")]).toEqual([[], []]);
+  client.run(editLastMessage);
+  client.run(deleteMessage, "bob.2", "n3");
+  expect([
+    client.lobby.draft.editing,
+    unsentMessages(client.state, "lobby"),
+    unsentMessages(client.state, "ops"),
+  ]).toMatchObject([MINE, [{ text: "hi", ts: client.now * 1000, deleted: false, late: false }], []]);
+});
+
+test("a waiting reaction affects only the same emoji of the same message", () => {
+  const client = start();
+  for (const [id, emoji] of [
+    ["bob.2", "👍"],
+    ["bob.2", PIN],
+    [MINE, "👍"],
+  ] as const)
+    client.run(toggleReaction, id, emoji, id + emoji);
+  expect(only("react", client.answer()).map(({ on }) => on)).toEqual([true, true, true]);
+  client.submitText("/unpin", "n1");
+  expect(client.answer()).toMatchObject([{ type: "react", emoji: PIN, on: false }]);
+});
+
+test("a message ends the note and the New line", () => {
+  const client = start();
+  client.run(changeDraft, "hi");
+  Object.assign(client.lobby, { note: infoNote("note"), firstUnread: "bob.2" });
+  client.run(submitDraft, "n1");
+  expect(client.lobby).toMatchObject({ note: null, firstUnread: null });
+  client.submitText("/who", "n2");
+  client.answer();
+  expect(client.lobby.note?.tone).toBe("info");
+  client.run(closeNote);
+  expect(client.lobby.note).toBeNull();
+});
+
+test("a refused edit does not replace the edit of another message", () => {
+  const client = start();
+  client.post(4, OWN);
+  client.node.refuse("edit", "no_such_message");
+  client.submitText("/edit better", "n1");
+  client.run(startEdit, MINE);
+  client.answer();
+  expect(client.lobby.draft.editing).toBe(MINE);
+});
+
+test("commands pass over folded replies, ignored people and messages that have not failed", () => {
+  const client = start();
+  client.run(toggleIgnore, "lena");
+  client.post(4, { reply_to: "bob.2" });
+  client.post(5, { from: "lena", uid: "lena" });
+  for (const line of ["hi", "/discard", "/link"]) client.submitText(line, "n1");
+  expect(client.effects).toContainEqual({ type: "copy_link", id: "bob.2" });
+  expect(client.outbox()).toHaveLength(1);
+  expect(continueInPrivate(client.state, client.lobby)).toMatchObject({
+    draft: expect.stringContaining("m4"),
+  });
 });

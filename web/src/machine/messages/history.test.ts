@@ -3,12 +3,15 @@ import { expect, test } from "vitest";
 import type { Handler } from "../model/actionTypes";
 import { trimNewest, trimOldest } from "../model/mergeMessages";
 import { inCurrentRoom } from "../model/updateContext";
-import { jumpToMessage } from "../rooms/jump";
-import { openRoom } from "../rooms/rooms";
+import { jumpToMessage, onAround } from "../rooms/jump";
+import { openRoom, joinRoom, removeRoom } from "../rooms/rooms";
 import { TestClient } from "../testClient";
-import { ORIGIN, OWN, roomFrame, wireMessage, wireMessages } from "../testFrames";
+import { ORIGIN, OWN, roomFrame, wireMessage, wireMessages, only } from "../testFrames";
 import { openThread } from "../threads/threads";
-import { goToNewest, requestNewer, requestOlder } from "./history";
+import { goToNewest, requestNewer, requestOlder, reopen } from "./history";
+import { jumpInRoom, showUnreadOrRead } from "./jumpInRoom";
+import { openInBackground } from "../rooms/roomNotices";
+import type { Room } from "../model/room";
 
 function inTheMiddle(): TestClient {
   const client = TestClient.member(wireMessages(1, 700));
@@ -150,4 +153,81 @@ test("at an older node, the list of rooms places a conversation's New line", () 
   client.run(openRoom, "@bob");
   client.answer();
   expect(client.room().firstUnread).toBe("bob.2");
+});
+
+test.each([
+  ["hasOlder", requestOlder, 100],
+  ["hasNewer", requestNewer, 501],
+] as const)("%s ends with an empty page, whatever the node says", (flag, request, n) => {
+  const client = inTheMiddle();
+  for (const messages of [[wireMessage(n)], []]) {
+    client.node.override("history", ({ type, room }) => ({ type, room, messages, more: true }));
+    client.run(inCurrentRoom, request);
+    client.answer();
+    expect(client.lobby[flag]).toBe(messages.length > 0);
+  }
+});
+
+test.each<[string, Handler<[Room]>, string[]]>([
+  ["reopening", reopen, ["around"]],
+  ["going to the end", goToNewest, ["join", "missed"]],
+  [
+    "a jump to a loaded message",
+    (context, room) => jumpInRoom(context, room, "bob.200"),
+    ["join", "older", "missed"],
+  ],
+  [
+    "the answer to a jump",
+    (context, { name: room }) =>
+      onAround(
+        context,
+        { type: "history", room, messages: [wireMessage(1)], more: false },
+        { kind: "around", room, id: "bob.1", isQuiet: false, waitsSince: 0 },
+      ),
+    ["join", "around", "missed"],
+  ],
+  ["closing", (context, { name }) => removeRoom(context, name), []],
+])("%s drops the requests that would undo it, and none of another room", (_, handler, kept) => {
+  const client = inTheMiddle();
+  const pending = client.state.pendingRequests;
+  const kinds = ["join", "around", "older", "newest", "missed"] as const;
+  for (const room of ["lobby", "ops"])
+    for (const kind of kinds) {
+      const fields = { room, waitsSince: client.now, resumed: true, id: "", isQuiet: false, boundaryTs: 0 };
+      pending[room + kind] =
+        kind === "join" || kind === "around"
+          ? { ...fields, kind }
+          : { ...fields, kind: "history", mode: kind };
+    }
+  client.run(inCurrentRoom, handler);
+  expect(["lobby", "ops"].map((room) => kinds.filter((kind) => pending[room + kind]))).toEqual([kept, kinds]);
+});
+
+test.each<[string, Handler<[Room]>, number]>([
+  ["a join", joinRoom, 0],
+  ["a jump", (context, room) => jumpInRoom(context, room, "bob.1"), 0],
+  ["the join of another room", (context) => openInBackground(context, "ops"), 1],
+])("whether older messages are asked for during %s", (_, handler, count) => {
+  const client = inTheMiddle();
+  client.run(inCurrentRoom, handler);
+  expect(client.run(inCurrentRoom, requestOlder)).toHaveLength(count);
+});
+
+test("a catch-up starts again after a temporary error, and ends when it makes no progress", () => {
+  const client = TestClient.member([wireMessage(1, { room: "@bob" })], { current: "@bob" });
+  client.node.refuse("history", "rate_limited");
+  client.run(inCurrentRoom, joinRoom);
+  client.answer();
+  expect(client.room()).toMatchObject({ catchUpPages: null, phase: "open" });
+  client.node.override("history", ({ type, room }) => ({ type, room, messages: [], more: true }));
+  expect(client.settle(1000)).toMatchObject([{ type: "history", since: { [ORIGIN]: 1 } }]);
+});
+
+test("the first unread message is fetched once, and the room stays unread meanwhile", () => {
+  const client = new TestClient();
+  client.node.messages = wireMessages(1, 30);
+  client.node.room("lobby").membership = "member";
+  client.start({ name: "mia", token: "token" });
+  expect(only("history", client.connect("history"))).toMatchObject([{ id: "bob.1" }]);
+  expect([client.run(inCurrentRoom, showUnreadOrRead), client.lobby.unread]).toEqual([[], 30]);
 });

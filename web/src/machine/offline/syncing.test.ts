@@ -17,8 +17,10 @@ import {
   updateFrame,
   wireMessage,
   wireMessages,
+  sessionFrame,
 } from "../testFrames";
 import { describeStoring, onCopyLoaded, onCopyStored, setCopyWanted } from "./storing";
+import { onScrolled } from "../attention/unread";
 
 const PINNED = { reactions: { [PIN]: ["bob"] } };
 const RESET = { key: "k", from: 0, saved: [] };
@@ -181,3 +183,31 @@ test("the settings say why there is no stored copy", () => {
     ]
   `);
 });
+
+test.each<[string, (client: TestClient) => unknown]>([
+  ["the session has moved", (client) => client.receive(sessionFrame(undefined))],
+  ["the user has changed", (client) => client.receive({ ...sessionFrame(undefined), uid: "other" })],
+])("an answer is not used if %s meanwhile", (_, act) => {
+  const client = TestClient.member();
+  client.node.messages = [wireMessage(1)];
+  client.receive({ type: "saved_changed" });
+  client.advance(1000);
+  act(client);
+  client.answer();
+  expect(copied(client)).toEqual([]);
+});
+
+test.each([
+  [30, false],
+  [20, true],
+])(
+  "in an outage, a room of %i messages whose reader is at the end: %s, needs no copy",
+  (count, following) => {
+    const client = TestClient.member(wireMessages(1, count));
+    client.run(onScrolled, "lobby", following);
+    client.loseConnection();
+    client.advance(2000);
+    client.run(openRoom, "uncopied");
+    expect(client.state.rooms.map(({ isCopy }) => isCopy)).toEqual([false, false]);
+  },
+);

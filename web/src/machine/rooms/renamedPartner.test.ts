@@ -6,7 +6,8 @@ import { openRoom } from "./rooms";
 import { currentRoom } from "../model/state";
 import { TestClient } from "../testClient";
 import { inCurrentRoom } from "../model/updateContext";
-import { wireMessage } from "../testFrames";
+import { wireMessage, BOB, LENA } from "../testFrames";
+import { showConversation } from "./conversations";
 
 const RENAMED = { type: "renamed", uid: "bob", from: "bob", to: "robert" } as const;
 
@@ -57,4 +58,35 @@ test("a page of history that was in flight does not block the next one", () => {
   client.receive({ type: "history", re: request?.re ?? 0, room: "@robert", messages: [], more: false });
   client.run(inCurrentRoom, requestOlder);
   expect(client.takeSent()).toMatchObject([{ type: "history", room: "@robert", before: 5000 }]);
+});
+
+test.each<[string, (client: TestClient) => unknown, string[]]>([
+  ["its old name was somebody else's", (client) => client.receive({ ...RENAMED, uid: "newbob" }), ["@bob"]],
+  [
+    "its new name has another person's conversation",
+    (client) => [client.run(openRoom, "@robert"), client.receive(RENAMED)],
+    ["@bob", "@robert"],
+  ],
+  [
+    "its new name is open already",
+    (client) => [
+      client.run(showConversation, { type: "conversation", room: "@robert", people: [{ ...BOB }] }),
+      client.receive(RENAMED),
+    ],
+    ["@robert"],
+  ],
+])("the conversations after a renaming if %s", (_, act, names) => {
+  const client = talkingToBob();
+  act(client);
+  expect([client.roomNames(), client.state.groups]).toEqual([["lobby", ...names], []]);
+});
+
+test("the counts move only the conversation with the same person", () => {
+  const client = TestClient.member([], { rooms: ["lobby", "@lena", "@bob"] });
+  client.node.rooms.delete("@bob");
+  client.node.people = [{ ...BOB, name: "robert" }, LENA];
+  client.node.room("@robert");
+  client.receive({ type: "unread_changed" });
+  client.answer();
+  expect(client.roomNames()).toEqual(["lobby", "@lena", "@robert"]);
 });

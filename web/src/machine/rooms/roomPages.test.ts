@@ -1,7 +1,7 @@
 /** Tests that the page reads long lists of rooms, people and devices to their end. */
 import { expect, test } from "vitest";
 import type { ServerFrame } from "../../protocol/frames";
-import { requestAnswer } from "../people/accountRequests";
+import { requestAnswer, ask } from "../people/accountRequests";
 import { TestClient } from "../testClient";
 
 const FITTING_ROOMS = 6_000;
@@ -99,4 +99,17 @@ test("an older node is asked for all devices at once", () => {
   client.receive({ ...refusal, re: sent(client, { type: "list_devices" }) });
   client.receive({ type: "devices", re: sent(client, { type: "devices" }), devices: [device("a", 5)] });
   expect(answers).toMatchObject([{ type: "devices", devices: [device("a", 5)] }]);
+});
+
+test.each([
+  ["people", "list_people"],
+  ["devices", "list_devices"],
+  ["ways_in", "ways_in"],
+] as const)("a refused page of %s reaches the dialog", async (type, page) => {
+  const client = TestClient.member();
+  client.node.refuse("people", "line_too_long");
+  client.node.refuse(page, "forbidden");
+  const answer = ask(client.run, type, { type });
+  client.answer();
+  expect(await answer).toMatchObject({ code: "forbidden" });
 });

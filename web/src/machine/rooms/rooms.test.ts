@@ -2,10 +2,10 @@ import { describe, expect, test } from "vitest";
 import { changeDraft } from "../messages/composer";
 import { leaveRoom, openRoom } from "./rooms";
 import { chooseName, signOut } from "../session/session";
-import { currentRoom, titleOf, emptyLists } from "../model/state";
+import { currentRoom, titleOf, emptyLists, findOrAddRoom, type State } from "../model/state";
 import { TestClient } from "../testClient";
 import { setOverlay, toggleDrawer } from "../panels/ui";
-import { roomFrame, wireMessage, entry, only } from "../testFrames";
+import { roomFrame, wireMessage, entry, only, MY_UID } from "../testFrames";
 import { finishCreation } from "../panels/privateRooms";
 import { finishJump } from "./jump";
 import { goToNewest } from "../messages/history";
@@ -16,6 +16,8 @@ import { markAsUnread } from "./catchingUp";
 import { onRoomCovered, onScrolled, onWatchedChanged } from "../attention/unread";
 import { reloadConversations } from "../session/codeSession";
 import { setTopic } from "./topic";
+import { addToOutbox } from "../messages/outbox";
+import { followLeave } from "./roomNotices";
 
 test.each([
   ["switcher", (client: TestClient) => client.run(setOverlay, { kind: "switcher" })],
@@ -240,4 +242,75 @@ test("the dialog that has created a room leaves the focus to the composer", () =
     [{ type: "focus_composer" }, { frame: { type: "who" } }],
     "none",
   ]);
+});
+
+test("among many rooms, one that is opened or has an unsent message does not wait for its turn", () => {
+  const client = TestClient.member([], {
+    current: "lobby",
+    rooms: Array.from({ length: 30 }, (_, n) => `room${n}`),
+  });
+  client.loseConnection();
+  client.run(addToOutbox, "room7", "n1", { kind: "send", text: "hi", replyTo: null });
+  expect(only("join", client.connect())).toMatchObject([{ room: "lobby" }, { room: "room7" }]);
+  client.run(openRoom, "room9");
+  expect(only("join", client.answer())).toMatchObject([{ room: "room9" }]);
+});
+
+test("a user with only conversations joins the lobby, but no room that has only mentioned them", () => {
+  const client = new TestClient();
+  findOrAddRoom(client.state, "far");
+  expect(only("join", client.startAsMember({ rooms: ["@bob"] }))).toMatchObject([{ room: "lobby" }]);
+});
+
+test("a conversation can be closed without a connection", () => {
+  const client = TestClient.member([], { current: "@bob" });
+  client.post(1, { room: "@bob" });
+  client.loseConnection();
+  client.run(leaveRoom, "@bob");
+  expect([client.roomNames(), client.takeSent()]).toEqual([["lobby"], []]);
+});
+
+test("a room with a draft stays when the user leaves it elsewhere", () => {
+  const client = TestClient.member();
+  client.run(changeDraft, "half");
+  expect(client.run(followLeave, "lobby")).toEqual([]);
+});
+
+test("an external member is not offered to create a room, and hears nothing of private ones", () => {
+  const client = TestClient.member([], { current: "ops" });
+  client.receive({
+    type: "directory",
+    people: [{ name: "mia", uid: MY_UID, presence: "online", external: true }],
+    apps: [],
+  });
+  client.receive({ type: "expelled", room: "ops" });
+  client.node.refuse("join", "no_such_room");
+  client.run(openRoom, "&leads");
+  client.answer();
+  expect([client.state.overlay.kind, client.state.current]).toEqual(["none", ""]);
+  expect(client.toasts()).toMatchInlineSnapshot(`
+    [
+      "You are not in #ops any more.",
+      "You are not in &leads.",
+    ]
+  `);
+});
+
+test.each<Partial<State>>([{ hasRoomList: false }, { needsConversations: true }])(
+  "a hidden page with %j asks for the list of rooms at once",
+  (fields) => {
+    const client = TestClient.member();
+    Object.assign(client.state, fields, { visible: false });
+    client.random = 0.5;
+    client.loseConnection();
+    expect(only("browse_rooms", client.connect())).toHaveLength(1);
+  },
+);
+
+test("a topic is set without a toast, and only with a connection", () => {
+  const client = TestClient.member();
+  client.run(setTopic, " tea ");
+  client.answer();
+  client.loseConnection();
+  expect([client.lobby.topic, client.toasts(), client.run(setTopic, "coffee")]).toEqual(["tea", [], []]);
 });

@@ -43,3 +43,12 @@ test("at an older node, a number and a private room lead to no request", () => {
   for (const name of ["12", "&leads"]) mention(client, name);
   expect(countRequests(client, 1000)).toBe(0);
 });
+
+test("the page looks up 100 names at most, and none without a connection", () => {
+  const client = TestClient.member();
+  client.loseConnection();
+  expect(mention(client, "ops")).toEqual([]);
+  client.connect();
+  for (let n = 0; n <= 100; n++) mention(client, `room${n}`);
+  expect(client.answer()).toHaveLength(100);
+});

@@ -393,3 +393,16 @@ test("a sign-in without an answer ends the connection after 25 seconds", () => {
     "waiting",
   ]);
 });
+
+test("a connection that has ended stays so, whatever the browser reports", () => {
+  const client = TestClient.member();
+  client.receive({ type: "disconnect", reason: "banned", message: "banned" });
+  client.advance(2000);
+  const { serial } = client.state.connection;
+  for (const type of ["connection_opened", "connection_closed", "retry_due"] as const)
+    expect(client.dispatch({ type, serial })).toEqual([]);
+  expect([client.dispatch({ type: "network", on: true }), connectionState(client.state.connection)]).toEqual([
+    [],
+    "offline",
+  ]);
+});

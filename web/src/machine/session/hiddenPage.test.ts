@@ -1,7 +1,8 @@
 import { describe, expect, test } from "vitest";
 import { TestClient } from "../testClient";
-import { only, ORIGIN, PHONE } from "../testFrames";
+import { only, ORIGIN, PHONE, MY_UID } from "../testFrames";
 import { AWAY_AFTER_MS, DISCONNECT_AFTER_MS, USED_ELSEWHERE_MS } from "./hiddenPage";
+import { setTopic } from "../rooms/topic";
 
 function started({ isPhone = false, hasTarget = true } = {}) {
   const client = new TestClient();
@@ -108,4 +109,16 @@ test("the end of the away state is sent again if its connection is lost", () => 
   show(true);
   client.loseConnection();
   expect(only("away", client.connect())).toMatchObject([{ on: false }]);
+});
+
+test("a hidden phone with Web Push waits for its answers before it disconnects", () => {
+  const { client, state, show } = started({ isPhone: true });
+  state.notify = "on";
+  state.alerts.push = { uid: MY_UID, id: "t" };
+  show(false);
+  client.run(setTopic, "tea");
+  client.advance(2000);
+  expect(state.connection.phase).toBe("up");
+  client.answer();
+  expect(state.connection.phase).toBe("waiting");
 });

@@ -6,9 +6,11 @@ import { changeDraft } from "../messages/composer";
 import { openRoom } from "../rooms/rooms";
 import { chooseAnotherName, chooseName, onSession, signOut } from "./session";
 import { TestClient } from "../testClient";
-import { setOverlay } from "../panels/ui";
-import { MY_UID, newMessageFrame, sessionFrame } from "../testFrames";
+import { setOverlay, toggleDrawer } from "../panels/ui";
+import { MY_UID, newMessageFrame, sessionFrame, wireMessage } from "../testFrames";
 import { DEFAULT_LIMITS } from "../../protocol/limits";
+import { findOrAddRoom, initialState } from "../model/state";
+import { toggleIgnore } from "../rooms/muting";
 
 const memberSession = (re: number | string | undefined, overrides: Partial<Frame<"session">> = {}) =>
   ({ ...sessionFrame(re), guest: false, rank: "member", token: "new", ...overrides }) as Frame<"session">;
@@ -509,4 +511,61 @@ test("a name that has changed since the last visit is announced", () => {
       "You are mia now.",
     ]
   `);
+});
+
+test("signing out ends the session, and returns the page to its first state", () => {
+  const client = TestClient.member([wireMessage(1)]);
+  client.run(signOut);
+  const { counts, calls, roomStates, directory } = initialState();
+  expect(client.takeSent()).toEqual([{ type: "quit" }]);
+  expect(client.state).toMatchObject({
+    counts,
+    calls,
+    roomStates,
+    directory,
+    isMember: false,
+    isRoomUnchosen: true,
+    hasRoomList: false,
+  });
+  expect(client.saved).toMatchObject({ name: null, uid: null, current: null, rooms: "[]" });
+});
+
+test.each([
+  [true, ["lobby", "ops"]],
+  [false, []],
+])("another account of the same person: %s, keeps the rooms %j", (isSamePerson, rooms) => {
+  const client = TestClient.member([], { rooms: ["lobby", "ops", "@bob"] });
+  findOrAddRoom(client.state, "far");
+  continueWithSession(client, memberSession(undefined, { user: "zoe", uid: "zoe" }), isSamePerson);
+  expect([client.roomNames(), client.state.needsConversations]).toEqual([rooms, true]);
+});
+
+test("a guest who returns under the same name keeps the ignored people", () => {
+  const client = TestClient.inLobby();
+  client.run(toggleIgnore, "bob");
+  client.receive({ ...sessionFrame(undefined), uid: "other" });
+  expect(client.state.lists.ignored).toEqual(["=bob"]);
+});
+
+test.each(["forbidden", "bad_token"] as const)("%s for a typed name is shown in the form", (code) => {
+  const client = new TestClient();
+  client.node.refuse("user_join", code);
+  client.run(chooseName, "mia");
+  expect([client.run(chooseName, "mia"), client.connect(), client.state.signInForm.problem]).toEqual([
+    [],
+    [],
+    code,
+  ]);
+});
+
+test("a guest whose session is replaced is asked for the new password, with nothing open over the form", () => {
+  const client = TestClient.inLobby();
+  client.run(setOverlay, { kind: "settings" });
+  client.run(toggleDrawer, "rooms");
+  replace(client);
+  refuse(client, "bad_token");
+  expect([client.state, client.saved["member"]]).toMatchObject([
+    { name: null, drawer: "none", overlay: { kind: "none" }, signInForm: { member: "mia" } },
+    "mia",
+  ]);
 });

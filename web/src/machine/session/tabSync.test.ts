@@ -331,3 +331,13 @@ test("a waiting deletion is not shown as a message", () => {
   receiveTabChange(client, { kind: "outbox_entry", entry: deletion("n2") });
   expect([client.texts(), client.outbox().length]).toEqual([[], 2]);
 });
+
+test("a message that another tab has taken over, and the role of an open tab, stay with it", () => {
+  const client = inLobby();
+  client.submitText("hi", "n1");
+  receiveTabChange(client, { kind: "outbox_entry", entry: outboxEntry("n1", "B", { uid: "other" }) });
+  receiveTabChange(client, { kind: "active_tab", tab: "B" });
+  expect(client.dispatch({ type: "open_tabs_listed", tabs: ["A", "B"] })).toEqual([]);
+  client.receive({ type: "disconnect", reason: "banned", message: "banned" });
+  expect(client.outbox()).toMatchObject([{ tab: "B", uid: "other", problem: null }]);
+});

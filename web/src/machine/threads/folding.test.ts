@@ -4,6 +4,9 @@ import type { WireMessage } from "../../protocol/frames";
 import { foldThreads, isFolded } from "./folding";
 import { TestClient } from "../testClient";
 import { wireMessage, OWN } from "../testFrames";
+import type { Message, Room } from "../model/room";
+import type { State } from "../model/state";
+import { trimOldest } from "../model/mergeMessages";
 
 const reply = (n: number, to: number, more: Partial<WireMessage> = {}) =>
   wireMessage(n, { reply_to: `bob.${to}`, ...more });
@@ -55,4 +58,24 @@ test("urgent replies and those of the chat itself stay in the room", () => {
 
 test("deleted replies, and the user's own, lead to no line", () => {
   expect(rows([wireMessage(1), reply(2, 1, { deleted: true }), reply(3, 1, OWN)], 2)).toEqual(["m1"]);
+});
+
+test.each<[string, (room: Room, state: State) => unknown, boolean, number]>([
+  ["it is unread", () => undefined, true, 1],
+  ["it was seen in its thread", (room) => (room.threads.seen["bob.1"] = 2000), true, 0],
+  ["its author is ignored", (_, state) => (state.lists.ignored = ["=lena"]), true, 0],
+  [
+    "the node has no earlier message",
+    (room) => [trimOldest(room, 1), (room.threads.roots["lena.2"] = "lena.2")],
+    false,
+    0,
+  ],
+  ["folding is off", (_, state) => (state.foldsReplies = false), false, 0],
+])("whether a reply is folded and gets a line if %s", (_, arrange, folded, lines) => {
+  const { state, lobby } = TestClient.member([wireMessage(1), reply(2, 1, { uid: "lena" })]);
+  const message = lobby.timeline.at(1) as Message;
+  lobby.firstUnread = message.id;
+  arrange(lobby, state);
+  expect([isFolded(state, lobby, message), foldThreads(state, lobby).pointers.size]).toEqual([folded, lines]);
+  expect(isFolded(state, lobby, { ...message, status: "failed" })).toBe(false);
 });

@@ -1,11 +1,11 @@
 import { expect, test } from "vitest";
 import type { ThreadState } from "../../protocol/generated";
-import { openThreadIn, openNextUnread } from "./following";
+import { openThreadIn, openNextUnread, readThread, requestThreadState } from "./following";
 import { entry, MY_UID, newMessageFrame, only, wireMessage, notifyFrame } from "../testFrames";
 import { TestClient } from "../testClient";
 import { onScrolled } from "../attention/unread";
 import { onTabChange } from "../session/tabSync";
-import { openThread, setFolding } from "./threads";
+import { openThread, setFolding, requestThreads } from "./threads";
 import { toggleIgnore, toggleMute } from "../rooms/muting";
 import { toggleNotify } from "../attention/notifications";
 import { unseenCount } from "../attention/mentions";
@@ -123,4 +123,21 @@ test.each<[string, (client: TestClient) => unknown, string[]]>([
     client.receive({ type: "thread_called", thread: ROOT, message: wireMessage(2, { reply_to: ROOT }) });
   expect([...call(), ...call()].map(({ type }) => type).filter((type) => type !== "send")).toEqual(alerts);
   expect(client.state.callCount).toBe(1);
+});
+
+test("a panel shows the state of its own thread only", () => {
+  const client = start();
+  client.run(openThreadIn, "ops", ROOT);
+  client.receive({ type: "thread_state", ...THREAD });
+  client.run(openThread, "bob.9");
+  client.receive({ type: "thread_state", ...THREAD, following: false });
+  expect(client.state.calls).toMatchObject({ openThread: null, unreadThreads: [] });
+});
+
+test("an older node gets no requests about threads", () => {
+  const { run } = TestClient.atOlderNode([wireMessage(1)]);
+  run(openThread, "bob.1");
+  expect(
+    [run(requestThreadState), run(readThread, "bob.1"), run(requestThreads, "lobby", ["bob.1"])].flat(),
+  ).toEqual([]);
 });

@@ -175,3 +175,11 @@ test.each(["hi", "/me waves", "/urgent @bob help", "/reply yes"])(
     ]);
   },
 );
+
+test("a reply that arrives again keeps its reactions", () => {
+  const client = inThread();
+  const reactions = { "👍": ["bob"] };
+  client.post(4, { reply_to: "bob.1", reactions });
+  client.receive(newMessageFrame(4, { reply_to: "bob.1" }));
+  expect(client.state.thread?.timeline.at(-1)).toMatchObject({ reactions });
+});
