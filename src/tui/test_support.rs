@@ -1,19 +1,16 @@
 //! Shared helpers for the tests of this module: sample users and messages, and a test client that presses
 //! keys, receives frames and reads the screen.
 
+pub mod fake_node;
+mod traffic;
+
 use std::collections::BTreeMap;
 use std::time::Duration;
 
-use chat_client::extensions::AnyCommand;
 use chat_client::{ClientEvent, Command};
-use chat_protocol::fact::Rank;
-use chat_protocol::requests::{AnyFrame, AnyRequest, ExtensionRequest};
-use chat_protocol::server::{
-    ErrorFrame, Message, Role, Room, Sent, ServerFrame, Session, UserInfo,
-};
+use chat_protocol::server::{Message, Sent, ServerFrame, UserInfo};
 use chat_protocol::{
-    ClientFrame, ErrorCode, HistoryRange, MessageId, Nonce, Origin, Re, Refusal, RoomRef, Ts, Uid,
-    VersionVector,
+    ClientFrame, HistoryRange, MessageId, Nonce, Origin, Re, RoomRef, Ts, Uid, VersionVector,
 };
 use crossterm::event::{KeyCode, KeyEvent, KeyModifiers, MouseEvent, MouseEventKind};
 use jiff::tz::TimeZone;
@@ -21,7 +18,10 @@ use ratatui::Terminal;
 use ratatui::backend::TestBackend;
 use ratatui::buffer::Buffer;
 use ratatui::layout::Rect;
+use serde_json::{Value, json};
 
+use self::fake_node::{FakeNode, Person};
+use self::traffic::Traffic;
 use super::model::event::{Effect, OutboxEntry, TuiEvent};
 use super::model::state::State;
 use super::text::theme::{Ground, Theme};
@@ -44,6 +44,15 @@ pub fn user(name: &str) -> UserInfo {
         uid: uid(name),
         away: false,
     }
+}
+
+pub fn named(name: &str) -> Value {
+    json!({"name": name, "uid": uid(name)})
+}
+
+pub fn with(mut value: Value, field: &str, content: Value) -> Value {
+    value[field] = content;
+    value
 }
 
 pub fn origin() -> Origin {
@@ -72,12 +81,15 @@ pub fn message(n: u64, from: &str, text: &str) -> Message {
     }
 }
 
-/// The user alice's client: its state, and the effects that it has produced and the test has not consumed yet.
+/// The user alice's client: its state, its node, and the effects that the test has not consumed yet.
+#[derive(Clone)]
 pub struct TestClient {
     pub state: State,
+    pub node: FakeNode,
+    /// Whether the test carries all commands to a node of its own.
+    pub is_detached: bool,
     effects: Vec<Effect>,
-    /// Whether the node is of version 0.2.0, and so refuses `unread`.
-    pub has_released_node: bool,
+    traffic: Traffic,
 }
 
 impl TestClient {
@@ -103,21 +115,46 @@ impl TestClient {
         let rooms: Vec<RoomRef> = rooms.iter().copied().map(parse).collect();
         let shown = shown.map(parse);
         let effects = super::rooms::membership::open_initial(&mut state, &rooms, shown.as_ref());
+        let mut node = FakeNode::default();
+        node.room("lobby").topic = "deploys and tea".to_owned();
+        node.enter("bob", "lobby");
+        node.enter("carol", "lobby");
         TestClient {
             state,
+            node,
+            is_detached: false,
             effects,
-            has_released_node: true,
+            traffic: Traffic::default(),
         }
     }
 
     /// Returns a client that is connected to node n1 and has joined the lobby. Bob and carol are there too, and the
     /// room's history has these messages.
     pub fn in_lobby(columns: u16, rows: u16, messages: Vec<Message>) -> TestClient {
+        TestClient::new(columns, rows).started(messages)
+    }
+
+    /// Like [`TestClient::in_lobby`], at a node of version 0.2.0.
+    pub fn at_old_node(columns: u16, rows: u16, messages: Vec<Message>) -> TestClient {
         let mut alice = TestClient::new(columns, rows);
-        alice.online("n1");
-        alice.enter_lobby(messages, false);
-        alice.effects.clear();
-        alice
+        alice.node.lacks_extensions = true;
+        alice.started(messages)
+    }
+
+    /// Like [`TestClient::in_lobby`], for a user who has typed `/replies show`.
+    pub fn showing_replies(columns: u16, rows: u16, messages: Vec<Message>) -> TestClient {
+        let mut alice = TestClient::new(columns, rows);
+        alice.state.device.shows_replies = true;
+        alice.started(messages)
+    }
+
+    /// Connects and joins the lobby. Drops the effects and the answered requests of that.
+    pub fn started(mut self, messages: Vec<Message>) -> TestClient {
+        self.online("n1");
+        self.enter_lobby(messages, false);
+        self.effects.clear();
+        self.forget_answered();
+        self
     }
 
     pub fn online(&mut self, node: &str) {
@@ -126,22 +163,13 @@ impl TestClient {
 
     /// Opens a session for a guest with this name.
     pub fn online_as(&mut self, name: &str, node: &str) {
-        let session = Session {
-            re: None,
-            user: name.to_owned(),
-            uid: uid(name),
-            guest: true,
-            rank: Rank::Guest,
-            role: Role::User,
-            token: "token".to_owned(),
-            node: node.to_owned(),
-            rooms: Vec::new(),
-            former: None,
-            poll: None,
-            node_key: None,
-        };
+        self.node.disconnect();
+        self.node
+            .people
+            .entry(name.to_owned())
+            .or_insert(Person::Guest);
         self.client_event(ClientEvent::Online {
-            session: Box::new(session),
+            session: serde_json::from_value(fake_node::session(name, node)).unwrap(),
             address: "127.0.0.1:9001".to_owned(),
         });
         self.state
@@ -156,72 +184,44 @@ impl TestClient {
         });
     }
 
-    /// Receives the response to joining the lobby.
+    /// Completes the join of the lobby, whose messages alice has read. `more` is as in [`TestClient::joined`].
     pub fn enter_lobby(&mut self, messages: Vec<Message>, more: bool) {
         let newest = messages.last().map_or(0, |message| message.seq);
-        let since: VersionVector = [(origin(), newest)].into_iter().collect();
-        let room = Room {
-            re: None,
-            room: "lobby".to_owned(),
-            topic: "deploys and tea".to_owned(),
-            private: false,
-            created: false,
-            retention: None,
-            total: 3,
-            users: vec![user("alice"), user("bob"), user("carol")],
-            messages,
-            updates: Vec::new(),
-            more,
-            since: since.clone(),
-            read: since,
-        };
-        self.receive_frame(ServerFrame::Room(Box::new(room)));
-        let room = RoomRef::parse("lobby").unwrap();
-        self.client_event(ClientEvent::CaughtUp { room });
+        self.node.room("lobby").read.advance(&origin(), newest);
+        self.joined("lobby", messages, more);
     }
 
-    /// Receives the response to joining the lobby. The user has read only the first `read` messages.
-    pub fn enter_lobby_read(&mut self, messages: Vec<Message>, read: u64) {
-        let newest = messages.last().map_or(0, |message| message.seq);
-        let room = Room {
-            re: None,
-            room: "lobby".to_owned(),
-            topic: String::new(),
-            private: false,
-            created: false,
-            retention: None,
-            total: 1,
-            users: vec![user("alice")],
-            messages,
-            updates: Vec::new(),
-            more: true,
-            since: [(origin(), newest)].into_iter().collect(),
-            read: [(origin(), read)].into_iter().collect(),
-        };
-        self.receive_frame(ServerFrame::Room(Box::new(room)));
-        let room = RoomRef::parse("lobby").unwrap();
-        self.client_event(ClientEvent::CaughtUp { room });
+    /// Gives a room these messages, and completes its join. With `more`, it has older ones too. The node lacks those, so
+    /// the test answers `history`.
+    pub fn joined(&mut self, room: &str, messages: Vec<Message>, more: bool) {
+        if more {
+            self.hold(&["history"]);
+        }
+        self.node.fill(room, &messages, &VersionVector::new());
+        let answer = self
+            .node
+            .join(&json!({"room": room, "limit": messages.len()}));
+        self.complete_join(with(answer, "more", json!(more)));
     }
 
-    /// Receives the response to rejoining the lobby. The client has missed no messages.
+    /// Connects, and joins the lobby with its newest 100 messages. Alice has read the log up to the event `read`.
+    pub fn return_to_lobby(&mut self, all: &[Message], read: u64) {
+        self.node
+            .fill("lobby", all, &[(origin(), read)].into_iter().collect());
+        self.online("n1");
+        let answer = self.node.join(&json!({"room": "lobby", "limit": 100}));
+        self.complete_join(answer);
+    }
+
+    /// Completes the join of the lobby after a reconnect.
     pub fn rejoin_lobby(&mut self, since: VersionVector) {
-        let room = Room {
-            re: None,
-            room: "lobby".to_owned(),
-            topic: "deploys and tea".to_owned(),
-            private: false,
-            created: false,
-            retention: None,
-            total: 3,
-            users: vec![user("alice"), user("bob"), user("carol")],
-            messages: Vec::new(),
-            updates: Vec::new(),
-            more: false,
-            since,
-            read: VersionVector::new(),
-        };
-        self.receive_frame(ServerFrame::Room(Box::new(room)));
-        let room = RoomRef::parse("lobby").unwrap();
+        let answer = self.node.join(&json!({"room": "lobby", "since": since}));
+        self.complete_join(answer);
+    }
+
+    fn complete_join(&mut self, answer: Value) {
+        let room = RoomRef::parse(answer["room"].as_str().unwrap()).unwrap();
+        self.hear(answer);
         self.client_event(ClientEvent::CaughtUp { room });
     }
 
@@ -236,7 +236,7 @@ impl TestClient {
     pub fn restore_outbox(&mut self, unsent: &[OutboxEntry]) {
         self.state.unsent = unsent.to_vec();
         let effects = super::rooms::membership::open_outbox_rooms(&mut self.state);
-        self.effects.extend(effects);
+        self.exchange(effects);
     }
 
     pub fn handle_event(&mut self, event: TuiEvent) {
@@ -247,65 +247,13 @@ impl TestClient {
                 update(&mut self.state, TuiEvent::Copied { chars, arrives });
             }
         }
-        self.effects.extend(effects);
-        let is_unread = |command: &AnyCommand| {
-            matches!(
-                command,
-                AnyCommand::Ask {
-                    request: ExtensionRequest::Unread(_),
-                    ..
-                }
-            )
-        };
-        if self.has_released_node
-            && let Some(at) = self.state.requests.outgoing.iter().position(is_unread)
-            && let AnyCommand::Ask { re, .. } = self.state.requests.outgoing.remove(at)
-        {
-            let refusal = Refusal::new(ErrorCode::UnknownType, "there is no such request");
-            self.receive_frame(ServerFrame::Error(ErrorFrame::new(
-                Some(Re::Number(re)),
-                refusal,
-            )));
-        }
-    }
-
-    pub fn client_event(&mut self, event: ClientEvent) {
-        self.handle_event(TuiEvent::Net(event));
-    }
-
-    pub fn receive_frame(&mut self, frame: ServerFrame) {
-        self.client_event(ClientEvent::Frame(Box::new(frame)));
-    }
-
-    /// Returns the request that came after version 0.2.0 and that the client wants to send, as JSON.
-    pub fn extension_request(&mut self) -> serde_json::Value {
-        match self.state.requests.outgoing.remove(0) {
-            AnyCommand::Ask { re, request } => {
-                serde_json::from_slice(&AnyRequest::from(request).encode(Some(Re::Number(re))))
-                    .unwrap()
-            }
-            command @ (AnyCommand::Released(_)
-            | AnyCommand::Appear
-            | AnyCommand::FollowRename { .. }
-            | AnyCommand::OneTimeCode { .. }) => panic!("{command:?}"),
-        }
-    }
-
-    /// Receives a frame of either kind.
-    pub fn receive_any(&mut self, frame: AnyFrame) {
-        match frame {
-            AnyFrame::Released(frame) => self.receive_frame(frame),
-            AnyFrame::Extension(frame) => {
-                let effects = super::update::update_with_extension(&mut self.state, frame);
-                self.effects.extend(effects);
-            }
-        }
+        self.exchange(effects);
     }
 
     /// Receives the result of the runtime's work on a file.
     pub fn file_event(&mut self, event: super::model::files::FileEvent) {
         let effects = super::update::update_with_file_event(&mut self.state, event);
-        self.effects.extend(effects);
+        self.exchange(effects);
     }
 
     pub fn receive_message(&mut self, message: Message) {
@@ -320,11 +268,21 @@ impl TestClient {
 
     pub fn acknowledge_in(&mut self, room: &str, nonce: &Nonce, n: u64) {
         let made_up = message(n, "alice", "");
+        let id = MessageId::new(&uid("alice"), nonce);
+        if let Some(entry) = super::model::unsent::find(&self.state, nonce) {
+            self.node.adopt(&ServerFrame::NewMessage(Message {
+                room: room.to_owned(),
+                id: id.clone(),
+                nonce: nonce.clone(),
+                reply_to: entry.reply_to().cloned(),
+                ..message(n, "alice", entry.text())
+            }));
+        }
         self.client_event(ClientEvent::Sent(Sent {
             re: None,
             nonce: nonce.clone(),
             room: room.to_owned(),
-            id: MessageId::new(&uid("alice"), nonce),
+            id,
             ts: made_up.ts,
             origin: made_up.origin,
             seq: made_up.seq,
@@ -406,6 +364,13 @@ impl TestClient {
             })
     }
 
+    /// Returns whether the client has sent a read marker since the effects were last taken.
+    pub fn has_sent_read(&mut self) -> bool {
+        self.request_id(|frame| matches!(frame, ClientFrame::Read { .. }))
+            .is_some()
+            | self.request("read_up_to").is_some()
+    }
+
     /// Consumes the pending effects, and returns the history requests among them, with their ids.
     pub fn history_requests(&mut self) -> Vec<(i64, HistoryRange)> {
         let asked = self
@@ -427,6 +392,29 @@ impl TestClient {
         let mut screen = rows_of(&buffer, buffer.area).join("\n");
         screen.push('\n');
         screen
+    }
+
+    #[track_caller]
+    pub fn sees(&self, text: &str) {
+        assert!(
+            self.screen().contains(text),
+            "no {text:?} on\n{}",
+            self.screen()
+        );
+    }
+
+    #[track_caller]
+    pub fn does_not_see(&self, text: &str) {
+        assert!(
+            !self.screen().contains(text),
+            "{text:?} on\n{}",
+            self.screen()
+        );
+    }
+
+    /// Returns the text that the bottom line shows for a moment, such as the result of a command.
+    pub fn flash(&self) -> &str {
+        self.state.flash.as_ref().map_or("", |flash| &flash.text)
     }
 
     pub fn buffer(&self) -> Buffer {

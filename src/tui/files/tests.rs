@@ -1,7 +1,6 @@
 //! Tests attaching, uploading and showing files. The tests answer the jobs in place of the runtime.
 
 use chat_client::file_transfer::{TransferError, Uploaded};
-use chat_protocol::requests::AnyFrame;
 use chat_protocol::server::Message;
 use chat_protocol::{ClientFrame, MessageId, Nonce};
 use crossterm::event::KeyCode;
@@ -69,7 +68,7 @@ impl TestClient {
         self.file_event(FileEvent::Uploaded(*id, Ok(Uploaded { line, warning })));
     }
 
-    fn refuse(&mut self, id: TransferId, why: &str) {
+    fn refuse_upload(&mut self, id: TransferId, why: &str) {
         self.file_event(FileEvent::Uploaded(id, Err(TransferError::for_good(why))));
     }
 
@@ -115,7 +114,7 @@ fn a_message_waits_for_its_file_and_has_the_nonce_of_the_upload() {
 fn a_refused_file_keeps_the_text_and_can_be_tried_again_or_removed() {
     let mut alice = TestClient::in_lobby(80, 24, Vec::new());
     let (id, _) = alice.attach();
-    alice.refuse(id, "too large");
+    alice.refuse_upload(id, "too large");
     alice.submit("look");
     assert_eq!(alice.state.composer().text(), "look");
     assert!(alice.screen().contains("too large (Ctrl+R tries again"));
@@ -280,17 +279,16 @@ fn no_row_moves_when_previews_arrive() {
 
 #[test]
 fn the_list_of_files_saves_and_shows_them() {
-    let mut alice = TestClient::in_lobby(80, 12, Vec::new());
+    let mut alice = TestClient::in_lobby(80, 12, Vec::new()).holding(&["room_files"]);
     alice.state.files.previews.graphics = Graphics::Blocks;
-    alice.state.requests.outgoing.clear();
+
     alice.submit("/files");
-    let request = alice.extension_request();
-    assert_eq!(request["type"], "room_files");
+
     let answer = json!({
-        "type": "room_files", "re": request["re"], "room": "lobby",
+        "type": "room_files", "room": "lobby",
         "messages": [with_files(1, "bob")], "more": false, "indexed": true,
     });
-    alice.receive_any(AnyFrame::decode(&answer.to_string()).unwrap());
+    alice.answer("room_files", answer);
     let list = alice.screen();
     assert_snapshot!("the_list_of_files", list);
     alice.type_text("v");

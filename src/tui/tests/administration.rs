@@ -1,8 +1,10 @@
 //! Tests the commands with which people manage their devices and apps, and with which administrators keep order.
 
 use chat_client::Command;
-use chat_protocol::server::ServerFrame;
+
+use chat_protocol::fact::Rank;
 use chat_protocol::{ClientFrame, decode};
+use insta::assert_snapshot;
 use serde_json::{Value, json};
 
 use crate::model::event::Effect;
@@ -11,6 +13,7 @@ use crate::test_support::{MORNING, TestClient};
 /// Types a command, and checks that the client sends this request and no other.
 fn assert_asks(client: &mut TestClient, line: &str, request: Value) {
     client.take_effects();
+    client.hold(&[request["type"].as_str().unwrap()]);
     client.submit(line);
     let effects = client.take_effects().into_iter();
     let asked = effects.filter_map(|effect| match effect {
@@ -22,13 +25,39 @@ fn assert_asks(client: &mut TestClient, line: &str, request: Value) {
     assert_eq!(asked, [expected], "{line}");
 }
 
-fn receive(client: &mut TestClient, frame: Value) {
-    client.receive_frame(ServerFrame::decode(&frame.to_string()).unwrap());
+/// Returns the only request that the client sends for a command.
+fn request_of(line: &str) -> String {
+    let held = ["admin_change", "nick", "ticket", "access", "people"];
+    let mut alice = TestClient::in_lobby(80, 20, Vec::new()).holding(&held);
+    alice.state.rank = Rank::Administrator;
+    alice.submit(line);
+    let [mut request] = <[Value; 1]>::try_from(alice.take_requests()).unwrap();
+    let fields = request.as_object_mut().unwrap();
+    fields.retain(|name, _| name != "re" && name != "zone");
+    request.to_string()
 }
 
 #[test]
 fn commands_about_a_person_name_them_by_their_id() {
-    let mut alice = TestClient::in_lobby(80, 20, Vec::new());
+    let lines = [
+        "/ban bob spam",
+        "/unban bob",
+        "/rename bob rob free",
+        "/reset bob",
+        "/rank bob administrator",
+    ];
+    assert_snapshot!(lines.map(request_of).join("\n"), @r#"
+    {"change":{"action":"ban","reason":"spam","user":"=uidbob"},"type":"admin_change"}
+    {"change":{"action":"unban","user":"=uidbob"},"type":"admin_change"}
+    {"name":"rob","type":"nick","user":"=uidbob"}
+    {"for":"password","type":"ticket","user":"=uidbob"}
+    {"change":{"action":"set_role","role":"administrator","user":"=uidbob"},"type":"admin_change"}
+    "#);
+}
+
+#[test]
+fn at_an_old_node_commands_about_a_person_name_them_by_their_id() {
+    let mut alice = TestClient::at_old_node(80, 20, Vec::new());
     for (line, mut request) in [
         ("/ban bob spam", json!({"type": "remove", "why": "spam"})),
         ("/unban bob", json!({"type": "remove", "on": false})),
@@ -49,7 +78,23 @@ fn commands_about_a_person_name_them_by_their_id() {
 
 #[test]
 fn commands_make_apps_and_invitations_close_the_chat_and_show_its_lists() {
-    let mut alice = TestClient::in_lobby(80, 20, Vec::new());
+    let lines = [
+        "/app cron #ops",
+        "/invite #ops",
+        "/access closed bob",
+        "/people",
+    ];
+    assert_snapshot!(lines.map(request_of).join("\n"), @r#"
+    {"change":{"action":"create_app","kind":"script","name":"cron","rooms":["ops"]},"type":"admin_change"}
+    {"change":{"action":"invite","days":"","rooms":["ops"],"uses":""},"type":"admin_change"}
+    {"access":"closed","keep":["=uidbob"],"type":"access"}
+    {"type":"people"}
+    "#);
+}
+
+#[test]
+fn at_an_old_node_commands_make_apps_and_invitations_close_the_chat_and_show_its_lists() {
+    let mut alice = TestClient::at_old_node(80, 20, Vec::new());
     for (line, request) in [
         (
             "/app cron #ops",
@@ -71,7 +116,7 @@ fn commands_make_apps_and_invitations_close_the_chat_and_show_its_lists() {
 
 #[test]
 fn the_command_for_apps_alone_opens_their_list() {
-    let mut alice = TestClient::in_lobby(80, 24, Vec::new());
+    let mut alice = TestClient::in_lobby(80, 24, Vec::new()).holding(&["admin_list"]);
     alice.submit("/app");
     assert!(matches!(
         alice.state.panel,
@@ -86,7 +131,7 @@ fn a_device_is_signed_out_by_its_number_in_the_list() {
         {"device": "11", "name": "laptop", "address": "192.0.2.1", "seen": MORNING, "this": true},
         {"device": "22", "name": "phone", "address": "192.0.2.7", "seen": MORNING},
     ]);
-    receive(&mut alice, json!({"type": "devices", "devices": devices}));
+    alice.hear(json!({"type": "devices", "devices": devices}));
     let screen = alice.screen();
     assert!(
         screen.contains("phone  (192.0.2.7)") && screen.contains("seen 2026-11-22 09:00"),
@@ -104,7 +149,7 @@ fn the_answer_to_a_removal_names_the_nodes_that_have_not_confirmed_it() {
     let nodes = json!([{"name": "n3", "down_s": 720}]);
     let answer =
         json!({"type": "removed", "user": "bob", "removed": true, "open": true, "nodes": nodes});
-    receive(&mut alice, answer);
+    alice.hear(answer);
     let screen = alice.screen();
     for words in ["n3: not heard for 12 min", "invite-only"] {
         assert!(screen.contains(words), "{screen}");

@@ -1,11 +1,11 @@
 //! Tests the input line: completion, input history and drafts. Also tests the list of rooms beside the messages.
 
-use chat_protocol::server::{Room, RoomInfo, RoomList, ServerFrame};
-use chat_protocol::{ClientFrame, Ts, VersionVector};
+use chat_protocol::server::{RoomInfo, RoomList, ServerFrame};
+use chat_protocol::{ClientFrame, Ts};
 use crossterm::event::KeyCode;
 
 use crate::model::event::{Effect, OutboxEntry};
-use crate::test_support::{MORNING, TestClient, message, origin, user};
+use crate::test_support::{MORNING, TestClient, message, origin};
 
 fn line(alice: &TestClient) -> String {
     alice.state.room().unwrap().composer.text()
@@ -23,21 +23,8 @@ fn ops(alice: &mut TestClient) {
     alice.submit("/join ops");
     let mut said = message(1, "dave", "up");
     said.room = "ops".to_owned();
-    alice.receive_frame(ServerFrame::Room(Box::new(Room {
-        re: None,
-        room: "ops".to_owned(),
-        topic: String::new(),
-        private: false,
-        created: false,
-        retention: None,
-        total: 2,
-        users: vec![user("alice"), user("dave")],
-        messages: vec![said],
-        updates: Vec::new(),
-        more: false,
-        since: VersionVector::new(),
-        read: VersionVector::new(),
-    })));
+    alice.node.enter("dave", "ops");
+    alice.joined("ops", vec![said], false);
 }
 
 #[test]

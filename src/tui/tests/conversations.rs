@@ -5,9 +5,12 @@ use chat_client::{ClientEvent, Command};
 use chat_protocol::server::{
     ErrorFrame, History, Message, Renamed, RoomInfo, RoomList, ServerFrame, Typing,
 };
-use chat_protocol::{ClientFrame, ErrorCode, MessageId, Nonce, Re, RoomRef, Ts, Uid};
+use chat_protocol::{
+    ClientFrame, ErrorCode, MessageId, Nonce, Re, RoomRef, Ts, Uid, VersionVector,
+};
 use crossterm::event::KeyCode;
 
+use super::unread::at_both_nodes;
 use crate::model::event::Effect;
 use crate::model::timeline::HistoryEdge;
 use crate::test_support::{TestClient, message, origin, uid};
@@ -99,9 +102,9 @@ fn sent_to(alice: &mut TestClient) -> Vec<String> {
     written.collect()
 }
 
-/// Starts in the lobby with bob and carol; dave is in no room.
+/// Starts in the lobby with bob and carol; dave is in no room. The test answers `history`.
 fn in_lobby() -> TestClient {
-    TestClient::in_lobby(80, 24, Vec::new())
+    TestClient::in_lobby(80, 24, Vec::new()).holding(&["history"])
 }
 
 #[test]
@@ -202,48 +205,48 @@ fn missed_direct_messages_are_counted_once_whichever_answer_arrives_first() {
             .collect::<Vec<_>>()
     };
     for list_first in [true, false] {
-        let mut alice = in_lobby();
-        alice.offline();
-        alice.take_effects();
-        alice.online("n1");
-        let re = alice.request_id(|frame| matches!(frame, ClientFrame::Rooms));
-        if list_first {
-            alice.receive_frame(room_list(re, &[("@dave", 3)]));
+        for (mut alice, counting) in at_both_nodes() {
+            alice.offline();
+            alice.node.fill("@dave", &news(), &VersionVector::new());
+            alice.hold(&[counting]);
+            alice.online("n1");
+            if list_first {
+                alice.release(counting);
+            }
             alice.receive_frame(missed_frame("@dave", news()));
-        } else {
+            alice.release(counting);
+            assert_eq!(names(&alice), ["lobby", "@dave"]);
+            assert_eq!(alice.state.rooms[1].unread, 3, "list first: {list_first}");
+            // A new message adds one to the unread count, but a repeated page of missed messages adds nothing.
+            alice.receive_message(direct_message("@dave", 4, "dave", &dave));
             alice.receive_frame(missed_frame("@dave", news()));
-            alice.receive_frame(room_list(re, &[("@dave", 3)]));
+            assert_eq!(alice.state.rooms[1].unread, 4);
+            alice.alt(KeyCode::Char('2'));
+            alice.alt(KeyCode::Char('1'));
+            alice.receive_message(direct_message("@dave", 5, "dave", &dave));
+            alice.receive_frame(missed_frame(
+                "@dave",
+                vec![direct_message("@dave", 6, "dave", &dave)],
+            ));
+            assert_eq!(alice.state.rooms[1].unread, 2);
         }
-        assert_eq!(names(&alice), ["lobby", "@dave"]);
-        assert_eq!(alice.state.rooms[1].unread, 3, "list first: {list_first}");
-        // A new message adds one to the unread count, but a repeated page of missed messages adds nothing.
-        alice.receive_message(direct_message("@dave", 4, "dave", &dave));
-        alice.receive_frame(missed_frame("@dave", news()));
-        assert_eq!(alice.state.rooms[1].unread, 4);
-        alice.alt(KeyCode::Char('2'));
-        alice.alt(KeyCode::Char('1'));
-        alice.receive_message(direct_message("@dave", 5, "dave", &dave));
-        alice.receive_frame(missed_frame(
-            "@dave",
-            vec![direct_message("@dave", 6, "dave", &dave)],
-        ));
-        assert_eq!(alice.state.rooms[1].unread, 2);
     }
 }
 
 #[test]
-fn messages_that_arrive_after_the_room_list_was_made_count_as_unread() {
+fn messages_that_arrive_after_the_node_has_counted_count_as_unread() {
     let dave = uid("dave");
     let news = |n| direct_message("@dave", n, "dave", &uid("dave"));
-    let mut alice = in_lobby();
-    alice.offline();
-    alice.take_effects();
-    alice.online("n1");
-    let re = alice.request_id(|frame| matches!(frame, ClientFrame::Rooms));
-    alice.receive_frame(room_list(re, &[("@dave", 2)]));
-    alice.receive_frame(missed_frame("@dave", vec![news(1), news(2), news(3)]));
-    alice.receive_message(direct_message("@dave", 3, "dave", &dave));
-    assert_eq!(alice.state.rooms[1].unread, 3);
+    for (mut alice, _) in at_both_nodes() {
+        alice.offline();
+        alice
+            .node
+            .fill("@dave", &[news(1), news(2)], &VersionVector::new());
+        alice.online("n1");
+        alice.receive_frame(missed_frame("@dave", vec![news(1), news(2), news(3)]));
+        alice.receive_message(direct_message("@dave", 3, "dave", &dave));
+        assert_eq!(alice.state.rooms[1].unread, 3);
+    }
 }
 
 #[test]
@@ -326,8 +329,8 @@ fn a_new_user_with_a_reused_name_gets_a_separate_conversation() {
 }
 
 #[test]
-fn the_client_requests_the_room_list_when_a_name_has_changed_owners() {
-    let mut alice = in_lobby();
+fn at_an_old_node_the_client_requests_the_room_list_when_a_name_has_changed_owners() {
+    let mut alice = TestClient::at_old_node(80, 24, Vec::new()).holding(&["history", "rooms"]);
     alice.receive_message(direct_message("@dave", 1, "dave", &uid("dave")));
     alice.submit("/msg dave");
     let re = alice.request_id(is_history);
@@ -354,7 +357,7 @@ fn the_client_requests_the_room_list_when_a_name_has_changed_owners() {
 
 #[test]
 fn missed_messages_of_a_new_name_owner_go_to_a_separate_conversation() {
-    let mut alice = in_lobby();
+    let mut alice = in_lobby().holding(&["unread"]);
     alice.receive_message(direct_message("@dave", 1, "dave", &uid("dave")));
     alice.offline();
     alice.online("n1");
@@ -368,7 +371,7 @@ fn missed_messages_of_a_new_name_owner_go_to_a_separate_conversation() {
 
 #[test]
 fn a_direct_message_reaches_the_online_user_with_that_name() {
-    let mut alice = in_lobby();
+    let mut alice = in_lobby().holding(&["unread"]);
     // The author of this message had the name bob earlier. The bob in the lobby is another user.
     alice.receive_message(direct_message("@bob", 1, "bob", &other_bob()));
     alice.submit("/msg bob hi");
@@ -421,7 +424,7 @@ fn an_unsent_direct_message_keeps_its_recipient_after_a_restart() {
 
 #[test]
 fn two_conversations_with_the_same_user_are_merged() {
-    let mut alice = in_lobby();
+    let mut alice = in_lobby().holding(&["unread"]);
     alice.receive_message(direct_message("@=uiddave", 1, "dave", &uid("dave")));
     assert_eq!(titles(&alice), ["#lobby", "@dave (former)"]);
     alice.submit("/msg Dave one");

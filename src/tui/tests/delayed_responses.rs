@@ -6,21 +6,21 @@
 use std::collections::{BTreeMap, VecDeque};
 
 use chat_client::event::{Effect as ClientEffect, Input, Moment};
+use chat_client::extensions::{AnyCommand, AnyEvent};
 use chat_client::machine::Machine;
-use chat_client::{ClientEvent, Command, Options};
-use chat_protocol::decode::decode;
-use chat_protocol::{MessageId, Request, UserName};
+use chat_client::{Command, Options};
+use chat_protocol::requests::{AnyFrame, AnyRequest, RoomUse};
+use chat_protocol::{ClientFrame, MessageId, UserName};
 use crossterm::event::KeyCode;
 use proptest::prelude::*;
+use serde_json::{Value, json};
 
-use self::fake_node::{FakeNode, RETRY_AFTER_MS};
 use crate::model::event::{Effect, TuiEvent};
 use crate::model::room::Membership;
 use crate::model::unsent;
-use crate::test_support::{MORNING, TestClient, uid};
+use crate::test_support::fake_node::{FakeNode, RETRY_AFTER_MS, frame, kind};
+use crate::test_support::{MORNING, TestClient, uid, with};
 use crate::writing::sending::newest_first;
-
-mod fake_node;
 
 #[derive(Clone, Debug)]
 enum Step {
@@ -102,8 +102,10 @@ struct Simulation {
     now: Moment,
     is_dialed: bool,
     commands: VecDeque<Command>,
-    requests: VecDeque<Request>,
-    events: VecDeque<ClientEvent>,
+    requests: VecDeque<Value>,
+    events: VecDeque<AnyEvent>,
+    /// The extensions for which the connection carries a stand-in, by request id.
+    extensions: BTreeMap<i64, Value>,
     typed: u32,
     expected: Expected,
 }
@@ -138,9 +140,16 @@ impl Simulation {
             commands: VecDeque::new(),
             requests: VecDeque::new(),
             events: VecDeque::new(),
+            extensions: BTreeMap::new(),
             typed: 0,
             expected: Expected::default(),
         };
+        world.alice.is_detached = true;
+        // Otherwise `/reply` would open a thread, and the next lines would be about its messages.
+        world.alice.state.device.shows_replies = true;
+        for room in ["lobby", "tea", "ops"] {
+            world.node.enter("bob", room);
+        }
         world.queue_commands();
         world.feed_client(Input::Tick);
         // Completes the login first, because only the login tells the client its user id.
@@ -156,6 +165,55 @@ impl Simulation {
                 self.commands.push_back(command);
             }
         }
+        // The connection's public interface takes no extensions, so it gets a stand-in that waits for the same room.
+        for command in self.alice.state.requests.outgoing.drain(..) {
+            let AnyCommand::Ask { re, request } = command else {
+                panic!("{command:?}");
+            };
+            let request = AnyRequest::from(request);
+            let frame = match request.rule().room {
+                RoomUse::Joined(room) => ClientFrame::Who { room: room.clone() },
+                _ => ClientFrame::Rooms,
+            };
+            self.extensions
+                .insert(re, with(json!(request), "re", json!(re)));
+            self.commands.push_back(Command::Ask { re, frame });
+        }
+    }
+
+    fn feed_node(&mut self, request: Value) {
+        let extension = request["re"]
+            .as_i64()
+            .and_then(|re| self.extensions.remove(&re));
+        let request = extension.unwrap_or(request);
+        let empty = match kind(&request) {
+            "typing" => {
+                return assert!(
+                    self.node.has_joined(request["room"].as_str().unwrap()),
+                    "{request}"
+                );
+            }
+            "find" => "found",
+            "search" => "results",
+            _ => return self.node.handle_request(&request),
+        };
+        let answer = json!({"type": empty, "re": request["re"], "messages": [], "more": false, "indexed": true});
+        self.node.outgoing.push_back(frame(&answer));
+    }
+
+    fn receive(&mut self, received: AnyFrame) {
+        match received {
+            AnyFrame::Released(it) => self.feed_client(Input::Frame(Box::new(it))),
+            AnyFrame::Extension(it) => {
+                let at = self.events.len();
+                if it.re.is_some() {
+                    // The connection waits for the answer to the stand-in, which the interface must not get.
+                    self.receive(frame(&json!({"type": "ok", "re": it.re})));
+                    self.events.remove(at).unwrap();
+                }
+                self.events.insert(at, AnyEvent::Frame(Box::new(it)));
+            }
+        }
     }
 
     fn feed_client(&mut self, input: Input) {
@@ -163,14 +221,14 @@ impl Simulation {
             match effect {
                 ClientEffect::Dial(_) => self.is_dialed = true,
                 ClientEffect::Write(line) => {
-                    let line = std::str::from_utf8(&line).unwrap();
-                    self.requests.push_back(decode(line.trim_end()).unwrap());
+                    self.requests
+                        .push_back(serde_json::from_slice(&line).unwrap());
                 }
                 ClientEffect::HangUp => {
                     self.requests.clear();
                     self.node.disconnect();
                 }
-                ClientEffect::Tell(event) => self.events.push_back(event),
+                ClientEffect::Tell(event) => self.events.push_back(AnyEvent::Released(event)),
                 ClientEffect::Seek => {}
             }
         }
@@ -185,7 +243,7 @@ impl Simulation {
             }
             Queue::Requests => {
                 if let Some(request) = self.requests.pop_front() {
-                    self.node.handle_request(request);
+                    self.feed_node(request);
                 }
             }
             Queue::Responses if std::mem::take(&mut self.is_dialed) => {
@@ -194,14 +252,17 @@ impl Simulation {
             }
             Queue::Responses => {
                 if let Some(frame) = self.node.outgoing.pop_front() {
-                    self.feed_client(Input::Frame(Box::new(frame)));
+                    self.receive(frame);
                 }
             }
             Queue::Events => {
                 if let Some(event) = self.events.pop_front() {
                     let before = self.rooms();
                     let what = format!("{event:?}");
-                    self.alice.client_event(event);
+                    match event {
+                        AnyEvent::Released(it) => self.alice.client_event(it),
+                        AnyEvent::Frame(it) => self.alice.receive_any(AnyFrame::Extension(*it)),
+                    }
                     assert_eq!(
                         self.rooms(),
                         before,
@@ -218,7 +279,11 @@ impl Simulation {
             Step::Type(line) => self.type_line(line),
             Step::Press(key) => self.alice.alt(*key),
             Step::Deliver(way) => self.deliver(*way),
-            Step::BobSays(room) => self.node.receive_from_bob(room, "hello"),
+            Step::BobSays(room) => {
+                self.typed += 1;
+                let request = json!({"text": "hello", "nonce": self.typed.to_string()});
+                self.node.send("bob", room, &request);
+            }
             Step::NodeBusy => self.node.is_busy = true,
             Step::Disconnect => {
                 self.is_dialed = false;
@@ -312,7 +377,7 @@ impl Simulation {
         let open = state.rooms.iter().filter(|room| !room.is_direct());
         let mut open: Vec<&str> = open.map(|room| room.name.as_str()).collect();
         open.sort_unstable();
-        let members: Vec<&str> = self.node.members.iter().map(String::as_str).collect();
+        let members = self.node.joined_rooms();
         assert_eq!(open, members, "rooms on the screen, and at the node");
         assert_eq!(state.unsent, []);
         for room in &state.rooms {
@@ -323,8 +388,9 @@ impl Simulation {
             let meant = self.expected.said.get(name);
             let meant: Option<Vec<&str>> =
                 meant.map(|all| all.iter().map(String::as_str).collect());
+            let own = log.messages.iter().filter(|it| it.uid == uid("alice"));
             assert_eq!(
-                log.texts_by(&uid("alice")),
+                Vec::from_iter(own.filter_map(|it| it.text.as_deref())),
                 meant.unwrap_or_default(),
                 "in {name}"
             );
@@ -377,7 +443,7 @@ fn a_room_left_before_its_join_response_arrives_stays_left() {
     {
         world.deliver(way);
     }
-    assert!(world.node.members.contains("lobby") && !world.events.is_empty());
+    assert!(world.node.has_joined("lobby") && !world.events.is_empty());
     world.type_line("/leave");
     assert_eq!(world.rooms(), [""; 0]);
     world.settle();

@@ -26,7 +26,7 @@ fn texts() -> Vec<Message> {
 
 #[test]
 fn markdown_on_a_narrow_screen() {
-    let mut alice = TestClient::in_lobby(40, 12, texts());
+    let mut alice = TestClient::showing_replies(40, 12, texts());
     let end = alice.screen();
     alice.press(KeyCode::PageUp);
     assert_snapshot!(format!("{}{end}", alice.screen()));
@@ -34,12 +34,12 @@ fn markdown_on_a_narrow_screen() {
 
 #[test]
 fn markdown_on_a_usual_screen() {
-    assert_snapshot!(TestClient::in_lobby(80, 24, texts()).screen());
+    assert_snapshot!(TestClient::showing_replies(80, 24, texts()).screen());
 }
 
 #[test]
 fn markdown_on_a_wide_screen() {
-    assert_snapshot!(TestClient::in_lobby(200, 50, texts()).screen());
+    assert_snapshot!(TestClient::showing_replies(200, 50, texts()).screen());
 }
 
 /// Returns the style of the first cell of `text` on the screen.
@@ -58,7 +58,7 @@ fn cell_style(alice: &TestClient, text: &str) -> (Color, Color, Modifier) {
 fn themed_story(ground: Ground) -> TestClient {
     // The test backend does not clear the second cell of a double-width character. So this test uses only texts without
     // emoji.
-    let mut alice = TestClient::in_lobby(80, 40, texts()[..2].to_vec());
+    let mut alice = TestClient::showing_replies(80, 40, texts()[..2].to_vec());
     alice.state.theme = Theme::new(ground, true);
     alice
 }
@@ -94,7 +94,7 @@ fn markdown_is_shown_with_text_attributes_and_code_with_colours() {
 
 #[test]
 fn without_colours_code_keeps_its_backticks() {
-    let alice = TestClient::in_lobby(80, 40, texts());
+    let alice = TestClient::showing_replies(80, 40, texts());
     assert!(
         alice.screen().contains("see `make check`"),
         "{}",

@@ -6,13 +6,14 @@ use std::collections::VecDeque;
 
 use chat_client::Command;
 use chat_protocol::server::{History, Message, ServerFrame};
-use chat_protocol::{ClientFrame, HistoryRange, MessageId, Nonce, Origin, Re, Ts};
+use chat_protocol::{ClientFrame, HistoryRange, MessageId, Nonce, Origin, Re};
 use crossterm::event::KeyCode;
 use proptest::prelude::*;
 
 use crate::model::event::Effect;
 use crate::model::timeline::HistoryEdge;
 use crate::reading::jump;
+use crate::test_support::fake_node::page;
 use crate::test_support::{TestClient, message, uid};
 
 #[derive(Clone, Debug)]
@@ -76,7 +77,7 @@ impl Simulation {
     /// rest.
     fn with(messages: usize, carols: &[u64]) -> Simulation {
         let mut world = Simulation {
-            alice: TestClient::new(80, 24),
+            alice: TestClient::new(80, 24).holding(&["history"]),
             log: Vec::new(),
             delivered: messages,
             requests: VecDeque::new(),
@@ -233,28 +234,6 @@ impl Simulation {
         }
         Ok(())
     }
-}
-
-fn page(log: &[Message], range: &HistoryRange, limit: usize) -> (Vec<Message>, bool) {
-    let up_to = match range {
-        HistoryRange::UpTo(id) => log.iter().find(|m| m.id == *id).map(|m| m.ts),
-        _ => None,
-    };
-    let is_in = |ts: Ts| match range {
-        HistoryRange::Before(end) => ts < *end,
-        HistoryRange::After(begin) => ts > *begin,
-        HistoryRange::UpTo(_) => Some(ts) <= up_to,
-        HistoryRange::Newest | HistoryRange::Since(_) => true,
-    };
-    let mut some: Vec<&Message> = log.iter().filter(|m| is_in(m.ts)).collect();
-    some.sort_by_key(|m| (m.ts, &m.origin));
-    let surplus = some.len().saturating_sub(limit);
-    if matches!(range, HistoryRange::After(_)) {
-        some.truncate(limit);
-    } else {
-        some.drain(..surplus);
-    }
-    (some.into_iter().cloned().collect(), surplus > 0)
 }
 
 proptest! {

@@ -8,6 +8,7 @@ use chat_protocol::server::{
 };
 use chat_protocol::{ClientFrame, HistoryRange, Re, UserName};
 use crossterm::event::KeyCode;
+use serde_json::json;
 
 use crate::model::event::{Effect, TuiEvent};
 use crate::model::selection::MessageTarget;
@@ -47,7 +48,8 @@ fn messages_of_an_ignored_user_are_hidden_until_the_user_is_unignored() {
         message(2, "bob", "buy my boots"),
         message(3, "carol", "found it"),
     ];
-    let mut alice = TestClient::in_lobby(80, 24, said);
+    let mut alice =
+        TestClient::showing_replies(80, 24, said).holding(&["linked_message", "history"]);
     alice.submit("/ignore Bob");
     assert!(alice.take_effects().contains(&save_ignored(&["Bob"])));
     alice.handle_event(TuiEvent::Focus(false));
@@ -148,8 +150,7 @@ fn the_new_messages_line_moves_past_ignored_messages() {
         message(3, "carol", "coffee?"),
     ];
     let mut alice = TestClient::new(80, 24);
-    alice.online("n1");
-    alice.enter_lobby_read(said, 2);
+    alice.return_to_lobby(&said, 2);
     let above_new = |alice: &TestClient| {
         let rows = alice.message_rows();
         let new = rows.iter().position(|row| row.contains(" new ─"));
@@ -163,6 +164,19 @@ fn the_new_messages_line_moves_past_ignored_messages() {
 #[test]
 fn an_ignored_conversation_is_silent_until_its_user_is_unignored() {
     let mut alice = TestClient::in_lobby(110, 24, Vec::new());
+    alice.receive_message(Message {
+        room: "@bob".to_owned(),
+        ..message(1, "bob", "boots")
+    });
+    for title in ["#lobby · chat", "(!1) #lobby · chat"] {
+        alice.submit("/ignore bob");
+        assert_eq!(alice.state.title, title);
+    }
+}
+
+#[test]
+fn at_an_old_node_an_ignored_conversation_is_silent_until_its_user_is_unignored() {
+    let mut alice = TestClient::at_old_node(110, 24, Vec::new()).holding(&["rooms"]);
     let unread = |room: &str, user: Option<&str>| RoomInfo {
         room: room.to_owned(),
         topic: String::new(),
@@ -212,7 +226,7 @@ fn jumping_to_an_ignored_message_shows_only_that_message() {
         message(2, "bob", "boots"),
         answer,
     ];
-    let mut alice = TestClient::in_lobby(80, 24, said);
+    let mut alice = TestClient::showing_replies(80, 24, said);
     alice.submit("/ignore bob");
     alice.alt(KeyCode::Char('m'));
     alice.press(KeyCode::Char('o'));
@@ -296,8 +310,8 @@ fn the_client_loads_an_older_page_if_a_whole_page_is_ignored() {
 }
 
 #[test]
-fn whois_tells_where_a_person_is_and_when_they_last_wrote() {
-    let mut alice = TestClient::in_lobby(140, 24, Vec::new());
+fn at_an_old_node_whois_tells_where_a_person_is_and_when_they_last_wrote() {
+    let mut alice = TestClient::at_old_node(140, 24, Vec::new()).holding(&["search"]);
     let asks = |alice: &mut TestClient, name: &str| {
         alice.submit(&format!("/whois {name}"));
         let query = format!("from:{name}");
@@ -369,14 +383,12 @@ fn whoami_tells_how_the_connection_is_protected() {
 #[test]
 fn a_conversation_with_another_user_of_the_same_name_shows_a_warning() {
     let mut alice = TestClient::in_lobby(80, 24, Vec::new());
-    alice.take_effects();
+    alice.hold(&["browse_rooms"]);
     alice.submit("/msg bob");
-    let asks = alice.request_id(|frame| *frame == ClientFrame::Rooms);
-    assert!(asks.is_some());
-    alice.receive_frame(ServerFrame::Rooms(RoomList {
-        re: asks,
-        rooms: vec![former_conversation("bob")],
-    }));
+    alice.answer(
+        "browse_rooms",
+        json!({"type": "rooms_page", "rooms": [former_conversation("bob")]}),
+    );
     assert!(
         alice
             .screen()
@@ -388,14 +400,13 @@ fn a_conversation_with_another_user_of_the_same_name_shows_a_warning() {
 
 #[test]
 fn a_conversation_whose_name_was_taken_can_be_found_in_the_switcher() {
-    let mut alice = TestClient::in_lobby(110, 24, Vec::new());
-    alice.take_effects();
+    let mut alice = TestClient::in_lobby(110, 24, Vec::new()).holding(&["unread"]);
+    alice.hold(&["browse_rooms"]);
     alice.ctrl('k');
-    let re = alice.request_id(|frame| *frame == ClientFrame::Rooms);
-    alice.receive_frame(ServerFrame::Rooms(RoomList {
-        re,
-        rooms: vec![former_conversation("bob")],
-    }));
+    alice.answer(
+        "browse_rooms",
+        json!({"type": "rooms_page", "rooms": [former_conversation("bob")]}),
+    );
     alice.type_text("former");
     assert!(
         alice.screen().contains("@bob (former)"),

@@ -354,6 +354,7 @@ fn the_line_above_a_reply_shows_the_answer_and_not_what_it_quotes() {
     let asked = message(1, "carol", "> bob: it is broken\n\nwho told the customer?");
     let mut reply = message(3, "dora", "I did");
     reply.reply_to = Some(asked.id.clone());
-    let alice = TestClient::in_lobby(80, 24, vec![asked, message(2, "bob", "lunch?"), reply]);
+    let alice =
+        TestClient::showing_replies(80, 24, vec![asked, message(2, "bob", "lunch?"), reply]);
     assert!(alice.screen().contains("↱ carol: who told the customer?"));
 }

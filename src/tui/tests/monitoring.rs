@@ -17,7 +17,13 @@ use crate::test_support::{TestClient, uid};
 
 /// Starts as an administrator, with the monitoring pane open.
 pub fn admin_story(columns: u16, rows: u16) -> TestClient {
-    let mut alice = TestClient::new(columns, rows);
+    let mut alice = TestClient::new(columns, rows).holding(&[
+        "stats",
+        "health",
+        "extra_figures",
+        "load_history",
+        "ping",
+    ]);
     online_as(&mut alice, "n1", Role::Admin);
     alice.press(KeyCode::F(2));
     alice
@@ -293,7 +299,7 @@ fn a_user_without_administrator_rights_cannot_use_the_monitoring_pane() {
             .screen()
             .contains("the monitoring pane is for administrators")
     );
-    let mut alice = TestClient::new(80, 24);
+    let mut alice = TestClient::new(80, 24).holding(&["stats"]);
     alice.state.monitor.open = true;
     online_as(&mut alice, "n1", Role::User);
     assert_eq!(stats_requests(&mut alice), []);

@@ -1,14 +1,13 @@
 //! Tests the figures about files and notifications in the monitoring pane.
 
 use chat_protocol::ServerFrame;
-use chat_protocol::requests::AnyFrame;
 use crossterm::event::KeyCode;
 use serde_json::{Value, json};
 
 use super::monitoring::{admin_story, figures, info, stats};
 
 /// Opens the details of a node that answers `extra_figures` like this, and returns the screen.
-fn details_with(mut answer: Value) -> String {
+fn details_with(answer: Value) -> String {
     let mut alice = admin_story(80, 40);
     let update = || {
         let stats = stats(vec![info("n1", true)], vec![figures("n1", 60, &[])]);
@@ -16,14 +15,10 @@ fn details_with(mut answer: Value) -> String {
     };
     alice.receive_frame(update());
     alice.press(KeyCode::Enter);
-    alice.state.requests.outgoing.clear();
+    alice.take_requests();
     alice.state.requests.pending.clear();
     alice.receive_frame(update());
-    alice.state.requests.outgoing.truncate(1);
-    let request = alice.extension_request();
-    assert_eq!(request["type"], "extra_figures");
-    answer["re"] = request["re"].clone();
-    alice.receive_any(AnyFrame::decode(&answer.to_string()).unwrap());
+    alice.answer("extra_figures", answer);
     alice.screen()
 }
 

@@ -144,8 +144,20 @@ fn the_msg_command_opens_a_conversation_and_sends_the_text() {
 }
 
 #[test]
-fn the_rooms_command_lists_rooms_and_opens_unread_conversations() {
+fn the_rooms_command_lists_the_rooms() {
     let mut alice = TestClient::in_lobby(80, 24, Vec::new());
+    alice.node.enter("bob", "garden");
+    alice.submit("/rooms");
+    insta::assert_snapshot!(alice.message_rows().join("\n").trim_start_matches('\n'), @"
+    ─────────────────────────── Sunday, 22 November 2026 ───────────────────────────
+                       · │ #garden  1 here
+                         │ #lobby  3 here  deploys and tea
+    ");
+}
+
+#[test]
+fn at_an_old_node_the_rooms_command_lists_rooms_and_opens_unread_conversations() {
+    let mut alice = TestClient::at_old_node(80, 24, Vec::new()).holding(&["rooms"]);
     alice.submit("/rooms");
     let re = alice
         .take_effects()
@@ -212,7 +224,7 @@ fn the_status_line_tells_of_every_state_of_the_connection() {
 
 #[test]
 fn whoami_shows_the_measured_round_trip_time() {
-    let mut alice = TestClient::in_lobby(80, 24, Vec::new());
+    let mut alice = TestClient::in_lobby(80, 24, Vec::new()).holding(&["ping"]);
     alice.wait(6);
     let re = alice
         .take_effects()
@@ -302,7 +314,7 @@ fn a_topic_change_that_arrives_twice_is_announced_once() {
 
 #[test]
 fn a_commands_answer_appears_in_the_room_where_it_was_typed() {
-    let mut alice = TestClient::in_lobby(80, 24, vec![message(1, "bob", "x")]);
+    let mut alice = TestClient::in_lobby(80, 24, vec![message(1, "bob", "x")]).holding(&["who"]);
     alice.submit("/who");
     let re = alice.request_id(|frame| matches!(frame, ClientFrame::Who { .. }));
     alice.submit("/join ops");

@@ -63,7 +63,7 @@ fn member_refusal(code: ErrorCode, message: &str) -> Refusal {
 
 #[test]
 fn a_new_password_is_typed_into_a_field_that_shows_only_dots() {
-    let mut alice = secure_client();
+    let mut alice = secure_client().holding(&["password"]);
     alice.submit("/password");
     alice.type_text("sesame at fourx");
     alice.press(KeyCode::Backspace);
@@ -209,7 +209,7 @@ fn an_invitation_brings_somebody_into_a_closed_chat() {
 
 /// Returns alice's client after the node has answered `/code` with a link.
 fn client_with_link(columns: u16, rows: u16) -> TestClient {
-    let mut alice = TestClient::in_lobby(columns, rows, Vec::new());
+    let mut alice = TestClient::in_lobby(columns, rows, Vec::new()).holding(&["ticket"]);
     alice.state.theme = Theme::new(Ground::Terminal, true);
     alice.submit("/code");
     receive_link(&mut alice);
@@ -301,7 +301,7 @@ fn sent_account_requests(client: &mut TestClient) -> Vec<AccountRequest> {
 
 #[test]
 fn a_code_takes_the_conversations_of_a_guest_along_and_the_guest_can_come_back() {
-    let mut phone = TestClient::in_lobby(80, 20, Vec::new());
+    let mut phone = TestClient::in_lobby(80, 20, Vec::new()).holding(&["ticket", "former_user"]);
     conversation::open(&mut phone.state, "@bob", None);
     let code = "K7QF2M4Z";
     let ticket = TicketCode::parse(code).unwrap();
@@ -366,7 +366,7 @@ fn a_code_takes_the_conversations_of_a_guest_along_and_the_guest_can_come_back()
 #[test]
 fn the_user_learns_once_that_a_lost_password_was_replaced_and_can_undo_it() {
     let replaced = r#"{"type":"password_replaced","until":1764404800000000}"#;
-    let mut alice = TestClient::new(80, 20);
+    let mut alice = TestClient::new(80, 20).holding(&["password"]);
     alice.online("n1");
     // On every connection, the node sends a notice that the user's lost password was reset from another device. The
     // client must show the notice exactly once, even if it arrives before the room is loaded.
@@ -392,7 +392,7 @@ fn the_user_learns_once_that_a_lost_password_was_replaced_and_can_undo_it() {
 
 #[test]
 fn a_person_signs_in_with_nick_if_the_name_belongs_to_a_member() {
-    let mut alice = secure_client();
+    let mut alice = secure_client().holding(&["nick"]);
     // A code that was looked up and not used makes no difference.
     alice.state.ticket = TicketCode::parse("K7QF2M4Z").ok();
     alice.submit("/nick bob");
@@ -452,7 +452,8 @@ fn the_code_of_a_link_signs_in_a_user_whose_former_sign_in_does_not_count_any_mo
 #[test]
 fn the_way_back_to_a_former_user_ends_after_30_days() {
     for (days, is_open) in [(29, true), (31, false)] {
-        let mut phone = TestClient::in_lobby(80, 20, Vec::new());
+        let mut phone =
+            TestClient::in_lobby(80, 20, Vec::new()).holding(&["ticket", "former_user"]);
         let line = "/code K7QF2M4Z";
         phone.submit(line);
         let re = phone.request_id(|frame| matches!(frame, ClientFrame::Account(_)));
@@ -504,6 +505,8 @@ fn the_next_user_does_not_see_the_direct_messages_of_the_previous_one() {
     client.receive_message(secret);
     client.submit("/msg carol");
     assert!(client.screen().contains("for alice alone"));
+    // Zoe has no conversation with carol.
+    client.node.rooms.remove("@carol");
     client.online_as("zoe", "n1");
     assert!(!client.screen().contains("for alice alone"));
 }

@@ -108,7 +108,7 @@ fn an_unsent_message_goes_along_when_its_room_becomes_private() {
 
 #[test]
 fn people_are_added_to_a_private_room_only_once_it_was_created() {
-    let mut alice = TestClient::in_lobby(100, 24, Vec::new());
+    let mut alice = TestClient::in_lobby(100, 24, Vec::new()).holding(&["create", "member"]);
     alice.submit("/create &leads bob carol");
     let creates =
         |frame: &ClientFrame| matches!(frame, ClientFrame::Account(AccountRequest::Create { .. }));
@@ -142,7 +142,7 @@ fn people_are_added_to_a_private_room_only_once_it_was_created() {
 
 #[test]
 fn leaving_a_private_room_for_good_needs_a_second_enter() {
-    let mut alice = TestClient::in_lobby(100, 24, Vec::new());
+    let mut alice = TestClient::in_lobby(100, 24, Vec::new()).holding(&["member"]);
     alice.receive_frame(invited("&leads"));
     alice.submit("/join &leads");
     alice.receive_frame(room_frame("&leads"));
@@ -176,7 +176,7 @@ fn whoever_is_removed_from_the_chat_keeps_no_private_room_on_the_screen() {
 
 #[test]
 fn the_new_room_tells_who_could_not_be_added_to_it() {
-    let mut alice = TestClient::in_lobby(100, 24, Vec::new());
+    let mut alice = TestClient::in_lobby(100, 24, Vec::new()).holding(&["create", "member"]);
     alice.submit("/create &leads bobb carol");
     let re = alice
         .request_id(|frame| matches!(frame, ClientFrame::Account(AccountRequest::Create { .. })));
@@ -196,9 +196,9 @@ fn the_new_room_tells_who_could_not_be_added_to_it() {
     );
 }
 
-/// Returns alice's client in the private room `&leads`, whose members are alice and bob. Carol is in the lobby.
-fn client_in_private_room() -> TestClient {
-    let mut alice = TestClient::in_lobby(100, 24, Vec::new());
+/// Takes alice from the lobby into the private room `&leads`, whose members are she and bob. Carol stays outside.
+fn in_private_room(mut alice: TestClient) -> TestClient {
+    alice.hold(&["who"]);
     alice.receive_frame(joined("lobby", "carol"));
     alice.receive_frame(invited("&leads"));
     alice.submit("/join &leads");
@@ -240,7 +240,7 @@ fn members(re: Option<Re>, names: &[&str]) -> ServerFrame {
 
 #[test]
 fn a_private_room_shows_who_becomes_a_member_and_who_is_none_any_more() {
-    let mut alice = client_in_private_room();
+    let mut alice = in_private_room(TestClient::in_lobby(100, 24, Vec::new()));
     let screen = alice.screen();
     assert!(!screen.contains("member now"), "{screen}");
     // The frames can arrive in either order: carol comes online after the member list that adds her, and dora before.
@@ -260,8 +260,8 @@ fn a_private_room_shows_who_becomes_a_member_and_who_is_none_any_more() {
 }
 
 #[test]
-fn the_author_learns_that_somebody_whom_a_message_mentions_cannot_read_it() {
-    let mut alice = client_in_private_room();
+fn at_an_old_node_the_author_learns_that_somebody_whom_a_message_mentions_cannot_read_it() {
+    let mut alice = in_private_room(TestClient::at_old_node(100, 24, Vec::new()));
     let hint = "is not in this room and cannot read this";
     for text in ["@bob, look", "carol is ill", "`@carol`", "@nobody"] {
         alice.submit(text);

@@ -25,6 +25,7 @@ fn with_reaction(n: u64) -> Message {
 
 /// Loses the connection, and connects to another node. The client has missed no messages meanwhile.
 fn change_node(alice: &mut TestClient) {
+    alice.hold(&["history"]);
     alice.offline();
     alice.online("n2");
     alice.take_effects();

@@ -1,7 +1,7 @@
 //! Tests how the client shows how long a room keeps its messages, and the commands `/retain`, `/erase` and `/hook`.
 
 use chat_client::Command;
-use chat_protocol::requests::AnyFrame;
+
 use chat_protocol::{ServerFrame, VersionVector};
 use crossterm::event::KeyCode;
 use serde_json::{Value, json};
@@ -13,7 +13,7 @@ use crate::test_support::{MORNING, TestClient, message};
 const IN_AN_HOUR: i64 = MORNING.0 + 3_600_000_000;
 
 fn in_lobby() -> TestClient {
-    TestClient::in_lobby(140, 24, Vec::new())
+    TestClient::in_lobby(140, 24, Vec::new()).holding(&["retention"])
 }
 
 fn receive(alice: &mut TestClient, frame: &Value) {
@@ -200,8 +200,8 @@ fn tab_completes_the_command_and_its_words() {
 }
 
 #[test]
-fn hook_shows_an_address_that_posts_to_the_shown_room() {
-    let mut alice = in_lobby();
+fn at_an_old_node_hook_shows_an_address_that_posts_to_the_shown_room() {
+    let mut alice = TestClient::at_old_node(140, 24, Vec::new()).holding(&["app"]);
     let (re, sent) = request(&mut alice, "/hook grafana").unwrap();
     assert_eq!(sent["name"], "grafana");
     assert_eq!(sent["rooms"], json!(["lobby"]));
@@ -210,12 +210,20 @@ fn hook_shows_an_address_that_posts_to_the_shown_room() {
         json!({"type": "app", "re": re, "name": "grafana", "token": "app_k7qf", "url": url});
     receive(&mut alice, &answer);
     assert!(alice.screen().contains(url), "{}", alice.screen());
-    assert_eq!(request(&mut alice, "/hook"), None);
-    assert!(alice.screen().contains("under which name"));
+}
+
+#[test]
+fn hook_creates_a_webhook_for_the_shown_room() {
+    let mut alice = in_lobby().holding(&["admin_change"]);
+    alice.submit("/hook grafana");
+    insta::assert_snapshot!(alice.request("admin_change").unwrap()["change"], @r#"{"action":"create_app","kind":"webhook","name":"grafana","rooms":["lobby"]}"#);
+    alice.submit("/hook");
+    insta::assert_snapshot!(alice.flash(), @"under which name does it post? /hook NAME; /app NAME off revokes it");
     alice.ctrl('u');
     alice.submit("/msg bob");
-    assert_eq!(request(&mut alice, "/hook grafana"), None);
-    assert!(alice.screen().contains("posts to a room"));
+    alice.submit("/hook grafana");
+    insta::assert_snapshot!(alice.flash(), @"a webhook posts to a room: /join ROOM first");
+    assert_eq!(alice.request("admin_change"), None);
 }
 
 #[test]
@@ -233,7 +241,8 @@ fn expired_messages_leave_the_screen_and_the_unread_count() {
     let counts = |alice: &TestClient| (alice.state.rooms[0].unread, alice.state.rooms[0].mentions);
     assert_eq!(counts(&alice), (2, 1));
 
-    alice.receive_any(AnyFrame::decode(&notice.to_string()).unwrap());
+    alice.node.room("lobby").messages.remove(0);
+    alice.hear(notice);
     assert_eq!(counts(&alice), (1, 0));
     alice.submit("/join lobby");
     let screen = alice.screen();
@@ -245,9 +254,9 @@ fn expired_messages_leave_the_screen_and_the_unread_count() {
 
 #[test]
 fn erase_says_what_would_go_and_erases_only_when_confirmed() {
-    let mut alice = in_lobby();
+    let mut alice = in_lobby().holding(&["erase"]);
     alice.submit("/erase carol");
-    let asked = alice.extension_request();
+    let asked = alice.request("erase").unwrap();
     assert_eq!(
         (&asked["user"], &asked["confirm"]),
         (&json!("=uidcarol"), &Value::Null)
@@ -256,7 +265,7 @@ fn erase_says_what_would_go_and_erases_only_when_confirmed() {
         "type": "erased", "re": asked["re"], "user": "carol", "uid": "carolcarol", "former": [],
         "messages": 12, "reactions": 1, "devices": 2, "done": false, "nodes": [],
     });
-    alice.receive_any(AnyFrame::decode(&answer.to_string()).unwrap());
+    alice.hear(answer);
     let screen = alice.screen();
     assert!(
         screen.contains("erase 12 messages, 1 reaction and 2 devices"),
@@ -265,7 +274,7 @@ fn erase_says_what_would_go_and_erases_only_when_confirmed() {
     assert!(screen.contains("/erase =carolcarol confirm"), "{screen}");
 
     alice.submit("/erase =carolcarol confirm");
-    let asked = alice.extension_request();
+    let asked = alice.request("erase").unwrap();
     assert_eq!(
         (&asked["user"], &asked["confirm"]),
         (&json!("=carolcarol"), &json!(true))

@@ -34,7 +34,7 @@ fn a_morning(columns: u16, rows: u16) -> TestClient {
     late.late = true;
     let mut yesterday = message(0, "carol", "good night");
     yesterday.ts = Ts(MORNING.0 - 13 * 3_600_000_000);
-    let mut alice = TestClient::in_lobby(
+    let mut alice = TestClient::showing_replies(
         columns,
         rows,
         vec![

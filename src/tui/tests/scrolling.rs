@@ -1,6 +1,6 @@
 //! Tests scrolling, read markers, and messages that arrive twice.
 
-use chat_client::{ClientEvent, Command};
+use chat_client::Command;
 use chat_protocol::server::{History, Message, ServerFrame};
 use chat_protocol::{ClientFrame, HistoryRange, Re};
 use crossterm::event::{KeyCode, MouseEventKind};
@@ -8,6 +8,7 @@ use crossterm::event::{KeyCode, MouseEventKind};
 use crate::model::event::{Effect, TuiEvent};
 use crate::model::room::ScrollPosition;
 use crate::model::timeline::WINDOW_ITEMS_MAX;
+use crate::test_support::fake_node::page;
 use crate::test_support::{TestClient, message, origin};
 
 fn numbered(range: std::ops::Range<u64>) -> Vec<Message> {
@@ -18,27 +19,7 @@ fn numbered(range: std::ops::Range<u64>) -> Vec<Message> {
 
 /// Answers a request for history as a node would. `all` is the room's complete history.
 fn answer(alice: &mut TestClient, all: &[Message], re: i64, range: &HistoryRange) {
-    let limit = 150;
-    let (messages, more): (Vec<Message>, bool) = match range {
-        HistoryRange::Before(ts) => {
-            let before: Vec<_> = all.iter().filter(|m| m.ts < *ts).cloned().collect();
-            let from = before.len().saturating_sub(limit);
-            (before[from..].to_vec(), from > 0)
-        }
-        HistoryRange::After(ts) => {
-            let after: Vec<_> = all.iter().filter(|m| m.ts > *ts).cloned().collect();
-            (
-                after.iter().take(limit).cloned().collect(),
-                after.len() > limit,
-            )
-        }
-        HistoryRange::Newest => {
-            let from = all.len().saturating_sub(limit);
-            (all[from..].to_vec(), from > 0)
-        }
-        HistoryRange::UpTo(_) => panic!("nobody goes to a message here"),
-        HistoryRange::Since(_) => panic!("only the client resumes"),
-    };
+    let (messages, more) = page(all, range, 150);
     alice.receive_frame(ServerFrame::History(History {
         with: None,
         re: Some(Re::Number(re)),
@@ -292,21 +273,19 @@ fn unsent_messages_can_be_scrolled_like_any_others() {
 
 #[test]
 fn a_read_marker_lost_with_the_connection_is_sent_again() {
-    let mut alice = TestClient::in_lobby(80, 24, Vec::new());
-    let marker = |frame: &ClientFrame| matches!(frame, ClientFrame::Read { .. });
+    let mut alice = TestClient::in_lobby(80, 24, Vec::new()).holding(&["read"]);
     alice.receive_message(message(1, "bob", "hello"));
     alice.wait(2);
-    let Some(Re::Number(re)) = alice.request_id(marker) else {
-        panic!("nothing was told");
-    };
     alice.offline();
-    alice.client_event(ClientEvent::Unanswered { re });
+    alice.lose("read");
+    alice.release("read");
     alice.online("n1");
     alice.rejoin_lobby([(origin(), 2)].into_iter().collect());
     alice.wait(2);
-    assert!(alice.request_id(marker).is_some());
+    assert!(alice.has_sent_read());
+    assert_eq!(alice.node.rooms["lobby"].read.get(&origin()), 2);
     alice.wait(2);
-    assert!(alice.request_id(marker).is_none(), "once is enough");
+    assert!(!alice.has_sent_read(), "once is enough");
 }
 
 #[test]

@@ -1,35 +1,29 @@
 //! Tests how the user searches for messages and goes to a result.
 
-use chat_client::Command;
-use chat_protocol::server::{ErrorFrame, History, Message, Results, ServerFrame};
-use chat_protocol::{ClientFrame, ErrorCode, HistoryRange, Re, Ts};
+use chat_protocol::server::{ErrorFrame, History, Message, ServerFrame};
+use chat_protocol::{ErrorCode, HistoryRange, Re, Ts};
 use crossterm::event::{KeyCode, MouseEventKind};
 use insta::assert_snapshot;
+use serde_json::json;
 
-use crate::model::event::Effect;
 use crate::model::room::ScrollPosition;
 use crate::test_support::{TestClient, message};
 
-/// Returns the search request that the client sent since the last call: its id, its text and its `before` time.
+/// Returns the client's next search request: its id, its text and its `before` time.
 fn search_request(alice: &mut TestClient) -> Option<(Re, String, Option<Ts>)> {
-    let effects = alice.take_effects().into_iter();
-    let mut asked = effects.filter_map(|effect| match effect {
-        Effect::Net(Command::Ask {
-            re,
-            frame: ClientFrame::Search { query, before, .. },
-        }) => Some((Re::Number(re), query, before)),
-        _ => None,
-    });
-    asked.next()
+    let request = alice.request("find")?;
+    let query = request["query"].as_str()?.to_owned();
+    Some((
+        Re::Number(request["re"].as_i64()?),
+        query,
+        request["before"].as_i64().map(Ts),
+    ))
 }
 
 fn answer(alice: &mut TestClient, re: Re, messages: Vec<Message>, more: bool) {
-    alice.receive_frame(ServerFrame::Results(Results {
-        re: Some(re),
-        messages,
-        more,
-        indexed: None,
-    }));
+    alice.hear(
+        json!({"type": "found", "re": re, "messages": messages, "more": more, "indexed": true}),
+    );
 }
 
 fn found() -> Vec<Message> {
@@ -49,7 +43,8 @@ fn found() -> Vec<Message> {
 }
 
 fn searched(columns: u16, rows: u16) -> TestClient {
-    let mut alice = TestClient::in_lobby(columns, rows, vec![message(50, "bob", "now")]);
+    let mut alice =
+        TestClient::in_lobby(columns, rows, vec![message(50, "bob", "now")]).holding(&["find"]);
     alice.submit("/search disk in:#ops");
     let (re, query, before) = search_request(&mut alice).unwrap();
     assert_eq!((query.as_str(), before), ("disk in:#ops", None));
@@ -84,7 +79,7 @@ fn an_empty_search_explains_how_to_search() {
 
 #[test]
 fn scrolling_down_the_search_results_loads_older_ones_without_duplicates() {
-    let mut alice = TestClient::in_lobby(80, 24, Vec::new());
+    let mut alice = TestClient::in_lobby(80, 24, Vec::new()).holding(&["find"]);
     alice.submit("/search disk");
     let (re, ..) = search_request(&mut alice).unwrap();
     let page = |range: std::ops::Range<u64>| -> Vec<Message> {
@@ -140,7 +135,7 @@ fn lines(range: std::ops::Range<u64>) -> Vec<Message> {
 
 #[test]
 fn pressing_enter_on_a_search_result_shows_the_message_in_its_room() {
-    let mut alice = TestClient::new(80, 24);
+    let mut alice = TestClient::new(80, 24).holding(&["find"]);
     alice.online("n1");
     alice.enter_lobby(lines(900..1000), true);
     alice.take_effects();
@@ -189,7 +184,7 @@ fn a_late_search_jump_is_ignored_if_the_user_has_moved_on() {
             alice.press(KeyCode::Up);
         },
     ] {
-        let mut alice = TestClient::new(80, 24);
+        let mut alice = TestClient::new(80, 24).holding(&["find"]);
         alice.online("n1");
         alice.enter_lobby(lines(900..1000), true);
         alice.take_effects();
@@ -209,7 +204,7 @@ fn a_late_search_jump_is_ignored_if_the_user_has_moved_on() {
 
 #[test]
 fn a_found_message_that_is_already_loaded_is_shown_without_a_request() {
-    let mut alice = TestClient::in_lobby(80, 24, lines(0..80));
+    let mut alice = TestClient::in_lobby(80, 24, lines(0..80)).holding(&["find"]);
     for wanted in [20, 78] {
         alice.press(KeyCode::F(3));
         alice.ctrl('u');
@@ -242,7 +237,7 @@ fn a_found_message_that_is_already_loaded_is_shown_without_a_request() {
 
 #[test]
 fn search_errors_are_shown_in_plain_words() {
-    let mut alice = TestClient::in_lobby(60, 20, Vec::new());
+    let mut alice = TestClient::in_lobby(60, 20, Vec::new()).holding(&["find"]);
     let mut refused = |code, message: &str| {
         alice.submit("/search before:soon");
         let (re, ..) = search_request(&mut alice).unwrap();
@@ -263,10 +258,11 @@ fn search_errors_are_shown_in_plain_words() {
     assert!(refused(ErrorCode::Unavailable, "x").contains("does not work at the moment"));
     alice.submit("/search gone");
     alice.offline();
-    let unanswered = alice.state.asked.keys().copied().collect::<Vec<_>>();
-    for re in unanswered {
-        alice.client_event(chat_client::ClientEvent::Unanswered { re });
-    }
+    let (Re::Number(re), query, _) = search_request(&mut alice).unwrap() else {
+        panic!("the id is no number")
+    };
+    assert_eq!(query, "gone");
+    alice.client_event(chat_client::ClientEvent::Unanswered { re });
     assert!(
         alice.screen().contains("no answer came"),
         "{}",
@@ -278,37 +274,24 @@ fn search_errors_are_shown_in_plain_words() {
         "{}",
         alice.screen()
     );
-    assert!(search_request(&mut alice).is_some_and(|(_, query, _)| query == "gone"));
+    assert_eq!(search_request(&mut alice), None);
 }
 
 #[test]
-fn opening_at_the_read_marker_loads_the_history_in_between() {
-    let mut alice = TestClient::new(80, 24);
-    alice.online("n1");
-    let all = lines(0..1000);
-    alice.enter_lobby_read(all[900..].to_vec(), 600);
-    let asked = alice.history_requests();
-    for (re, _) in asked {
-        history(&mut alice, re, all[850..900].to_vec(), true);
+fn a_room_opens_at_a_distant_read_marker_also_at_an_old_node() {
+    for is_old in [false, true] {
+        let mut alice = TestClient::new(80, 24);
+        alice.node.lacks_extensions = is_old;
+        alice.return_to_lobby(&lines(0..1000), 600);
+        let reading = alice.message_rows();
+        assert!(reading[0].contains("── new ──"), "{reading:#?}");
+        assert!(reading[1].ends_with("line 600."), "{reading:#?}");
     }
-    for _ in 0..10 {
-        for (re, range) in alice.history_requests() {
-            let HistoryRange::Before(before) = range else {
-                panic!("{range:?}");
-            };
-            let end = all.iter().filter(|m| m.ts < before).count();
-            let from = end.saturating_sub(100);
-            history(&mut alice, re, all[from..end].to_vec(), from > 0);
-        }
-    }
-    let reading = alice.message_rows();
-    assert!(reading[0].contains("── new ──"), "{reading:#?}");
-    assert!(reading[1].ends_with("line 600."), "{reading:#?}");
 }
 
 #[test]
 fn search_dates_are_read_in_the_users_time_zone() {
-    let mut alice = TestClient::in_lobby(80, 24, Vec::new());
+    let mut alice = TestClient::in_lobby(80, 24, Vec::new()).holding(&["find"]);
     alice.state.zone = jiff::tz::TimeZone::fixed(jiff::tz::offset(9));
     // The beginning of 22 November 2026 in Tokyo, in microseconds since the epoch. In UTC it is 15:00 on the day
     // before.
@@ -335,21 +318,19 @@ fn search_dates_are_read_in_the_users_time_zone() {
 }
 
 #[test]
-fn a_search_that_finds_nothing_is_repeated_once_for_the_beginnings_of_words() {
-    let mut alice = TestClient::in_lobby(80, 24, Vec::new());
-    for found in [vec![message(1, "bob", "the runbook")], Vec::new()] {
+fn at_an_old_node_a_search_that_finds_nothing_is_repeated_once_for_the_beginnings_of_words() {
+    let results =
+        |messages: &[Message]| json!({"type": "results", "messages": messages, "more": false});
+    let screens = [vec![message(1, "bob", "the runbook")], Vec::new()].map(|found| {
+        let mut alice = TestClient::at_old_node(80, 12, Vec::new()).holding(&["search"]);
         alice.submit("/search runb in:ops");
-        let (re, ..) = search_request(&mut alice).unwrap();
-        answer(&mut alice, re, Vec::new(), false);
-        let (re, query, _) = search_request(&mut alice).unwrap();
-        assert_eq!(query, "runb* in:ops");
-        let said = match found.len() {
-            0 => "nothing was found",
-            _ => "no exact match; 1 found with *",
-        };
-        answer(&mut alice, re, found, false);
-        assert!(alice.screen().contains(said), "{}", alice.screen());
-        assert_eq!(search_request(&mut alice), None);
-        alice.press(KeyCode::Esc);
-    }
+        alice.answer("search", results(&[]));
+        assert_eq!(
+            alice.answer("search", results(&found))["query"],
+            "runb* in:ops"
+        );
+        assert_eq!(alice.request("search"), None);
+        alice.screen()
+    });
+    assert_snapshot!(screens.concat());
 }

@@ -102,7 +102,7 @@ pub fn sample_story(columns: u16, rows: u16) -> TestClient {
         answer,
         gone,
     ];
-    TestClient::in_lobby(columns, rows, messages)
+    TestClient::showing_replies(columns, rows, messages)
 }
 
 #[test]
@@ -113,7 +113,7 @@ fn the_selected_message_is_marked_and_its_keys_are_listed() {
     assert_snapshot!("another_s_message", alice.screen());
     keys(&mut alice, "k");
     has_row_starting(&alice, "nearly");
-    assert_eq!(marked_rows(&alice), 2);
+    assert_eq!(marked_rows(&alice), 3, "two lines and the count of replies");
     assert_snapshot!("an_own_message", alice.screen());
     for (columns, rows) in [(40, 12), (200, 50)] {
         alice.handle_event(TuiEvent::Resize(columns, rows));
@@ -266,7 +266,8 @@ fn the_client_loads_the_answered_message_of_a_reply_from_far_back() {
     answer.reply_to = Some(message(3, "carol", "").id);
     let mut recent = sample_messages(900..1_000);
     recent.push(answer);
-    let mut alice = TestClient::new(80, 24);
+    let mut alice = TestClient::new(80, 24).holding(&["linked_message"]);
+    alice.state.device.shows_replies = true;
     alice.online("n1");
     alice.enter_lobby(recent, true);
     select(&mut alice);

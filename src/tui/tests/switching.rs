@@ -1,11 +1,12 @@
 //! Tests the switcher (Ctrl+K), which finds rooms, people and commands from a few typed letters.
 
 use chat_client::Command;
-use chat_protocol::server::{RoomInfo, RoomList, ServerFrame, UserJoined};
+use chat_protocol::server::{RoomInfo, ServerFrame, UserJoined};
 use chat_protocol::{ClientFrame, RoomRef, Ts};
 use crossterm::event::{KeyCode, KeyModifiers, MouseButton, MouseEvent, MouseEventKind};
 use insta::assert_snapshot;
 use ratatui::style::Modifier;
+use serde_json::json;
 
 use crate::commands::COMMANDS;
 use crate::input::bindings::ALL_BINDINGS;
@@ -46,27 +47,27 @@ fn busy_story(columns: u16, rows: u16) -> TestClient {
     let mut direct = message(3, "bob", "psst");
     direct.room = "@bob".to_owned();
     alice.receive_message(direct);
+    alice.node.enter("Érik", "lobby");
     alice.receive_frame(ServerFrame::UserJoin(UserJoined {
         room: "lobby".to_owned(),
         user: user("Érik"),
         total: 4,
     }));
     alice.take_effects();
-    alice
+    alice.holding(&["browse_rooms"])
 }
 
 fn receive_rooms(alice: &mut TestClient) {
-    let re = alice.request_id(|frame| matches!(frame, ClientFrame::Rooms));
-    assert!(re.is_some(), "the rooms are asked for");
-    alice.receive_frame(ServerFrame::Rooms(RoomList {
-        re,
-        rooms: vec![
-            info("garden", 3, "tomatoes"),
-            info("deploys", 9, "known already"),
-            info("ops", 12, ""),
-            info("@dorothea", 2, ""),
-        ],
-    }));
+    let rooms = [
+        info("garden", 3, "tomatoes"),
+        info("deploys", 9, "known already"),
+        info("ops", 12, ""),
+        info("@dorothea", 2, ""),
+    ];
+    alice.answer(
+        "browse_rooms",
+        json!({"type": "rooms_page", "rooms": rooms}),
+    );
 }
 
 fn opened(columns: u16, rows: u16) -> TestClient {
@@ -282,7 +283,7 @@ fn the_switcher_underlines_the_matching_letters() {
 
 #[test]
 fn choosing_a_room_in_the_switcher_closes_the_monitoring_pane() {
-    let mut alice = busy_story(80, 24);
+    let mut alice = busy_story(80, 24).holding(&["stats"]);
     alice.state.me.as_mut().unwrap().admin = true;
     alice.press(KeyCode::F(2));
     alice.ctrl('k');
@@ -374,7 +375,7 @@ fn a_command_may_be_called_by_any_of_its_names() {
     let mut alice = busy_story(80, 24);
     alice.ctrl('k');
     alice.submit("/list");
-    let asked = alice.request_id(|frame| matches!(frame, ClientFrame::Rooms));
+    let asked = alice.request("list_rooms");
     assert!(asked.is_some(), "/list is /rooms");
     alice.ctrl('k');
     alice.type_text("/r thanks");

@@ -8,12 +8,13 @@ use chat_protocol::accounts::AccountAnswer;
 use chat_protocol::fact::Rank;
 use chat_protocol::requests::{AnyFrame, ExtensionFrame, ExtensionRequest};
 use chat_protocol::server::{
-    AwayChanged, ErrorFrame, Renamed, Role, Room, RoomInfo, RoomList, ServerFrame, Session,
-    TopicChanged, Typing, UserInfo, UserJoined, UserLeft,
+    AwayChanged, ErrorFrame, Renamed, Role, Room, RoomInfo, ServerFrame, Session, TopicChanged,
+    Typing, UserInfo, UserJoined, UserLeft,
 };
 use chat_protocol::stats::{NodeInfo, Stats};
 use chat_protocol::{ClientFrame, ErrorCode, Re, RoomRef, Ts, VersionVector, request};
 use ratatui::buffer::CellWidth;
+use serde_json::json;
 
 use crate::dialogs::answers;
 use crate::model::monitor::report::text_report;
@@ -44,7 +45,8 @@ pub const PAYLOADS: &[&str] = &[
 fn escape_sequences_in_any_field_never_reach_the_screen() {
     for payload in PAYLOADS {
         for (columns, rows) in [(40, 12), (80, 24), (120, 40)] {
-            let mut alice = TestClient::new(columns, rows);
+            let mut alice =
+                TestClient::new(columns, rows).holding(&["list_rooms", "find", "retention"]);
             fill_all_fields(&mut alice, payload);
             check_screen(&alice, payload);
             alice.press(crossterm::event::KeyCode::PageUp);
@@ -63,6 +65,9 @@ fn escape_sequences_in_any_field_never_reach_the_screen() {
 #[test]
 fn escape_sequences_in_any_text_of_any_frame_never_reach_the_screen() {
     let payload = PAYLOADS[..3].concat();
+    let mut in_lobby = TestClient::in_lobby(80, 24, Vec::new());
+    // An answer of the node could replace the text before the test has seen it.
+    in_lobby.is_detached = true;
     for line in include_str!("../../../tests/golden/server.jsonl").lines() {
         let parts: Vec<&str> = line.split(r#"":""#).collect();
         // Puts the payload at the beginning of one text after the other. Ids with it are refused, as they should be.
@@ -75,7 +80,7 @@ fn escape_sequences_in_any_text_of_any_frame_never_reach_the_screen() {
             )) else {
                 continue;
             };
-            let mut alice = TestClient::in_lobby(80, 24, Vec::new());
+            let mut alice = in_lobby.clone();
             if let AnyFrame::Extension(ExtensionFrame { re: Some(re), .. }) = &mut frame {
                 let any = ExtensionRequest::from(request::Health {});
                 alice.state.ask_node(any).then(answers::show).unwrap();
@@ -116,12 +121,14 @@ fn escape_sequences_never_reach_the_monitoring_pane_or_its_text_report() {
 /// people with `payload` in their names.
 fn check_switcher(alice: &mut TestClient, payload: &str) {
     use crossterm::event::KeyCode;
-    alice.take_effects();
+    alice.hold(&["browse_rooms"]);
     alice.ctrl('k');
-    let re = alice.request_id(|frame| *frame == ClientFrame::Rooms);
+
     let rooms = ["x", "@x"].map(|before| room_info(&format!("{before}{payload}"), payload));
-    let rooms = rooms.to_vec();
-    alice.receive_frame(ServerFrame::Rooms(RoomList { re, rooms }));
+    alice.answer(
+        "browse_rooms",
+        json!({"type": "rooms_page", "rooms": rooms}),
+    );
     check_screen(alice, payload);
     for line in [">", "#x", "@x"] {
         alice.handle_event(crate::model::event::TuiEvent::Paste(line.to_owned()));
@@ -144,28 +151,26 @@ fn check_search(alice: &mut TestClient, payload: &str) {
         alice.handle_event(crate::model::event::TuiEvent::Paste(words.to_owned()));
         alice.press(KeyCode::Enter);
         check_screen(alice, payload);
-        let re = alice.request_id(|frame| matches!(frame, ClientFrame::Search { .. }));
+
         let mut found = message(3, "bob", &format!("**x** `{payload}` x"));
         (found.from, found.room) = (payload.to_owned(), payload.to_owned());
-        let results = chat_protocol::server::Results {
-            re,
-            messages: vec![found],
-            more: false,
-            indexed: Some(false),
-        };
-        alice.receive_frame(ServerFrame::Results(results));
+        let re = alice.request("find").map(|it| it["re"].clone());
+        // Nothing is left of some payloads once they are pasted.
+        assert_eq!(re.is_none(), alice.state.search.query.is_empty());
+        alice.hear(json!({"type": "found", "re": re, "messages": [found], "more": false, "indexed": false}),
+        );
         check_screen(alice, payload);
         alice.press(KeyCode::Enter);
         check_screen(alice, payload);
     }
+    // The search is still open if its text was empty.
+    alice.press(KeyCode::Esc);
     alice.press(KeyCode::F(3));
     alice.ctrl('u');
     alice.type_text("other");
     alice.take_effects();
     alice.press(KeyCode::Enter);
-    let mut refused = error(payload);
-    refused.re = alice.request_id(|frame| matches!(frame, ClientFrame::Search { .. }));
-    alice.receive_frame(ServerFrame::Error(refused));
+    alice.answer("find", json!(ServerFrame::Error(error(payload))));
     check_screen(alice, payload);
     alice.press(KeyCode::Esc);
     for (n, around) in (20..).zip([
@@ -311,17 +316,12 @@ fn fill_rooms(alice: &mut TestClient, payload: &str) {
         seq: 9,
     }));
     alice.submit("/rooms");
-    let re = alice.request_id(|frame| *frame == ClientFrame::Rooms);
-    assert!(re.is_some());
-    alice.receive_frame(ServerFrame::Rooms(RoomList {
-        re,
-        rooms: vec![RoomInfo {
-            unread: 3,
-            visited: false,
-            own: false,
-            ..room_info(payload, payload)
-        }],
-    }));
+
+    let room = RoomInfo {
+        unread: 3,
+        ..room_info(payload, payload)
+    };
+    alice.answer("list_rooms", json!({"type": "rooms_page", "rooms": [room]}));
 }
 
 fn fill_retention(alice: &mut TestClient, payload: &str) {

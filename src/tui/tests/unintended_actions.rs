@@ -70,7 +70,7 @@ fn commands_about_the_last_message_are_refused_while_reading_older_ones() {
 
 #[test]
 fn a_command_typed_into_a_reply_is_run_as_a_command() {
-    let mut alice = TestClient::in_lobby(80, 24, lines(0..2));
+    let mut alice = TestClient::in_lobby(80, 24, lines(0..2)).holding(&["thread"]);
     select(&mut alice);
     keys(&mut alice, "r");
     alice.submit("/msg bob the password is tea");
@@ -79,7 +79,7 @@ fn a_command_typed_into_a_reply_is_run_as_a_command() {
         sent_messages(&written),
         [("@=uidbob".to_owned(), "the password is tea", false)]
     );
-    let mut alice = TestClient::in_lobby(80, 24, lines(0..2));
+    let mut alice = TestClient::in_lobby(80, 24, lines(0..2)).holding(&["thread"]);
     select(&mut alice);
     keys(&mut alice, "r");
     alice.submit("//etc/hosts");
@@ -128,7 +128,8 @@ fn a_late_jump_to_a_message_is_ignored_if_the_user_moved_on() {
         answer.reply_to = Some(message(3, "bob", "").id);
         let mut recent = lines(900..1_000);
         recent.push(answer);
-        let mut alice = TestClient::new(80, 24);
+        let mut alice = TestClient::new(80, 24).holding(&["linked_message"]);
+        alice.state.device.shows_replies = true;
         alice.online("n1");
         alice.enter_lobby(recent, true);
         select(&mut alice);
@@ -169,7 +170,7 @@ fn a_selected_message_is_visible_even_among_many_unsent_ones() {
 
 #[test]
 fn a_refused_edit_is_reported_even_while_reading_older_messages() {
-    let mut alice = scrolled_back();
+    let mut alice = scrolled_back().holding(&["thread"]);
     select(&mut alice);
     keys(&mut alice, "r");
     alice.press(KeyCode::Esc);
@@ -268,7 +269,7 @@ fn text_deleted_from_one_message_can_be_pasted_into_the_next() {
 
 #[test]
 fn selecting_the_newest_message_loads_it_if_necessary() {
-    let mut alice = scrolled_back();
+    let mut alice = scrolled_back().holding(&["history"]);
     select(&mut alice);
     keys(&mut alice, "G");
     let asked = alice.history_requests();
@@ -353,7 +354,7 @@ fn the_top_row_shows_the_author_of_a_partly_visible_message() {
 
 #[test]
 fn an_empty_conversation_already_belongs_to_one_user_id() {
-    let mut alice = TestClient::in_lobby(80, 24, Vec::new());
+    let mut alice = TestClient::in_lobby(80, 24, Vec::new()).holding(&["history"]);
     alice.submit("/msg dave");
     let (re, _) = alice.history_requests()[0].clone();
     alice.receive_frame(ServerFrame::History(History {
@@ -401,7 +402,7 @@ fn edits_to_a_recalled_line_are_kept() {
 
 #[test]
 fn an_empty_reply_stays_a_reply_while_earlier_lines_are_recalled() {
-    let mut alice = TestClient::in_lobby(80, 24, lines(0..2));
+    let mut alice = TestClient::showing_replies(80, 24, lines(0..2));
     alice.submit("uptime");
     select(&mut alice);
     keys(&mut alice, "kr");
@@ -422,11 +423,7 @@ fn messages_behind_the_switcher_stay_unread_if_another_room_is_opened() {
     alice.submit("ops");
     assert_eq!(alice.state.active, 1);
     assert_eq!(alice.state.rooms[0].mentions, 1);
-    let read = alice.take_effects().into_iter().any(|effect| match effect {
-        Effect::Net(Command::Ask { frame, .. }) => matches!(frame, ClientFrame::Read { .. }),
-        _ => false,
-    });
-    assert!(!read);
+    assert!(!alice.has_sent_read());
 }
 
 #[test]

@@ -44,7 +44,8 @@ const UNKNOWN_USER_TEXT: &str = "there is no user zoe: /who lists who is in a ro
 
 #[test]
 fn a_message_to_an_unknown_user_returns_to_the_input_line() {
-    let mut alice = TestClient::in_lobby(80, 24, vec![message(1, "bob", "hello")]);
+    let mut alice =
+        TestClient::in_lobby(80, 24, vec![message(1, "bob", "hello")]).holding(&["history"]);
     alice.submit("/join ops");
     alice.submit("/msg zoe hi there");
     assert_eq!(rooms(&alice), ["lobby", "ops", "@zoe"]);
@@ -63,7 +64,7 @@ fn a_message_to_an_unknown_user_returns_to_the_input_line() {
 
 #[test]
 fn a_conversation_with_an_unknown_user_is_closed() {
-    let mut alice = TestClient::in_lobby(80, 24, Vec::new());
+    let mut alice = TestClient::in_lobby(80, 24, Vec::new()).holding(&["history"]);
     alice.submit("/msg zoe");
     assert_eq!(alice.state.room().unwrap().name, "@zoe");
     refuse_history(&mut alice);
@@ -92,7 +93,7 @@ fn a_conversation_with_an_unknown_user_is_closed() {
 #[test]
 fn refusing_an_unknown_recipient_keeps_other_drafts_messages_and_conversations() {
     // When the node refuses the message to zoe, the user's draft in another room stays as it is.
-    let mut alice = TestClient::in_lobby(120, 24, Vec::new());
+    let mut alice = TestClient::in_lobby(120, 24, Vec::new()).holding(&["history"]);
     alice.submit("/msg zoe hi");
     alice.alt(crossterm::event::KeyCode::Char('1'));
     alice.type_text("a draft");
@@ -101,14 +102,14 @@ fn refusing_an_unknown_recipient_keeps_other_drafts_messages_and_conversations()
     assert!(alice.screen().contains("> a draft"), "{}", alice.screen());
     assert!(alice.screen().contains("1 failed"), "{}", alice.screen());
     // With two pending messages, the conversation stays open, and both messages stay in it.
-    let mut alice = TestClient::in_lobby(120, 24, Vec::new());
+    let mut alice = TestClient::in_lobby(120, 24, Vec::new()).holding(&["history"]);
     alice.submit("/msg zoe one");
     alice.submit("two");
     refuse(&mut alice, "@zoe");
     assert_eq!(alice.pending_messages(1).len(), 2);
     // A conversation with earlier messages stays open: the messages prove that the other user existed, and that user
     // may only have been renamed.
-    let mut alice = TestClient::in_lobby(120, 24, Vec::new());
+    let mut alice = TestClient::in_lobby(120, 24, Vec::new()).holding(&["history"]);
     let mut before = message(2, "zoe", "see you");
     before.room = "@zoe".to_owned();
     alice.receive_message(before);
@@ -121,7 +122,7 @@ fn refusing_an_unknown_recipient_keeps_other_drafts_messages_and_conversations()
 
 #[test]
 fn a_message_to_an_unknown_user_returns_even_without_an_open_room() {
-    let mut alice = TestClient::in_lobby(80, 24, Vec::new());
+    let mut alice = TestClient::in_lobby(80, 24, Vec::new()).holding(&["history"]);
     alice.submit("/leave");
     alice.submit("/msg zoe hi");
     refuse(&mut alice, "@zoe");

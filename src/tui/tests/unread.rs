@@ -1,12 +1,12 @@
-//! Tests which messages count as unread at a node of version 0.2.0, and when they no longer do.
+//! Tests which messages count as unread, and when they no longer do.
 
 mod not_loaded;
 
-use chat_client::{ClientEvent, Command};
+use chat_client::Command;
 use chat_protocol::server::{
     Gap, History, Message, MessageUpdate, ReadMoved, RoomInfo, RoomList, ServerFrame,
 };
-use chat_protocol::{ClientFrame, MessageId, Origin, Re, Ts, VersionVector};
+use chat_protocol::{ClientFrame, MessageId, Origin, Ts, VersionVector};
 use crossterm::event::KeyCode;
 
 use crate::model::event::{Effect, TuiEvent};
@@ -189,27 +189,13 @@ fn from_dave(n: u64) -> Message {
     said
 }
 
-fn rooms_request(alice: &mut TestClient) -> Option<Re> {
-    alice.request_id(|frame| matches!(frame, ClientFrame::Rooms))
-}
-
-/// Delivers the node's list of rooms. It contains only the conversation with dave, whose unread count is `unread` and
-/// whose newest message is number `last`.
-fn receive_rooms(alice: &mut TestClient, re: Option<Re>, unread: u32, last: u64) {
-    let info = RoomInfo {
-        room: "@dave".to_owned(),
-        topic: String::new(),
-        total: 1,
-        private: true,
-        joined: true,
-        last: from_dave(last).ts,
-        unread,
-        visited: false,
-        own: false,
-        user: None,
-    };
-    let rooms = vec![info];
-    alice.receive_frame(ServerFrame::Rooms(RoomList { re, rooms }));
+/// Returns two clients in the lobby, each with the request that counts unread messages at its node: today's node, and
+/// one of version 0.2.0.
+pub(super) fn at_both_nodes() -> [(TestClient, &'static str); 2] {
+    [
+        (TestClient::in_lobby(80, 24, Vec::new()), "unread"),
+        (TestClient::at_old_node(80, 24, Vec::new()), "rooms"),
+    ]
 }
 
 fn receive_missed(alice: &mut TestClient, messages: Vec<Message>) {
@@ -225,78 +211,72 @@ fn receive_missed(alice: &mut TestClient, messages: Vec<Message>) {
     }));
 }
 
-/// Disconnects and connects again. Returns the id of the client's request for the list of rooms.
-fn reconnect(alice: &mut TestClient) -> Option<Re> {
+/// Disconnects and connects again. Meanwhile the conversation with dave gets these messages, and alice reads it up to
+/// message number `read` on another device.
+fn reconnect(alice: &mut TestClient, messages: &[Message], read: u64) {
     alice.offline();
-    alice.take_effects();
+    alice.node.fill(
+        "@dave",
+        messages,
+        &[(origin(), from_dave(read).seq)].into_iter().collect(),
+    );
     alice.online("n1");
-    rooms_request(alice)
 }
 
 #[test]
 fn after_a_reconnect_the_node_gives_a_conversations_unread_count() {
-    let mut alice = TestClient::in_lobby(80, 24, Vec::new());
-    let re = reconnect(&mut alice);
-    receive_rooms(&mut alice, re, 2, 2);
-    assert_eq!(alice.state.rooms[1].unread, 2);
-    // While the client is disconnected, dave writes two more messages. The user has not read the first two yet.
-    let re = reconnect(&mut alice);
-    receive_missed(&mut alice, vec![from_dave(3), from_dave(4)]);
-    receive_rooms(&mut alice, re, 4, 4);
-    assert_eq!(alice.state.rooms[1].unread, 4);
-    // The user reads these messages on another device. Then dave writes one more, which the unread count in the node's
-    // room list does not include.
-    let re = reconnect(&mut alice);
-    alice.receive_message(from_dave(5));
-    receive_rooms(&mut alice, re, 0, 4);
-    assert_eq!(alice.state.rooms[1].unread, 1);
+    for (mut alice, counting) in at_both_nodes() {
+        reconnect(&mut alice, &[1, 2].map(from_dave), 0);
+        assert_eq!(alice.state.rooms[1].unread, 2);
+        // While the client is disconnected, dave writes two more messages. The user has not read the first two yet.
+        alice.hold(&[counting]);
+        reconnect(&mut alice, &[3, 4].map(from_dave), 0);
+        receive_missed(&mut alice, vec![from_dave(3), from_dave(4)]);
+        alice.release(counting);
+        assert_eq!(alice.state.rooms[1].unread, 4);
+        // The user reads these messages on another device. Then dave writes one more, which the count does not include.
+        alice.hold(&[counting]);
+        reconnect(&mut alice, &[], 4);
+        let before = alice.node.clone();
+        alice.receive_message(from_dave(5));
+        alice.node = before;
+        alice.release(counting);
+        assert_eq!(alice.state.rooms[1].unread, 1);
+    }
 }
 
 #[test]
 fn a_lost_read_marker_is_resent_before_the_unread_counts_are_requested() {
-    let mut alice = TestClient::in_lobby(80, 24, Vec::new());
-    alice.receive_message(from_dave(1));
-    alice.alt(KeyCode::Char('2'));
-    let is_marker = |frame: &ClientFrame| matches!(frame, ClientFrame::Read { .. });
-    let Some(Re::Number(re)) = alice.request_id(is_marker) else {
-        panic!("nothing was read");
-    };
-    alice.alt(KeyCode::Char('1'));
-    alice.offline();
-    alice.client_event(ClientEvent::Unanswered { re });
-    alice.take_effects();
-    alice.online("n1");
-    let asked: Vec<ClientFrame> = alice
-        .take_effects()
-        .into_iter()
-        .filter_map(|effect| match effect {
-            Effect::Net(Command::Ask { frame, .. }) => Some(frame),
-            _ => None,
-        })
-        .collect();
-    let covers = |since: &VersionVector| since.get(&origin()) == 2;
-    let is_marker =
-        |frame: &ClientFrame| matches!(frame, ClientFrame::Read { since, .. } if covers(since));
-    let marker = asked.iter().position(is_marker);
-    let list = asked
-        .iter()
-        .position(|frame| matches!(frame, ClientFrame::Rooms));
-    assert!(marker.is_some() && marker < list, "{asked:?}");
+    for (mut alice, counting) in at_both_nodes() {
+        alice.hold(&["read"]);
+        alice.receive_message(from_dave(1));
+        alice.alt(KeyCode::Char('2'));
+        alice.alt(KeyCode::Char('1'));
+        alice.offline();
+        alice.lose("read");
+        alice.take_requests();
+        alice.online("n1");
+        let asked = alice.take_requests();
+        let marker = asked
+            .iter()
+            .position(|it| it["type"] == "read" && it["since"]["n1-a"] == 2);
+        let counts = asked.iter().position(|it| it["type"] == counting);
+        assert!(marker.is_some() && marker < counts, "{asked:?}");
+    }
 }
 
 #[test]
 fn a_reaction_to_an_old_message_does_not_make_it_unread() {
-    let mut alice = TestClient::in_lobby(80, 24, Vec::new());
-    let re = reconnect(&mut alice);
-    receive_rooms(&mut alice, re, 1, 9);
-    let re = reconnect(&mut alice);
-    receive_rooms(&mut alice, re, 0, 9);
-    // The node sends this old message again because of its new reaction. The client cannot tell from the timestamp that
-    // the message is old, because it has no other loaded messages to compare with.
-    let mut liked = from_dave(2);
-    liked.reactions = [("👍".to_owned(), vec!["dave".to_owned()])].into();
-    receive_missed(&mut alice, vec![liked]);
-    assert_eq!(alice.state.rooms[1].unread, 0);
+    for (mut alice, _) in at_both_nodes() {
+        reconnect(&mut alice, &[from_dave(9)], 0);
+        reconnect(&mut alice, &[], 9);
+        // The node sends this old message again because of its new reaction. The client cannot tell from the timestamp that
+        // the message is old, because it has no other loaded messages to compare with.
+        let mut liked = from_dave(2);
+        liked.reactions = [("👍".to_owned(), vec!["dave".to_owned()])].into();
+        receive_missed(&mut alice, vec![liked]);
+        assert_eq!(alice.state.rooms[1].unread, 0);
+    }
 }
 
 /// Returns the read markers that the client sent since the last call: pairs of a room and the `seq` of the last message
@@ -342,58 +322,46 @@ fn a_read_marker_set_offline_is_sent_after_rejoining_the_room() {
     alice.alt(KeyCode::Char('1'));
     alice.submit("/join ops");
     alice.online("n1");
-    assert_eq!(sent_read_markers(&mut alice), []);
+    assert_eq!(alice.node.rooms["lobby"].read.get(&origin()), 0);
     alice.rejoin_lobby([(origin(), 2)].into_iter().collect());
-    assert_eq!(sent_read_markers(&mut alice), [("lobby".to_owned(), 2)]);
+    assert_eq!(alice.node.rooms["lobby"].read.get(&origin()), 2);
 }
 
 #[test]
-fn an_outdated_room_list_does_not_undo_a_read_marker() {
-    let mut alice = TestClient::in_lobby(80, 24, Vec::new());
+fn at_an_old_node_an_outdated_room_list_does_not_undo_a_read_marker() {
+    let mut alice = TestClient::at_old_node(80, 24, Vec::new()).holding(&["rooms", "read"]);
     alice.receive_message(from_dave(1));
-    alice.take_effects();
     alice.ctrl('k');
-    let list = rooms_request(&mut alice);
     alice.press(KeyCode::Esc);
     alice.alt(KeyCode::Char('2'));
     alice.alt(KeyCode::Char('1'));
-    receive_rooms(&mut alice, list, 1, 1);
+    alice.release("rooms");
     assert_eq!(alice.state.rooms[1].unread, 0);
 }
 
 #[test]
 fn the_new_messages_line_is_placed_by_a_conversations_unread_count() {
-    let is_page = |frame: &ClientFrame| matches!(frame, ClientFrame::History { .. });
+    let mut all: Vec<Message> = (1..=6).map(from_dave).collect();
+    all[3] = message(4, "alice", "yes?");
+    all[3].room = "@dave".to_owned();
     for shown_at_once in [false, true] {
-        let mut alice = TestClient::in_lobby(80, 24, Vec::new());
-        let list = reconnect(&mut alice);
-        if shown_at_once {
-            alice.submit("/msg dave");
+        for (mut alice, counting) in at_both_nodes() {
+            alice.hold(&[counting, "history"]);
+            reconnect(&mut alice, &all, 4);
+            if shown_at_once {
+                alice.submit("/msg dave");
+            }
+            alice.release(counting);
+            if !shown_at_once {
+                alice.alt(KeyCode::Char('a'));
+            }
+            alice.release("history");
+            let screen = alice.screen();
+            let new = screen.find("─ new").expect("the line");
+            let (before, after) = screen.split_at(new);
+            let counts = [before, after].map(|part| part.matches("psst").count());
+            assert_eq!(counts, [3, 2], "{screen}");
         }
-        receive_rooms(&mut alice, list, 2, 6);
-        if !shown_at_once {
-            alice.take_effects();
-            alice.alt(KeyCode::Char('a'));
-        }
-        let re = alice.request_id(is_page);
-        let mut all: Vec<Message> = (1..6).map(from_dave).collect();
-        all[3] = message(4, "alice", "yes?");
-        all[3].room = "@dave".to_owned();
-        all.push(from_dave(6));
-        alice.receive_frame(ServerFrame::History(History {
-            with: None,
-            re,
-            room: "@dave".to_owned(),
-            messages: all,
-            updates: Vec::new(),
-            more: true,
-            since: None,
-        }));
-        let screen = alice.screen();
-        let new = screen.find("─ new").expect("the line");
-        let (before, after) = screen.split_at(new);
-        let counts = [before, after].map(|part| part.matches("psst").count());
-        assert_eq!(counts, [3, 2], "{screen}");
     }
 }
 
@@ -414,6 +382,7 @@ fn reading_a_live_message_does_not_mark_missed_earlier_ones_as_read() {
             .all(|(_, seq)| *seq <= 2)
     );
     assert_eq!(alice.state.rooms[0].read.get(&origin()), 2);
+    alice.hold(&["unread"]);
     alice.online("n1");
     let page = History {
         with: None,
@@ -442,7 +411,20 @@ fn leaving_a_room_reports_unread_mentions() {
 }
 
 #[test]
-fn a_new_device_opens_the_rooms_that_the_user_reads_on_another() {
+fn a_new_device_opens_the_rooms_of_which_the_user_is_a_member() {
+    for is_new_device in [true, false] {
+        let mut alice = TestClient::new(80, 24);
+        alice.state.is_new_device = is_new_device;
+        alice.node.fill("ops", &[], &VersionVector::new());
+        alice.node.enter("bob", "tea");
+        alice.online("n1");
+        assert_eq!(alice.state.find("ops").is_some(), is_new_device);
+        assert!(alice.state.find("tea").is_none());
+    }
+}
+
+#[test]
+fn at_an_old_node_a_new_device_opens_the_rooms_that_the_user_reads_on_another() {
     let room = |name: &str, visited: bool| RoomInfo {
         room: name.to_owned(),
         topic: String::new(),
@@ -456,8 +438,9 @@ fn a_new_device_opens_the_rooms_that_the_user_reads_on_another() {
         user: None,
     };
     for is_new_device in [true, false] {
-        let mut alice = TestClient::in_lobby(80, 24, Vec::new());
-        let re = reconnect(&mut alice);
+        let mut alice = TestClient::at_old_node(80, 24, Vec::new()).holding(&["rooms"]);
+        alice.online("n1");
+        let re = alice.request_id(|frame| *frame == ClientFrame::Rooms);
         alice.state.is_new_device = is_new_device;
         let rooms = vec![room("ops", true), room("tea", false), room("&leads", false)];
         alice.receive_frame(ServerFrame::Rooms(RoomList { re, rooms }));
@@ -485,7 +468,11 @@ fn a_mention_that_came_while_the_machine_slept_is_not_lost() {
     };
     assert_eq!(lobby(&alice), (38, 1, true));
     // The user returns to the machine and presses a key. The view goes back to the first unread message.
+    alice.hold(&["read_up_to"]);
     alice.press(KeyCode::Down);
     assert_eq!(lobby(&alice), (38, 1, true));
     assert!(alice.screen().contains("the disk is full"));
+    // Only the messages on the screen become read.
+    alice.release("read_up_to");
+    assert_eq!(lobby(&alice), (19, 0, true));
 }

@@ -13,8 +13,8 @@ fn numbered(numbers: std::ops::RangeInclusive<u64>) -> Vec<Message> {
 }
 
 /// Returns a client that shows the lobby and has joined `ops`, where nothing is unread.
-fn with_ops() -> Alice {
-    let mut alice = Alice::in_lobby(Vec::new());
+fn with_ops() -> TestClient {
+    let mut alice = in_lobby(Vec::new()).holding(&["unread"]);
     alice.hear(json!({"type": "unread_changed"}));
     alice.counted(json!([entry("ops", 0, 0, None)]), 1);
     alice.joined("ops", Vec::new(), false);
@@ -23,7 +23,7 @@ fn with_ops() -> Alice {
 
 #[test]
 fn the_shown_room_is_joined_first_and_the_others_load_little() {
-    let mut alice = Alice::connected(&["lobby", "dev"]);
+    let mut alice = connected(&["lobby", "dev"]);
     alice.counted(json!([entry("ops", 1000, 2, None)]), 1);
     assert_eq!(joins(alice.take_effects()), [("lobby".to_owned(), 100)]);
     alice.sees("!2 999+");
@@ -40,7 +40,7 @@ fn the_shown_room_is_joined_first_and_the_others_load_little() {
 #[test]
 fn a_refused_count_is_reported_unless_the_user_only_has_to_sign_in() {
     let refused = |code: &str| {
-        let mut alice = Alice::connected(&["lobby"]);
+        let mut alice = connected(&["lobby"]);
         let error = json!({"type": "error", "code": code, "message": "not for you"});
         alice.answer("unread", error);
         alice
@@ -64,10 +64,17 @@ fn live_messages_are_added_to_the_count_unless_it_includes_them() {
 }
 
 #[test]
-fn replies_and_group_calls_are_mentions_and_ring() {
+fn at_an_old_node_a_reply_is_a_mention_and_rings() {
     let question = message(0, "alice", "anybody?");
+    let mut alice = TestClient::at_old_node(80, 24, Vec::new());
+    alice.looks_away();
+    alice.receive_message(reply(&question, message(1, "bob", "yes")));
+    assert_eq!((alice.counts("lobby"), alice.bells()), ((1, 1), 1));
+}
+
+#[test]
+fn group_calls_are_mentions_and_ring() {
     let calls = [
-        reply(&question, message(1, "bob", "yes")),
         message(1, "bob", "@here look"),
         message(1, "bob", "@everyone"),
     ];
@@ -95,7 +102,7 @@ fn edits_make_the_node_count_again_with_one_request_at_a_time() {
 
 #[test]
 fn a_room_opens_at_its_first_unread_message_and_is_read_at_its_end() {
-    let (mut alice, all) = (Alice::connected(&["lobby"]), numbered(1..=90));
+    let (mut alice, all) = (connected(&["lobby"]), numbered(1..=90));
     alice.joined("lobby", all.clone(), false);
     alice.counted(json!([entry("lobby", 61, 0, Some(&all[29]))]), 91);
     let rows = alice.message_rows();
@@ -104,6 +111,11 @@ fn a_room_opens_at_its_first_unread_message_and_is_read_at_its_end() {
         "{rows:#?}"
     );
     alice.sees(&format!("{} new ↓", 61 - (rows.len() - 1)));
+    let last_shown = &all[29 + rows.len() - 2];
+    assert_eq!(
+        alice.request("read_up_to").unwrap()["id"],
+        json!(last_shown.id)
+    );
     assert!(!alice.has_sent_read());
 
     alice.press(KeyCode::End);
@@ -113,7 +125,7 @@ fn a_room_opens_at_its_first_unread_message_and_is_read_at_its_end() {
 
 #[test]
 fn a_first_unread_message_that_is_far_back_is_loaded() {
-    let (mut alice, all) = (Alice::connected(&["lobby"]), numbered(1..=500));
+    let (mut alice, all) = (connected(&["lobby"]), numbered(1..=500));
     alice.joined("lobby", all[400..].to_vec(), true);
     alice.counted(json!([entry("lobby", 400, 0, Some(&all[100]))]), 501);
     let (re, range) = alice.history_requests().remove(0);
@@ -132,12 +144,16 @@ fn a_first_unread_message_that_is_far_back_is_loaded() {
     alice.sees("─ new ─");
     alice.sees("line 101.");
     alice.sees("399 new ↓");
+    assert_eq!(
+        alice.request("read_up_to").unwrap()["id"],
+        json!(all[100].id)
+    );
     assert!(!alice.has_sent_read());
 }
 
 #[test]
 fn what_came_while_the_window_was_behind_others_is_not_skipped() {
-    let mut alice = Alice::in_lobby(numbered(1..=3));
+    let mut alice = in_lobby(numbered(1..=3)).holding(&["read_up_to"]);
     alice.handle_event(TuiEvent::Focus(false));
     numbered(4..=60)
         .into_iter()
@@ -161,7 +177,7 @@ fn an_answer_from_before_the_reading_does_not_bring_the_count_back() {
 
 #[test]
 fn a_room_marked_as_unread_stays_so_until_the_user_comes_back() {
-    let mut alice = with_ops();
+    let mut alice = with_ops().holding(&["mark_unread"]);
     let said = message(1, "bob", "for later");
     alice.receive_message(said.clone());
     alice.alt(KeyCode::Char('m'));
@@ -186,15 +202,15 @@ fn a_room_marked_as_unread_stays_so_until_the_user_comes_back() {
 #[test]
 fn a_mark_from_another_device_is_not_read_away() {
     let said = message(1, "bob", "for later");
-    let mut alice = Alice::in_lobby(vec![said.clone()]);
+    let mut alice = in_lobby(vec![said.clone()]).holding(&["unread"]);
     alice.hear(json!({"type": "unread_changed", "room": "lobby"}));
     alice.counted(json!([entry("lobby", 1, 0, Some(&said))]), 2);
     alice.wait(5);
     assert!(!alice.has_sent_read());
 }
 
-fn called_to_dev() -> Alice {
-    let mut alice = Alice::in_lobby(Vec::new());
+fn called_to_dev() -> TestClient {
+    let mut alice = in_lobby(Vec::new()).holding(&["unread"]);
     let call = in_room("dev", message(1, "bob", "@alice?"));
     alice.hear(json!({"type": "mentioned", "message": call}));
     alice.counted(
@@ -223,7 +239,7 @@ fn a_mention_in_another_room_rings_and_opening_the_room_joins_it() {
 
 #[test]
 fn a_mention_in_another_room_can_be_dismissed() {
-    let mut alice = called_to_dev();
+    let mut alice = called_to_dev().holding(&["mark_read"]);
     alice.submit("/read dev");
     assert_eq!(alice.request("mark_read").unwrap()["room"], "dev");
     assert_eq!(alice.listed(), ["#lobby"]);
@@ -231,7 +247,7 @@ fn a_mention_in_another_room_can_be_dismissed() {
 
 #[test]
 fn the_list_of_mentions_reads_past_empty_pages_and_leads_to_the_message() {
-    let mut alice = Alice::in_lobby(Vec::new());
+    let mut alice = in_lobby(Vec::new()).holding(&["mentions"]);
     let call = in_room("dev", message(1, "bob", "@alice \x1b[31mlook"));
     alice.alt(KeyCode::Char('i'));
     alice.answer(

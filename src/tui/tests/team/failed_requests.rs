@@ -23,25 +23,19 @@ const AWAITED: &[(&str, &str)] = &[
     ("/files", "room_files"),
 ];
 
-fn after(command: &str) -> Alice {
-    let mut alice = Alice::with_calls(vec![message(1, "bob", "hello")]);
+fn after(command: &str, held: &[&str]) -> TestClient {
+    let mut alice = with_calls(vec![message(1, "bob", "hello")]);
     alice.state.size = (160, 24);
-    alice.request("none");
-    alice.requests.clear();
+    alice.hold(held);
     alice.submit(command);
     alice
-}
-
-fn lose(alice: &mut Alice, kind: &str) {
-    let re = alice.request(kind).expect(kind)["re"].as_i64().unwrap();
-    alice.client_event(ClientEvent::Unanswered { re });
 }
 
 #[test]
 fn the_user_is_told_of_a_lost_answer() {
     for (command, kind) in AWAITED {
-        let mut alice = after(command);
-        lose(&mut alice, kind);
+        let mut alice = after(command, &[kind]);
+        alice.lose(kind);
         alice.sees("the connection was lost");
     }
 }
@@ -50,7 +44,7 @@ fn the_user_is_told_of_a_lost_answer() {
 fn the_user_is_told_of_a_refusal_and_of_a_node_that_is_too_old() {
     for (command, kind) in AWAITED {
         for (code, shown) in [("forbidden", "not today"), ("unknown_type", "too old")] {
-            let mut alice = after(command);
+            let mut alice = after(command, &[kind]);
             alice.refuse(kind, code, "not today");
             alice.sees(shown);
         }
@@ -66,7 +60,7 @@ fn an_older_node_gets_the_older_request_instead() {
         ("/role bob member", &["admin_change"], "rank"),
         ("/rooms", &["list_rooms"], "rooms"),
     ] {
-        let mut alice = after(command);
+        let mut alice = after(command, &[kinds, &[older]].concat());
         for kind in kinds {
             alice.refuse(kind, "unknown_type", "no");
         }
@@ -77,20 +71,19 @@ fn an_older_node_gets_the_older_request_instead() {
 
 #[test]
 fn a_list_whose_second_page_is_lost_is_not_shown_as_complete() {
-    let mut alice = after("/room archived");
+    let mut alice = after("/room archived", &["archived_rooms"]);
     alice.answer(
         "archived_rooms",
         json!({"type": "rooms_page", "rooms": [], "next": "m"}),
     );
-    lose(&mut alice, "archived_rooms");
+    alice.lose("archived_rooms");
     alice.sees("the connection was lost");
     alice.does_not_see("no room is archived");
 }
 
 #[test]
 fn a_lost_answer_that_nobody_waits_for_is_not_reported() {
-    let mut alice = Alice::in_lobby(vec![message(1, "bob", "hello")]);
-    for kind in [
+    let kinds = [
         "preferences",
         "groups",
         "followed_threads",
@@ -98,8 +91,12 @@ fn a_lost_answer_that_nobody_waits_for_is_not_reported() {
         "notify",
         "team",
         "pins",
-    ] {
-        lose(&mut alice, kind);
+    ];
+    let mut alice = in_team(&["lobby"])
+        .holding(&kinds)
+        .started(vec![message(1, "bob", "hello")]);
+    for kind in kinds {
+        alice.lose(kind);
         alice.does_not_see("the connection was lost");
     }
 }
@@ -107,7 +104,7 @@ fn a_lost_answer_that_nobody_waits_for_is_not_reported() {
 #[test]
 fn a_node_that_answers_with_another_frame_counts_as_too_old() {
     for (command, kind) in AWAITED {
-        let mut alice = after(command);
+        let mut alice = after(command, &[kind]);
         alice.answer(kind, json!({"type": "ok"}));
         alice.sees("too old");
     }

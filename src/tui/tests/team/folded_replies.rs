@@ -10,14 +10,14 @@ fn answer(n: u64, text: &str) -> Message {
     reply(&question(), message(n, "lena", text))
 }
 
-fn load_thread(alice: &mut Alice, replies: &[Message]) {
+fn load_thread(alice: &mut TestClient, replies: &[Message]) {
     let messages = [&[question()], replies].concat();
     alice.answer("thread", json!({"type": "thread", "room": "lobby", "id": question().id, "messages": messages, "more": false}));
 }
 
 #[test]
 fn a_reply_is_folded_before_the_node_names_its_thread_unless_the_setting_says_otherwise() {
-    let mut alice = Alice::with_calls(vec![question()]);
+    let mut alice = with_calls(vec![question()]).holding(&["threads"]);
     alice.receive_message(answer(2, "in the vault"));
     alice.sees("↳ 1 reply · lena");
     alice.does_not_see("vault");
@@ -27,7 +27,7 @@ fn a_reply_is_folded_before_the_node_names_its_thread_unless_the_setting_says_ot
 
 #[test]
 fn unread_replies_to_an_old_message_get_one_line_that_opens_the_thread() {
-    let mut alice = Alice::with_calls(vec![question(), message(2, "ivo", "lunch?")]);
+    let mut alice = with_calls(vec![question(), message(2, "ivo", "lunch?")]).holding(&["thread"]);
     alice.looks_away();
     let replies = [answer(3, "in the vault"), answer(4, "top shelf")];
     for reply in &replies {
@@ -43,7 +43,7 @@ fn unread_replies_to_an_old_message_get_one_line_that_opens_the_thread() {
 
 #[test]
 fn a_live_mention_is_pointed_to_and_urgent_replies_and_alarms_are_shown_whole() {
-    let mut alice = Alice::with_calls(vec![question()]);
+    let mut alice = with_calls(vec![question()]);
     alice.receive_message(answer(2, "@oncall do you?"));
     alice.sees("↳ 1 new reply (mentions you) in the thread above");
     alice.sees("▎ lena: @oncall do you?");
@@ -63,7 +63,9 @@ fn a_live_mention_is_pointed_to_and_urgent_replies_and_alarms_are_shown_whole() 
 
 #[test]
 fn a_reply_without_a_first_message_is_shown_once_the_node_says_so() {
-    let mut alice = Alice::with_calls(vec![answer(2, "in the vault")]);
+    let mut alice = in_team(&["lobby"])
+        .holding(&["threads", "linked_message"])
+        .started(vec![answer(2, "in the vault")]);
     alice.sees("↳ 1 reply to an earlier message");
     alice.answer(
         "threads",
@@ -74,7 +76,8 @@ fn a_reply_without_a_first_message_is_shown_once_the_node_says_so() {
 
 #[test]
 fn a_reply_by_command_opens_its_thread_and_is_not_skipped_by_delete() {
-    let mut alice = Alice::with_calls(vec![message(0, "alice", "keep this"), question()]);
+    let mut alice =
+        with_calls(vec![message(0, "alice", "keep this"), question()]).holding(&["thread"]);
     alice.submit("/reply I do");
     alice.sees("thread in #lobby");
     alice.sees("I do");
@@ -88,7 +91,11 @@ fn a_reply_by_command_opens_its_thread_and_is_not_skipped_by_delete() {
 #[test]
 fn a_link_to_a_reply_opens_a_long_thread_at_that_reply() {
     let replies = Vec::from_iter((2..1002).map(|n| answer(n, &format!("reply {n}."))));
-    let mut alice = Alice::with_calls([&[question()], &replies[..]].concat());
+    let mut alice = with_calls([&[question()], &replies[..]].concat()).holding(&[
+        "locate",
+        "read_thread",
+        "thread",
+    ]);
     alice.sees("↳ 1000 replies");
     alice.submit(&format!("/open #message={}", replies[500].id.as_str()));
     alice.answer(
@@ -102,7 +109,7 @@ fn a_link_to_a_reply_opens_a_long_thread_at_that_reply() {
 
 #[test]
 fn a_thread_longer_than_the_window_does_not_push_the_room_out() {
-    let mut alice = Alice::with_calls(
+    let mut alice = with_calls(
         [question()]
             .into_iter()
             .chain((2..1990).map(|n| answer(n, "more")))
@@ -115,11 +122,13 @@ fn a_thread_longer_than_the_window_does_not_push_the_room_out() {
 #[test]
 fn a_linked_message_is_quoted_until_it_is_deleted() {
     let linked = in_room("ops", question());
-    let mut alice = Alice::with_calls(vec![message(
-        2,
-        "ivo",
-        &format!("see #message={}", linked.id.as_str()),
-    )]);
+    let mut alice = in_team(&["lobby"])
+        .holding(&["linked_message"])
+        .started(vec![message(
+            2,
+            "ivo",
+            &format!("see #message={}", linked.id.as_str()),
+        )]);
     alice.answer(
         "linked_message",
         json!({"type": "linked_message", "message": linked}),
@@ -132,7 +141,7 @@ fn a_linked_message_is_quoted_until_it_is_deleted() {
 
 #[test]
 fn a_full_width_sign_mentions_a_known_person_except_in_code() {
-    let mut alice = Alice::with_calls(Vec::new());
+    let mut alice = with_calls(Vec::new());
     alice.submit("＠bobさん ＠home `＠bob`");
     assert_eq!(
         alice.pending_messages(0)[0].text(),
@@ -142,7 +151,7 @@ fn a_full_width_sign_mentions_a_known_person_except_in_code() {
 
 #[test]
 fn the_marker_is_folded_only_while_it_may_pass_replies() {
-    let mut alice = Alice::with_calls(vec![question()]);
+    let mut alice = with_calls(vec![question()]).holding(&["read_up_to"]);
     alice.receive_message(answer(2, "in the vault"));
     alice.wait(2);
     alice.refuse("read_up_to", "unavailable", "busy");
@@ -160,7 +169,7 @@ fn the_marker_is_folded_only_while_it_may_pass_replies() {
 
 #[test]
 fn a_folded_mention_rings_in_the_shown_room_unless_its_thread_is_open() {
-    let mut alice = Alice::with_calls(vec![question()]);
+    let mut alice = with_calls(vec![question()]).holding(&["thread", "read_thread"]);
     alice.receive_message(answer(2, "@alice?"));
     alice.receive_message(answer(3, "@alice!"));
     alice.wait(3);
@@ -174,7 +183,7 @@ fn a_folded_mention_rings_in_the_shown_room_unless_its_thread_is_open() {
 
 #[test]
 fn a_pointer_goes_beside_its_thread_and_stays_new_if_nobody_was_looking() {
-    let mut alice = Alice::with_calls(vec![question()]);
+    let mut alice = with_calls(vec![question()]).holding(&["thread", "read_thread"]);
     alice.state.size = (200, 50);
     alice.submit("/thread");
     load_thread(&mut alice, &[]);
@@ -189,7 +198,9 @@ fn a_pointer_goes_beside_its_thread_and_stays_new_if_nobody_was_looking() {
 
 #[test]
 fn a_node_without_followed_threads_gets_no_folding() {
-    let mut alice = Alice::in_lobby(vec![question(), answer(2, "in the vault")]);
+    let mut alice = in_team(&["lobby"])
+        .holding(&["preferences"])
+        .started(vec![question(), answer(2, "in the vault")]);
     alice.refuse("preferences", "unknown_type", "unknown");
     alice.sees("in the vault");
 }

@@ -19,49 +19,34 @@ fn thread(following: bool, unread: u32) -> Value {
         "replies": 2, "last": go_ahead().ts, "following": following, "unread": unread, "first_unread": go_ahead().id})
 }
 
-fn called(alice: &mut Alice, reply: Message) {
+fn called(alice: &mut TestClient, reply: Message) {
     alice.receive_message(reply.clone());
     alice.hear(json!({"type": "thread_called", "thread": question().id, "message": reply}));
 }
 
 /// Returns a client whose user has asked a question, and has not seen its last reply.
-fn with_unread_reply() -> Alice {
-    let mut alice = Alice::with_calls(vec![question(), looking(), message(3, "ivo", "lunch?")]);
+fn with_unread_reply() -> TestClient {
+    let mut alice = with_calls(vec![question(), looking(), message(3, "ivo", "lunch?")])
+        .holding(&["followed_threads", "thread", "read_thread"]);
     alice.looks_away();
     called(&mut alice, go_ahead());
     alice.answer(
         "followed_threads",
         json!({"type": "followed_threads", "threads": [thread(true, 1)]}),
     );
-    let summary = json!({"id": question().id, "replies": 2, "people": [named("bob"), named("lena")], "last": 1});
-    let roots =
-        json!({looking().id.as_str(): question().id, go_ahead().id.as_str(): question().id});
-    for _ in 0..2 {
-        alice.answer(
-            "threads",
-            json!({"type": "threads", "room": "lobby", "threads": [summary], "roots": roots}),
-        );
-    }
+
     alice
 }
 
 #[test]
 fn a_session_asks_for_four_things_and_goes_on_at_an_older_node() {
-    let mut alice = Alice::in_lobby(Vec::new());
-    alice.request("none");
-    let kinds = Vec::from_iter(
-        alice
-            .requests
-            .iter()
-            .map(|it| it["type"].as_str().unwrap().to_owned()),
-    );
     let new = [
         "preferences",
         "groups",
         "followed_threads",
         "urgent_messages",
     ];
-    assert!(kinds.windows(4).any(|four| four == new), "{kinds:?}");
+    let mut alice = in_team(&["lobby"]).holding(&new).started(Vec::new());
     for kind in new {
         alice.refuse(kind, "unknown_type", "there is no such request");
     }
@@ -84,7 +69,7 @@ fn a_reply_to_somebody_else_calls_the_one_who_asked() {
 
 #[test]
 fn a_reply_rings_once_and_not_at_all_after_unfollowing() {
-    let mut alice = Alice::with_calls(vec![question()]);
+    let mut alice = with_calls(vec![question()]).holding(&["follow_thread"]);
     alice.looks_away();
     called(
         &mut alice,
@@ -143,7 +128,7 @@ fn reading_a_room_with_folded_replies_leaves_them_unread_in_their_thread() {
 
 #[test]
 fn one_key_follows_the_thread_of_the_selected_message() {
-    let mut alice = Alice::with_calls(vec![question()]);
+    let mut alice = with_calls(vec![question()]).holding(&["thread_state", "follow_thread"]);
     alice.alt(KeyCode::Char('m'));
     alice.press(KeyCode::Char('f'));
     alice.answer("thread_state", thread(false, 0));

@@ -4,7 +4,7 @@ use ratatui::style::Modifier;
 
 use super::*;
 
-fn is_bold(alice: &Alice, word: &str) -> bool {
+fn is_bold(alice: &TestClient, word: &str) -> bool {
     let screen = alice.screen();
     let (y, line) = screen
         .lines()
@@ -19,7 +19,7 @@ fn is_bold(alice: &Alice, word: &str) -> bool {
 
 #[test]
 fn only_a_mention_that_calls_somebody_is_marked() {
-    let mut alice = Alice::with_calls(vec![message(
+    let mut alice = with_calls(vec![message(
         1,
         "alice",
         "@Lena, @oncall @here @noor @cron",
@@ -41,7 +41,7 @@ fn only_a_mention_that_calls_somebody_is_marked() {
 
 #[test]
 fn a_group_calls_its_members_and_a_bare_name_only_those_who_want_that() {
-    let mut alice = Alice::with_calls(Vec::new());
+    let mut alice = with_calls(Vec::new()).holding(&["preferences"]);
     alice.looks_away();
     let texts = [
         "@oncall disk full",
@@ -68,7 +68,7 @@ fn a_group_calls_its_members_and_a_bare_name_only_those_who_want_that() {
 
 #[test]
 fn groups_are_listed_completed_set_and_removed() {
-    let mut alice = Alice::with_calls(Vec::new());
+    let mut alice = with_calls(Vec::new()).holding(&["set_group"]);
     alice.submit("/group");
     alice.sees("@oncall: alice, ivo");
     alice.type_text("@onc");

@@ -2,28 +2,23 @@
 
 use super::*;
 
-fn has_pinged(alice: &mut Alice) -> bool {
-    alice
-        .request_id(|frame| matches!(frame, ClientFrame::Ping))
-        .is_some()
-}
-
 #[test]
 fn an_idle_client_asks_nothing_until_a_pin_expires() {
     let pinned = message(1, "bob", "the plan");
-    let mut alice = Alice::in_lobby(vec![pinned.clone()]);
+    let mut alice = in_team(&["lobby"])
+        .holding(&["pins"])
+        .started(vec![pinned.clone()]);
     alice.answer(
         "pins",
         json!({"type": "pins", "room": "lobby", "messages": [pinned], "more": false}),
     );
     alice.wait(5);
-    alice.take_effects();
-    alice.state.requests.outgoing.clear();
+    alice.take_requests();
     for _ in 0..12 {
         alice.wait(5);
         alice.hear(json!({"type": "expired", "before": pinned.ts}));
     }
-    assert!(!has_pinged(&mut alice) && alice.state.requests.outgoing.is_empty());
+    assert_eq!(json!(alice.take_requests()), json!([]));
 
     alice.hear(json!({"type": "expired", "before": pinned.ts.0 + 1}));
     assert!(alice.request("pins").is_some());
@@ -31,7 +26,7 @@ fn an_idle_client_asks_nothing_until_a_pin_expires() {
 
 #[test]
 fn an_edit_is_counted_again_only_if_it_may_change_a_mention() {
-    let mut alice = Alice::in_lobby(Vec::new());
+    let mut alice = in_lobby(Vec::new()).holding(&["unread"]);
     alice.hear(json!({"type": "unread_changed"}));
     alice.counted(json!([entry("ops", 0, 0, None)]), 0);
     alice.joined("ops", Vec::new(), false);
@@ -58,7 +53,7 @@ fn an_edit_is_counted_again_only_if_it_may_change_a_mention() {
 
 #[test]
 fn a_returning_client_counts_the_shown_room_at_once_and_the_others_after_its_own_pause() {
-    let mut alice = Alice::in_lobby(Vec::new());
+    let mut alice = in_lobby(Vec::new()).holding(&["unread"]);
     alice.state.counting.return_wait_us = 1_500_000;
     alice.state.is_new_device = false;
     alice.offline();
@@ -79,8 +74,8 @@ fn a_returning_client_counts_the_shown_room_at_once_and_the_others_after_its_own
 
 #[test]
 fn the_switcher_lists_the_rooms_without_counts_and_follows_them_while_it_is_open() {
-    let mut alice = Alice::in_lobby(Vec::new());
-    alice.answer("browse_rooms", json!({"type": "rooms_page", "rooms": []}));
+    let mut alice = in_lobby(Vec::new()).holding(&["browse_rooms"]);
+
     alice.ctrl('k');
     let tea = json!({"room": "tea", "topic": "", "total": 1, "private": false, "joined": false, "last": 1, "unread": 0});
     let asked = alice.answer(

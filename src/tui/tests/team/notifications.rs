@@ -6,8 +6,10 @@ use jiff::Timestamp;
 use super::*;
 
 /// Returns a member in the lobby, on a secure connection, for whom the node has these settings.
-fn member_with(fields: Value) -> Alice {
-    let mut alice = Alice::in_lobby(Vec::new());
+fn member_with(fields: Value) -> TestClient {
+    let mut alice = in_team(&["lobby"])
+        .holding(&["notify", "notify_target", "seen"])
+        .started(Vec::new());
     alice.state.me.as_mut().unwrap().member = true;
     alice.state.is_secure = true;
     alice.answer("notify", settings(fields));
@@ -36,7 +38,7 @@ fn cases(kind: &str) -> Vec<Value> {
 }
 
 /// Returns whether the bell rings for a message that is written now, while alice looks at another window.
-fn rings_for(alice: &mut Alice, message: Message) -> bool {
+fn rings_for(alice: &mut TestClient, message: Message) -> bool {
     alice.wait(3);
     alice.state.focused = false;
     alice.take_effects();
@@ -170,7 +172,7 @@ fn a_refused_address_is_explained() {
 
 #[test]
 fn a_level_that_was_set_at_an_older_node_goes_to_the_first_node_that_can_keep_it() {
-    let mut earlier = TestClient::in_lobby(110, 24, Vec::new());
+    let mut earlier = TestClient::at_old_node(110, 24, Vec::new());
     earlier.submit("/notify all");
     assert!(
         earlier
@@ -178,7 +180,7 @@ fn a_level_that_was_set_at_an_older_node_goes_to_the_first_node_that_can_keep_it
             .contains("every message in #lobby notifies you (on this device)")
     );
 
-    let mut alice = Alice::in_lobby(Vec::new());
+    let mut alice = in_team(&["lobby"]).holding(&["notify"]).started(Vec::new());
     alice.state.device = earlier.state.device.clone();
     alice.answer("notify", settings(json!({})));
     let sent = alice.request("notify").unwrap();

@@ -16,7 +16,7 @@ fn recent() -> Message {
     message(5, "bob", "all is calm")
 }
 
-fn send_copy(alice: &mut Alice, retention: Option<u32>) {
+fn send_copy(alice: &mut TestClient, retention: Option<u32>) {
     let scope = json!({"key": "k", "from": recent().ts, "saved": [{"id": recent().id, "saved_at": 1}], "retention": retention});
     let room = json!({"room": "lobby", "reset": scope, "messages": [runbook(), recent()]});
     alice.answer(
@@ -25,24 +25,20 @@ fn send_copy(alice: &mut Alice, retention: Option<u32>) {
     );
 }
 
-fn with_copy(retention: Option<u32>) -> Alice {
-    let mut alice = Alice::with_calls(vec![recent()]);
+fn with_copy(retention: Option<u32>) -> TestClient {
+    let mut alice = with_calls(vec![recent()]).holding(&["offline_copy"]);
     alice.wait(2);
     send_copy(&mut alice, retention);
     alice
 }
 
 /// Returns a client that starts with the copy of `before`, and finds no server.
-fn restarted(before: &Alice) -> Alice {
-    let mut client = TestClient::new(80, 24);
-    client.has_released_node = false;
+fn restarted(before: &TestClient) -> TestClient {
+    let mut client = TestClient::new(80, 24).holding(&["offline_copy", "unread"]);
     client.state.offline.copy = before.state.offline.copy.clone();
     client.offline();
     client.wait(2);
-    Alice {
-        client,
-        requests: Vec::new(),
-    }
+    client
 }
 
 #[test]
@@ -88,7 +84,7 @@ fn after_the_outage_the_copy_leaves_the_screen_and_only_changes_are_requested() 
 
 #[test]
 fn a_deletion_that_overlaps_the_request_is_not_undone_by_the_answer() {
-    let mut alice = Alice::with_calls(Vec::new());
+    let mut alice = with_calls(Vec::new()).holding(&["offline_copy"]);
     alice.wait(2);
     alice.hear(update(&runbook(), 9, "deleted", json!(true)));
     send_copy(&mut alice, None);
@@ -120,7 +116,7 @@ fn retention_and_expiry_apply_without_a_server() {
 
 #[test]
 fn a_lost_room_another_user_or_an_old_node_removes_the_copy() {
-    let causes: [fn(&mut Alice); 3] = [
+    let causes: [fn(&mut TestClient); 3] = [
         |alice| alice.hear(json!({"type": "expelled", "room": "lobby"})),
         |alice| alice.online_as("bob", "n1"),
         |alice| {
@@ -146,7 +142,7 @@ fn an_import_makes_the_room_load_again() {
 
 #[test]
 fn an_unjoined_room_is_checked_every_five_minutes_even_after_an_error() {
-    let mut alice = Alice::with_calls(Vec::new());
+    let mut alice = with_calls(Vec::new()).holding(&["offline_copy"]);
     alice.wait(2);
     let room =
         json!({"room": "ops", "reset": {"key": "k", "from": 0, "saved": []}, "messages": []});

@@ -4,7 +4,7 @@ use super::*;
 
 #[test]
 fn the_list_of_people_has_the_members_who_are_offline() {
-    let mut alice = Alice::in_lobby(Vec::new());
+    let mut alice = in_lobby(Vec::new());
     alice.hear(json!({"type": "user_leave", "room": "lobby", "user": "bob", "uid": uid("bob"), "reason": "quit", "total": 1}));
     for text in ["1 of 4 here", "● alice", "○ bob", "○ lena"] {
         alice.sees(text);
@@ -17,7 +17,7 @@ fn the_list_of_people_has_the_members_who_are_offline() {
 
 #[test]
 fn the_switcher_offers_an_offline_colleague_and_no_room_of_her_name() {
-    let mut alice = Alice::in_lobby(Vec::new());
+    let mut alice = in_lobby(Vec::new());
     alice.hear(json!({"type": "directory", "apps": [], "people": [{"name": "lena", "uid": uid("lena"), "presence": "offline", "full_name": "Lena Vogt"}]}));
     for typed in ["lena", "vogt"] {
         alice.ctrl('k');
@@ -30,7 +30,7 @@ fn the_switcher_offers_an_offline_colleague_and_no_room_of_her_name() {
 
 #[test]
 fn invite_brings_a_person_into_the_room() {
-    let mut alice = Alice::in_lobby(Vec::new());
+    let mut alice = in_lobby(Vec::new()).holding(&["add_member"]);
     alice.submit("/invite lena");
     assert_eq!(
         alice.answer("add_member", json!({"type": "done"}))["user"],
@@ -41,7 +41,7 @@ fn invite_brings_a_person_into_the_room() {
 
 #[test]
 fn a_room_that_was_left_elsewhere_closes_unless_the_user_is_joining_it() {
-    let mut alice = Alice::in_lobby(Vec::new());
+    let mut alice = in_lobby(Vec::new()).holding(&["add_member", "unread"]);
     alice.submit("/join ops");
     alice.joined("ops", Vec::new(), false);
     alice.counted(
@@ -63,7 +63,7 @@ fn reactions_and_ignoring_follow_a_new_name() {
     liked
         .reactions
         .insert("👍".to_owned(), vec!["lena".to_owned()]);
-    let mut alice = Alice::in_lobby(vec![liked]);
+    let mut alice = in_lobby(vec![liked]).holding(&["unread"]);
     alice.submit("/ignore ivo");
     assert_eq!(alice.counted(json!([]), 2)["ignore"], json!(["=uidivo"]));
     for (from, to) in [("lena", "helena"), ("ivo", "ivan")] {
@@ -79,17 +79,14 @@ fn reactions_and_ignoring_follow_a_new_name() {
 
 #[test]
 fn a_member_hands_the_keywords_of_the_device_to_the_node_once() {
-    let mut alice = Alice::connected(&["lobby"]);
+    let mut alice = connected(&["lobby"]).holding(&["notify"]);
     (
         alice.state.me.as_mut().unwrap().member,
         alice.state.is_secure,
     ) = (true, true);
     alice.state.device.words = vec!["oncall".to_owned()];
     alice.counted(json!([]), 1);
-    alice.answer(
-        "directory",
-        json!({"type": "directory", "people": [], "apps": []}),
-    );
+
     alice.answer(
         "notify",
         json!({"type": "notify", "words": [], "ignore": [], "stored": false}),
@@ -111,11 +108,14 @@ fn a_member_hands_the_keywords_of_the_device_to_the_node_once() {
 
 #[test]
 fn an_app_is_marked_beside_its_whole_name() {
-    let alice = Alice::in_lobby(vec![
+    let mut alice = in_lobby(vec![
         message(1, "cron", "done"),
         message(2, "alertmanager", "firing"),
         message(3, "bob", "oh"),
     ]);
+    alice.hear(
+        json!({"type": "directory", "people": [], "apps": [uid("cron"), uid("alertmanager")]}),
+    );
     alice.sees("cron app │ done");
     alice.sees("alertmanager app");
     alice.does_not_see("bob app");
@@ -123,14 +123,14 @@ fn an_app_is_marked_beside_its_whole_name() {
 
 #[test]
 fn a_name_after_a_comma_and_a_space_is_not_taken_for_a_recipient() {
-    let mut alice = Alice::in_lobby(Vec::new());
+    let mut alice = in_lobby(Vec::new());
     alice.submit("/msg ivo, lena is late again");
     alice.sees("without spaces");
 }
 
 #[test]
 fn a_conversation_of_three_is_shown_by_its_people() {
-    let mut alice = Alice::in_lobby(Vec::new());
+    let mut alice = in_lobby(Vec::new()).holding(&["conversation"]);
     alice.submit("/msg lena,ivo hi both");
     let answer = json!({"type": "conversation", "room": "&ivo-lena", "people": [named("lena"), named("ivo")]});
     assert_eq!(
@@ -150,7 +150,7 @@ fn a_conversation_of_three_is_shown_by_its_people() {
 
 #[test]
 fn a_refused_conversation_leaves_only_the_typed_line() {
-    let mut alice = Alice::in_lobby(Vec::new());
+    let mut alice = in_lobby(Vec::new()).holding(&["conversation"]);
     alice.submit("/msg ivo,nobody hi");
     alice.answer(
         "conversation",
@@ -163,7 +163,7 @@ fn a_refused_conversation_leaves_only_the_typed_line() {
 
 #[test]
 fn a_slash_lists_the_commands() {
-    let mut alice = Alice::in_lobby(Vec::new());
+    let mut alice = in_lobby(Vec::new());
     alice.type_text("/");
     alice.sees("/msg NAME");
     alice.type_text("pi");

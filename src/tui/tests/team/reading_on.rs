@@ -9,8 +9,9 @@ fn backlog() -> Vec<Message> {
 }
 
 /// Opens a room with this many unread messages out of 60.
-fn behind(alice: &mut Alice, unread: usize) {
+fn behind(alice: &mut TestClient, unread: usize) {
     let messages = backlog();
+    alice.hold(&["read_up_to", "read_message"]);
     alice.joined("lobby", messages.clone(), false);
     alice.counted(
         json!([entry(
@@ -21,7 +22,6 @@ fn behind(alice: &mut Alice, unread: usize) {
         )]),
         61,
     );
-    alice.answer_first_requests(preferences());
 }
 
 fn found(messages: &[Message]) -> Value {
@@ -30,7 +30,7 @@ fn found(messages: &[Message]) -> Value {
 
 #[test]
 fn each_screen_of_a_backlog_is_read_once() {
-    let mut alice = Alice::connected(&["lobby"]);
+    let mut alice = connected(&["lobby"]);
     behind(&mut alice, 60);
     assert_eq!(
         alice.request("read_up_to").unwrap()["id"],
@@ -54,7 +54,7 @@ fn each_screen_of_a_backlog_is_read_once() {
 
 #[test]
 fn a_jump_past_unread_messages_reads_its_target_alone() {
-    let mut alice = Alice::connected(&["lobby"]);
+    let mut alice = connected(&["lobby"]).holding(&["find"]);
     behind(&mut alice, 60);
     alice.request("read_up_to");
     let target = backlog()[58].clone();
@@ -76,10 +76,9 @@ fn a_jump_past_unread_messages_reads_its_target_alone() {
 
 #[test]
 fn a_mark_as_unread_outlasts_a_restart_in_its_room() {
-    let mut alice = Alice::with_calls(backlog());
+    let mut alice = with_calls(backlog()).holding(&["mark_unread"]);
     alice.submit("/unread");
-    let mut again = TestClient::restarted(80, 24, Vec::new(), &[], None);
-    again.has_released_node = false;
+    let mut again = TestClient::restarted(80, 24, Vec::new(), &[], None).holding(&["unread"]);
     again.state.device = alice.state.device.clone();
     crate::rooms::membership::open_initial(
         &mut again.state,
@@ -87,10 +86,7 @@ fn a_mark_as_unread_outlasts_a_restart_in_its_room() {
         None,
     );
     again.online("n1");
-    let mut alice = Alice {
-        client: again,
-        requests: Vec::new(),
-    };
+    let mut alice = again;
     behind(&mut alice, 1);
     alice.wait(5);
     assert_eq!(alice.counts("lobby"), (1, 0));
@@ -99,7 +95,7 @@ fn a_mark_as_unread_outlasts_a_restart_in_its_room() {
 
 #[test]
 fn a_search_names_the_day_in_the_users_zone_and_opens_a_room_that_the_user_has_left() {
-    let mut alice = Alice::with_calls(Vec::new());
+    let mut alice = with_calls(Vec::new()).holding(&["find"]);
     alice.state.zone = jiff::tz::TimeZone::fixed(jiff::tz::offset(1));
     alice.submit("/search migration from:me On:2026-11-22");
     let decision = in_room("apollo", message(1, "alice", "Migrations run at night"));

@@ -3,8 +3,8 @@
 use super::*;
 
 /// Returns a client in the lobby with 60 more rooms. Something is unread in two, and the last one calls alice.
-fn with_60_rooms() -> Alice {
-    let mut alice = Alice::with_calls(Vec::new());
+fn with_60_rooms() -> TestClient {
+    let mut alice = with_calls(Vec::new()).holding(&["unread"]);
     alice.hear(json!({"type": "unread_changed"}));
     let counts = |n| match n {
         7 | 30 => (4, 0),
@@ -19,7 +19,7 @@ fn with_60_rooms() -> Alice {
 
 #[test]
 fn favourites_come_first_and_a_call_below_the_edge_is_counted_there() {
-    let mut alice = with_60_rooms();
+    let mut alice = with_60_rooms().holding(&["preferences"]);
     alice.submit("/star team-42");
     let request = alice.answer(
         "preferences",
@@ -60,9 +60,11 @@ fn tabs_count_the_calls_that_they_have_no_space_for() {
 #[test]
 fn the_rooms_that_only_this_device_had_muted_move_to_the_node_once() {
     let muted = |rooms: &[&str]| with(preferences(), "muted", json!(rooms));
-    let mut alice = Alice::in_lobby(Vec::new());
+    let mut alice = in_team(&["lobby"])
+        .holding(&["preferences"])
+        .started(Vec::new());
     alice.state.muted.insert("lobby".to_owned());
-    alice.answer_first_requests(muted(&["random"]));
+    alice.answer("preferences", muted(&["random"]));
     alice.refuse("preferences", "unavailable", "the disk is full");
     assert_eq!(Vec::from_iter(&alice.state.muted), ["lobby", "random"]);
     alice.wait(6);
@@ -80,7 +82,7 @@ fn the_rooms_that_only_this_device_had_muted_move_to_the_node_once() {
 #[test]
 fn in_a_long_list_conversations_stay_in_sight_and_a_favourite_gets_a_number() {
     let names = Vec::from_iter((10..50).map(|n| format!("infra-kubernetes-{n}")));
-    let mut alice = Alice::connected(&Vec::from_iter(names.iter().map(String::as_str)));
+    let mut alice = connected(&Vec::from_iter(names.iter().map(String::as_str)));
     alice.receive_message(in_room("@bob", message(1, "bob", "hi")));
     alice.state.device.favourites.insert(names[20].clone());
     alice.submit("/join infra-kubernetes-49");

@@ -7,13 +7,12 @@ use chat_protocol::{ErrorCode, Refusal};
 use super::*;
 
 /// Returns a client that shows `desgin`, with one message.
-fn in_desgin() -> Alice {
-    let mut alice = Alice::with_calls(Vec::new());
+fn in_desgin() -> TestClient {
+    let mut alice = with_calls(Vec::new());
     alice.submit("/join desgin");
     let sketch = in_room("desgin", message(1, "bob", "a sketch"));
     alice.joined("desgin", vec![sketch], false);
-    alice.answer("add_member", json!({"type": "done"}));
-    while alice.request("unread").is_some() {}
+
     alice.take_effects();
     alice
 }
@@ -22,7 +21,7 @@ fn room_state(room: &str, former: &[&str], archived: bool) -> Value {
     json!({"type": "room_state", "room": room, "former": former, "archived": archived})
 }
 
-fn saved_rooms(alice: &Alice) -> Vec<String> {
+fn saved_rooms(alice: &TestClient) -> Vec<String> {
     match alice.state.save_rooms() {
         Effect::KeepRooms(rooms) => rooms.iter().map(ToString::to_string).collect(),
         other => panic!("{other:?}"),
@@ -69,7 +68,7 @@ fn rename_with_a_room_renames_that_room() {
         "/rename desgin design",
         "/room rename design",
     ] {
-        let mut alice = in_desgin();
+        let mut alice = in_desgin().holding(&["rename_room"]);
         alice.submit(line);
         let request = alice.request("rename_room").unwrap();
         assert_eq!([&request["room"], &request["name"]], ["desgin", "design"]);
@@ -78,7 +77,7 @@ fn rename_with_a_room_renames_that_room() {
 
 #[test]
 fn archiving_names_the_webhooks_first() {
-    let mut alice = in_desgin();
+    let mut alice = in_desgin().holding(&["archive_room"]);
     alice.submit("/room archive");
     let refusal =
         json!({"type": "room_archived", "room": "desgin", "archived": false, "webhooks": ["ci"]});
@@ -104,7 +103,7 @@ fn an_archived_room_refuses_a_text_and_leaves_the_list_once_it_is_not_shown() {
 
 #[test]
 fn an_external_member_begins_in_their_room_without_an_error() {
-    let mut alice = Alice::connected(&["lobby"]);
+    let mut alice = connected(&["lobby"]);
     let refusal = Refusal::new(ErrorCode::NoSuchRoom, "there is no room lobby");
     alice.client_event(ClientEvent::JoinRefused {
         room: RoomRef::parse("lobby").unwrap(),
@@ -118,7 +117,7 @@ fn an_external_member_begins_in_their_room_without_an_error() {
 
 #[test]
 fn an_external_member_is_marked_at_their_messages_and_where_one_writes() {
-    let mut alice = Alice::with_calls(vec![message(1, "bob", "hello")]);
+    let mut alice = with_calls(vec![message(1, "bob", "hello")]);
     let bob = json!({"name": "bob", "uid": uid("bob"), "presence": "online", "external": true});
     alice.hear(json!({"type": "directory", "people": [bob], "apps": []}));
     alice.sees("bob external");
@@ -127,7 +126,7 @@ fn an_external_member_is_marked_at_their_messages_and_where_one_writes() {
 
 #[test]
 fn making_a_full_member_external_asks_first() {
-    let mut alice = in_desgin();
+    let mut alice = in_desgin().holding(&["set_external"]);
     alice.submit("/external bob add desgin");
     assert!(alice.request("set_external").is_none());
     alice.press(KeyCode::Enter);
@@ -139,7 +138,7 @@ fn making_a_full_member_external_asks_first() {
 
 #[test]
 fn an_external_invitation_is_for_the_shown_room_until_the_end_of_a_day() {
-    let mut alice = in_desgin();
+    let mut alice = in_desgin().holding(&["invite_external"]);
     alice.submit("/invite external until 2027-03-31");
     let request = alice.request("invite_external").unwrap();
     assert_eq!(request["rooms"], json!(["desgin"]));

@@ -4,7 +4,7 @@ use super::*;
 
 #[test]
 fn the_reminder_shows_its_link_once_however_often_other_devices_connect() {
-    let mut alice = Alice::in_lobby(Vec::new());
+    let mut alice = in_lobby(Vec::new());
     let (until, url) = (alice.state.now.0 + 1, "https://chat.example/signon/start");
     for _ in 0..3 {
         alice.hear(json!({"type": "sign_on_due", "until": until, "url": url}));
@@ -17,7 +17,7 @@ fn the_reminder_shows_its_link_once_however_often_other_devices_connect() {
 
 #[test]
 fn a_reminder_at_the_start_waits_for_the_room() {
-    let mut alice = Alice::connected(&["lobby"]);
+    let mut alice = connected(&["lobby"]);
     let now = alice.state.now;
     alice.hear(json!({"type": "sign_on_due", "until": now}));
     alice.joined("lobby", Vec::new(), false);

@@ -13,24 +13,15 @@ fn answer() -> Message {
 }
 
 /// Returns a client in a room with a thread of one reply.
-fn with_thread() -> Alice {
-    let mut alice = Alice::in_lobby(vec![question(), message(2, "ivo", "lunch?"), answer()]);
-    summarize(&mut alice, 1);
-    alice
+fn with_thread() -> TestClient {
+    in_lobby(vec![question(), message(2, "ivo", "lunch?"), answer()]).holding(&[
+        "thread",
+        "thread_state",
+        "read_thread",
+    ])
 }
 
-fn summarize(alice: &mut Alice, replies: u32) {
-    let summary =
-        json!({"id": question().id, "replies": replies, "people": [named("lena")], "last": 1});
-    let threads = if replies == 0 {
-        Vec::new()
-    } else {
-        vec![summary]
-    };
-    alice.answer("threads", json!({"type": "threads", "room": "lobby", "threads": threads, "roots": {answer().id.as_str(): question().id}}));
-}
-
-fn open_thread(alice: &mut Alice) {
+fn open_thread(alice: &mut TestClient) {
     alice.alt(KeyCode::Char('t'));
     alice.answer("thread", json!({"type": "thread", "room": "lobby", "id": question().id, "messages": [question(), answer()], "more": false}));
 }
@@ -40,11 +31,10 @@ fn the_first_message_counts_its_replies_as_they_come_and_go() {
     let mut alice = with_thread();
     alice.sees("↳ 1 reply · lena");
     alice.receive_message(reply(&answer(), message(4, "bob", "good")));
-    summarize(&mut alice, 2);
     alice.sees("↳ 2 replies");
 
     alice.hear(update(&answer(), 9, "deleted", json!(true)));
-    summarize(&mut alice, 0);
+    alice.hear(update(&message(4, "bob", ""), 10, "deleted", json!(true)));
     alice.does_not_see("↳");
 }
 
@@ -108,9 +98,8 @@ fn room_and_thread_keep_their_own_drafts() {
 
 #[test]
 fn a_pin_is_counted_in_the_heading_and_removed_from_the_list() {
-    let mut alice = Alice::in_lobby(vec![question()]);
-    let pins = |messages: Vec<Message>| json!({"type": "pins", "room": "lobby", "messages": messages, "more": false});
-    alice.answer("pins", pins(Vec::new()));
+    let mut alice = in_lobby(vec![question()]).holding(&["unpin"]);
+
     alice.submit("/pin");
     assert!(
         matches!(&alice.sent_writes()[..], [ClientFrame::React { emoji, on: true, .. }] if emoji == "📌")
@@ -121,18 +110,18 @@ fn a_pin_is_counted_in_the_heading_and_removed_from_the_list() {
         "reactions",
         json!({"📌": ["alice"]}),
     ));
-    alice.answer("pins", pins(vec![question()]));
+
     alice.sees("1 pinned (Alt+P)");
 
     alice.alt(KeyCode::Char('p'));
-    alice.answer("pins", pins(vec![question()]));
+
     alice.press(KeyCode::Char('p'));
     assert_eq!(alice.request("unpin").unwrap()["id"], json!(question().id));
 }
 
 #[test]
 fn a_copied_link_leads_back_to_its_message() {
-    let mut alice = Alice::in_lobby(vec![question()]);
+    let mut alice = in_lobby(vec![question()]).holding(&["locate"]);
     let located = json!({"type": "located", "room": "lobby", "id": question().id});
     let link = format!("https://chat.example/#message={}", question().id.as_str());
     alice.alt(KeyCode::Char('m'));
@@ -148,7 +137,7 @@ fn a_copied_link_leads_back_to_its_message() {
 #[test]
 fn editing_ends_when_the_message_is_deleted_and_the_text_stays() {
     let own = message(1, "alice", "first try");
-    let mut alice = Alice::in_lobby(vec![own.clone()]);
+    let mut alice = in_lobby(vec![own.clone()]);
     alice.press(KeyCode::Up);
     alice.hear(update(&own, 5, "deleted", json!(true)));
     alice.sees("> first try");

@@ -1,10 +1,8 @@
 //! Tests that ordinary typing does no harm, whatever the screen shows.
 
-use chat_client::extensions::AnyCommand;
 use chat_protocol::bridge::ssh_session::KeyFingerprint;
 use chat_protocol::fact::Rank;
 use chat_protocol::files::FileLink;
-use chat_protocol::requests::AnyRequest;
 use crossterm::event::{KeyModifiers, MouseButton, MouseEvent, MouseEventKind};
 use proptest::prelude::*;
 use proptest::sample::select;
@@ -22,8 +20,11 @@ const PRIVATE: &str = "/msg bob I am quitting on Friday";
 const WORDS: &str = "added it to the wiki good odd add dd did yes y no ok delete del ban bob erase confirm remove kick \
     quick fix next please address kdd and/or 1 :) + Done. Really? discard expel";
 
+/// The requests of panels and keys. Their answers do not matter here.
+const HELD: &str = "admin_list find locate mark_unread mentions room_files saved second_factor stats thread ticket";
+
 /// A way into a state of the client. The flag says whether typing there writes in the composer.
-type Scene = (&'static str, bool, fn(&mut Alice));
+type Scene = (&'static str, bool, fn(&mut TestClient));
 
 #[rustfmt::skip]
 const SCENES: &[Scene] = &[
@@ -76,19 +77,19 @@ fn messages() -> Vec<Message> {
     ]
 }
 
-fn owner() -> Alice {
-    let mut alice = Alice::with_calls(messages());
+fn owner() -> TestClient {
+    let mut alice = with_calls(messages()).holding(&Vec::from_iter(HELD.split(' ')));
     alice.state.rank = Rank::Owner;
     alice.state.me.as_mut().unwrap().admin = true;
     alice
 }
 
-fn on_message(alice: &mut Alice, keys: &str) {
+fn on_message(alice: &mut TestClient, keys: &str) {
     alice.alt(KeyCode::Char('m'));
     alice.type_text(keys);
 }
 
-fn click(alice: &mut Alice, text: &str) {
+fn click(alice: &mut TestClient, text: &str) {
     let row = alice
         .screen()
         .lines()
@@ -102,13 +103,13 @@ fn click(alice: &mut Alice, text: &str) {
     }));
 }
 
-fn hear_code(alice: &mut Alice) {
+fn hear_code(alice: &mut TestClient) {
     let re = alice.request_id(|frame| matches!(frame, ClientFrame::Account(_)));
     alice.hear(json!({"type": "ticket", "re": re, "for": "device", "ticket": "K7QF2M4Z", "url": "https://chat.example/#code=K7QF2M4Z", "expires": 0}));
     assert!(matches!(alice.state.overlay, Overlay::Link(_)));
 }
 
-fn ask_about_a_ban(alice: &mut Alice) {
+fn ask_about_a_ban(alice: &mut TestClient) {
     let question =
         json!({"button": "Ban bob", "severe": false, "change": {"action": "ban", "user": "bob"}});
     let report = json!({"lines": [], "credentials": [], "actions": [], "question": question});
@@ -134,7 +135,7 @@ fn ssh_key() -> KeyFingerprint {
     KeyFingerprint::parse(&format!("SHA256:{}", "A".repeat(43))).unwrap()
 }
 
-fn enter(alice: &mut Alice, line: &str, is_pasted: bool) {
+fn enter(alice: &mut TestClient, line: &str, is_pasted: bool) {
     match is_pasted {
         true => alice.handle_event(TuiEvent::Paste(line.to_owned())),
         false => alice.type_text(line),
@@ -143,29 +144,9 @@ fn enter(alice: &mut Alice, line: &str, is_pasted: bool) {
 }
 
 /// Returns all requests that the client has sent, as JSON.
-fn sent(alice: &mut Alice) -> Vec<Value> {
-    let frames = alice
-        .take_effects()
-        .into_iter()
-        .filter_map(|effect| match effect {
-            Effect::Net(Command::Write(frame) | Command::Ask { frame, .. }) => {
-                Some(AnyRequest::from(frame))
-            }
-            _ => None,
-        });
-    let newer = alice
-        .state
-        .requests
-        .outgoing
-        .drain(..)
-        .filter_map(|command| match command {
-            AnyCommand::Ask { request, .. } => Some(AnyRequest::from(request)),
-            _ => None,
-        });
-    frames
-        .chain(newer)
-        .map(|request| serde_json::from_slice(&request.encode(None)).unwrap())
-        .collect()
+fn sent(alice: &mut TestClient) -> Vec<Value> {
+    let writes = alice.sent_writes().into_iter().map(|frame| json!(frame));
+    writes.chain(alice.take_requests()).collect()
 }
 
 fn sentence() -> impl Strategy<Value = String> {
@@ -180,8 +161,9 @@ proptest! {
     fn sentences_delete_nothing_and_ban_nobody_in_any_state(
         lines in proptest::collection::vec((sentence(), proptest::bool::weighted(0.2)), 1..4),
     ) {
+        let owner = owner();
         for (scene, _, reach) in SCENES {
-            let mut alice = owner();
+            let mut alice = owner.clone();
             reach(&mut alice);
             for (line, is_pasted) in &lines {
                 enter(&mut alice, line, *is_pasted);
@@ -281,7 +263,7 @@ fn delete_does_not_take_ones_last_message_while_another_is_marked() {
 #[test]
 fn a_look_into_a_room_without_a_connection_reads_nothing_that_was_not_shown() {
     let note = |n| in_room("billing", message(n, "bob", "@alice stop the invoice run"));
-    let mut alice = Alice::connected(&["lobby", "billing"]);
+    let mut alice = connected(&["lobby", "billing"]);
     alice.joined("lobby", Vec::new(), false);
     alice.joined("billing", vec![note(9)], true);
     alice.counted(json!([entry("billing", 9, 1, Some(&note(1)))]), 10);

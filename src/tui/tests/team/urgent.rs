@@ -16,7 +16,8 @@ fn urgent(state: &str, round: u32) -> Value {
 }
 
 /// Sends an urgent message, which a node then stores.
-fn send(alice: &mut Alice) {
+fn send(alice: &mut TestClient) {
+    alice.hold(&["urgent"]);
     alice.submit("/urgent @ivo the shop is down");
     assert_eq!(alice.request("urgent"), None);
     let nonce = alice.pending_messages(0).last().unwrap().nonce.clone();
@@ -25,7 +26,7 @@ fn send(alice: &mut Alice) {
 
 #[test]
 fn an_urgent_message_stays_in_sight_and_alerts_at_each_round_until_it_is_taken() {
-    let mut alice = Alice::with_calls(vec![outage()]);
+    let mut alice = with_calls(vec![outage()]).holding(&["acknowledge"]);
     alice.hear(update(&outage(), 5, "reactions", json!({"🚨": ["bob"]})));
     for (round, bells) in [(0, 1), (0, 0), (1, 1)] {
         alice.hear(urgent("open", round));
@@ -41,7 +42,7 @@ fn an_urgent_message_stays_in_sight_and_alerts_at_each_round_until_it_is_taken()
 
 #[test]
 fn the_key_acknowledges_only_the_shown_message_and_then_the_next_is_shown() {
-    let mut alice = Alice::with_calls(vec![outage()]);
+    let mut alice = with_calls(vec![outage()]).holding(&["acknowledge"]);
     let mut hidden = urgent("open", 0);
     hidden["messages"][0]["id"] = json!(message(2, "bob", "").id);
     hidden["messages"][0]["text"] = json!("the disk is full");
@@ -60,7 +61,7 @@ fn the_key_acknowledges_only_the_shown_message_and_then_the_next_is_shown() {
 #[test]
 fn the_node_decides_whether_a_message_alerts() {
     for (alert, bells, is_shown) in [("notify", 1, true), ("show", 0, true), ("none", 0, false)] {
-        let (mut alice, mut frame) = (Alice::with_calls(vec![outage()]), urgent("open", 0));
+        let (mut alice, mut frame) = (with_calls(vec![outage()]), urgent("open", 0));
         frame["messages"][0]["alert"] = json!(alert);
         alice.hear(frame);
         assert_eq!(
@@ -73,7 +74,7 @@ fn the_node_decides_whether_a_message_alerts() {
 
 #[test]
 fn a_pause_silences_urgent_messages_only_for_those_who_want_that() {
-    let mut alice = Alice::with_calls(vec![outage()]);
+    let mut alice = with_calls(vec![outage()]).holding(&["notify", "preferences"]);
     alice.submit("/dnd 1h");
     alice.hear(urgent("open", 0));
     assert_eq!(alice.bells(), 1);
@@ -89,7 +90,7 @@ fn a_pause_silences_urgent_messages_only_for_those_who_want_that() {
 
 #[test]
 fn a_message_becomes_urgent_after_a_lost_connection_and_after_a_restart() {
-    let mut alice = Alice::with_calls(Vec::new());
+    let mut alice = with_calls(Vec::new());
     send(&mut alice);
     let lost = alice.request("urgent").unwrap();
     alice.offline();
@@ -101,7 +102,8 @@ fn a_message_becomes_urgent_after_a_lost_connection_and_after_a_restart() {
     assert_eq!(alice.request("urgent").unwrap()["id"], lost["id"]);
 
     let saved = serde_json::to_string(&alice.state.device).unwrap();
-    let mut alice = Alice::with_calls(Vec::new());
+    let mut alice = with_calls(Vec::new());
+    alice.hold(&["urgent"]);
     alice.state.device = serde_json::from_str(&saved).unwrap();
     alice.wait(1);
     assert_eq!(alice.answer("urgent", urgent("open", 0))["id"], lost["id"]);
@@ -111,7 +113,7 @@ fn a_message_becomes_urgent_after_a_lost_connection_and_after_a_restart() {
 
 #[test]
 fn a_refusal_says_that_the_message_was_sent_all_the_same() {
-    let mut alice = Alice::with_calls(Vec::new());
+    let mut alice = with_calls(Vec::new());
     send(&mut alice);
     alice.refuse("urgent", "forbidden", "guests cannot");
     alice.sees("“@ivo the shop is down” was sent, but is not urgent:");
@@ -122,7 +124,7 @@ fn a_refusal_says_that_the_message_was_sent_all_the_same() {
 
 #[test]
 fn the_message_after_a_refused_one_is_made_urgent_at_once() {
-    let mut alice = Alice::with_calls(Vec::new());
+    let mut alice = with_calls(Vec::new());
     send(&mut alice);
     alice.refuse("urgent", "forbidden", "it names nobody");
     send(&mut alice);
@@ -131,7 +133,7 @@ fn the_message_after_a_refused_one_is_made_urgent_at_once() {
 
 #[test]
 fn an_urgent_text_that_names_nobody_stays_in_the_composer() {
-    let mut alice = Alice::with_calls(Vec::new());
+    let mut alice = with_calls(Vec::new());
     alice.submit("/urgent the shop is down");
     alice.sees("must mention a person");
     assert!(alice.sent_writes().is_empty());

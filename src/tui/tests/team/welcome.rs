@@ -10,7 +10,7 @@ fn acme() -> Value {
 
 #[test]
 fn the_teams_name_heads_the_rooms_and_is_in_the_title() {
-    let mut alice = Alice::in_lobby(Vec::new());
+    let mut alice = in_team(&["lobby"]).holding(&["team"]).started(Vec::new());
     alice.answer("team", acme());
     assert!(alice.screen().starts_with(" Acme"), "{}", alice.screen());
     assert_eq!(alice.state.title, "#lobby · Acme");
@@ -22,7 +22,7 @@ fn the_teams_name_heads_the_rooms_and_is_in_the_title() {
 
 #[test]
 fn the_owners_first_screen_leads_to_rooms_the_invitation_and_notifications() {
-    let mut alice = Alice::connected(&["lobby"]);
+    let mut alice = connected(&["lobby"]).holding(&["set_team", "team_invitation"]);
     alice.state.rank = Rank::Owner;
     alice.hear(with(acme(), "welcome", json!(true)));
     alice.joined("lobby", Vec::new(), false);
@@ -47,7 +47,7 @@ fn the_owners_first_screen_leads_to_rooms_the_invitation_and_notifications() {
 
 #[test]
 fn an_administrator_is_warned_of_an_open_chat_once() {
-    let mut alice = Alice::in_lobby(Vec::new());
+    let mut alice = in_team(&["lobby"]).holding(&["team"]).started(Vec::new());
     alice.answer("team", with(acme(), "exposed", json!(true)));
     alice.hear(with(acme(), "exposed", json!(true)));
     assert_eq!(alice.screen().matches("This chat is open").count(), 1);
@@ -55,8 +55,7 @@ fn an_administrator_is_warned_of_an_open_chat_once() {
 
 #[test]
 fn an_invited_person_who_types_a_full_name_gets_a_proposal_and_keeps_the_full_name() {
-    let mut client = TestClient::new(80, 24);
-    client.has_released_node = false;
+    let mut client = TestClient::new(80, 24).holding(&["profile"]);
     client.state.ticket = Some(TicketCode::parse("K7QF2M4Z").unwrap());
     client.state.ask_name("", "Your name");
     client.submit("Noor Haddad");
@@ -75,7 +74,7 @@ fn an_invited_person_who_types_a_full_name_gets_a_proposal_and_keeps_the_full_na
     let session = serde_json::from_value(session).unwrap();
     let address = "127.0.0.1:9001".to_owned();
     client.client_event(ClientEvent::Online { session, address });
-    let requests = Vec::new();
-    let profile = Alice { client, requests }.request("profile").unwrap();
+
+    let profile = client.request("profile").unwrap();
     assert_eq!(profile["full_name"], "Noor Haddad");
 }

@@ -5,18 +5,16 @@ use crate::model::timeline::WINDOW_ITEMS_MAX;
 
 #[test]
 fn after_reading_on_another_device_the_client_requests_new_unread_counts() {
-    let mut alice = TestClient::in_lobby(80, 24, Vec::new());
-    let re = reconnect(&mut alice);
-    receive_rooms(&mut alice, re, 3, 3);
-    alice.take_effects();
-    alice.receive_frame(ServerFrame::Read(ReadMoved {
-        room: "@dave".to_owned(),
-        since: [(origin(), 2)].into_iter().collect(),
-    }));
-    let re = rooms_request(&mut alice);
-    assert!(re.is_some());
-    receive_rooms(&mut alice, re, 2, 3);
-    assert_eq!(alice.state.rooms[1].unread, 2);
+    for (mut alice, counting) in at_both_nodes() {
+        reconnect(&mut alice, &[1, 2, 3].map(from_dave), 0);
+        alice.take_requests();
+        alice.receive_frame(ServerFrame::Read(ReadMoved {
+            room: "@dave".to_owned(),
+            since: [(origin(), 2)].into_iter().collect(),
+        }));
+        assert!(alice.request(counting).is_some());
+        assert_eq!(alice.state.rooms[1].unread, 2);
+    }
 }
 
 #[test]

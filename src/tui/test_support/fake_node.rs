@@ -1,0 +1,232 @@
+//! A node in memory that serves alice's session. The transcripts in `tests/cases/transcripts/` keep it like the real one.
+
+mod messages;
+mod rooms;
+mod tests;
+mod unread;
+
+use std::collections::{BTreeMap, VecDeque};
+
+use chat_protocol::limits::Limits;
+use chat_protocol::requests::{AnyFrame, AnyRequest};
+use chat_protocol::{Nonce, VersionVector};
+use serde::de::DeserializeOwned;
+use serde_json::{Value, json};
+
+pub use self::messages::page;
+use self::rooms::Room;
+use super::{MORNING, named, uid, with};
+
+/// Milliseconds that the node tells a rate-limited client to wait.
+pub const RETRY_AFTER_MS: u64 = 100;
+
+/// Returns the answer without its `re`, or `null` if the request has none.
+type Handler = fn(&mut FakeNode, &Value) -> Value;
+
+/// The requests that the node knows, each with the fields that it accepts.
+#[rustfmt::skip]
+const REQUESTS: &[(&str, &str, Handler)] = &[
+    ("user_join", "name token", FakeNode::sign_in),
+    ("ping", "", |_, _| json!({"type": "pong", "time": MORNING})),
+    ("stats", "", |_, _| stats()),
+    ("directory", "bounded", |node, _| node.directory()),
+    ("preferences", "room muted favourite", FakeNode::preferences),
+    ("notify", "", |_, _| notify()),
+    ("team", "", |_, _| json!({"type": "team", "rooms": []})),
+    ("groups", "", |_, _| json!({"type": "groups", "groups": []})),
+    ("followed_threads", "unread", |_, _| json!({"type": "followed_threads", "threads": []})),
+    ("urgent_messages", "", |_, _| json!({"type": "urgent_messages", "messages": []})),
+
+    ("join", "room since limit", FakeNode::join),
+    ("leave", "room", FakeNode::leave),
+    ("add_member", "room", FakeNode::add_member),
+    ("who", "room", FakeNode::who),
+    ("away", "on", FakeNode::away),
+    ("typing", "room on", |_, _| Value::Null),
+    ("room_members", "room bounded", FakeNode::room_members),
+    ("rooms", "", |node, request| with(node.list_rooms(request), "type", json!("rooms"))),
+    ("list_rooms", "", FakeNode::list_rooms),
+    ("browse_rooms", "counts bounded", FakeNode::list_rooms),
+
+    ("send", "room nonce after text reply_to", FakeNode::write),
+    ("edit", "room nonce after id text", FakeNode::write),
+    ("delete", "room nonce after id", FakeNode::write),
+    ("react", "room nonce after id emoji on", FakeNode::write),
+    ("topic", "room nonce after topic", FakeNode::write),
+    ("history", "room limit before after since id", FakeNode::history),
+    ("threads", "room ids", FakeNode::threads),
+    ("pins", "room", FakeNode::pins),
+    ("offline_copy", "rooms have since", FakeNode::offline_copy),
+
+    ("unread", "room words ignore", FakeNode::unread),
+    ("read", "room since", FakeNode::read),
+    ("read_up_to", "room id folded", FakeNode::read_up_to),
+    ("read_message", "id", FakeNode::read_message),
+];
+
+#[derive(Clone, Debug, Default)]
+pub struct FakeNode {
+    /// By the name that alice sees, such as `lobby` or `@bob`.
+    pub rooms: BTreeMap<String, Room>,
+    pub people: BTreeMap<String, Person>,
+    /// The frames that the client receives next, in order.
+    pub outgoing: VecDeque<AnyFrame>,
+    /// Whether the node refuses the client's next write, join or leave with a temporary error.
+    pub is_busy: bool,
+    /// Whether the node refuses all extensions, as version 0.2.0 does.
+    pub lacks_extensions: bool,
+    /// Whether the session has asked `unread`, and so gets the notices that came after version 0.2.0.
+    is_watched: bool,
+    stored: VersionVector,
+    /// The answers to alice's writes, which the node repeats if she resends one.
+    written: BTreeMap<Nonce, Value>,
+    favourites: Vec<String>,
+    muted: Vec<String>,
+}
+
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub enum Person {
+    Guest,
+    Member,
+    OfflineMember,
+}
+
+impl FakeNode {
+    /// Opens a connection, and closes the previous one.
+    pub fn connect(&mut self) {
+        self.disconnect();
+        self.tell(json!({"type": "connect", "protocol": 1, "server": "chat/0", "node": "n1", "time": MORNING, "limits": Limits::CURRENT}));
+    }
+
+    pub fn disconnect(&mut self) {
+        for room in self.rooms.values_mut() {
+            room.present.remove("alice");
+        }
+        self.is_watched = false;
+        self.outgoing.clear();
+    }
+
+    /// Queues the answer to alice's request, and the notices that it causes. An unknown request fails the test.
+    pub fn handle_request(&mut self, request: &Value) {
+        let before_notices = self.outgoing.len();
+        let answer = self.refusal(request).unwrap_or_else(|| {
+            let Some(handle) = handler(request) else {
+                panic!("the fake node does not know {request}: add it to `REQUESTS`, or `hold` it");
+            };
+            handle(self, request)
+        });
+        if !answer.is_null() {
+            // A client must accept the answer before and after the notices, so their order alternates.
+            let at = match request["re"].as_i64().is_some_and(|re| re % 2 == 0) {
+                true => before_notices,
+                false => self.outgoing.len(),
+            };
+            let answer = with(answer, "re", request["re"].clone());
+            self.outgoing.insert(at, frame(&answer));
+        }
+    }
+
+    fn refusal(&mut self, request: &Value) -> Option<Value> {
+        if self.lacks_extensions && matches!(parse(request), AnyRequest::Extension(_)) {
+            return Some(error("unknown_type"));
+        }
+        let changes = request["nonce"].is_string() || matches!(kind(request), "join" | "leave");
+        (changes && std::mem::take(&mut self.is_busy)).then(|| {
+            with(
+                error("rate_limited"),
+                "retry_after_ms",
+                json!(RETRY_AFTER_MS),
+            )
+        })
+    }
+
+    fn tell(&mut self, notice: Value) {
+        let notice = frame(&notice);
+        if self.is_watched || matches!(notice, AnyFrame::Released(_)) {
+            self.outgoing.push_back(notice);
+        }
+    }
+
+    fn sign_in(&mut self, _: &Value) -> Value {
+        self.people.insert("alice".to_owned(), Person::Guest);
+        session("alice", "n1")
+    }
+
+    fn directory(&self) -> Value {
+        let people = self.people.iter().map(|(name, person)| {
+            let presence = match person {
+                Person::Guest | Person::Member => "online",
+                Person::OfflineMember => "offline",
+            };
+            let entry = with(named(name), "presence", json!(presence));
+            with(entry, "guest", json!(*person == Person::Guest))
+        });
+        json!({"type": "directory", "people": Value::from_iter(people), "apps": []})
+    }
+
+    fn preferences(&mut self, request: &Value) -> Value {
+        let room = request.get("room").map(|_| self.label(request));
+        for (rooms, on) in [
+            (&mut self.favourites, "favourite"),
+            (&mut self.muted, "muted"),
+        ] {
+            if let (Some(room), Some(on)) = (&room, request[on].as_bool()) {
+                rooms.retain(|other| other != room);
+                rooms.extend(on.then(|| room.clone()));
+            }
+        }
+        let answer = json!({
+            "type": "preferences", "favourites": self.favourites, "muted": self.muted, "bare_names": true,
+            "urgent_when_quiet": true,
+        });
+        if room.is_some() {
+            self.tell(answer.clone());
+        }
+        answer
+    }
+}
+
+fn handler(request: &Value) -> Option<Handler> {
+    let (_, fields, handler) = REQUESTS.iter().find(|row| row.0 == kind(request))?;
+    let is_known = |key: &String| fields.split(' ').chain(["type", "re"]).any(|it| it == key);
+    request
+        .as_object()?
+        .keys()
+        .all(is_known)
+        .then_some(*handler)
+}
+
+/// Returns the answer to a guest's `user_join`.
+pub fn session(name: &str, node: &str) -> Value {
+    json!({"type": "session", "user": name, "uid": uid(name), "guest": true, "role": "user", "token": "token", "node": node})
+}
+
+fn stats() -> Value {
+    let node = json!({"name": "n1", "address": "127.0.0.1:1", "up": true});
+    json!({"type": "stats", "node": "n1", "server": "chat/0", "uptime_s": 0, "nodes": [node]})
+}
+
+fn notify() -> Value {
+    json!({"type": "notify", "words": [], "ignore": [], "stored": false, "levels": {}, "kinds": ["web", "ntfy"], "targets": []})
+}
+
+fn error(code: &str) -> Value {
+    json!({"type": "error", "code": code, "message": code})
+}
+
+pub fn frame(frame: &Value) -> AnyFrame {
+    let line = frame.to_string();
+    AnyFrame::decode(&line).expect(&line)
+}
+
+fn parse(request: &Value) -> AnyRequest {
+    AnyRequest::decode(&request.to_string()).unwrap().1
+}
+
+pub fn kind(request: &Value) -> &str {
+    request["type"].as_str().unwrap()
+}
+
+fn field<T: DeserializeOwned>(request: &Value, name: &str) -> T {
+    T::deserialize(&request[name]).expect(name)
+}
