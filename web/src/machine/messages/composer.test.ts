@@ -253,3 +253,12 @@ test("commands pass over folded replies, ignored people and messages that have n
     draft: expect.stringContaining("m4"),
   });
 });
+
+test("the refusal of a message that the user has discarded does nothing", () => {
+  const client = start();
+  client.node.refuse("send", "forbidden");
+  client.submitText("hi", "n1");
+  client.run(discardEntry, "n1");
+  client.answer();
+  expect([client.outbox(), client.toasts()]).toEqual([[], []]);
+});

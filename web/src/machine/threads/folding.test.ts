@@ -79,3 +79,9 @@ test.each<[string, (room: Room, state: State) => unknown, boolean, number]>([
   expect([isFolded(state, lobby, message), foldThreads(state, lobby).pointers.size]).toEqual([folded, lines]);
   expect(isFolded(state, lobby, { ...message, status: "failed" })).toBe(false);
 });
+
+test("an unread reply that stays in the room needs no line", () => {
+  const { state, lobby } = TestClient.member([wireMessage(1), reply(2, 1, { uid: "alarms" })]);
+  lobby.firstUnread = "alarms.2";
+  expect(foldThreads(state, lobby).pointers.size).toBe(0);
+});
