@@ -2,8 +2,7 @@
 
 import assert from "node:assert/strict";
 
-import { join_as } from "./support/browser.mjs";
-import { stop_clock_while_connecting } from "./support/recorded-clients.mjs";
+import { join_as, stop_clock_while_connecting } from "./support/browser.mjs";
 import { scripted } from "./support/scripted-server.mjs";
 import { test } from "./support/test.mjs";
 

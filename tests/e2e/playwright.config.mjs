@@ -37,15 +37,16 @@ export default {
   workers: BUSY_WORKERS + WAITING_WORKERS,
   reporter: [["dot"], ["./support/slowest-files.mjs"]],
   reportSlowTests: null,
-  // The stories are plain JavaScript, which Babel need not compile.
-  build: { external: ["**/*.mjs"] },
   use: {
     actionTimeout: 30_000,
     navigationTimeout: 30_000,
-    trace: { mode: "retain-on-failure", screenshots: false, snapshots: false },
+    // Animations cost a tenth more processor time, so only the project `quick` has them.
+    reducedMotion: "reduce",
+    // Snapshots of the DOM at each step cost a fifth more processor time. A failure attaches screenshots instead.
+    trace: { mode: "retain-on-failure", screenshots: false, snapshots: process.env.CHAT_E2E_SNAPSHOTS === "1" },
   },
   projects: [
-    { name: "quick", grep: /@quick/, testIgnore: ON_REQUEST, workers: BUSY_WORKERS },
+    { name: "quick", grep: /@quick/, testIgnore: ON_REQUEST, workers: BUSY_WORKERS, use: { reducedMotion: null } },
     { name: "waiting", grepInvert: /@quick/, testMatch: WAITING, workers: WAITING_WORKERS, fullyParallel: true },
     { name: "main", grepInvert: /@quick/, testIgnore: [...WAITING, ...ON_REQUEST], workers: BUSY_WORKERS },
     { name: "released", testDir: "released", workers: 1 },

@@ -5,7 +5,7 @@ import { createRequire } from "node:module";
 import { text } from "node:stream/consumers";
 
 import { press, settings } from "./support/administration.mjs";
-import { room_is_open, say } from "./support/browser.mjs";
+import { room_is_open, say, stop_clock_while_connecting } from "./support/browser.mjs";
 import { account, in_settings } from "./support/page-checks.mjs";
 import { root, until } from "./support/programs.mjs";
 import { push_service } from "./support/push-service.mjs";
@@ -248,6 +248,8 @@ test("a key after an alert prevents the push; a window that is left open reads n
   page.on("request", (request) => sent.push(request.postData() ?? ""));
   const has_sent = (type) => until(`the page sends ${type}`, () => sent.some((frame) => frame.includes(`"type":"${type}"`)));
   await page.clock.install();
+  // The session of a polling page would outlast the page, and keep ann online.
+  await page.addInitScript(stop_clock_while_connecting);
   await page.reload();
   await in_settings(page, is_pushing);
   await room_link(page, "ops").click();

@@ -56,6 +56,18 @@ export async function room_is_open(page) {
   await page.locator("[role=log][aria-busy=false]").waitFor();
 }
 
+/** Runs in the page. On a busy machine, the page would give its first WebSocket up and poll. */
+export function stop_clock_while_connecting() {
+  const [now, Socket, stopped_at] = [Date.now, WebSocket, Date.now()];
+  Date.now = () => stopped_at;
+  globalThis.WebSocket = class extends Socket {
+    constructor(url) {
+      super(url);
+      this.addEventListener("message", () => (Date.now = now));
+    }
+  };
+}
+
 /** Waits until the service worker has saved the page, and returns the worker's scope. */
 export const worker_is_active = (page) =>
   page.evaluate(async () => {

@@ -4,6 +4,8 @@ import { createHash } from "node:crypto";
 import { readFileSync } from "node:fs";
 import { createServer, request } from "node:http";
 
+import { answer_only_team } from "./scripted-server.mjs";
+
 const MAGIC = "258EAFA5-E914-47DA-95CA-C5AB0DC85B11";
 const TEXT = 0x81;
 
@@ -16,9 +18,8 @@ export async function hostile(target) {
   const sockets = new Set();
   const server = createServer((asked, answer) => {
     const { method, url: path } = asked;
-    // The sign-in page asks for the team's name.
     const team = { type: "team", name: "<img src=x onerror=canary()>\u202e", rooms: [] };
-    if (path === "/send") return answer.end(JSON.stringify({ frames: [team] }));
+    if (path === "/send") return answer_only_team(asked, answer, team);
     const options = { host, port, method, path, headers: { ...asked.headers, host: target } };
     const passed = request(options, (given) => {
       answer.writeHead(given.statusCode, given.headers);

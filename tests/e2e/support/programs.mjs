@@ -28,7 +28,8 @@ export const on_path = (...names) =>
 export const COMMAND_TIMEOUT = /** @type {const} */ ({ timeout: 120_000, killSignal: "SIGKILL" });
 
 /** Runs a command of `chat` in this environment, and returns its output. */
-export const run_chat = (words, env) => execFileSync(program("chat"), words, { ...COMMAND_TIMEOUT, env, encoding: "utf8" });
+export const run_chat = (words, env) =>
+  execFileSync(program("chat"), words, { ...COMMAND_TIMEOUT, env, stdio: "pipe", encoding: "utf8" });
 
 /** A story that fails during its set-up has not yet arranged for its programs to end. */
 const children = new Set();

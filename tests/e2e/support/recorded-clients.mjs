@@ -6,7 +6,7 @@ import { connect, createServer } from "node:net";
 import { join } from "node:path";
 import { createInterface } from "node:readline";
 
-import { room_is_open } from "./browser.mjs";
+import { room_is_open, stop_clock_while_connecting } from "./browser.mjs";
 import { DESKTOP, room_link } from "./team.mjs";
 import { terminals } from "./tmux.mjs";
 
@@ -28,18 +28,6 @@ async function cuttable_proxy(target, on_connection = () => {}) {
   const address = `127.0.0.1:${server.address().port}`;
   const cut = () => sockets.forEach((socket) => socket.destroy());
   return { address, cut, close: () => (cut(), server.close()) };
-}
-
-/** Runs in the page. On a busy machine, the page would give its first WebSocket up and poll, which is not recorded. */
-export function stop_clock_while_connecting() {
-  const [now, Socket, stopped_at] = [Date.now, WebSocket, Date.now()];
-  Date.now = () => stopped_at;
-  globalThis.WebSocket = class extends Socket {
-    constructor(url) {
-      super(url);
-      this.addEventListener("message", () => (Date.now = now));
-    }
-  };
 }
 
 /** The browser knows the account and its rooms from an earlier visit. */

@@ -139,8 +139,7 @@ export async function scripted({
   const http = createServer((request, response) => {
     const path = new URL(request.url, "http://page").pathname;
     if (path === "/signon") return response.writeHead(204).end();
-    // The sign-in page asks for the team's name.
-    if (path === "/send") return response.end(JSON.stringify({ frames: [{ type: "team", rooms: [] }] }));
+    if (path === "/send") return answer_only_team(request, response, { type: "team", rooms: [] });
     try {
       const body = readFileSync(join(root, "web/dist", path === "/" ? "index.html" : path));
       const type = TYPES[extname(path === "/" ? ".html" : path)] ?? "text/html";
@@ -207,6 +206,19 @@ export async function scripted({
       http.close();
     },
   };
+}
+
+/**
+ * Answers the sign-in page, which asks for the team's name. It refuses polling, so that a page whose first WebSocket was
+ * too slow tries another.
+ */
+export function answer_only_team(request, response, team) {
+  let body = "";
+  request.on("data", (chunk) => (body += chunk));
+  request.on("end", () => {
+    if (body.includes('"type":"team"')) response.end(JSON.stringify({ frames: [team] }));
+    else response.writeHead(502).end();
+  });
 }
 
 /** Encodes a text as a server's WebSocket frame. */

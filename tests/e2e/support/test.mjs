@@ -43,11 +43,12 @@ export const test = playwright.test.extend({
 
   /** `on_end(close)` calls `close` after the story, in the order of registration. The story's pages close first. */
   on_end: [
-    async ({ browsers }, use) => {
+    async ({ browsers }, use, info) => {
       const contexts = () => browsers.flatMap((browser) => browser.contexts());
       const shared = contexts();
       const closers = [];
       await use((close) => void closers.push(close));
+      if (info.errors.length > 0) await attach_screenshots(info, contexts());
       const own = contexts().filter((context) => !shared.includes(context));
       await Promise.all(own.map((context) => context.close()));
       for (const close of closers) await close();
@@ -55,6 +56,17 @@ export const test = playwright.test.extend({
     { auto: true },
   ],
 });
+
+/** Playwright's own option would also take a screenshot of each page that a passing story closes. */
+async function attach_screenshots(info, contexts) {
+  const pages = contexts.flatMap((context) => context.pages());
+  const attach = async (page, at) => {
+    const body = await page.screenshot({ timeout: 5000 });
+    await info.attach(`page ${at + 1}`, { body, contentType: "image/png" });
+  };
+  // A page that hangs gives none.
+  await Promise.allSettled(pages.map(attach));
+}
 
 async function launch_into(browsers, executable, flags) {
   const browser = await launch(executable, flags);
