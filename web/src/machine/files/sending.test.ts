@@ -80,7 +80,7 @@ test("an edit keeps the links that the user has not removed", () => {
 test("new links are shown and saved, and a refused upload fails the message", () => {
   const client = sendAfter(2 * UPLOAD_FRESH_MS);
   client.now += UPLOAD_FRESH_MS;
-client.run(onUploadRefused, "N1", "too large");
+  client.run(onUploadRefused, "N1", "too large");
   expect(client.run(onUploadedAgain, "N1", [B])).toMatchObject([{ entry: { body: { text: `look\n${B}` } } }]);
   expect(client.messages()).toMatchObject([{ text: `look\n${B}`, problem: "too large" }]);
   client.state.me = BOB;
