@@ -3,6 +3,7 @@
 
 mod imports;
 mod layers;
+mod shared_build;
 
 use std::fs;
 use std::path::{Path, PathBuf};

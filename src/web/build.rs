@@ -66,8 +66,10 @@ fn collect(folder: &Path, files: &mut Vec<PathBuf>) -> io::Result<()> {
 }
 
 fn brotli(bytes: &[u8]) -> io::Result<Vec<u8>> {
+    // The best quality takes nine seconds after each change of the page, which only a server's build should spend.
+    let is_optimised = variable("OPT_LEVEL")? != "0";
     let parameters = brotli::enc::BrotliEncoderParams {
-        quality: 11,
+        quality: if is_optimised { 11 } else { 4 },
         size_hint: bytes.len(),
         ..Default::default()
     };

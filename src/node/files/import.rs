@@ -14,7 +14,7 @@ use chat_protocol::files::{FileId, FileKey};
 use super::incoming::IncomingFile;
 use super::space::Reservation;
 use super::uploads::not_stored;
-use super::{FileKind, Files, images};
+use super::{FileKind, Files};
 use crate::store::Attachments;
 
 /// The file that is arriving on one connection.
@@ -61,9 +61,9 @@ pub fn prepare_import(mut file: File) -> io::Result<(File, FileId)> {
     if let FileKind::Image(format) = FileKind::of(&file)? {
         let clean = tempfile::tempfile()?;
         file.rewind()?;
-        if images::copy_without_metadata(format, &file, &clean)? {
+        if chat_images::copy_without_metadata(format, &file, &clean)? {
             let image = clean.try_clone()?;
-            pixels = catch_unwind(move || images::pixels(image, format)).unwrap_or_default();
+            pixels = catch_unwind(move || chat_images::pixels(image, format)).unwrap_or_default();
         }
         file = clean;
     }

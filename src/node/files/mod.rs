@@ -2,7 +2,7 @@
 //! this module makes the disk agree with it. Who may upload or read a file is decided in `dispatch::files`.
 //!
 //! Reading order: `uploads`, `copying` (to and from peers, over `peers`), `tidying` (what the log says), `reading`,
-//! `images`, `location`, `space`.
+//! `location`, `space`.
 //!
 //! Invariants: A file has its name only when it is whole and on the disk. No byte leaves the node before the file's hash
 //! was checked. Each change of a message's folder holds the lock `usage`, and ends with a look at the log.
@@ -14,7 +14,6 @@
 mod copying;
 mod figures;
 mod following;
-pub mod images;
 mod import;
 mod incoming;
 mod kind;

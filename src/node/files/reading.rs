@@ -10,14 +10,15 @@ use std::time::{Duration, Instant, SystemTime};
 
 use bytes::Bytes;
 use chat_common::lock::lock;
+use chat_images::PreviewPart;
 use chat_protocol::files::FileKey;
 use chat_protocol::{ErrorCode, Refusal};
 use futures_util::stream::{self, BoxStream, StreamExt};
 use tokio::sync::OwnedSemaphorePermit;
 
 use super::tidying::WithoutMessage;
-use super::{FileKind, Files, blocking, images};
-use crate::store::file_folder::{PreviewPart, is_intact, unless_missing};
+use super::{FileKind, Files, blocking};
+use crate::store::file_folder::{is_intact, unless_missing};
 
 /// A preview can be far larger than its image, but not larger than its 800 × 800 pixels of four bytes and its
 /// colour profile.
@@ -114,7 +115,7 @@ impl Files {
                 let _space = self
                     .reserve(PREVIEW_BYTES_MAX)
                     .map_err(|full| io::Error::other(full.message))?;
-                let made = self.decode(move || images::preview(&original.file, format, part));
+                let made = self.decode(move || chat_images::preview(&original.file, format, part));
                 self.save_preview(key.clone(), part, made.await.unwrap_or_default())
                     .await?;
             }

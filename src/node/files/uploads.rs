@@ -16,7 +16,7 @@ use tokio::time::timeout;
 use super::incoming::IncomingFile;
 use super::quota::Uploader;
 use super::space::Reservation;
-use super::{FileKind, Files, images, location};
+use super::{FileKind, Files, location};
 use crate::store::file_folder::Draft;
 
 /// An upload ends if no byte arrives for this long.
@@ -116,7 +116,7 @@ impl Upload {
             let image = draft.read().map_err(not_stored)?;
             pixels = self
                 .files
-                .decode(move || images::pixels(image, format))
+                .decode(move || chat_images::pixels(image, format))
                 .await;
         }
         let key = message.key(draft.id(pixels));
@@ -166,13 +166,15 @@ fn inspect(files: &Files, mut draft: Draft, is_original: bool) -> io::Result<Ins
     let (mut image, mut has_location) = (None, false);
     match FileKind::of(&source)? {
         FileKind::Image(format) if is_original => {
-            image = images::copy_without_metadata(format, source, io::sink())?.then_some(format);
+            image =
+                chat_images::copy_without_metadata(format, source, io::sink())?.then_some(format);
         }
         FileKind::Image(format) => {
             // GIF is copied as it is.
             has_location = format == ImageFormat::Gif && location::find(&source)?.remains;
             draft = files.folder.draft()?;
-            image = images::copy_without_metadata(format, source, &mut draft)?.then_some(format);
+            image =
+                chat_images::copy_without_metadata(format, source, &mut draft)?.then_some(format);
         }
         FileKind::Media(_) | FileKind::Other if !is_original => {
             let finding = location::find(&source)?;

@@ -3,8 +3,8 @@
 use std::fs::File;
 use std::io::Write;
 
-use chat_node::files::{images, location};
-use chat_node::store::file_folder::PreviewPart;
+use chat_images::PreviewPart;
+use chat_node::files::location;
 use image::ImageFormat;
 
 /// With larger images, a run would spend its time in the libraries' loops over pixels.
@@ -14,7 +14,7 @@ pub fn jpeg(input: &[u8]) {
     let size = upload(ImageFormat::Jpeg, input);
     // A preview uses this decoder only from about 30 megapixels on. It has to survive a size that is not the file's.
     let (width, height) = size.map_or((33, 17), |it| (it.0.min(256), it.1.min(256)));
-    if let Some(image) = images::jpeg_averages::decode(&file_with(input), (width, height)) {
+    if let Some(image) = chat_images::jpeg_averages::decode(&file_with(input), (width, height)) {
         assert_eq!(
             (image.width(), image.height()),
             (width.div_ceil(8), height.div_ceil(8))
@@ -51,10 +51,10 @@ fn upload(format: ImageFormat, input: &[u8]) -> Option<(u32, u32)> {
         );
     }
     let file = file_with(input);
-    let (width, height) = images::pixels(file.try_clone().unwrap(), format)?;
+    let (width, height) = chat_images::pixels(file.try_clone().unwrap(), format)?;
     let part = [PreviewPart::Whole, PreviewPart::Top][input.len() % 2];
     if width * height <= PREVIEW_PIXELS_MAX
-        && let Some(preview) = images::preview(&file, format, part)
+        && let Some(preview) = chat_images::preview(&file, format, part)
     {
         image::guess_format(&preview).unwrap();
     }
@@ -64,7 +64,7 @@ fn upload(format: ImageFormat, input: &[u8]) -> Option<(u32, u32)> {
 /// Returns the copy, and whether the image has its end.
 fn without_metadata(format: ImageFormat, input: &[u8]) -> (Vec<u8>, bool) {
     let mut copy = Vec::new();
-    let is_whole = images::copy_without_metadata(format, input, &mut copy).unwrap();
+    let is_whole = chat_images::copy_without_metadata(format, input, &mut copy).unwrap();
     (copy, is_whole)
 }
 

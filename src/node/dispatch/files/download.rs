@@ -4,6 +4,7 @@ use std::sync::Arc;
 use std::time::Duration;
 
 use chat_common::spawn::SpawnBoxed;
+use chat_images::PreviewPart;
 use chat_protocol::files::range::{self, Selection};
 use chat_protocol::files::{FileKey, FileLink};
 use chat_protocol::{ErrorCode, Refusal, RoomKey, RoomRef, Uid};
@@ -18,7 +19,6 @@ use super::{FileRequest, FileResponse, pass, response, set_header};
 use crate::files::{FileKind, OpenFile};
 use crate::shared::Shared;
 use crate::store::Attachments;
-use crate::store::file_folder::PreviewPart;
 
 /// A refusal waits this long and looks again, because the message may be on its way from another node.
 const REFUSAL_DELAY: Duration = Duration::from_secs(1);

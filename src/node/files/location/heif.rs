@@ -4,8 +4,9 @@ use std::collections::HashSet;
 use std::fs::File;
 use std::ops::Range;
 
+use chat_images::bare_exif;
+
 use super::{Blank, Part, READ_BYTES, big_endian, contains, parts, read};
-use crate::files::images::bare_exif;
 
 /// Maximum stretches of the file with metadata. A photo has a few such items, each in one piece.
 const STRETCHES_MAX: usize = 64;

@@ -12,6 +12,7 @@ use std::os::unix::fs::DirBuilderExt;
 use std::path::{Path, PathBuf};
 use std::time::{Duration, SystemTime};
 
+use chat_images::PreviewPart;
 use chat_protocol::VersionVector;
 use chat_protocol::files::{FileId, FileKey, FileMessage};
 use tempfile::NamedTempFile;
@@ -33,14 +34,6 @@ const FREE_INODES_MIN: u64 = 10_000;
 #[derive(Clone, Debug)]
 pub struct FileFolder {
     root: PathBuf,
-}
-
-/// The part of an image that a preview shows.
-#[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub enum PreviewPart {
-    Whole,
-    /// All of a long screenshot would be a thin strip.
-    Top,
 }
 
 /// What the folder has of one message.

@@ -10,10 +10,9 @@ use zune_jpeg::zune_core::options::DecoderOptions;
 use zune_jpeg::{JpegDecoder, JpegScale};
 
 use super::{
-    DECODING_BYTES_MAX, Decoded, PREVIEW_SIDE_MAX, SIDE_MAX, TOP_WIDTH, is_shown, jpeg_averages,
-    top_height,
+    DECODING_BYTES_MAX, Decoded, PREVIEW_SIDE_MAX, PreviewPart, SIDE_MAX, TOP_WIDTH, is_shown,
+    jpeg_averages, top_height,
 };
-use crate::store::file_folder::PreviewPart;
 
 type Decoder<'a> = JpegDecoder<BufReader<&'a File>>;
 

@@ -201,7 +201,7 @@ fn only_orientation(exif: &[u8]) -> Option<Vec<u8>> {
 }
 
 /// Returns Exif data with only an orientation, as a JPEG or a HEIF image has it.
-pub(in crate::files) fn bare_exif(exif: &[u8]) -> Vec<u8> {
+pub fn bare_exif(exif: &[u8]) -> Vec<u8> {
     let bare = only_orientation(exif).unwrap_or_else(|| exif_with(1));
     [JPEG_EXIF, &bare].concat()
 }

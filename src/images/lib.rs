@@ -1,4 +1,7 @@
 //! Measures images, makes their previews, and removes their metadata. All functions block.
+//!
+//! The decoders are generic, so they are compiled with their caller. In a crate of their own, they can be optimised
+//! while the node is not.
 
 mod jpeg;
 pub mod jpeg_averages;
@@ -18,9 +21,7 @@ use image::{
     imageops,
 };
 
-pub(super) use self::metadata::bare_exif;
-pub use self::metadata::copy_without_metadata;
-use crate::store::file_folder::PreviewPart;
+pub use self::metadata::{bare_exif, copy_without_metadata};
 
 /// A larger image is a plain attachment. Phones take photos of up to 200 megapixels.
 const PIXELS_MAX: u64 = 210_000_000;
@@ -44,6 +45,14 @@ const TOP_WIDTH: u32 = 640;
 const PROFILE_BYTES_MAX: usize = 512 << 10;
 
 const PREVIEW_QUALITY: u8 = 80;
+
+/// The part of an image that a preview shows.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub enum PreviewPart {
+    Whole,
+    /// All of a long screenshot would be a thin strip.
+    Top,
+}
 
 /// The first frame of an image, perhaps at a fraction of its size.
 struct Decoded {
