@@ -49,6 +49,7 @@ use std::sync::Arc;
 use std::time::Duration;
 
 use chat_protocol::health::Alarm;
+use futures_util::future::BoxFuture;
 use tokio::time::timeout;
 use tokio_util::task::TaskTracker;
 
@@ -189,7 +190,7 @@ pub trait NodeExt {
         tuning: Tuning,
         nats: Option<&[NatsServer]>,
         features: Features,
-    ) -> impl Future<Output = Result<Node, StartError>> + Send;
+    ) -> BoxFuture<'_, Result<Node, StartError>>;
 
     /// Adds the alarms of a job that runs beside the node. The function must not block.
     fn add_alarms(&self, alarms: impl Fn() -> Vec<Alarm> + Send + Sync + 'static);
@@ -232,28 +233,32 @@ impl NodeExt for Node {
         }
     }
 
-    async fn start_built_in(
+    // The caller's crate would compile an `async fn` again, with all the request handlers that it reaches.
+    #[inline(never)]
+    fn start_built_in(
         config: Config,
         tuning: Tuning,
         nats: Option<&[NatsServer]>,
         features: Features,
-    ) -> Result<Node, StartError> {
-        if practice::is_marked(&config.data) {
-            tracing::warn!("{}", practice::NOTICE);
-            let mut features = features;
-            features.notify.is_off = true;
-            let node = start::start(config, tuning, Alone, features).await?;
-            node.shared.forget_node(ALL_NODES).await;
-            return Ok(node);
-        }
-        let nats = nats.map(|servers| NatsEngine::new(servers, &config));
-        match (config.peer.map(MeshEngine::new), nats) {
-            (Some(mesh), Some(nats)) => {
-                start::start(config, tuning, BothEngines { mesh, nats }, features).await
+    ) -> BoxFuture<'_, Result<Node, StartError>> {
+        Box::pin(async move {
+            if practice::is_marked(&config.data) {
+                tracing::warn!("{}", practice::NOTICE);
+                let mut features = features;
+                features.notify.is_off = true;
+                let node = start::start(config, tuning, Alone, features).await?;
+                node.shared.forget_node(ALL_NODES).await;
+                return Ok(node);
             }
-            (Some(mesh), None) => start::start(config, tuning, mesh, features).await,
-            (None, Some(nats)) => start::start(config, tuning, nats, features).await,
-            (None, None) => start::start(config, tuning, Alone, features).await,
-        }
+            let nats = nats.map(|servers| NatsEngine::new(servers, &config));
+            match (config.peer.map(MeshEngine::new), nats) {
+                (Some(mesh), Some(nats)) => {
+                    start::start(config, tuning, BothEngines { mesh, nats }, features).await
+                }
+                (Some(mesh), None) => start::start(config, tuning, mesh, features).await,
+                (None, Some(nats)) => start::start(config, tuning, nats, features).await,
+                (None, None) => start::start(config, tuning, Alone, features).await,
+            }
+        })
     }
 }

@@ -149,7 +149,18 @@ impl Bridge {
         Bridge::start_with(config, options).await
     }
 
-    async fn launch(
+    // The caller's crate would compile an `async fn` again, with all the tasks that it starts.
+    #[inline(never)]
+    fn launch(
+        config: Config,
+        options: BridgeOptions,
+        features: BridgeFeatures,
+        purpose: Purpose,
+    ) -> BoxFuture<'static, Result<Bridge, StartError>> {
+        Box::pin(Bridge::start_tasks(config, options, features, purpose))
+    }
+
+    async fn start_tasks(
         config: Config,
         options: BridgeOptions,
         features: BridgeFeatures,

@@ -7,6 +7,7 @@ use chat_protocol::admin::ClientZone;
 use chat_protocol::requests::{ExtensionBody, ExtensionFrame, ExtensionRequest, TypedRequest};
 use chat_protocol::text::parse_reason;
 use chat_protocol::{ErrorCode, Re, Refusal, UserName, answer, request};
+use futures_util::future::BoxFuture;
 
 use super::accounts::admin::Admin;
 use super::accounts::{audit, external_members, room_states, second_factor, team, ways_in};
@@ -40,11 +41,24 @@ macro_rules! handlers {
 type Session<'a> = Option<(&'a RequestContext, IpAddr)>;
 
 /// Runs the request. A shell may make those whose handlers need no `context`.
+///
+/// An `async fn` would be compiled with all handlers once for each caller.
+#[inline(never)]
+fn run<'a>(
+    shared: &'a Arc<Shared>,
+    actor: &'a Actor,
+    session: Session<'a>,
+    is_secure: bool,
+    request: ExtensionRequest,
+) -> BoxFuture<'a, Result<ExtensionBody, RequestError>> {
+    Box::pin(run_handler(shared, actor, session, is_secure, request))
+}
+
 #[expect(
     clippy::too_many_lines,
     reason = "only one match lets the compiler find a request without a handler"
 )]
-async fn run(
+async fn run_handler(
     shared: &Arc<Shared>,
     actor: &Actor,
     session: Session<'_>,

@@ -1,10 +1,11 @@
 //! A small pool of connections for reading. Reads never wait for writes.
 
+use std::any::Any;
 use std::path::{Path, PathBuf};
 use std::sync::{Arc, Mutex};
 
 use chat_common::lock::lock;
-use tokio::sync::{Semaphore, oneshot};
+use tokio::sync::Semaphore;
 
 use super::reader::Reader;
 use crate::store::disk::damage::Damage;
@@ -13,6 +14,9 @@ use crate::store::tables::schema;
 
 /// Maximum number of concurrent reads. A higher limit would not help: reads are short, and all use the same disk.
 const READERS_MAX: usize = 4;
+
+type AnyValue = Box<dyn Any + Send>;
+type AnyRead = Box<dyn FnOnce(&Reader) -> Result<AnyValue, StoreError> + Send>;
 
 #[derive(Debug)]
 pub(crate) struct ReaderPool {
@@ -37,24 +41,24 @@ impl ReaderPool {
         self: &Arc<ReaderPool>,
         work: impl FnOnce(&Reader) -> Result<T, StoreError> + Send + 'static,
     ) -> Result<T, StoreError> {
+        // The node has about a hundred kinds of reads. With their types hidden, it has one copy of the code that runs them.
+        let value = self.read_any(Box::new(|reader| Ok(Box::new(work(reader)?))));
+        let value = value.await?.downcast();
+        Ok(*value.expect("the value is that of `work`"))
+    }
+
+    async fn read_any(self: &Arc<ReaderPool>, work: AnyRead) -> Result<AnyValue, StoreError> {
         let permit = self.permits.clone().acquire_owned().await;
         let permit = permit.map_err(|_| StoreError::Closed)?;
         #[cfg(test)]
         let work = crate::store::work_meter::measured(&self.path, work);
         let pool = self.clone();
-        let (answer, answered) = oneshot::channel();
-        // With the closure's type hidden, the compiler makes one copy of tokio's task for all kinds of reads.
-        let job: Box<dyn FnOnce() + Send> = Box::new(move || {
+        let read = tokio::task::spawn_blocking(move || {
             let _permit = permit;
-            let _ = answer.send(pool.run(work));
+            pool.run(work)
         });
-        tokio::task::spawn_blocking(job);
-        let ended = |_| {
-            Err(StoreError::Unavailable(
-                "a read ended without an answer".to_owned(),
-            ))
-        };
-        answered.await.unwrap_or_else(ended)
+        let ended = |_| StoreError::Unavailable("a read ended without an answer".to_owned());
+        read.await.map_err(ended)?
     }
 
     /// Runs `work` on a snapshot of the log, on the calling thread, and blocks this thread.
