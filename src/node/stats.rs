@@ -75,6 +75,7 @@ pub(crate) async fn checkup(shared: &Shared) -> Checkup {
         file_max: files.max,
         keep_free: files.keep_free,
         alarm_delivery: Some(alarm_delivery(shared)),
+        erases_slowly: !crate::store::has_page_access(),
     }
 }
 

@@ -3,7 +3,7 @@
 use std::collections::BTreeMap;
 
 use chat_node::shared::SERVER;
-use chat_protocol::checkup::Checkup;
+use chat_protocol::checkup::{Checkup, SLOW_ERASING, SLOW_ERASING_FIX};
 use chat_protocol::files::ByteSize;
 use chat_protocol::health::{Alarm, AlarmKind, AlarmLevel};
 use chat_protocol::public_url::PublicUrl;
@@ -18,6 +18,13 @@ pub(super) fn check(checkup: &Checkup, url: Option<&PublicUrl>, now: Ts) -> Vec<
     let (has_clocks, has_disk) = (is_reported(Topic::Clocks), is_reported(Topic::Disk));
     findings.extend((!has_clocks).then(|| clocks(checkup)));
     findings.extend(fullest_disk(checkup).filter(|_| !has_disk));
+    if checkup.erases_slowly {
+        findings.push(Finding::warning(
+            Topic::Node,
+            SLOW_ERASING,
+            SLOW_ERASING_FIX,
+        ));
+    }
     findings.extend([versions(checkup), access(checkup, url)]);
     findings.extend(bridges(checkup, url, now));
     findings
@@ -156,6 +163,15 @@ mod tests {
             });
         }
         checkup
+    }
+
+    #[test]
+    fn a_node_without_the_options_for_sqlite_gets_a_warning() {
+        let warning = Finding::warning(Topic::Node, SLOW_ERASING, SLOW_ERASING_FIX);
+        let mut checkup = cluster_of(&[SERVER]);
+        assert!(!check(&checkup, None, Ts(0)).contains(&warning));
+        checkup.erases_slowly = true;
+        assert!(check(&checkup, None, Ts(0)).contains(&warning));
     }
 
     #[test]

@@ -4,9 +4,11 @@ use std::collections::BTreeMap;
 use std::sync::Arc;
 use std::time::{Duration, Instant};
 
+use chat_protocol::checkup::{SLOW_ERASING, SLOW_ERASING_FIX};
 use tokio::time::sleep;
 
 use crate::shared::Shared;
+use crate::store::has_page_access;
 
 /// Time between two searches for work of which no commit tells, such as late messages of an erased person.
 const SWEEP_INTERVAL: Duration = Duration::from_secs(60);
@@ -26,6 +28,9 @@ const WIPE_DELAY: Duration = Duration::from_millis(200);
 
 /// Erases until the node stops.
 pub async fn run(shared: Arc<Shared>) {
+    if !has_page_access() {
+        tracing::warn!("{SLOW_ERASING}; {SLOW_ERASING_FIX}");
+    }
     let both = async { tokio::join!(erase_regularly(&shared), wipe_regularly(&shared)) };
     shared.stop.run_until_cancelled(both).await;
 }

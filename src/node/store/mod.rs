@@ -105,6 +105,7 @@ use writing::writer::{self, COMMITS_WAITING_MAX, QUEUE_MAX, SharedState, WriteRe
 
 pub(crate) use self::disk::damage;
 pub use self::disk::{backup, file_folder, provenance};
+pub(crate) use self::erasing::has_page_access;
 pub use self::writing::{by_hand, clock};
 pub use crate::deprecated_aliases::node::store::*;
 pub use crate::deprecated_aliases::shared_type_names::store::*;

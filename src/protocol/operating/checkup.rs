@@ -27,7 +27,16 @@ pub struct Checkup {
     pub keep_free: u64,
     /// `None` from a node of version 0.4.0 or before.
     pub alarm_delivery: Option<AlarmDelivery>,
+    /// Whether [`SLOW_ERASING`] holds for the node's program. Nodes before version 0.6.0 do not say.
+    #[serde(default)]
+    pub erases_slowly: bool,
 }
+
+/// What the log and `chat doctor` say of a program whose SQLite lacks the project's options, and how to get a better one.
+pub const SLOW_ERASING: &str = "erasing deleted messages will be slow and delay writes, because this program was built \
+                                without the chat's options for SQLite, for example by `cargo install --git`";
+pub const SLOW_ERASING_FIX: &str =
+    "install a package, or run `cargo install --locked --path .` in a clone";
 
 /// Whom the node could notify of an alarm.
 #[derive(Clone, Debug, Default, PartialEq, Serialize, Deserialize)]

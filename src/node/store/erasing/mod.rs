@@ -29,6 +29,7 @@ use rusqlite::{Connection, OptionalExtension};
 
 pub(super) use self::duplicates::{duplicates, remember_duplicate};
 pub(crate) use self::findings::Findings;
+pub(crate) use self::pages::has_page_access;
 pub(super) use self::pages::{can_clean_pages, clean_pages, scan_pages};
 pub(super) use self::unclean_pages::UncleanPages;
 pub(super) use self::wiping::{WalStep, WipeStep, count_wal_clearing, prepare_file};

@@ -5,6 +5,7 @@
 //! copies, but it writes the whole file, and nobody else can write meanwhile.
 
 use std::ops::Range;
+use std::sync::LazyLock;
 
 use rusqlite::{Connection, OptionalExtension, Result};
 
@@ -18,11 +19,19 @@ const LOCK_BYTE: usize = 1 << 30;
 /// An overflow page begins with the number of the next one. From this number on, it could pass for the type of a page.
 const CLEANABLE_PAGES_MAX: u32 = 1 << 25;
 
-/// Returns false if only `VACUUM` can wipe the file. `.cargo/config.toml` asks for the table of pages, but a program that
-/// uses this library builds SQLite with its own options.
+/// Returns whether this program's SQLite can rewrite single pages. `.cargo/config.toml` asks for that, but cargo reads
+/// the file neither for `cargo install --git` nor for a program that uses this library.
+pub(crate) fn has_page_access() -> bool {
+    static HAS_TABLE: LazyLock<bool> = LazyLock::new(|| {
+        Connection::open_in_memory()
+            .is_ok_and(|conn| conn.prepare("SELECT 1 FROM sqlite_dbpage").is_ok())
+    });
+    *HAS_TABLE
+}
+
+/// Returns false if only `VACUUM` can wipe the file.
 pub(in crate::store) fn can_clean_pages(conn: &Connection) -> Result<bool> {
-    let has_table = conn.prepare_cached("SELECT 1 FROM sqlite_dbpage").is_ok();
-    Ok(has_table && pragma(conn, "page_count")? < i64::from(CLEANABLE_PAGES_MAX))
+    Ok(has_page_access() && pragma(conn, "page_count")? < i64::from(CLEANABLE_PAGES_MAX))
 }
 
 /// Returns some pages from `first` on that may be unclean, and the page with which to go on.
