@@ -39,6 +39,17 @@ impl Default for HealthOptions {
 }
 
 impl HealthOptions {
+    /// Returns the time for which one node may notify the owners, before the next one tries.
+    pub(crate) fn turn(&self) -> Duration {
+        self.minute / 4
+    }
+
+    /// Returns how often the alarms are judged: each second, and at least five times in a turn. With fewer ticks, two
+    /// nodes would find that it is their turn at the same moment.
+    pub(crate) fn tick(&self) -> Duration {
+        (self.turn() / 5).min(Duration::from_secs(1))
+    }
+
     pub(crate) fn minute_us(&self) -> i64 {
         self.minute.as_micros() as i64
     }

@@ -27,12 +27,14 @@ async fn next_notice(owner: &mut Client) -> Value {
         .await
 }
 
-/// Waits until every node has had its turn, and checks that none has written.
-async fn assert_nothing_more_is_told(owner: &mut Client) {
+/// Waits until every node has had its turn, and checks that none has written a message beside those `told`. A
+/// message comes again with its id if a late node has stored it too, and clients show it once.
+async fn assert_nothing_more_is_told(owner: &mut Client, told: &[&Value]) {
     sleep(3 * MINUTE).await;
     let frames = owner.drain_frames().await;
+    let is_new = |frame: &Value| told.iter().all(|it| it["id"] != frame["id"]);
     assert!(
-        !frames.iter().any(|it| it["from"] == "alarms"),
+        !frames.iter().any(|it| it["from"] == "alarms" && is_new(it)),
         "{frames:?}"
     );
 }
@@ -60,12 +62,12 @@ async fn the_owners_phone_names_the_dead_node_once_and_then_its_return() {
             .contains("chat machine forget n3"),
         "{notice}"
     );
-    assert_nothing_more_is_told(&mut olga).await;
+    assert_nothing_more_is_told(&mut olga, &[&notice]).await;
 
     let _n3 = joining(&space, "n3", &n1);
     assert!(service.take().await.text.starts_with("Over: node down"));
-    next_notice(&mut olga).await;
-    assert_nothing_more_is_told(&mut olga).await;
+    let end = next_notice(&mut olga).await;
+    assert_nothing_more_is_told(&mut olga, &[&end]).await;
     let conversation = accepted(
         &mut olga,
         json!({"type": "history", "room": notice["room"]}),
@@ -95,7 +97,7 @@ async fn a_setting_turns_the_messages_off() {
     let ([_n1, _n2, n3], mut olga) = three_nodes(&space, &["--alarm-room", "off"]).await;
     n3.kill();
     wait_for_alarms(&mut olga, &["node_down"]).await;
-    assert_nothing_more_is_told(&mut olga).await;
+    assert_nothing_more_is_told(&mut olga, &[]).await;
 }
 
 #[tokio::test(flavor = "multi_thread")]
@@ -108,5 +110,5 @@ async fn a_rolling_restart_tells_nothing() {
         restarted.push(joining(&space, name, &n1));
         wait_for_states(&mut olga, "nodes", &["up"; 3]).await;
     }
-    assert_nothing_more_is_told(&mut olga).await;
+    assert_nothing_more_is_told(&mut olga, &[]).await;
 }

@@ -121,10 +121,12 @@ fn inherit_nodes(shared: &Shared) {
 async fn watch(shared: Arc<Shared>) {
     let (watch, mut ticks) = (&shared.health, interval(TICK));
     ticks.set_missed_tick_behavior(MissedTickBehavior::Delay);
+    let judge_every = watch.options().tick();
     let (mut sent, mut sent_at) = (NodeReport::default(), Instant::now());
     loop {
         tokio::select! {
             () = watch.changed.notified() => {}
+            () = sleep(judge_every), if judge_every < TICK => {}
             _ = ticks.tick() => {
                 let figures = stats::own_figures(&shared);
                 lock(&watch.load).add(&figures, shared.now());

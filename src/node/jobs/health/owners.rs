@@ -41,12 +41,12 @@ pub(super) async fn tell(shared: Arc<Shared>) {
     let (mut backoff, mut retry_at) = (Backoff::new(super::TICK), Instant::now());
     let mut fitness = shared.health.fitness();
     loop {
-        ticks::pause(super::TICK).await;
+        ticks::pause(options.tick()).await;
         if std::mem::replace(&mut fitness, shared.health.fitness()) != fitness {
             retry_at = Instant::now();
         }
         let health = lock(&shared.health.latest).clone();
-        let turns = shared.rota().turns(Order::ByName, options.minute / 4);
+        let turns = shared.rota().turns(Order::ByName, options.turn());
         let notice = lock(&shared.health.record)
             .notices
             .due(&health, turns.map(|it| it.delay));
