@@ -17,4 +17,5 @@ pub mod socket_path;
 pub mod spawn;
 pub mod starttls;
 pub mod text_file;
+pub mod timers;
 pub mod token_chat;

@@ -9,6 +9,7 @@ use std::time::Duration;
 
 use chat_common::spawn::SpawnBoxed;
 use chat_common::starttls::{ClusterKey, KeyCreationError};
+use chat_common::timers::Timers;
 use chat_protocol::Uid;
 use chat_protocol::peer::Incarnation;
 use chat_protocol::register::Preference;
@@ -81,6 +82,7 @@ pub struct Features {
     /// The value of `--team`.
     pub team: Option<String>,
     pub password_min: Option<u8>,
+    pub timers: Timers,
 }
 
 pub(super) async fn start(
@@ -113,6 +115,7 @@ pub(super) async fn start(
         tuning,
         listen,
     });
+    shared.timers.get_or_init(|| features.timers);
     if opened.record.provenance != Provenance::Own {
         shared.files.forget_sent().await;
     }

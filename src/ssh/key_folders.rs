@@ -9,6 +9,7 @@ use std::time::{Duration, SystemTime};
 
 use chat_common::lock::lock;
 use chat_common::private_file::{self, OnDisk};
+use chat_common::timers::Timer;
 use chat_gateway::Gateway;
 use chat_protocol::Uid;
 use chat_protocol::bridge::ssh_session::{KeyFingerprint, OWNER_FILE, TOKEN_FILE};
@@ -24,7 +25,7 @@ const UNUSED_MAX: Duration = Duration::from_secs(30 * 24 * 60 * 60);
 const SWEEP_EVERY: Duration = Duration::from_secs(60 * 60);
 
 /// Pause between two questions for erased users.
-const ERASED_EVERY: Duration = Duration::from_secs(15);
+const ERASED_EVERY: Timer = Timer("ssh-erased-users", Duration::from_secs(15));
 
 /// A folder's time of modification says when it was last used.
 #[derive(Debug)]
@@ -123,7 +124,7 @@ impl KeyFolders {
     pub(super) async fn follow_erasures(self: Arc<Self>, gateway: Arc<Gateway>) {
         let mut known = String::new();
         loop {
-            tokio::time::sleep(ERASED_EVERY).await;
+            tokio::time::sleep(ERASED_EVERY.get()).await;
             let Some(erased) = gateway.erased_users(known.clone()).await else {
                 continue;
             };

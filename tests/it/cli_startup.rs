@@ -37,6 +37,36 @@ fn an_option_beats_the_variable_that_beats_the_file_that_beats_the_default() {
 }
 
 #[test]
+fn each_unoptimised_server_says_so_in_one_line_on_standard_error() {
+    let port = crate::support::reusable_address().port().to_string();
+    for (program, arguments) in [
+        ("chat-node", &FREE_PORTS[..]),
+        (
+            "chat-web",
+            &[
+                "--listen",
+                "127.0.0.1:0",
+                "--node",
+                &format!("127.0.0.1:{port}"),
+            ],
+        ),
+        ("chat", &["up", "--ports", "0", "--web", "127.0.0.1:0"]),
+    ] {
+        let space = Workspace::new();
+        let mut command = space.command(program, &[arguments, &["--ready-fd", "1"]].concat());
+        command.stderr(std::fs::File::create(space.path("log")).unwrap());
+        crate::programs::RunningProgram::new(&mut command).stop();
+        let log = std::fs::read_to_string(space.path("log")).unwrap();
+        let expected = usize::from(cfg!(debug_assertions));
+        assert_eq!(
+            log.matches("unoptimised").count(),
+            expected,
+            "{program}: {log}"
+        );
+    }
+}
+
+#[test]
 fn every_program_reports_the_line_and_key_of_a_wrong_setting() {
     let space = Workspace::new();
     let file = space.path("broken.toml");

@@ -6,6 +6,7 @@ use std::time::Duration;
 
 use chat::node::config::PeerPort;
 use chat::node::{Config, Node, StartError, Tuning};
+use chat_common::timers::Timers;
 use serde_json::{Value, json};
 use tempfile::TempDir;
 use tokio::time::{sleep, timeout};
@@ -15,6 +16,9 @@ use crate::support::{self, Client, DEADLINE, test_secret};
 /// Port 0, for which the system chooses a free port.
 const ANY_PORT: SocketAddr =
     SocketAddr::new(std::net::IpAddr::V4(std::net::Ipv4Addr::LOCALHOST), 0);
+
+/// On a busy machine, the second copy of a message can take longer than an acknowledgement usually waits.
+const TIMERS: Timers = Timers("extra-copies-wait=2000,webhook-takeover=4000");
 
 /// A node that other nodes can link to.
 pub struct ClusterNode {
@@ -62,7 +66,9 @@ impl ClusterNode {
         tuning: Tuning,
     ) -> ClusterNode {
         let config = config(&folder, name, secret, peer, join);
-        let node = Node::start_tuned(config, tuning).await.unwrap();
+        let node = support::start_with_timers(config, tuning, TIMERS, None)
+            .await
+            .unwrap();
         ClusterNode {
             node,
             folder,

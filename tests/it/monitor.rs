@@ -266,10 +266,10 @@ fn the_monitor_asks_again_a_second_after_a_rate_limit_error() {
 
 #[test]
 fn the_monitor_says_why_it_received_no_statistics_in_time() {
-    let space = Workspace::new();
+    let space = Workspace::with_timers("monitor-once=5000");
     let (address, asked) = fake_node(&[RATE_LIMITED]);
     let ended = space.run("chat-tui", &["--node", &address, "--monitor", "--once"]);
     ended.assert_error(1, &["no statistics in time", "n1: too many questions"]);
     let asked = asked.load(Ordering::SeqCst);
-    assert!((5..=16).contains(&asked), "asked {asked} times in 15 s");
+    assert!((2..=6).contains(&asked), "asked {asked} times in 5 s");
 }

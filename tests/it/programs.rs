@@ -6,6 +6,7 @@ use std::process::{Child, ChildStdout, Command, ExitStatus, Output, Stdio};
 use std::sync::mpsc::{Receiver, sync_channel};
 use std::time::{Duration, Instant};
 
+use chat_common::timers;
 use serde_json::Value;
 use tempfile::TempDir;
 
@@ -18,12 +19,19 @@ const LINES_MAX: usize = 10_000;
 /// A folder for the settings and data of one user.
 pub struct Workspace {
     pub folder: TempDir,
+    timers: &'static str,
 }
 
 impl Workspace {
     pub fn new() -> Workspace {
+        Workspace::with_timers("")
+    }
+
+    /// Its programs run with these [`timers::Timers`].
+    pub fn with_timers(timers: &'static str) -> Workspace {
         Workspace {
             folder: tempfile::tempdir().unwrap(),
+            timers,
         }
     }
 
@@ -48,6 +56,7 @@ impl Workspace {
             .env("HOME", self.folder.path())
             .env("USER", "alice")
             .env("TZ", "UTC")
+            .env(timers::VARIABLE, self.timers)
             .stdin(Stdio::null())
             .stdout(Stdio::piped())
             .stderr(Stdio::piped());

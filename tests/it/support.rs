@@ -1,16 +1,20 @@
 //! Test helpers: a node on a free port with a temporary data folder, and a client that sends and reads JSON lines.
 
 use std::collections::VecDeque;
+use std::fs::File;
 use std::net::SocketAddr;
 use std::ops::Range;
-use std::sync::LazyLock;
-use std::sync::atomic::{AtomicU32, Ordering};
+use std::os::unix::fs::FileExt;
+use std::path::Path;
 use std::time::Duration;
 
+use chat::node::cluster::nats::NatsServer;
 use chat::node::store::NewEvent;
-use chat::node::{Config, Node, Tuning};
+use chat::node::{Config, Node, StartError, Tuning};
 use chat::protocol::cluster_secret::Secret;
 use chat::protocol::{Body, Nonce, RoomKey, RoomName, Text, Uid, UserName};
+use chat_common::timers::Timers;
+use chat_node::{Features, NodeExt};
 use serde_json::{Value, json};
 use tempfile::TempDir;
 use tokio::io::{AsyncBufReadExt, AsyncWriteExt, BufReader};
@@ -37,9 +41,12 @@ pub fn test_secret(letter: u8) -> Secret {
 
 /// Returns [`test_secret`] as a text, for a node in another process.
 pub fn test_secret_text(letter: u8) -> String {
-    // Every test has a thread of its own.
-    let test = std::thread::current().id();
-    format!("{}-{test:?}", char::from(letter).to_string().repeat(32))
+    // Every test has its own process under cargo-nextest, and its own thread under `cargo test`.
+    let (process, thread) = (std::process::id(), std::thread::current().id());
+    format!(
+        "{}-{process}-{thread:?}",
+        char::from(letter).to_string().repeat(32)
+    )
 }
 
 pub fn config(folder: &TempDir) -> Config {
@@ -54,6 +61,22 @@ pub fn config(folder: &TempDir) -> Config {
         secret: test_secret(b's'),
         rate: 0,
     }
+}
+
+/// With these, an acknowledgement waits long enough for the second copy on a busy machine too.
+pub const AWAITING_COPIES: Timers = Timers("extra-copies-wait=2000");
+
+pub async fn start_with_timers(
+    config: Config,
+    tuning: Tuning,
+    timers: Timers,
+    nats: Option<&[NatsServer]>,
+) -> Result<Node, StartError> {
+    let features = Features {
+        timers,
+        ..Features::default()
+    };
+    Node::start_built_in(config, tuning, nats, features).await
 }
 
 impl TestNode {
@@ -123,12 +146,17 @@ impl TestNode {
 /// Otherwise another test, or a client that tries to reach the stopped node, could get this port while the node is
 /// down. The ports are handed out in turn, because a port looks free until its test has bound it.
 pub fn reusable_address() -> SocketAddr {
-    const PORTS: u32 = 22_000;
-    static NEXT: LazyLock<AtomicU32> =
-        LazyLock::new(|| AtomicU32::new(getrandom::u32().unwrap() % PORTS));
+    const PORTS: u16 = 22_000;
+    let (counter, mut last) = (lock_among_tests("last-port"), [0; 2]);
+    if counter.read_exact_at(&mut last, 0).is_err() {
+        // The tests of another checkout should not begin at the same port.
+        getrandom::fill(&mut last).unwrap();
+    }
+    let mut number = u16::from_le_bytes(last);
     loop {
-        let port = 10_000 + NEXT.fetch_add(1, Ordering::Relaxed) % PORTS;
-        let address = SocketAddr::from(([127, 0, 0, 1], u16::try_from(port).unwrap()));
+        number = number % PORTS + 1;
+        counter.write_all_at(&number.to_le_bytes(), 0).unwrap();
+        let address = SocketAddr::from(([127, 0, 0, 1], 10_000 + number));
         // The probe does not listen, because a process that another test forks meanwhile keeps it open for a moment.
         let probe = tokio::net::TcpSocket::new_v4().unwrap();
         probe.set_reuseaddr(true).unwrap();
@@ -136,6 +164,20 @@ pub fn reusable_address() -> SocketAddr {
             return address;
         }
     }
+}
+
+/// Locks a file until it is dropped. Unlike a static mutex, this also holds where each test has its own process.
+pub fn lock_among_tests(name: &str) -> File {
+    let path = Path::new(env!("CARGO_TARGET_TMPDIR")).join(name);
+    let file = File::options()
+        .read(true)
+        .write(true)
+        .create(true)
+        .truncate(false)
+        .open(path)
+        .unwrap();
+    file.lock().unwrap();
+    file
 }
 
 /// Writes messages with these numbers directly into a node's store, far faster than a client could send them.

@@ -16,6 +16,7 @@ mod survival;
 use std::path::PathBuf;
 use std::time::Duration;
 
+use chat_common::timers::Timer;
 use chat_protocol::checkup::Checkup;
 use chat_protocol::health::{Alarm, RecentLoad, released};
 use chat_protocol::public_url::PublicUrl;
@@ -32,7 +33,7 @@ use super::process::how_to_run;
 const DAY_US: i64 = 24 * 60 * 60 * 1_000_000;
 
 /// How long the node may take. It waits a moment for the other nodes, but never for its disk.
-const NODE_WAIT: Duration = Duration::from_secs(10);
+const NODE_WAIT: Timer = Timer("doctor-node", Duration::from_secs(10));
 
 /// How long reading a few small files may take.
 const DISK_WAIT: Duration = Duration::from_secs(5);
@@ -131,9 +132,9 @@ async fn ask_node(data: Option<PathBuf>, now: Ts) -> Result<(PathBuf, Checkup), 
         node.map(|node| (data, node))
     });
     let (data, mut node) = found.await.ok_or_else(|| failure(DISK_HANGS))??;
-    let mut checkup = timeout(NODE_WAIT, node.checkup())
+    let mut checkup = timeout(NODE_WAIT.get(), node.checkup())
         .await
-        .map_err(|_| failure(no_answer(NODE_WAIT)))??;
+        .map_err(|_| failure(no_answer(NODE_WAIT.get())))??;
     let stats = &checkup.stats;
     (checkup.health).get_or_insert_with(|| released::health(stats, |_| RecentLoad::default(), now));
     Ok((data, checkup))

@@ -12,3 +12,16 @@ pub(super) mod tui;
 pub(super) mod tui_state;
 pub(super) mod up;
 pub(super) mod web;
+
+use std::io::Write;
+
+/// Keeps people from judging the chat's speed by `cargo run`, or serving a team with that build.
+fn warn_if_unoptimised() {
+    if cfg!(debug_assertions) {
+        // Ignores errors, because standard error may be closed.
+        let _ = writeln!(
+            std::io::stderr(),
+            "This build is unoptimised: fine for a trial, but for a team use ./package or cargo run --release."
+        );
+    }
+}

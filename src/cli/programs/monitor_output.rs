@@ -3,6 +3,7 @@
 use std::time::Duration;
 
 use chat_client::ClientEvent;
+use chat_common::timers::Timer;
 use chat_protocol::{Re, ServerFrame, Ts};
 use chat_tui::ClusterExt;
 use chat_tui::monitor::cluster::Cluster;
@@ -30,14 +31,14 @@ const RETRY_DELAY_MIN: Duration = Duration::from_millis(UPDATE_INTERVAL_MS);
 const RETRY_DELAY_MAX: Duration = Duration::from_secs(3600);
 
 /// The time limit for connecting and receiving [`ONCE_UPDATES`] updates.
-const ONCE_TIMEOUT: Duration = Duration::from_secs(15);
+const ONCE_TIMEOUT: Timer = Timer("monitor-once", Duration::from_secs(15));
 
 pub(crate) async fn run(args: &Tui) -> Result<(), ExitError> {
     let mut script = ScriptClient::connect(PROGRAM, &args.person, SignIn::Admin).await?;
     let watched = if args.once {
         let mut refused = None;
         let watching = print_updates(&mut script, args, &mut refused);
-        let watched = timeout(ONCE_TIMEOUT, watching).await;
+        let watched = timeout(ONCE_TIMEOUT.get(), watching).await;
         watched.unwrap_or_else(|_| Err(timeout_error(refused)))
     } else {
         print_updates(&mut script, args, &mut None).await

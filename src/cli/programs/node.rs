@@ -79,6 +79,7 @@ pub(crate) async fn run(
         health: all.health.options(),
         team: all.team.team.clone(),
         password_min: all.team.password_min,
+        ..Features::default()
     };
     let nodes = start_nodes(configs, &nats, features, source).await?;
     let figures = match args.metrics {
@@ -97,6 +98,7 @@ pub(crate) async fn run(
         metrics: figures.as_ref().map(|figures| figures.address),
         ..ServingInfo::default()
     })?;
+    super::warn_if_unoptimised();
     let notices = futures_util::future::join3(
         back_up_nightly(&all.health, &nodes),
         warn_join_port(&args.join, &nodes),

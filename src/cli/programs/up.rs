@@ -22,6 +22,7 @@ fn features(options: &FileOptions) -> Features {
         health: options.up_health.options(),
         team: options.up_team.team.clone(),
         password_min: options.up_team.password_min,
+        ..Features::default()
     }
 }
 
@@ -97,6 +98,7 @@ pub(crate) async fn run(
         metrics: None,
         entrances: bridge.iter().flat_map(entrance_addresses).collect(),
     })?;
+    super::warn_if_unoptimised();
     stop.run_until_cancelled(node::back_up_nightly(&newer.up_health, &nodes))
         .await;
     stop.cancelled().await;

@@ -37,6 +37,7 @@ pub(crate) async fn run(all: &AnyWeb, ready: ReadyNotifier) -> Result<(), ExitEr
         metrics: None,
         entrances: entrance_addresses(&bridge),
     })?;
+    super::warn_if_unoptimised();
     tokio::select! {
         () = stop.cancelled() => {}
         _ = futures_util::future::join(warning, save_cluster_nodes(bridge.cluster())) => {}

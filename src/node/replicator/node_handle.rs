@@ -10,7 +10,9 @@
 use std::collections::BTreeMap;
 use std::net::SocketAddr;
 use std::sync::Arc;
+use std::time::Duration;
 
+use chat_common::timers::Timer;
 use chat_protocol::fact::Fact;
 use chat_protocol::health::Alarm;
 use chat_protocol::peer::Incarnation;
@@ -101,6 +103,12 @@ impl NodeHandle {
     /// acknowledged.
     pub fn copies_wanted(&self) -> u32 {
         self.shared.config.copies
+    }
+
+    /// Returns how much longer than usual an acknowledgement waits for these copies; zero except in tests.
+    pub(crate) fn extra_copies_wait(&self) -> Duration {
+        self.shared
+            .timer(Timer("extra-copies-wait", Duration::ZERO))
     }
 
     /// Returns the node's clock. The engine must regularly measure each reachable node's clock offset: that node's

@@ -3,6 +3,7 @@
 use std::time::Duration;
 
 use chat_common::listen::VANISHED_AFTER;
+use chat_common::timers::Timer;
 use chat_protocol::limits::ADDRESS_CONNECTIONS_MAX;
 
 use crate::online::presence::NODE_SILENT_US_MAX;
@@ -46,5 +47,12 @@ impl Default for Tuning {
             clock_error_us: 0,
             shares_loopback: false,
         }
+    }
+}
+
+impl super::Shared {
+    /// Returns the length of a wait that tests can change, and that the public [`Tuning`] lacks.
+    pub(crate) fn timer(&self, timer: Timer) -> Duration {
+        self.timers.get().copied().unwrap_or_default().get(timer)
     }
 }

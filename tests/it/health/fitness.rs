@@ -28,7 +28,7 @@ async fn wait_for_ready(web: SocketAddr, status: u16, fitness: &str) {
 
 #[tokio::test(flavor = "multi_thread")]
 async fn a_bridge_leaves_a_hung_disk_with_the_waiting_message_and_does_not_come_back() {
-    let space = Workspace::new();
+    let space = Workspace::with_timers("disk-stalled=2500");
     let (n1, disk) = SickDisk::node(&space, "n1", &SHORT_WAITS);
     let n2 = joining(&space, "n2", &n1);
     let mut olga = same_person(&n2, &person(&space, &n1, "olga", "owner").await).await;

@@ -8,6 +8,7 @@ use std::path::PathBuf;
 use std::time::Duration;
 
 use chat::node::{Config, Node, StartError, Tuning};
+use chat_common::timers::Timers;
 use futures_util::future::join_all;
 use serde_json::{Value, json};
 use tempfile::TempDir;
@@ -23,6 +24,7 @@ pub trait EngineUnderTest {
         &self,
         config: Config,
         tuning: Tuning,
+        timers: Timers,
         others: &[&Node],
     ) -> impl Future<Output = Result<Node, StartError>>;
 
@@ -51,6 +53,7 @@ pub trait EngineUnderTest {
 pub struct Cluster<G> {
     engine: G,
     tuning: Tuning,
+    timers: Timers,
     members: BTreeMap<&'static str, NodeSlot>,
 }
 
@@ -74,9 +77,30 @@ impl<G: EngineUnderTest> Cluster<G> {
         tuning: Tuning,
         names: &[&'static str],
     ) -> Cluster<G> {
+        Cluster::start_with(engine, tuning, Timers::default(), names).await
+    }
+
+    /// Starts linked nodes, for a test that expects two copies of each message.
+    pub async fn start_awaiting_copies(engine: G, names: &[&'static str]) -> Cluster<G> {
+        Cluster::start_with(
+            engine,
+            Tuning::default(),
+            crate::support::AWAITING_COPIES,
+            names,
+        )
+        .await
+    }
+
+    async fn start_with(
+        engine: G,
+        tuning: Tuning,
+        timers: Timers,
+        names: &[&'static str],
+    ) -> Cluster<G> {
         let mut cluster = Cluster {
             engine,
             tuning,
+            timers,
             members: BTreeMap::new(),
         };
         for name in names {
@@ -96,7 +120,7 @@ impl<G: EngineUnderTest> Cluster<G> {
             .collect();
         let node = self
             .engine
-            .start(config, self.tuning, &others)
+            .start(config, self.tuning, self.timers, &others)
             .await
             .unwrap();
         member.listen = node.listen;

@@ -13,11 +13,13 @@ mod replicator;
 use std::collections::{BTreeMap, BTreeSet};
 use std::sync::atomic::{AtomicU64, Ordering};
 use std::sync::{Arc, Mutex, MutexGuard};
+use std::time::Duration;
 
 use chat::node::replicator::{Engine, EngineError, NodeHandle, Replicator, Typist};
 use chat::node::{Config, Node, StartError, Tuning};
 use chat::protocol::presence::{PresenceChanges, PresenceSnapshot};
 use chat::protocol::{Event, Origin, Ts};
+use chat_common::timers::{Timer, Timers};
 use tokio::sync::{mpsc, watch};
 
 pub use self::fault::Fault;
@@ -46,6 +48,7 @@ struct Shared {
 #[derive(Default)]
 struct EngineState {
     nodes: BTreeMap<String, NodeEntry>,
+    extra_copies_wait: Duration,
     /// The pairs of nodes whose link is cut. Each pair is sorted by name.
     cut_links: BTreeSet<(String, String)>,
 }
@@ -208,14 +211,28 @@ impl Engine for InMemoryEngine {
 }
 
 impl EngineUnderTest for InMemoryEngine {
-    async fn start(&self, config: Config, tuning: Tuning, _: &[&Node]) -> Result<Node, StartError> {
+    async fn start(
+        &self,
+        config: Config,
+        tuning: Tuning,
+        timers: Timers,
+        _: &[&Node],
+    ) -> Result<Node, StartError> {
+        self.state().extra_copies_wait = timers.get(Timer("extra-copies-wait", Duration::ZERO));
         Node::start_with(config, tuning, self.clone()).await
     }
 
     /// Tries to start a second node with the same name, which the engine refuses.
     async fn refused(&self, config: Config, other: &Node) -> Result<Node, StartError> {
         let name = other.name.clone();
-        EngineUnderTest::start(self, Config { name, ..config }, Tuning::default(), &[]).await
+        EngineUnderTest::start(
+            self,
+            Config { name, ..config },
+            Tuning::default(),
+            Timers::default(),
+            &[],
+        )
+        .await
     }
 
     fn cut(&self, one: &Node, other: &Node) {

@@ -6,8 +6,10 @@ use std::sync::Mutex;
 
 use chat::node::config::PeerPort;
 use chat::node::{Config, Node, StartError, Tuning};
+use chat_common::timers::Timers;
 
 use super::harness::EngineUnderTest;
+use crate::support::start_with_timers;
 
 /// Starts nodes with the mesh. It remembers their peer ports, so that a restarted node keeps its port.
 #[derive(Default)]
@@ -20,6 +22,7 @@ impl EngineUnderTest for MeshUnderTest {
         &self,
         config: Config,
         tuning: Tuning,
+        timers: Timers,
         others: &[&Node],
     ) -> Result<Node, StartError> {
         let name = config.name.clone();
@@ -34,7 +37,7 @@ impl EngineUnderTest for MeshUnderTest {
             join: join.collect(),
             ..config
         };
-        let node = Node::start_tuned(config, tuning).await?;
+        let node = start_with_timers(config, tuning, timers, None).await?;
         self.peer_addresses
             .lock()
             .unwrap()

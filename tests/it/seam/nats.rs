@@ -4,10 +4,12 @@ use std::collections::BTreeMap;
 use std::sync::{Arc, Mutex};
 
 use chat::node::{Config, Node, StartError, Tuning};
+use chat_common::timers::Timers;
 
 use super::harness::EngineUnderTest;
 use crate::nats::relay::NatsRelay;
 use crate::nats::servers::NatsServers;
+use crate::support::start_with_timers;
 
 /// Clones share the servers.
 #[derive(Clone)]
@@ -38,7 +40,13 @@ impl NatsUnderTest {
 }
 
 impl EngineUnderTest for NatsUnderTest {
-    async fn start(&self, config: Config, tuning: Tuning, _: &[&Node]) -> Result<Node, StartError> {
+    async fn start(
+        &self,
+        config: Config,
+        tuning: Tuning,
+        timers: Timers,
+        _: &[&Node],
+    ) -> Result<Node, StartError> {
         let number: usize = config.name[1..].parse().unwrap();
         let relay = NatsRelay::start(self.servers.address(number - 1)).await;
         let server = relay.server();
@@ -47,7 +55,7 @@ impl EngineUnderTest for NatsUnderTest {
             .unwrap()
             .insert(config.name.clone(), relay);
         let copies = self.copies;
-        Node::start_on_nats(Config { copies, ..config }, tuning, &[server]).await
+        start_with_timers(Config { copies, ..config }, tuning, timers, Some(&[server])).await
     }
 
     /// Tries to start a node with a wrong password.

@@ -58,7 +58,7 @@ fn missing_and_stale_records_are_named() {
 
 #[test]
 fn a_frozen_node_is_a_problem() {
-    let space = Workspace::new();
+    let space = Workspace::with_timers("doctor-node=1000");
     let mut node = space.node("n1", &[]);
     node.signal("-STOP");
     assert!(crate::doctor::finding(&space, &[], "problem", "node").contains("frozen"));

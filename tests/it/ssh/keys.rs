@@ -10,6 +10,7 @@ use crate::access::Authenticator;
 use crate::cluster::wait_until;
 use crate::moderation::at_shell;
 use crate::people_support::{PASSWORD, accepted, data, ranked};
+use crate::programs::Workspace;
 use crate::support::{Client, TestNode};
 
 async fn ssh_device(member: &mut Client) -> Value {
@@ -176,7 +177,9 @@ async fn a_password_needs_a_code_and_a_remembered_key_does_not() {
 
 #[tokio::test(flavor = "multi_thread")]
 async fn erasing_a_person_removes_their_drafts_from_the_bridge() {
-    let (node, bridge) = node_and_bridge().await;
+    let node = TestNode::start().await;
+    let space = Workspace::with_timers("ssh-erased-users=200");
+    let bridge = SshBridge::start_in(space, &[node.node.listen], &[]);
     let _member = ranked(&node, "alice", "member").await;
     quit(Person::new("alice", &bridge).await.sign_in(&bridge, true));
     assert_eq!(bridge.key_folders(), 1);

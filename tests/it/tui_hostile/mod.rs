@@ -199,8 +199,7 @@ fn stats() -> Value {
 /// Divides the payloads among threads, for one test at a time. Linux gives each terminal's session as much processor time
 /// as the whole test program, so two dozen busy terminals would starve the nodes of other tests past their deadlines.
 fn share_payloads(payloads: &[Payload], threads: usize, work: impl Fn(&[Payload]) + Sync) {
-    static TURN: std::sync::Mutex<()> = std::sync::Mutex::new(());
-    let _turn = TURN.lock();
+    let _turn = crate::support::lock_among_tests("hostile-terminals");
     std::thread::scope(|scope| {
         for some in payloads.chunks(payloads.len().div_ceil(threads)) {
             scope.spawn(|| work(some));

@@ -105,6 +105,7 @@ impl Driver {
         tasks: TaskTracker,
     ) -> Driver {
         let mut core = Replication::new(node.origin(), node.held(), node.copies_wanted());
+        core.set_copies_wait(COPIES_WAIT + node.extra_copies_wait());
         if let Some(every) = node.tuning().compare_every {
             core = core.comparing_every(every);
         }
@@ -332,7 +333,9 @@ impl Driver {
                 let effects = self.core.written(now, &events);
                 self.apply_effects(now, effects);
             }
-            MeshInput::Copies(request) => self.answer_copies(now, now + COPIES_WAIT, request),
+            MeshInput::Copies(request) => {
+                self.answer_copies(now, now + self.core.copies_wait(), request)
+            }
             MeshInput::Hashed { piece, of, hash } => {
                 let effects = self.core.hashed(piece, of, hash);
                 self.apply_effects(now, effects);

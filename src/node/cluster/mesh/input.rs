@@ -3,6 +3,7 @@
 
 use std::sync::Arc;
 use std::sync::atomic::{AtomicBool, AtomicUsize, Ordering};
+use std::time::Duration;
 
 use chat_protocol::peer::PeerFrame;
 use chat_protocol::presence::PresenceChanges;
@@ -11,7 +12,7 @@ use chat_protocol::{Event, Origin, Seq};
 use tokio::sync::{mpsc, oneshot};
 
 use crate::cluster::replication::LinkId;
-use crate::replicator::{COPIES_WAIT_MAX, Later, Typist};
+use crate::replicator::{Later, Typist};
 
 /// Maximum number of inputs in the queue of the driver, the task that runs the replication.
 const INPUTS_MAX: usize = 4096;
@@ -118,8 +119,8 @@ impl InputSender {
     }
 
     /// Returns how many nodes have stored an event. The node needs this number to answer a client that has sent the
-    /// same write again. Waits until enough nodes have the event, for `COPIES_WAIT_MAX` at most.
-    pub fn request_copies(&self, origin: Origin, seq: Seq) -> Later<u32> {
+    /// same write again. Waits until enough nodes have the event, for `wait_max` at most.
+    pub fn request_copies(&self, origin: Origin, seq: Seq, wait_max: Duration) -> Later<u32> {
         let inputs = self.clone();
         Box::pin(async move {
             let (reply, answer) = oneshot::channel();
@@ -128,7 +129,7 @@ impl InputSender {
                 inputs.send(ask).await;
                 answer.await
             };
-            match tokio::time::timeout(COPIES_WAIT_MAX, asked).await {
+            match tokio::time::timeout(wait_max, asked).await {
                 Ok(Ok(copies)) => copies,
                 Ok(Err(_)) | Err(_) => 1,
             }

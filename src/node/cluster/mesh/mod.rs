@@ -90,6 +90,7 @@ pub struct Mesh {
     inputs: InputSender,
     nodes: Arc<Mutex<KnownNodes>>,
     acks: Arc<Acks>,
+    copies_wait_max: Duration,
     clock: Arc<NodeClock>,
     links: Links,
     /// The address for connections from other nodes.
@@ -228,6 +229,7 @@ impl Mesh {
             inputs,
             nodes,
             acks,
+            copies_wait_max: COPIES_WAIT_MAX + node.extra_copies_wait(),
             clock: Arc::clone(node.clock()),
             links,
             address,
@@ -301,10 +303,11 @@ impl Replicator for Mesh {
 
     fn copies(&self, placed: &WriteReceipt) -> Later<u32> {
         let (origin, seq) = (placed.place.origin.clone(), placed.place.seq);
+        let wait_max = self.copies_wait_max;
         if placed.repeated {
             // The client has retried a write, and the first attempt's event may be in another node's log. So ask the
             // driver, because `acks` tracks only this node's own log.
-            return self.inputs.request_copies(origin, seq);
+            return self.inputs.request_copies(origin, seq, wait_max);
         }
         if !self.inputs.has_peers.load(Ordering::SeqCst) {
             // Without a link to another node, only this node has the event, so there is nothing to wait for.
@@ -313,7 +316,7 @@ impl Replicator for Mesh {
         match self.acks.wait(&origin, seq) {
             AckWait::Ready(copies) => Box::pin(std::future::ready(copies)),
             AckWait::Pending(answer) => Box::pin(async move {
-                match tokio::time::timeout(COPIES_WAIT_MAX, answer).await {
+                match tokio::time::timeout(wait_max, answer).await {
                     Ok(Ok(copies)) => copies,
                     // Without an answer, only one copy is certain: the one on this node's disk.
                     Ok(Err(_)) | Err(_) => 1,

@@ -7,6 +7,7 @@
 use std::collections::BTreeMap;
 use std::pin::pin;
 use std::sync::Mutex;
+use std::time::Duration;
 
 use chat_common::lock::lock;
 use chat_protocol::{Origin, Seq, VersionVector};
@@ -17,6 +18,7 @@ use crate::replicator::COPIES_WAIT_MAX;
 
 pub struct Holdings {
     copies_wanted: u32,
+    wait_max: Duration,
     peers: Mutex<BTreeMap<LinkId, PeerDisk>>,
     changed: Notify,
 }
@@ -31,9 +33,10 @@ struct PeerDisk {
 }
 
 impl Holdings {
-    pub fn new(copies_wanted: u32) -> Holdings {
+    pub fn new(copies_wanted: u32, extra_wait: Duration) -> Holdings {
         Holdings {
             copies_wanted,
+            wait_max: COPIES_WAIT_MAX + extra_wait,
             peers: Mutex::default(),
             changed: Notify::new(),
         }
@@ -57,11 +60,7 @@ impl Holdings {
                 changed.await;
             }
         };
-        if tokio::time::timeout(COPIES_WAIT_MAX, waiting)
-            .await
-            .is_err()
-            && is_asked
-        {
+        if tokio::time::timeout(self.wait_max, waiting).await.is_err() && is_asked {
             for peer in lock(&self.peers)
                 .values_mut()
                 .filter(|peer| !peer.events.covers(origin, seq))
@@ -190,7 +189,7 @@ mod tests {
     }
 
     fn with_peers(copies_wanted: u32, ids: &[u64]) -> Holdings {
-        let holdings = Holdings::new(copies_wanted);
+        let holdings = Holdings::new(copies_wanted, Duration::ZERO);
         for id in ids {
             holdings.add_peer(LinkId(*id), Origin::parse(&format!("p{id}")).unwrap());
         }

@@ -126,7 +126,10 @@ impl Engine for NatsEngine {
         let (outbox, packets) = PacketOutbox::new(id, node.name());
         let parts = Arc::new(EngineParts {
             origin_renewal: OriginRenewal::new(node.clone(), Arc::clone(&nodes), tasks.clone()),
-            holdings: Arc::new(Holdings::new(node.copies_wanted())),
+            holdings: Arc::new(Holdings::new(
+                node.copies_wanted(),
+                node.extra_copies_wait(),
+            )),
             end: CancellationToken::new(),
             node,
             id,

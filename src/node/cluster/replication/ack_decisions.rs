@@ -6,6 +6,7 @@
 //! node without peers acknowledges at once, and a peer that hangs delays one acknowledgement, not all of them.
 
 use std::collections::{BTreeMap, BTreeSet, VecDeque};
+use std::time::Duration;
 
 use chat_protocol::{Origin, Seq};
 
@@ -19,6 +20,8 @@ use crate::support::injected_faults::{InjectedFault, is_injected};
 pub struct CopyTracker {
     /// The number of nodes, including this one, that should have an event before this node acknowledges it.
     wanted: usize,
+    /// How long an acknowledgement waits for them.
+    pub(super) wait: Duration,
     /// One entry for each committed transaction that is not acknowledged yet, in order. It names the last event of the
     /// transaction.
     waiting: VecDeque<PendingAck>,
@@ -51,6 +54,7 @@ impl CopyTracker {
     pub fn new(wanted: u32) -> CopyTracker {
         CopyTracker {
             wanted: wanted as usize,
+            wait: COPIES_WAIT,
             waiting: VecDeque::new(),
         }
     }
@@ -60,7 +64,7 @@ impl CopyTracker {
         self.waiting.push_back(PendingAck {
             origin: origin.clone(),
             up_to,
-            until: now + COPIES_WAIT,
+            until: now + self.wait,
         });
     }
 
@@ -133,8 +137,6 @@ fn copy_status(peers: &BTreeMap<LinkId, Peer>, origin: &Origin, seq: Seq) -> Cop
 
 #[cfg(test)]
 mod tests {
-    use std::time::Duration;
-
     use chat_protocol::VersionVector;
     use chat_protocol::peer::PeerFrame;
 

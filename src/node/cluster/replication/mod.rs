@@ -131,6 +131,15 @@ impl Replication {
         self
     }
 
+    /// Sets how long an acknowledgement waits for the peers' disks.
+    pub(crate) fn set_copies_wait(&mut self, wait: Duration) {
+        self.copies.wait = wait;
+    }
+
+    pub(crate) fn copies_wait(&self) -> Duration {
+        self.copies.wait
+    }
+
     /// Returns the name of the log to which this node writes its events.
     pub fn origin(&self) -> &Origin {
         &self.origin

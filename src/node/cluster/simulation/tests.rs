@@ -15,7 +15,7 @@ use super::oracle::Oracle;
 use super::world::World;
 use crate::support::injected_faults::{InjectedFault, inject_fault};
 
-/// Number of simulated clusters in the usual test. `./test long` simulates 120.
+/// Number of simulated clusters in the usual test. `./test all` simulates 120.
 const SEEDS: u64 = 20;
 
 /// The checks must notice an injected fault after at most this many simulated clusters.

@@ -6,6 +6,7 @@ use std::time::{Duration, Instant};
 use chat_common::backoff::Backoff;
 use chat_common::lock::lock;
 use chat_common::outbound::Destination;
+use chat_common::timers::Timer;
 use chat_protocol::RoomName;
 use chat_protocol::fact::{Change, Forward};
 use chat_protocol::register::Register;
@@ -29,7 +30,7 @@ const RETRY_AFTER_MAX: Duration = Duration::from_secs(24 * 3600);
 const GONE: &str = "the receiver has answered 410 Gone";
 
 /// Another node takes over when the webhook's node has been unreachable or unfit for this long. A restart takes less.
-const TAKE_OVER_AFTER: Duration = Duration::from_secs(10);
+const TAKE_OVER_AFTER: Timer = Timer("webhook-takeover", Duration::from_secs(10));
 
 /// An idle task checks this often whether it is its turn, and records the messages that it has skipped.
 const TURN_INTERVAL: Duration = Duration::from_secs(1);
@@ -106,7 +107,7 @@ impl Worker {
         let wait = match is_home {
             true if shared.replicator().nodes().is_empty() => Duration::ZERO,
             true => PROGRESS_WAIT,
-            false => TAKE_OVER_AFTER,
+            false => self.shared.timer(TAKE_OVER_AFTER),
         };
         leads && self.left_to_others_at.elapsed() >= wait
     }
@@ -116,7 +117,9 @@ impl Worker {
         let node = &self.webhook.node;
         let is_known = *node == self.shared.config.name
             || lock(&self.shared.health.record).roster.has_node(node);
-        if destination.is_loopback() && !is_known && self.shared.started.elapsed() > TAKE_OVER_AFTER
+        if destination.is_loopback()
+            && !is_known
+            && self.shared.started.elapsed() > self.shared.timer(TAKE_OVER_AFTER)
         {
             let problem = format!("only {node} reaches its receiver, and that node is gone");
             self.report(&problem, RETRY_AFTER_MAX);

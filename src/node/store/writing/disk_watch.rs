@@ -5,10 +5,12 @@
 
 use std::time::{Duration, Instant};
 
+use chat_common::timers::Timer;
+
 /// A transaction that takes this long is slow. It begins no stall, but continues one.
 const SLOW: Duration = Duration::from_secs(1);
 
-const STALLED: Duration = Duration::from_secs(5);
+const STALLED: Timer = Timer("disk-stalled", Duration::from_secs(5));
 
 /// Senders over HTTP give up after this time.
 const HUNG: Duration = Duration::from_secs(10);
@@ -49,10 +51,10 @@ impl DiskWatch {
 
     pub(super) fn end(&mut self, has_failed: bool, now: Instant) {
         let took = self.running_for(now);
-        if took >= STALLED && !self.is_stall_recent(now) {
+        if took >= STALLED.get() && !self.is_stall_recent(now) {
             self.has_relapsed = self.is_within(self.stalled_at, RELAPSE_WITHIN, now);
         }
-        if took >= STALLED || (took >= SLOW && self.is_stall_recent(now)) {
+        if took >= STALLED.get() || (took >= SLOW && self.is_stall_recent(now)) {
             self.stalled_at = Some(now);
         }
         if took >= HUNG {
@@ -68,7 +70,7 @@ impl DiskWatch {
         match self.running_for(now) {
             _ if self.is_within(self.failed_at, RECOVERY, now) => DiskState::Failing,
             wait if wait >= HUNG || self.is_within(self.hung_at, RECOVERY, now) => DiskState::Hung,
-            wait if wait >= STALLED || self.is_stall_recent(now) => DiskState::Stalled,
+            wait if wait >= STALLED.get() || self.is_stall_recent(now) => DiskState::Stalled,
             wait if wait >= SLOW => DiskState::Waiting,
             _ => DiskState::Well,
         }

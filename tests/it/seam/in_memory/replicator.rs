@@ -124,7 +124,7 @@ impl Replicator for InMemoryReplicator {
             let time_max = if engine.has_fault(Fault::WaitsForever) {
                 COPIES_WAIT_MAX * 10
             } else {
-                COPIES_WAIT_MAX
+                COPIES_WAIT_MAX + engine.state().extra_copies_wait
             };
             match timeout(time_max, enough).await {
                 Ok(have) => have,

@@ -24,7 +24,7 @@ async fn has_message(node: &Node, sent: &Value) -> bool {
 pub async fn an_acknowledgement_counts_the_nodes_that_have_stored_the_message(
     engine: impl EngineUnderTest,
 ) {
-    let cluster = Cluster::start_nodes(engine, &["n1", "n2"]).await;
+    let cluster = Cluster::start_awaiting_copies(engine, &["n1", "n2"]).await;
     let mut alice = cluster.user_in("n1", "alice", "lobby").await;
     for n in 0..20 {
         let sent = alice.say("lobby", &format!("m{n}")).await;

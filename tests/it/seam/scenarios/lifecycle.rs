@@ -10,7 +10,7 @@ use crate::seam::harness::{Cluster, EngineUnderTest, wait_same_history};
 pub async fn a_stopped_node_frees_its_memory_and_continues_its_log_after_restart(
     engine: impl EngineUnderTest,
 ) {
-    let mut cluster = Cluster::start_nodes(engine, &["n1", "n2"]).await;
+    let mut cluster = Cluster::start_awaiting_copies(engine, &["n1", "n2"]).await;
     let mut alice = cluster.user_in("n1", "alice", "lobby").await;
     let mut bob = cluster.user_in("n2", "bob", "lobby").await;
     let before = bob.say("lobby", "before").await;

@@ -1,0 +1,56 @@
+//! Waits that tests can change. They are no settings for operators, and may go away in any version.
+
+use std::sync::LazyLock;
+use std::time::Duration;
+
+/// The environment variable with the [`Timers`] of a program that a test starts.
+pub const VARIABLE: &str = "CHAT_TEST_TIMERS";
+
+/// A wait's name for tests, and its usual length.
+#[derive(Clone, Copy, Debug)]
+pub struct Timer(pub &'static str, pub Duration);
+
+/// The changed waits in milliseconds, such as `disk-hung=7000,monitor-once=5000`. The default has those of [`VARIABLE`].
+/// Tests that share a process give each node its own.
+#[derive(Clone, Copy, Debug)]
+pub struct Timers(pub &'static str);
+
+impl Timer {
+    /// Returns the length in this process.
+    pub fn get(self) -> Duration {
+        Timers::default().get(self)
+    }
+}
+
+impl Timers {
+    pub fn get(self, Timer(name, usual): Timer) -> Duration {
+        let mut changed = self.0.split(',').filter_map(|item| item.split_once('='));
+        match changed.find(|(changed, _)| *changed == name) {
+            Some((_, ms)) => Duration::from_millis(ms.parse().expect("a test gives milliseconds")),
+            None => usual,
+        }
+    }
+}
+
+impl Default for Timers {
+    fn default() -> Timers {
+        static TEXT: LazyLock<String> =
+            LazyLock::new(|| std::env::var(VARIABLE).unwrap_or_default());
+        Timers(&TEXT)
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn only_the_named_timer_changes() {
+        let length =
+            |name| Timers("poll=20,poll-again=30").get(Timer(name, Duration::from_secs(1)));
+        assert_eq!(
+            ["poll", "poll-again", "again"].map(|name| length(name).as_millis()),
+            [20, 30, 1000]
+        );
+    }
+}
