@@ -32,7 +32,7 @@ jobs:
     strategy:
       fail-fast: false
       matrix:
-        part: ["", lints, stories, clusters, licences, platforms]
+        part: [lints, licences, quick, slow, e2e, clusters, api, platforms]
     steps:
       - uses: actions/checkout@v5
         with:

@@ -1,0 +1,91 @@
+# Finds the programs that the tests need, and installs the missing ones where it can.
+
+# A requirement is PROGRAM, or PROGRAM:PACKAGE if Debian's package has another name.
+rust_programs=(cc:gcc curl ip:iproute2 kill:procps oathtool openssl ssh:openssh-client time-zones:tzdata)
+story_programs=(browser:chromium-headless-shell nc:netcat-openbsd ssh:openssh-client telnet tmux)
+server_programs=(caddy haproxy nginx:nginx-light paramiko:python3-paramiko pebble prometheus-alertmanager)
+e2e_programs=("${rust_programs[@]}" "${story_programs[@]}" "${server_programs[@]}" chromium DejaVu:fonts-dejavu-core
+  Emoji:fonts-noto-color-emoji certutil:libnss3-tools faketime irssi jq nft:nftables promtool:prometheus sqlite3
+  supybot:limnoria venv:python3-venv weechat:weechat-curses)
+fault_programs=(eatmydata faketime ip:iproute2 mkfs.ext4:e2fsprogs nats-server nft:nftables unshare:util-linux)
+drill_programs=("${e2e_programs[@]}" "${fault_programs[@]}" dnsmasq:dnsmasq-base)
+
+# Only root has the servers on the path.
+PATH=$PATH:/usr/sbin:/sbin
+
+is_installed() {
+  case $1 in
+    browser) [ -n "${CHAT_CHROMIUM:-}" ] || command -v chromium-headless-shell chromium chromium-browser google-chrome ;;
+    DejaVu | Emoji) fc-list | grep "$1" ;;
+    paramiko) /usr/bin/python3 -c 'import paramiko' ;;
+    time-zones) [ -e /usr/share/zoneinfo/Europe/Berlin ] ;;
+    venv) /usr/bin/python3 -c 'import ensurepip' ;;
+    *) type -P "$1" ;;
+  esac &>/dev/null
+}
+
+can_install() { [ "$(id -u)" = 0 ] && is_installed apt-get; }
+
+# need REQUIREMENT...
+need() {
+  local requirement programs=() packages=()
+  for requirement in $(printf '%s\n' "$@" | sort --unique); do
+    is_installed "${requirement%%:*}" || { programs+=("${requirement%%:*}"); packages+=("${requirement#*:}"); }
+  done
+  [ ${#packages[@]} -gt 0 ] || return 0
+  can_install || fail "the tests need: ${programs[*]}"$'\n'"On Debian, run as root: apt install ${packages[*]}"
+  step "installing ${packages[*]}"
+  apt-get update -qq
+  DEBIAN_FRONTEND=noninteractive apt-get install -y -qq --no-install-recommends "${packages[@]}" >/dev/null
+}
+
+need_root() { [ "$(id -u)" = 0 ] || fail "this part needs root, to create network namespaces and disks"; }
+
+npm_packages() {
+  is_installed npm || fail "the tests need Node.js 20.19 or later, with npm"
+  ! grep -q '"resolved"' web/package-lock.json || fail "web/package-lock.json has download addresses; run npm install in web/"
+  # .installed-lock.json tells from which lock file the packages were installed.
+  ! cmp -s web/package-lock.json web/node_modules/.installed-lock.json || return 0
+  step "npm ci"
+  npm --prefix web ci --no-audit --no-fund --loglevel=error
+  cp web/package-lock.json web/node_modules/.installed-lock.json
+}
+
+# python_packages NAME PACKAGE...: installs packages of PyPI into target/NAME
+python_packages() {
+  need venv:python3-venv
+  [ -x "$target/$1/bin/pip" ] || /usr/bin/python3 -m venv "$target/$1"
+  "$target/$1/bin/pip" install --quiet --disable-pip-version-check --no-compile "${@:2}"
+}
+
+# conda_packages NAME PACKAGE...: installs packages of conda-forge into target/NAME, and puts their programs on the path
+conda_packages() {
+  is_installed micromamba || fail "install micromamba, which downloads $1"
+  [ -d "$target/$1/bin" ] || micromamba create --yes --quiet --prefix "$target/$1" --channel conda-forge "${@:2}"
+  PATH=$target/$1/bin:$PATH
+}
+
+install_cargo_deny() {
+  local version=0.19.0
+  if is_installed micromamba; then
+    conda_packages cargo-deny-$version cargo-deny=$version
+  elif ! is_installed cargo-deny; then
+    step "installing cargo-deny"
+    cargo install --debug --locked --quiet cargo-deny@$version
+  fi
+}
+
+# earlier_program VARIABLE VERSION COMMIT: builds that version's `chat`, unless the variable names it already
+earlier_program() {
+  [ -z "${!1:-}" ] || return 0
+  local folder=$target/released/$2
+  step "building version $2"
+  mkdir -p "$folder"
+  git archive "$3" | tar --extract --directory "$folder"
+  # Cargo would otherwise take it for a part of this workspace.
+  grep -qxF '[workspace]' "$folder/Cargo.toml" || echo '[workspace]' >>"$folder/Cargo.toml"
+  (cd "$folder" && cargo build --locked --quiet --bin chat --target-dir target)
+  export "$1=$folder/target/debug/chat"
+}
+
+previous_program() { earlier_program CHAT_PREVIOUS 0.4.0 2d137d5; }

@@ -1,0 +1,14 @@
+# type-checks the programs for macOS
+mac=aarch64-apple-darwin version=1.96.0
+if [ ! -d "$(rustc --print target-libdir --target $mac)" ]; then
+  step "installing Rust's library for macOS"
+  if is_installed micromamba; then
+    conda_packages macos-rust-$version --no-deps {rust,"rust-std-$(rustc --print host-tuple)",rust-std-$mac}=$version
+  else
+    rustup target add $mac
+  fi
+fi
+step "the programs pass the type check for macOS"
+# Nothing is linked, so `true` stands in for the C compiler, and no SDK is needed.
+CC_aarch64_apple_darwin=true AR_aarch64_apple_darwin=true SDKROOT=/ MACOSX_DEPLOYMENT_TARGET=11.0 \
+  cargo check --quiet --locked --target $mac --target-dir "$target/macos"
