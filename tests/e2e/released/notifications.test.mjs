@@ -30,6 +30,8 @@ test("a mention at an old node is pushed once, and settings pass through old nod
     assert.equal((await service.next()).text, text);
   }
 
+  // A node that stops before it has recorded a push and told its peers leaves that push to the next node.
+  await sleep(5 * TURN_MS);
   await upgraded.stop();
   const later = await cluster.client(await cluster.node("new2", TODAY, old, NOTIFYING), { token: ann.token });
   await until("the second new node has ann's settings", async () => {
