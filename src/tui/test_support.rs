@@ -414,7 +414,10 @@ impl TestClient {
 
     /// Returns the text that the bottom line shows for a moment, such as the result of a command.
     pub fn flash(&self) -> &str {
-        self.state.flash.as_ref().map_or("", |flash| &flash.text)
+        let text = self.state.flash.as_ref().map_or("", |flash| &flash.text);
+        // A narrow screen wraps or cuts the rest.
+        self.sees(&String::from_iter(text.chars().take(20)));
+        text
     }
 
     pub fn buffer(&self) -> Buffer {
@@ -424,6 +427,17 @@ impl TestClient {
             .draw(|frame| view::draw(&self.state, frame))
             .unwrap();
         terminal.backend().buffer().clone()
+    }
+
+    /// Returns the last `count` rows of the message area without their margins, for a short snapshot.
+    pub fn last_rows(&self, count: usize) -> String {
+        let rows = self.message_rows();
+        let rows = Vec::from_iter(
+            rows.iter()
+                .map(|row| row.trim())
+                .filter(|row| !row.is_empty()),
+        );
+        rows[rows.len().saturating_sub(count)..].join("\n")
     }
 
     /// Returns the rows of the message area as text.

@@ -340,15 +340,15 @@ fn at_an_old_node_whois_tells_where_a_person_is_and_when_they_last_wrote() {
     assert!(alice.screen().contains(said), "{}", alice.screen());
     let re = asks(&mut alice, "zzz");
     found(&mut alice, re, Vec::new());
-    assert!(alice.screen().contains("nothing is known of zzz"));
+    insta::assert_snapshot!(alice.last_rows(1), @"· │ nothing is known of zzz");
     alice.offline();
     alice.submit("/whois carol");
-    assert!(alice.screen().contains("carol is in #lobby"));
+    insta::assert_snapshot!(alice.last_rows(1), @"· │ carol is in #lobby");
     alice.submit("/whois");
-    assert!(alice.screen().contains("who? /whois NAME"));
+    insta::assert_snapshot!(alice.flash(), @"who? /whois NAME");
     alice.ctrl('u');
     alice.submit("/ignore alice");
-    assert!(alice.screen().contains("that is you"));
+    insta::assert_snapshot!(alice.flash(), @"that is you");
 }
 
 #[test]

@@ -16,6 +16,7 @@ mod monitoring_files;
 mod monitoring_layout;
 mod navigation;
 mod notifications;
+mod old_node;
 mod opening;
 mod passwords;
 mod persistence;

@@ -148,10 +148,9 @@ fn the_rooms_command_lists_the_rooms() {
     let mut alice = TestClient::in_lobby(80, 24, Vec::new());
     alice.node.enter("bob", "garden");
     alice.submit("/rooms");
-    insta::assert_snapshot!(alice.message_rows().join("\n").trim_start_matches('\n'), @"
-    ─────────────────────────── Sunday, 22 November 2026 ───────────────────────────
-                       · │ #garden  1 here
-                         │ #lobby  3 here  deploys and tea
+    insta::assert_snapshot!(alice.last_rows(2), @"
+    · │ #garden  1 here
+    │ #lobby  3 here  deploys and tea
     ");
 }
 

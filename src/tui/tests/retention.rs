@@ -266,12 +266,12 @@ fn erase_says_what_would_go_and_erases_only_when_confirmed() {
         "messages": 12, "reactions": 1, "devices": 2, "done": false, "nodes": [],
     });
     alice.hear(answer);
-    let screen = alice.screen();
-    assert!(
-        screen.contains("erase 12 messages, 1 reaction and 2 devices"),
-        "{screen}"
-    );
-    assert!(screen.contains("/erase =carolcarol confirm"), "{screen}");
+    insta::assert_snapshot!(alice.last_rows(4), @"
+    ───────────────────────────────────── Sunday, 22 November 2026 ─────────────────────────────────────
+    · │ this would remove carol and erase 12 messages, 1 reaction and 2 devices, for
+    │ good
+    │ to do it, type /erase =carolcarol confirm
+    ");
 
     alice.submit("/erase =carolcarol confirm");
     let asked = alice.request("erase").unwrap();

@@ -160,12 +160,14 @@ fn an_empty_room_has_nothing_to_choose() {
 #[test]
 fn the_selected_message_is_always_visible() {
     for (columns, rows) in [(40, 12), (80, 24), (200, 50), (30, 6)] {
-        let mut alice = TestClient::in_lobby(columns, rows, sample_messages(0..120));
+        // The messages fill several screens.
+        let count = u64::from(rows) * 2 + 20;
+        let mut alice = TestClient::in_lobby(columns, rows, sample_messages(0..count));
         alice.offline();
         alice.submit("on its way");
         select(&mut alice);
         has_row_starting(&alice, "on its way");
-        let all = (0..120).map(|n| format!("line {n}. "));
+        let all = (0..count).map(|n| format!("line {n}. "));
         let all: Vec<String> = all.chain(["on its way".to_owned()]).collect();
         for text in all.iter().rev().skip(1) {
             keys(&mut alice, "k");

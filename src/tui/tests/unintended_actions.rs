@@ -195,11 +195,7 @@ fn a_refused_edit_is_reported_even_while_reading_older_messages() {
             member: false,
         },
     });
-    let screen = alice.screen();
-    assert!(
-        screen.contains("the edit was rejected: not yours"),
-        "{screen}"
-    );
+    insta::assert_snapshot!(alice.flash(), @"the edit was rejected: not yours");
 }
 
 #[test]

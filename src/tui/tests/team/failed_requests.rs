@@ -1,6 +1,7 @@
 //! Tests requests whose answer is lost, and those that the node rejects or does not know.
 
 use super::*;
+use crate::model::state::asking::CONNECTION_LOST;
 
 /// Commands whose user waits for the answer, each with its request.
 const AWAITED: &[(&str, &str)] = &[
@@ -36,7 +37,7 @@ fn the_user_is_told_of_a_lost_answer() {
     for (command, kind) in AWAITED {
         let mut alice = after(command, &[kind]);
         alice.lose(kind);
-        alice.sees("the connection was lost");
+        alice.sees(CONNECTION_LOST);
     }
 }
 
@@ -77,7 +78,7 @@ fn a_list_whose_second_page_is_lost_is_not_shown_as_complete() {
         json!({"type": "rooms_page", "rooms": [], "next": "m"}),
     );
     alice.lose("archived_rooms");
-    alice.sees("the connection was lost");
+    insta::assert_snapshot!(alice.flash(), @"the connection was lost before the answer came");
     alice.does_not_see("no room is archived");
 }
 
@@ -97,7 +98,7 @@ fn a_lost_answer_that_nobody_waits_for_is_not_reported() {
         .started(vec![message(1, "bob", "hello")]);
     for kind in kinds {
         alice.lose(kind);
-        alice.does_not_see("the connection was lost");
+        alice.does_not_see(CONNECTION_LOST);
     }
 }
 

@@ -33,7 +33,10 @@ fn unread_replies_to_an_old_message_get_one_line_that_opens_the_thread() {
     for reply in &replies {
         alice.receive_message(reply.clone());
     }
-    alice.sees("↳ 2 new replies to bob: who has the key?");
+    insta::assert_snapshot!(alice.last_rows(2), @"
+    ───────────────────────────────────── new ──────────────────────────────────────
+    09:04                │ ↳ 2 new replies to bob: who has the key?
+    ");
     alice.alt(KeyCode::Char('m'));
     alice.press(KeyCode::Enter);
     load_thread(&mut alice, &replies);
@@ -66,7 +69,10 @@ fn a_reply_without_a_first_message_is_shown_once_the_node_says_so() {
     let mut alice = in_team(&["lobby"])
         .holding(&["threads", "linked_message"])
         .started(vec![answer(2, "in the vault")]);
-    alice.sees("↳ 1 reply to an earlier message");
+    insta::assert_snapshot!(alice.last_rows(2), @"
+    ───────────────────────── Sunday, 22 November 2026 ─────────────────────────
+    09:02            │ ↳ 1 reply to an earlier message
+    ");
     alice.answer(
         "threads",
         json!({"type": "threads", "room": "lobby", "threads": [], "roots": {}}),
@@ -85,7 +91,7 @@ fn a_reply_by_command_opens_its_thread_and_is_not_skipped_by_delete() {
     alice.acknowledge(&nonce, 2);
     alice.press(KeyCode::Esc);
     alice.submit("/delete");
-    alice.sees("your last message is in a thread");
+    insta::assert_snapshot!(alice.flash(), @"your last message is in a thread: open the thread first");
 }
 
 #[test]
@@ -133,8 +139,10 @@ fn a_linked_message_is_quoted_until_it_is_deleted() {
         "linked_message",
         json!({"type": "linked_message", "message": linked}),
     );
-    alice.sees("▎ bob in #ops");
-    alice.sees("▎ who has the key?");
+    insta::assert_snapshot!(alice.last_rows(2), @"
+    │ ▎ bob in #ops · 22 Nov 09:01
+    │ ▎ who has the key?
+    ");
     alice.hear(update(&linked, 9, "deleted", json!(true)));
     alice.does_not_see("the key");
 }
@@ -193,7 +201,10 @@ fn a_pointer_goes_beside_its_thread_and_stays_new_if_nobody_was_looking() {
     alice.does_not_see("thread above");
     alice.state.close_thread();
     alice.wait(1);
-    alice.sees("1 new reply (mentions you)");
+    insta::assert_snapshot!(alice.last_rows(2), @"
+    09:02                │ ↳ 1 new reply (mentions you) in the thread above
+    │ ▎ lena: @alice?
+    ");
 }
 
 #[test]

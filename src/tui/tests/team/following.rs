@@ -57,7 +57,7 @@ fn a_session_asks_for_four_things_and_goes_on_at_an_older_node() {
     alice.receive_message(message(3, "bob", "I think alice knows"));
     assert_eq!(alice.counts("lobby"), (2, 2));
     alice.submit("/threads");
-    alice.sees("this node is too old");
+    insta::assert_snapshot!(alice.flash(), @"this node is too old for that: ask the operator to upgrade it");
 }
 
 #[test]
@@ -133,7 +133,7 @@ fn one_key_follows_the_thread_of_the_selected_message() {
     alice.press(KeyCode::Char('f'));
     alice.answer("thread_state", thread(false, 0));
     assert_eq!(alice.answer("follow_thread", thread(true, 0))["on"], true);
-    alice.sees("you follow this thread");
+    insta::assert_snapshot!(alice.flash(), @"you follow this thread: each reply notifies you");
 }
 
 #[test]

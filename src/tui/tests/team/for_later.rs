@@ -22,7 +22,7 @@ fn saving_a_saved_message_forgets_it_even_if_it_is_on_a_later_page() {
     alice.submit("/save");
     alice.answer("saved", saved(json!([])));
     assert_eq!(alice.answer("save", json!({"type": "done"}))["on"], true);
-    alice.sees("saved for later");
+    insta::assert_snapshot!(alice.flash(), @"saved for later; /saved lists it");
 
     alice.submit("/save");
     alice.answer("saved", with(saved(json!([])), "next", json!(9)));
@@ -43,7 +43,7 @@ fn a_reminder_is_set_for_the_selected_message_and_listed() {
     alice.submit("tomorrow");
     let request = alice.answer("save", json!({"type": "done"}));
     assert_eq!(request["id"], json!(review().id));
-    alice.sees("reminder on Mon 23 Nov at 09:00");
+    insta::assert_snapshot!(alice.flash(), @"saved, with a reminder on Mon 23 Nov at 09:00");
 
     alice.submit("/saved");
     alice.answer(

@@ -89,5 +89,5 @@ fn groups_are_listed_completed_set_and_removed() {
         alice.answer("set_group", json!({"type": "groups", "groups": []}))["users"],
         json!([])
     );
-    alice.sees("@db is removed");
+    insta::assert_snapshot!(alice.flash(), @"@db is removed");
 }

@@ -36,7 +36,7 @@ fn invite_brings_a_person_into_the_room() {
         alice.answer("add_member", json!({"type": "done"}))["user"],
         "lena"
     );
-    alice.sees("lena is in this room now");
+    insta::assert_snapshot!(alice.last_rows(1), @"· │ lena is in this room now");
 }
 
 #[test]

@@ -82,7 +82,11 @@ fn archiving_names_the_webhooks_first() {
     let refusal =
         json!({"type": "room_archived", "room": "desgin", "archived": false, "webhooks": ["ci"]});
     assert_eq!(alice.answer("archive_room", refusal).get("confirm"), None);
-    alice.sees("/room archive desgin confirm");
+    insta::assert_snapshot!(alice.last_rows(3), @"
+    09:01            bob │ a sketch
+    · │ archiving desgin would stop these apps and webhooks: ci
+    │ to do it, type /room archive desgin confirm
+    ");
     alice.submit("/room archive desgin confirm");
     assert_eq!(alice.request("archive_room").unwrap()["confirm"], true);
 }

@@ -66,6 +66,9 @@ fn signing_out_everywhere_says_that_the_second_factor_stays() {
         "end_access",
         json!({"type": "access_ended", "ended": [], "more": 0, "nodes": []}),
     );
-    alice.sees("two-factor authentication stays on");
-    alice.sees("chat user reset-2fa alice");
+    insta::assert_snapshot!(alice.last_rows(5), @"
+    ─────────────────────────── Sunday, 22 November 2026 ───────────────────────────
+    · │ two-factor authentication stays on; if it is not yours,
+    │ the operator removes it with: chat user reset-2fa alice
+    ");
 }

@@ -37,7 +37,10 @@ fn an_urgent_message_stays_in_sight_and_alerts_at_each_round_until_it_is_taken()
     alice.alt(KeyCode::Char('y'));
     alice.answer("acknowledge", urgent("acknowledged", 1));
     alice.does_not_see("URGENT");
-    alice.sees("urgent · acknowledged by alice");
+    insta::assert_snapshot!(alice.last_rows(2), @"
+    09:01            bob │ @oncall the shop is down
+    │ urgent · acknowledged by alice
+    ");
 }
 
 #[test]

@@ -34,7 +34,12 @@ fn the_owners_first_screen_leads_to_rooms_the_invitation_and_notifications() {
     let rooms = json!(["general", "ops"]);
     let asked = alice.answer("set_team", with(acme(), "rooms", rooms.clone()));
     assert_eq!(asked["rooms"], rooms);
-    alice.sees("new members land in the lobby and in general, ops");
+    insta::assert_snapshot!(alice.last_rows(4), @"
+    · │ the team is called Acme
+    │ new members land in the lobby and in general, ops
+    │ /team name NAME, /team rooms ROOM…, /team invite
+    │ [new|off]
+    ");
 
     alice.submit("/team invite");
     let url = "https://chat.example/#code=K7QF2M4Z";
