@@ -107,6 +107,7 @@ mod systemd;
 mod team;
 mod terminals_through_bridge;
 mod text_mode;
+mod transcripts;
 mod tui;
 mod tui_exit;
 mod tui_hostile;
