@@ -64,9 +64,22 @@ impl Node {
             }
             "history" => self.page(request),
             "unread" if request["room"].is_null() => self.counts(),
+            "unread" if request["room"] == "lobby" => {
+                let entry = json!({"room": request["room"], "membership": "left", "count": 0, "mentions": 0, "last": 0});
+                json!({"type": "unread", "rooms": [entry], "since": {}})
+            }
+            "receipts" if request["rooms"].is_null() => json!({"type": "receipts", "rooms": {}}),
+            "receipts" | "add_member" => json!({"type": "done"}),
+            "urgent_messages" => json!({"type": "urgent_messages", "messages": []}),
+            "find_users" => json!({"type": "users", "people": self.people, "apps": []}),
+            "who" => {
+                let both = [user("alice"), user("bob")];
+                json!({"type": "user_list_update", "room": request["room"], "total": 2, "users": both, "members": both})
+            }
+            "read" => json!({"type": "ok"}),
             "mentions" => self.mention_page(request["before"].as_i64()),
             "directory" => json!({"type": "directory", "people": self.people, "apps": []}),
-            _ => Value::Null,
+            _ => panic!("the test's node does not know {request}"),
         }
     }
 

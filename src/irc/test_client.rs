@@ -91,13 +91,11 @@ impl TestClient {
         self.frame(frame);
     }
 
-    /// Answers all requests, also those that the answers cause. For `null`, the node is too old to know the request.
+    /// Answers all requests, also those that the answers cause.
     pub fn serve(&mut self, mut node: impl FnMut(&Value) -> Value) {
         while let requests @ [_, ..] = &self.requests()[..] {
             for request in requests {
-                let unknown = json!({"type": "error", "code": "unknown_type", "message": "no"});
-                let answer = Some(node(request)).filter(|answer| !answer.is_null());
-                self.answer_to(request, answer.unwrap_or(unknown));
+                self.answer_to(request, node(request));
             }
         }
     }
