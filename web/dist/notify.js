@@ -2,7 +2,7 @@
 // their rooms, and replaces a subscription that the browser has lost. It stores no messages.
 
 /** The build replaces this line: see `listFilesInWorker` in vite.config.ts. */
-const BUILD = {"hash":"580006fa75fcc9c3","script":"assets/index-PtBRzMts.js","assets":["assets/ClosedLinks-C5vMSkjJ.js","assets/CodeForm-BC75qtoI.js","assets/Dialogs-BM7JrxVm.js","assets/EmojiPicker-CVfFHIg4.js","assets/ListPanels-CJ0AhNH9.js","assets/NewPersonForm-N8YjZgC6.js","assets/SearchPanel-Df29NwzT.js","assets/SetupSteps-BFuKj_UC.js","assets/ShortcutsHelp-B2kRYyPa.js","assets/Switcher-Dqpu-Bh3.js","assets/TrialGuide-CTJbdxSl.js","assets/codeHighlight-DIQW8qjk.js","assets/commandHelp-BrdN798r.js","assets/emoji-BnAKRCec.js","assets/index-BEUDKR6t.css","assets/index-PtBRzMts.js","assets/qrCode-uTFMRd6U.js","assets/rolldown-runtime-XKyaHtl9.js"]};
+const BUILD = {"hash":"088f2ac83a2aa883","script":"assets/index-CMbStyyV.js","assets":["assets/ClosedLinks-DaXHx4K6.js","assets/CodeForm-Br48z_7n.js","assets/Dialogs-0PlqMnl7.js","assets/EmojiPicker-B16WEfP7.js","assets/ListPanels-Dk4AHlxW.js","assets/NewPersonForm-BWbtluzl.js","assets/SearchPanel-B6WDfSz6.js","assets/SetupSteps-DpOnfGgV.js","assets/ShortcutsHelp-BaPb5YQ_.js","assets/Switcher-4ERkPgDr.js","assets/TrialGuide-DNXIP0o3.js","assets/codeHighlight-DIQW8qjk.js","assets/commandHelp-BrdN798r.js","assets/emoji-vsDf9A-N.js","assets/index-BEUDKR6t.css","assets/index-CMbStyyV.js","assets/qrCode-uTFMRd6U.js","assets/rolldown-runtime-XKyaHtl9.js"]};
 
 /** The page's address. A proxy may serve the chat below a path, beside other chats that share the browser's caches. */
 const PAGE = new URL("./", location.href);

@@ -122,6 +122,16 @@ describe("the window", () => {
     expect(state.attended).toBe(true);
   });
 
+  test("stays unattended when it is hidden, and is attended when it is shown again", async () => {
+    const { state } = await browser.open();
+    await browser.pass(60_500);
+    for (const isVisible of [false, true]) {
+      browser.show(isVisible);
+      browser.fire("visibilitychange");
+      expect(state.attended).toBe(isVisible);
+    }
+  });
+
   test.each([
     ["keydown", 1],
     ["pointermove", 0],

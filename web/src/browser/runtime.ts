@@ -200,6 +200,8 @@ function listenToBrowser(dispatch: Dispatch, run: Run, state: State, tab: string
 function watchInput(dispatch: Dispatch, state: State): void {
   let usedAt = Date.now();
   const onInput = ({ type }: Event) => {
+    // A window is also hidden when the screen locks, and its messages must then stay unread.
+    if (document.visibilityState === "hidden") return;
     usedAt = Date.now();
     if (!state.attended) dispatch({ type: "attended", on: true });
     if (type.endsWith("down") && state.alerts.shown.length > 0) dispatch({ type: "pressed" });

@@ -279,7 +279,8 @@ export function createVirtualList(source: ListSource): VirtualList {
     // Updates the anchor first, because `setFollowing` can render the list, and rendering scrolls back to the anchor.
     const position = top - contentTop() - shift;
     anchor = anchorAt(position);
-    const following = view.scrollHeight - top - view.clientHeight <= END_SLACK_PX;
+    // Until the resize is reported, `viewHeight` is the height from before a bar appeared.
+    const following = view.scrollHeight - top - Math.max(view.clientHeight, viewHeight) <= END_SLACK_PX;
     if (following !== source.following()) source.setFollowing(following);
     const current = { top: position, height: viewHeight };
     if (!coversViewport(renderedRange, heights, current)) sync();
