@@ -29,7 +29,14 @@ fn the_trial_and_the_tests_of_each_crate_use_the_same_features_of_every_library(
 
 #[test]
 fn packages_are_built_without_the_features_for_tests() {
-    let libraries = libraries("--package chat --edges no-dev --no-default-features");
+    // Without --package, cargo would also select the crate that turns them on.
+    let options = "--package chat --no-default-features";
+    let script = include_str!("../../package");
+    assert_eq!(
+        script.matches(options).count(),
+        script.matches("cargo build").count()
+    );
+    let libraries = libraries(&format!("{options} --edges no-dev"));
     let tokio = libraries.iter().find(|line| line.starts_with("tokio "));
     assert!(!tokio.unwrap().contains("test-util"));
 }
