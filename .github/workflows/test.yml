@@ -19,6 +19,8 @@ concurrency:
 env:
   # A newer compiler brings new lints, so raise this version in a commit of its own.
   RUSTUP_TOOLCHAIN: 1.95.0
+  # All random cases, as in ./test all.
+  CHAT_THOROUGH: 1
 
 jobs:
   test:

@@ -10,7 +10,7 @@ pub const VARIABLE: &str = "CHAT_TEST_TIMERS";
 #[derive(Clone, Copy, Debug)]
 pub struct Timer(pub &'static str, pub Duration);
 
-/// The changed waits in milliseconds, such as `disk-hung=7000,monitor-once=5000`. The default has those of [`VARIABLE`].
+/// The changed waits in milliseconds, such as `disk-stalled=2500,monitor-once=5000`. The default has those of [`VARIABLE`].
 /// Tests that share a process give each node its own.
 #[derive(Clone, Copy, Debug)]
 pub struct Timers(pub &'static str);
@@ -25,10 +25,8 @@ impl Timer {
 impl Timers {
     pub fn get(self, Timer(name, usual): Timer) -> Duration {
         let mut changed = self.0.split(',').filter_map(|item| item.split_once('='));
-        match changed.find(|(changed, _)| *changed == name) {
-            Some((_, ms)) => Duration::from_millis(ms.parse().expect("a test gives milliseconds")),
-            None => usual,
-        }
+        let ms = changed.find_map(|(changed, ms)| ms.parse().ok().filter(|_| changed == name));
+        ms.map_or(usual, Duration::from_millis)
     }
 }
 

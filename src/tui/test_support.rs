@@ -2,6 +2,8 @@
 //! keys, receives frames and reads the screen.
 
 pub mod fake_node;
+#[path = "../../tests/cases/sample_size.rs"]
+pub mod sample_size;
 mod traffic;
 
 use std::collections::BTreeMap;

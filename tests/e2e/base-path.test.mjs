@@ -31,7 +31,7 @@ test.beforeAll(async () => {
     `${space.folder}/nginx.conf`,
     `${user} daemon off; pid ${space.folder}/pid; error_log stderr; events {} http { access_log off; ${folders.join(" ")}\n${server} }`,
   );
-  nginx = spawn("/usr/sbin/nginx", ["-e", "stderr", "-c", `${space.folder}/nginx.conf`], { stdio: "inherit" });
+  nginx = spawn("nginx", ["-e", "stderr", "-c", `${space.folder}/nginx.conf`], { stdio: "inherit" });
   url = `http://${address}/chat/`;
   await until("nginx answers", async () => (await fetch(url)).ok);
 });

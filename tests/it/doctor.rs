@@ -205,7 +205,7 @@ fn a_real_nginx_with_its_defaults_has_no_websocket_and_takes_only_small_files() 
     );
     let file = space.path("nginx.conf");
     std::fs::write(&file, settings).unwrap();
-    let mut nginx = Command::new("/usr/sbin/nginx");
+    let mut nginx = Command::new("nginx");
     nginx
         .args(["-c", path_str(&file), "-e", "stderr"])
         .stdin(Stdio::null());

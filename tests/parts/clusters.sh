@@ -2,7 +2,7 @@
 need_root
 prepare "${drill_programs[@]}"
 step "100 more simulated clusters"
-# The unit tests run the first 20.
+# The first 20 belong to the unit tests.
 CHAT_SIMULATION_FIRST_SEED=20 CHAT_SIMULATION_SEEDS=100 rust_tests no_acknowledged_message_is_lost_and_all_nodes_converge
 step "one of three machines dies"
 tests/drill/run one-death

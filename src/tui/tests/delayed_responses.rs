@@ -19,6 +19,7 @@ use crate::model::event::{Effect, TuiEvent};
 use crate::model::room::Membership;
 use crate::model::unsent;
 use crate::test_support::fake_node::{FakeNode, RETRY_AFTER_MS, frame, kind};
+use crate::test_support::sample_size::sample_size;
 use crate::test_support::{MORNING, TestClient, uid, with};
 use crate::writing::sending::newest_first;
 
@@ -418,7 +419,7 @@ impl Simulation {
 }
 
 proptest! {
-    #![proptest_config(ProptestConfig { failure_persistence: None, ..ProptestConfig::with_cases(100) })]
+    #![proptest_config(ProptestConfig { failure_persistence: None, ..ProptestConfig::with_cases(sample_size(100)) })]
 
     #[test]
     fn commands_typed_before_responses_arrive_have_the_intended_effect(

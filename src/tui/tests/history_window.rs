@@ -14,6 +14,7 @@ use crate::model::event::Effect;
 use crate::model::timeline::HistoryEdge;
 use crate::reading::jump;
 use crate::test_support::fake_node::page;
+use crate::test_support::sample_size::sample_size;
 use crate::test_support::{TestClient, message, uid};
 
 #[derive(Clone, Debug)]
@@ -237,7 +238,7 @@ impl Simulation {
 }
 
 proptest! {
-    #![proptest_config(ProptestConfig::with_cases(64))]
+    #![proptest_config(ProptestConfig::with_cases(sample_size(64)))]
 
     #[test]
     fn no_message_is_missing_in_the_history_however_late_its_pages_arrive(

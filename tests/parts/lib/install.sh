@@ -15,7 +15,8 @@ PATH=$PATH:/usr/sbin:/sbin
 
 is_installed() {
   case $1 in
-    browser) [ -n "${CHAT_CHROMIUM:-}" ] || command -v chromium-headless-shell chromium chromium-browser google-chrome ;;
+    browser) is_installed chromium || type -P chromium-headless-shell ;;
+    chromium) [ -n "${CHAT_CHROMIUM:-}" ] || command -v chromium chromium-browser google-chrome ;;
     DejaVu | Emoji) fc-list | grep "$1" ;;
     paramiko) /usr/bin/python3 -c 'import paramiko' ;;
     time-zones) [ -e /usr/share/zoneinfo/Europe/Berlin ] ;;

@@ -14,9 +14,10 @@ use super::fact_oracle::FactOracle;
 use super::oracle::Oracle;
 use super::world::World;
 use crate::support::injected_faults::{InjectedFault, inject_fault};
+use crate::support::sample_size::sample_size;
 
-/// Number of simulated clusters in the usual test. `./test all` simulates 120.
-const SEEDS: u64 = 20;
+/// Number of simulated clusters among the unit tests. `./test clusters` simulates 100 more.
+const SEEDS: u32 = 20;
 
 /// The checks must notice an injected fault after at most this many simulated clusters.
 const SEEDS_TO_NOTICE: u64 = 1_000;
@@ -56,7 +57,7 @@ fn no_acknowledged_message_is_lost_and_all_nodes_converge() {
         }
         return;
     }
-    let seeds = env_number("CHAT_SIMULATION_SEEDS").unwrap_or(SEEDS);
+    let seeds = env_number("CHAT_SIMULATION_SEEDS").unwrap_or(sample_size(SEEDS).into());
     let first = env_number("CHAT_SIMULATION_FIRST_SEED").unwrap_or(0);
     let (next, acknowledged) = (AtomicU64::new(first), AtomicUsize::new(0));
     let decided = AtomicUsize::new(0);

@@ -8,6 +8,7 @@ use proptest::test_runner::RngSeed;
 
 use super::*;
 use crate::rota::Candidate;
+use crate::support::sample_size::sample_size;
 
 const NODES: usize = 3;
 const ROUND_S: i64 = 300;
@@ -223,7 +224,7 @@ fn faults() -> impl Strategy<Value = Vec<(i64, Machine)>> {
 }
 
 proptest! {
-    #![proptest_config(ProptestConfig { rng_seed: RngSeed::Fixed(1), ..ProptestConfig::with_cases(40) })]
+    #![proptest_config(ProptestConfig { rng_seed: RngSeed::Fixed(1), ..ProptestConfig::with_cases(sample_size(40)) })]
 
     #[test]
     fn no_page_is_missing_and_none_repeats_faster_than_its_round(faults in prop::array::uniform3(faults())) {

@@ -5,6 +5,7 @@ use chat_protocol::server::MessageUpdate;
 use proptest::prelude::*;
 
 use super::*;
+use crate::support::sample_size::sample_size;
 
 /// Returns an event that the node `n<node>` wrote, with the given `seq` and time (in microseconds after
 /// `START`).
@@ -467,7 +468,7 @@ pub(super) fn interleaved(
 }
 
 proptest! {
-    #![proptest_config(ProptestConfig { cases: 64, failure_persistence: None, ..ProptestConfig::default() })]
+    #![proptest_config(ProptestConfig { cases: sample_size(64), failure_persistence: None, ..ProptestConfig::default() })]
     #[test]
     fn the_same_events_in_any_order_make_the_same_state(
         acts in actions(),

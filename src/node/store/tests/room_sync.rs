@@ -8,6 +8,7 @@ use proptest::prelude::*;
 
 use super::merging::{Action, actions, event, interleaved};
 use super::*;
+use crate::support::sample_size::sample_size;
 
 /// The messages of a client, by id.
 type MessagesById = BTreeMap<MessageId, Message>;
@@ -111,7 +112,7 @@ impl TestStore {
 }
 
 proptest! {
-    #![proptest_config(ProptestConfig { cases: 64, failure_persistence: None, ..ProptestConfig::default() })]
+    #![proptest_config(ProptestConfig { cases: sample_size(64), failure_persistence: None, ..ProptestConfig::default() })]
     #[test]
     fn live_events_pages_and_rejoins_all_lead_to_the_same_room_contents(
         acts in actions(),

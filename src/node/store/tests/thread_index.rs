@@ -5,6 +5,7 @@ use std::collections::BTreeSet;
 use proptest::prelude::*;
 
 use super::*;
+use crate::support::sample_size::sample_size;
 
 const MESSAGES: usize = 12;
 const ALWAYS: std::ops::Range<Ts> = Ts(0)..Ts(i64::MAX);
@@ -150,7 +151,7 @@ async fn play(steps: Vec<Step>) {
 }
 
 proptest! {
-    #![proptest_config(ProptestConfig::with_cases(24))]
+    #![proptest_config(ProptestConfig::with_cases(sample_size(24)))]
 
     #[test]
     fn the_index_agrees_with_the_replies_in_any_order_after_expiry_and_after_a_rebuild(

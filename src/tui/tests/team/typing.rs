@@ -14,6 +14,7 @@ use crate::model::files::previews::Viewer;
 use crate::model::panel::Panel;
 use crate::model::panel::admin::{AdminPanel, Content};
 use crate::model::state::Overlay;
+use crate::test_support::sample_size::sample_size;
 
 const PRIVATE: &str = "/msg bob I am quitting on Friday";
 
@@ -155,7 +156,7 @@ fn sentence() -> impl Strategy<Value = String> {
 }
 
 proptest! {
-    #![proptest_config(Config { cases: 60, rng_seed: RngSeed::Fixed(7), failure_persistence: None, ..Config::default() })]
+    #![proptest_config(Config { cases: sample_size(60), rng_seed: RngSeed::Fixed(7), failure_persistence: None, ..Config::default() })]
 
     #[test]
     fn sentences_delete_nothing_and_ban_nobody_in_any_state(

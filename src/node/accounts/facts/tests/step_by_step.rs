@@ -13,6 +13,7 @@ use super::room_access::{open, renamed};
 use super::sign_ons::{signed_on, unlinked};
 use super::ssh_keys::tied;
 use super::*;
+use crate::support::sample_size::sample_size;
 
 const USERS: &[&str] = &["owner", "anna", "adam", "bob", "carl", "kim"];
 const RANKS: &[Rank] = &[Rank::Member, Rank::Administrator, Rank::Owner];
@@ -244,7 +245,7 @@ impl Cluster {
 }
 
 proptest! {
-    #![proptest_config(ProptestConfig::with_cases(100))]
+    #![proptest_config(ProptestConfig::with_cases(sample_size(100)))]
 
     #[test]
     fn step_by_step_equals_from_scratch(

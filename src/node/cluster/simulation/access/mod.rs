@@ -13,9 +13,10 @@ pub use self::invariant::violations;
 use super::rng::Rng;
 use crate::accounts::facts::Facts;
 use crate::support::injected_faults::{InjectedFault, inject_fault};
+use crate::support::sample_size::sample_size;
 use std::sync::Arc;
 
-const SEEDS: u64 = 300;
+const SEEDS: u32 = 300;
 const STEPS: i64 = 120;
 
 struct Replica {
@@ -94,7 +95,8 @@ fn run(seed: u64) -> Result<(), String> {
 
 #[test]
 fn access_widens_only_by_a_valid_grant() {
-    let failures = Vec::from_iter((0..SEEDS).filter_map(|seed| Some((seed, run(seed).err()?))));
+    let seeds = 0..u64::from(sample_size(SEEDS));
+    let failures = Vec::from_iter(seeds.filter_map(|seed| Some((seed, run(seed).err()?))));
     for (seed, trace) in &failures {
         println!("seed {seed}: {}", trace.lines().last().unwrap());
     }
@@ -110,7 +112,7 @@ fn the_invariant_notices_a_void_invitation_that_promotes_and_a_revoked_one_that_
         (InjectedFault::RevivesInvitations, "works again"),
     ] {
         inject_fault(Some(fault));
-        let found = (0..SEEDS).find_map(|seed| run(seed).err());
+        let found = (0..u64::from(SEEDS)).find_map(|seed| run(seed).err());
         inject_fault(None);
         assert!(found.is_some_and(|it| it.ends_with(words)), "{fault:?}");
     }
