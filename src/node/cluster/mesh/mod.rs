@@ -209,12 +209,8 @@ impl Mesh {
         let driving = driver.run(events, waiting, stop.clone(), stop_links);
         tasks.spawn_boxed(critical_task::run_or_abort("the replication", driving));
         let folder = node.config().data.clone();
-        tasks.spawn_boxed(saved_peers::keep_saved(
-            saved,
-            folder,
-            Arc::clone(&nodes),
-            stop.clone(),
-        ));
+        let saving = saved_peers::keep_saved(saved, folder, Arc::clone(&nodes), stop.clone());
+        tasks.spawn_boxed(saving);
         let key = secret.gossip_key();
         let near = known.first().copied();
         let near = join.iter().find_map(|to| to.parse().ok()).or(near);
