@@ -1,5 +1,7 @@
 //! Tests of facts on nodes that are cut off from each other, have wrong clocks, or were restored from a backup.
 
+mod apps;
+mod credentials;
 mod former_users;
 mod lost_passwords;
 mod private_rooms;
@@ -9,7 +11,9 @@ mod sign_outs;
 mod spent_passwords;
 mod ssh_keys;
 mod step_by_step;
+mod stricter_outcomes;
 mod team;
+mod tickets;
 
 use chat_protocol::accounts::Access;
 use chat_protocol::fact::index::ask_for_short_form;

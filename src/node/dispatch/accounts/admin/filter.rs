@@ -134,3 +134,84 @@ impl Filter {
         })
     }
 }
+
+#[cfg(test)]
+mod tests {
+    use chat_protocol::admin::{FieldKind, ListName};
+
+    use super::*;
+
+    fn query(filter: &str) -> Result<Query, Refusal> {
+        Query::new(request::AdminList {
+            list: ListName::Apps,
+            filter: Some(filter.to_owned()),
+            after: None,
+            limit: None,
+            zone: None,
+        })
+    }
+
+    /// Returns the names of the matching rows.
+    fn found(filter: &str) -> Result<Vec<&'static str>, Refusal> {
+        let mut table = Table::new(&["name", "rooms", "status", "url"].map(|key| (key, key)));
+        let status = FieldKind::OneOf.field("status", "Status");
+        table.filters = vec![
+            status.choices(["works", "stopped"]),
+            FieldKind::Text.field("rooms", "Rooms"),
+        ];
+        let rows = [
+            ["pager", "ops, &leads", "works", "https://a.example"],
+            ["Cron", "devops", "stopped: banned", "b.example:8080"],
+        ];
+        let keyed = rows.map(|row| (row[0].to_owned(), row));
+        let rows = query(filter)?.fill(&mut table, keyed.into(), |row| Row {
+            id: None,
+            cells: row.map(Cell::text).into(),
+        })?;
+        Ok(rows.iter().map(|row| row[0]).collect())
+    }
+
+    #[test]
+    fn the_colon_of_a_url_or_a_port_names_no_column() {
+        assert_eq!(found("https://a.example").unwrap(), ["pager"]);
+        assert_eq!(found("b.example:8080").unwrap(), ["Cron"]);
+    }
+
+    #[test]
+    fn a_plain_word_matches_any_part_and_a_column_needs_a_whole_word() {
+        for (filter, expected) in [
+            ("#ops", &["Cron", "pager"][..]),
+            ("ops @CRO", &["Cron"]),
+            ("rooms:#ops", &["pager"]),
+            ("rooms:leads rooms:&leads", &["pager"]),
+            ("rooms:", &["Cron", "pager"]),
+            ("status:stopped name:@cron", &["Cron"]),
+            ("name:ops", &[]),
+        ] {
+            assert_eq!(found(filter).unwrap(), expected, "{filter}");
+        }
+    }
+
+    #[test]
+    fn a_filter_that_the_list_lacks_or_one_word_too_many_is_explained() {
+        assert!(found(&"a ".repeat(WORDS_MAX)).is_ok());
+        for (filter, expected) in [
+            ("state:works", "once: status: rooms:"),
+            ("url:https", "cannot filter by url:https"),
+            ("creator:bob", "cannot filter by creator:bob"),
+            ("status:banned", "takes one of works, stopped"),
+            (&"a ".repeat(WORDS_MAX + 1), "more than 20 words"),
+        ] {
+            let message = found(filter).unwrap_err().message;
+            assert!(message.contains(expected), "{message}");
+        }
+    }
+
+    #[test]
+    fn a_list_takes_only_its_own_word_and_an_empty_one_filters_nothing() {
+        let mut query = query("room rooms:dev Room:Ops person:").unwrap();
+        assert_eq!(query.take("room").as_deref(), Some("ops"));
+        assert_eq!(query.take("person"), None);
+        assert_eq!(query.words, ["room", "rooms:dev"]);
+    }
+}

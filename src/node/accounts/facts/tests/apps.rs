@@ -1,0 +1,74 @@
+//! Tests when an app works, and in which rooms.
+
+use chat_protocol::RoomName;
+use chat_protocol::fact::TokenId;
+
+use super::private_rooms::{room, with_room};
+use super::*;
+
+pub(super) fn public(name: &str) -> RoomName {
+    RoomName::parse(name).unwrap()
+}
+
+pub(super) fn app(name: &str, rooms: &[RoomName], read: bool) -> Vec<Change> {
+    vec![Change::App {
+        uid: uid(name),
+        token: Some(TokenId(name.to_owned())),
+        rooms: rooms.to_vec(),
+        read,
+    }]
+}
+
+impl Cluster {
+    /// Returns why the app has stopped, and whether its token works in any room.
+    pub(super) fn app_state(&self, name: &str) -> (Option<AppStop>, bool) {
+        let (accounts, uid) = (self.accounts(0), uid(name));
+        let app = accounts.app_account(&uid).unwrap();
+        (
+            accounts.why_stopped(&uid, app),
+            accounts.has_working_token(&uid, app),
+        )
+    }
+}
+
+#[test]
+fn a_ban_pauses_the_bots_and_private_webhooks_of_their_creator_but_no_public_webhook() {
+    let mut cluster = with_room(1);
+    cluster.own(0, "bob", app("bot", &[public("ops")], true));
+    cluster.own(0, "bob", app("private", &[room("r")], false));
+    cluster.own(0, "bob", app("both", &[room("r"), public("ops")], false));
+    cluster.own(0, "bob", app("public", &[public("ops")], false));
+    let (apps, stopped) = (["bot", "private", "both", "public"], Some(AppStop::Maker));
+    cluster.by(0, "anna", removed("bob", true));
+    assert_eq!(
+        apps.map(|it| cluster.app_state(it)),
+        [
+            (stopped, false),
+            (stopped, false),
+            (stopped, true),
+            (None, true)
+        ]
+    );
+    cluster.by(0, "anna", removed("bob", false));
+    assert_eq!(apps.map(|it| cluster.app_state(it)), [(None, true); 4]);
+    assert_eq!(
+        apps.map(|it| cluster.accounts(0).is_bot(&uid(it))),
+        [true, false, false, false]
+    );
+    cluster.by(0, "anna", removed("bot", true));
+    assert!(!cluster.accounts(0).is_bot(&uid("bot")));
+}
+
+#[test]
+fn an_operators_app_may_post_to_a_private_room_but_not_read_it() {
+    let mut cluster = with_room(1);
+    cluster.at_machine(0, app("hook", &[room("r")], false));
+    cluster.at_machine(0, app("bot", &[room("r")], true));
+    cluster.at_machine(0, app("elsewhere", &[public("ops")], false));
+    cluster.own(0, "adam", app("outsiders", &[room("r")], false));
+    let has_room = |name| cluster.accounts(0).may_see(&room("r"), &uid(name));
+    assert_eq!(
+        ["hook", "bot", "elsewhere", "outsiders"].map(has_room),
+        [true, false, false, false]
+    );
+}
