@@ -3,6 +3,7 @@
 mod app_rooms;
 mod changes;
 mod commands;
+mod details;
 mod lists;
 mod login;
 mod released_commands;

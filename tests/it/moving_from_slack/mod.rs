@@ -2,6 +2,8 @@
 
 mod files;
 mod handover;
+mod later_exports;
+mod leaving;
 mod people;
 mod repairs;
 mod rooms;

@@ -283,3 +283,55 @@ async fn an_external_member_does_not_get_an_employees_rooms_by_their_name() {
         &["carl: handed to carl"],
     );
 }
+
+#[tokio::test]
+async fn a_code_for_a_deactivated_person_lets_colleagues_reach_them_by_name() {
+    let (chat, dm) = (
+        Move::start().await,
+        json!({"id": "D1", "members": ["A", "X"]}),
+    );
+    chat.import(&Export::new().with("dms", dm, json!([["X", "bye"]])), &[])
+        .await;
+    let mut kim = chat.node.user("kim").await;
+    let send = json!({"type": "send", "room": "@gone", "text": "welcome back"});
+    assert_eq!(kim.error_code(send.clone()).await, "no_such_user");
+    let code: Value = serde_json::from_str(&chat.run(&["claim", "gone", "--json"]).await).unwrap();
+    accepted(&mut kim, send).await;
+    let mut gone = chat
+        .redeem(code["ticket"]["ticket"].as_str().unwrap())
+        .await;
+    assert_eq!(said(&mut gone, "@kim").await, ["welcome back"]);
+}
+
+#[tokio::test]
+async fn an_unused_code_ends_when_it_is_undone_or_the_person_goes_to_an_account() {
+    let chat = Move::start().await;
+    chat.import(
+        &Export::new().with(
+            "dms",
+            json!({"id": "D1", "members": ["A", "B"]}),
+            json!([["A", "hi"]]),
+        ),
+        &[],
+    )
+    .await;
+    let _ann = chat.node.user("ann").await;
+    for (ending, repeated) in [
+        (&["claim", "aash", "--undo"][..], "nobody has claimed aash"),
+        (
+            &["claim", "aash", "--by", "ann"],
+            "ann has claimed aash already",
+        ),
+    ] {
+        let code: Value =
+            serde_json::from_str(&chat.run(&["claim", "aash", "--json"]).await).unwrap();
+        chat.run(ending).await;
+        let fields =
+            json!({"ticket": code["ticket"]["ticket"].as_str().unwrap(), "password": PASSWORD});
+        assert_eq!(
+            sign_in(&mut chat.node.connect().await, fields).await["type"],
+            "error"
+        );
+        assert_contains(&chat.try_run(ending).await.err, &[repeated]);
+    }
+}

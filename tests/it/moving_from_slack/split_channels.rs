@@ -4,7 +4,7 @@ use super::*;
 use crate::cli_import::{assert_contains, run_of, search};
 
 /// Returns an export of the channel `C1`, with the first so many of its messages.
-fn export(name: &str, count: usize) -> Export {
+pub(super) fn export(name: &str, count: usize) -> Export {
     let texts = ["question", "typo", "secret", "answer", "thanks"];
     let messages = texts[..count].iter().map(|text| json!(["A", text]));
     let channel = json!({"id": "C1", "name": name, "members": ["A"]});
@@ -21,7 +21,7 @@ async fn import_as_released(chat: &Move, export: &Export, room: &str) -> String 
     chat.run(&["import", "json", path_str(&path)]).await
 }
 
-async fn split_chat() -> Move {
+pub(super) async fn split_chat() -> Move {
     let chat = Move::start().await;
     import_as_released(&chat, &export("launch", 3), "launch").await;
     import_as_released(&chat, &export("liftoff", 4), "liftoff").await;

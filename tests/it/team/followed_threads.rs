@@ -4,8 +4,8 @@ use serde_json::{Value, json};
 
 use super::{counts, entry, reply};
 use crate::cluster::{linked_pair, wait_until};
-use crate::people_support::{DAY_US, accepted, node_in_the_past};
-use crate::support::{Client, TestNode};
+use crate::people_support::{DAY_US, LEADS, PASSWORD, accepted, node_in_the_past, room_with};
+use crate::support::{Client, TestNode, texts};
 
 async fn three_in_ops(node: &TestNode) -> [Client; 3] {
     [
@@ -201,4 +201,122 @@ async fn somebody_who_is_named_from_outside_the_room_is_called_by_the_replies_un
     accepted(&mut cyd, json!({"type": "mark_read", "room": "ops"})).await;
     reply(&mut ben, "ops", "Yes, it is", &answer).await;
     assert_eq!(counts(&mut cyd, "ops").await, (0, 0));
+}
+
+/// Reads the room up to the message, but not the replies in threads.
+async fn read_folded(client: &mut Client, sent: &Value) {
+    let read = json!({"type": "read_up_to", "room": "ops", "id": sent["id"], "folded": true});
+    accepted(client, read).await;
+}
+
+/// Returns the texts in the list of mentions, and how many of them are unread.
+async fn mention_list(client: &mut Client) -> Value {
+    let list = accepted(client, json!({"type": "mentions"})).await;
+    json!([texts(&list), list["unread"].as_array().unwrap().len()])
+}
+
+#[tokio::test]
+async fn a_thread_with_folded_and_new_replies_is_listed_once_until_its_room_is_marked_as_read() {
+    let node = TestNode::start().await;
+    let [mut maya, mut ben, _] = three_in_ops(&node).await;
+    let question = maya.say("ops", "Why?").await;
+    let first = reply(&mut ben, "ops", "one", &question).await;
+    let second = reply(&mut ben, "ops", "two", &question).await;
+    read_folded(&mut maya, &second).await;
+    reply(&mut ben, "ops", "three", &question).await;
+    assert_eq!(unread_threads(&mut maya).await, [3]);
+
+    about(&mut maya, "read_message", &first).await;
+    maya.join("dev").await;
+    accepted(&mut maya, json!({"type": "mark_read", "room": "dev"})).await;
+    assert_eq!(unread_threads(&mut maya).await, [2]);
+    assert_eq!(
+        mention_list(&mut maya).await,
+        json!([["three", "two", "one"], 2])
+    );
+    accepted(&mut maya, json!({"type": "mark_read", "room": "ops"})).await;
+    assert_eq!(unread_threads(&mut maya).await, [0; 0]);
+    assert_eq!(mention_list(&mut maya).await[1], 0);
+
+    about(&mut maya, "mark_unread", &second).await;
+    assert_eq!(unread_threads(&mut maya).await, [2]);
+}
+
+#[tokio::test]
+async fn a_reply_that_names_a_follower_outside_the_room_counts_once() {
+    let node = TestNode::start().await;
+    let (mut ben, mut cyd) = (node.user_in("ben", "ops").await, node.user("cyd").await);
+    let question = ben.say("ops", "@cyd why?").await;
+    let named = reply(&mut ben, "ops", "@cyd please", &question).await;
+    reply(&mut ben, "ops", "found it", &question).await;
+    let all = ["found it", "@cyd please", "@cyd why?"];
+    assert_eq!(counts(&mut cyd, "ops").await, (3, 3));
+    assert_eq!(mention_list(&mut cyd).await, json!([all, 3]));
+
+    about(&mut cyd, "read_thread", &named).await;
+    assert_eq!(unread_threads(&mut cyd).await, [1]);
+    assert_eq!(mention_list(&mut cyd).await[0], json!(all));
+}
+
+#[tokio::test]
+async fn replies_of_ignored_people_call_no_follower_in_the_room_or_outside() {
+    let node = TestNode::start().await;
+    let [mut maya, mut ben, mut noor] = three_in_ops(&node).await;
+    let mut cyd = node.user("cyd").await;
+    for client in [&mut maya, &mut cyd] {
+        accepted(client, json!({"type": "password", "new": PASSWORD})).await;
+        accepted(client, json!({"type": "notify", "ignore": ["ben"]})).await;
+        entry(client, "ops").await;
+    }
+    let question = noor.say("ops", "@maya @cyd why?").await;
+    for text in ["noise", "@maya @cyd noise"] {
+        reply(&mut ben, "ops", text, &question).await;
+    }
+    reply(&mut noor, "ops", "the pool", &question).await;
+    for client in [&mut maya, &mut cyd] {
+        let is_call = |it: &Value| it["message"]["reply_to"].is_string();
+        assert_eq!(
+            client.next_where("a call", is_call).await["message"]["text"],
+            "the pool"
+        );
+        assert_eq!(counts(client, "ops").await, (2, 2));
+        assert_eq!(unread_threads(client).await, [1]);
+        assert_eq!(
+            mention_list(client).await,
+            json!([["the pool", "@maya @cyd why?"], 2])
+        );
+    }
+}
+
+#[tokio::test]
+async fn the_list_has_only_threads_that_are_followed_and_answered_in_a_room_that_one_may_read() {
+    let node = TestNode::start().await;
+    let [mut maya, mut ben, _] = three_in_ops(&node).await;
+    room_with(&mut ben, &["maya"]).await;
+    for (room, text, on) in [
+        ("ops", "chosen", true),
+        ("ops", "@maya stopped", false),
+        (LEADS, "lost", true),
+    ] {
+        let first = ben.say(room, text).await;
+        reply(&mut ben, room, "more", &first).await;
+        accepted(
+            &mut maya,
+            json!({"type": "follow_thread", "id": first["id"], "on": on}),
+        )
+        .await;
+    }
+    let question = maya.say("ops", "unanswered").await;
+    let answer = reply(&mut ben, "ops", "wrong thread", &question).await;
+    about(&mut ben, "delete", &answer).await;
+    accepted(
+        &mut ben,
+        json!({"type": "member", "room": LEADS, "user": "maya", "on": false}),
+    )
+    .await;
+
+    let list = accepted(&mut maya, json!({"type": "followed_threads"})).await;
+    let threads = list["threads"].as_array().unwrap().iter();
+    assert_eq!(Vec::from_iter(threads.map(|it| &it["text"])), ["chosen"]);
+    assert_eq!(unread_threads(&mut maya).await, [0; 0]);
 }

@@ -7,7 +7,7 @@ use serde_json::{Value, json};
 use crate::cluster::{linked_pair, wait_until};
 use crate::erasing::wait_gone;
 use crate::moderation::at_shell;
-use crate::people_support::{LEADS, PASSWORD, accepted, data, ranked, room_with};
+use crate::people_support::{DAY_US, LEADS, PASSWORD, accepted, data, ranked, room_with};
 use crate::programs::{Workspace, path_str};
 use crate::support::{Client, TestNode};
 
@@ -185,4 +185,55 @@ async fn a_backup_brings_back_pictures_groups_favourites_saved_messages_and_foll
             Some(&wanted)
         );
     }
+}
+
+#[tokio::test]
+async fn each_preference_changes_alone_and_leaves_the_others() {
+    let node = TestNode::start().await;
+    let mut ann = ranked(&node, "ann", "member").await;
+    let keys = ["bare_names", "urgent_when_quiet", "alarms_when_quiet"];
+    let mut expected = [true, true, false];
+    for at in [2, 0, 1, 2, 0, 1] {
+        expected[at] = !expected[at];
+        let shown = accepted(
+            &mut ann,
+            json!({"type": "preferences", keys[at]: expected[at]}),
+        )
+        .await;
+        assert_eq!(keys.map(|key| shown[key] == true), expected);
+    }
+}
+
+#[tokio::test]
+async fn a_member_keeps_a_picture_reminders_and_receipts_within_limits_and_a_guest_none() {
+    let node = TestNode::start().await;
+    let (mut ann, mut guest) = (
+        ranked(&node, "ann", "member").await,
+        node.user_in("guest", "lobby").await,
+    );
+    let (sent, now) = (ann.say("lobby", "hello").await, node.node.shared().now().0);
+    let picture =
+        |bytes: usize| json!({"type": "set_picture", "data": jpeg(&"x".repeat(bytes - 3))});
+    let reminder =
+        |days: i64| json!({"type": "save", "id": sent["id"], "remind_at": now + days * DAY_US});
+    let receipts = |room: &str| json!({"type": "receipts", "client": "c", "rooms": {room: {}}});
+    for (within, beyond) in [
+        (picture(8192), picture(8193)),
+        (reminder(1), reminder(-1)),
+        (reminder(5 * 366), reminder(5 * 366 + 1)),
+        (receipts("lobby"), receipts(&"x".repeat(16 * 1024))),
+    ] {
+        assert_eq!(guest.error_code(within.clone()).await, "forbidden");
+        accepted(&mut ann, within).await;
+        assert_eq!(ann.error_code(beyond).await, "bad_frame");
+    }
+    let kept = accepted(&mut ann, json!({"type": "receipts", "client": "c"})).await;
+    assert_eq!(kept["rooms"], json!({"lobby": {}}));
+    assert_eq!(saved_texts(&mut ann).await, ["hello"]);
+    accepted(
+        &mut ann,
+        json!({"type": "delete", "room": "lobby", "id": sent["id"]}),
+    )
+    .await;
+    assert_eq!(saved_texts(&mut ann).await, [""; 0]);
 }
