@@ -21,7 +21,11 @@ export default defineConfig(({ mode }) => ({
     modulePreload: { polyfill: false },
     reportCompressedSize: false,
     // Keeps the initial bundle in a single file, because one file compresses better than several.
-    rolldownOptions: { output: { codeSplitting: { groups: [{ name: "first", tags: ["$initial"] }] } } },
+    rolldownOptions: {
+      output: { codeSplitting: { groups: [{ name: "first", tags: ["$initial"] }] } },
+      // On a slow machine, it would warn that compiling Solid takes most of the time.
+      checks: { bundlerTimings: false },
+    },
   },
   server: {
     proxy: {
