@@ -99,8 +99,12 @@ async fn replies_edits_reactions_and_deletions_suit_each_client() {
 
     let reply = json!({"type": "send", "room": "ops", "text": "at noon", "reply_to": question, "nonce": "a b"});
     let id = accepted(&mut carol, reply).await["id"].clone();
+    let edit = json!({"type": "edit", "room": "ops", "id": id, "text": "at one"});
+    accepted(&mut carol, edit).await;
+    // A reaction could overtake this edit, which waits until the bridge knows that its author is no app.
+    let plain_start = plain.until("[edited]").await;
+    let modern_start = modern.until("[edited]").await;
     for mut change in [
-        json!({"type": "edit", "id": id, "text": "at one"}),
         json!({"type": "react", "id": question, "emoji": "👍", "on": true}),
         json!({"type": "react", "id": question, "emoji": "👍", "on": false}),
         json!({"type": "delete", "id": id}),
@@ -108,7 +112,7 @@ async fn replies_edits_reactions_and_deletions_suit_each_client() {
         change["room"] = json!("ops");
         accepted(&mut carol, change).await;
     }
-    let lines = plain.until(" was deleted").await;
+    let lines = [plain_start, plain.until(" was deleted").await].concat();
     let shown = Vec::from_iter(lines.iter().map(|line| text(line)));
     assert_eq!(
         (shown.len(), &shown[..2]),
@@ -117,7 +121,7 @@ async fn replies_edits_reactions_and_deletions_suit_each_client() {
     assert!(shown[2].starts_with("carol reacted with 👍 to your message of "));
     assert!(shown[3].starts_with("carol's message of "));
 
-    let lines = modern.until(" REDACT ").await;
+    let lines = [modern_start, modern.until(" REDACT ").await].concat();
     let msgid = format!("{}.a%20b", carol.uid());
     assert_eq!(texts(&lines), ["at noon", "[edited] at one"]);
     assert_eq!(
