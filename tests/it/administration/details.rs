@@ -20,6 +20,29 @@ async fn assert_details(client: &mut Client, list: &str, id: &str, expected: Val
 }
 
 #[tokio::test]
+async fn a_member_cannot_read_the_details_of_the_administrators_lists() {
+    let mut team = Team::start().await;
+    for (list, id) in [
+        ("people", "olga"),
+        ("rooms", "ops"),
+        ("groups", "oncall"),
+        ("settings", "name"),
+    ] {
+        let request = json!({"type": "admin_item", "list": list, "id": id});
+        assert_eq!(team.bob.error_code(request).await, "forbidden", "{list}");
+    }
+}
+
+#[tokio::test]
+async fn an_administrator_is_not_even_asked_to_confirm_a_change_of_role() {
+    let mut team = Team::start().await;
+    let role = |user, role| json!({"action": "set_role", "user": user, "role": role});
+    apply(&mut team.olga, role("bob", "administrator")).await;
+    let request = json!({"type": "admin_change", "change": role("olga", "member")});
+    assert_eq!(team.bob.error_code(request).await, "forbidden");
+}
+
+#[tokio::test]
 async fn a_persons_details_offer_only_the_changes_that_fit_their_state() {
     let mut team = Team::start().await;
     let id = format!("={}", team.bob.uid());
