@@ -3,5 +3,4 @@ need "${rust_programs[@]}"
 step "Rust: unit tests, and the programs over their ports"
 skipped=()
 for name in "${slow_tests[@]}"; do skipped+=(--skip "$name"); done
-# The quick tests wait more than the others, so more of them can run at once.
-NEXTEST_TEST_THREADS=${NEXTEST_TEST_THREADS:-12} rust_tests "${skipped[@]}" "$@"
+rust_tests "${skipped[@]}" "$@"
