@@ -32,7 +32,7 @@ pub struct Checkup {
     pub erases_slowly: bool,
 }
 
-/// What the log and `chat doctor` say of a program whose SQLite lacks the project's options, and how to get a better one.
+/// The log and `chat doctor` show this warning and its fix if SQLite was built without the project's options.
 pub const SLOW_ERASING: &str = "erasing deleted messages will be slow and delay writes, because this program was built \
                                 without the chat's options for SQLite, for example by `cargo install --git`";
 pub const SLOW_ERASING_FIX: &str =

@@ -1,4 +1,4 @@
-//! What `chat export --all` writes about people, rooms and threads.
+//! Tests what `chat export --all` writes about people, rooms and threads.
 
 use super::*;
 
