@@ -1,14 +1,14 @@
 //! Checks for taken ports before anything starts, and tells the user what to do about them.
 
 use std::io;
-use std::net::{SocketAddr, TcpListener, UdpSocket};
+use std::net::{SocketAddr, UdpSocket};
 use std::time::Duration;
 
 use chat_client::query;
 use chat_common::dial::dialable_address;
 use chat_protocol::text::clean;
 use tokio::io::{AsyncReadExt, AsyncWriteExt};
-use tokio::net::TcpStream;
+use tokio::net::{TcpSocket, TcpStream};
 use tokio::time::timeout;
 
 use super::exit_error::{ExitError, failure, usage_error};
@@ -104,11 +104,23 @@ fn bind_error(wanted: &PortRequest, error: &io::Error) -> String {
 /// Binds the TCP port for a moment, to see whether it is free. For a peer port, also binds the UDP port with the same
 /// number, because nodes of earlier versions contact the node over UDP.
 fn try_bind(wanted: &PortRequest) -> io::Result<()> {
-    TcpListener::bind(wanted.address)?;
+    bind_without_listening(wanted.address)?;
     match wanted.service {
         Service::Peers => UdpSocket::bind(wanted.address).map(drop),
         Service::Clients | Service::Browsers | Service::Other => Ok(()),
     }
+}
+
+/// A socket that listened could take the connection of a client that waits for the server, and would then reset it.
+fn bind_without_listening(address: SocketAddr) -> io::Result<TcpSocket> {
+    let socket = match address {
+        SocketAddr::V4(_) => TcpSocket::new_v4()?,
+        SocketAddr::V6(_) => TcpSocket::new_v6()?,
+    };
+    // As for the server's own socket, connections that the last run has closed do not count.
+    socket.set_reuseaddr(true)?;
+    socket.bind(address)?;
+    Ok(socket)
 }
 
 async fn port_taken_error(wanted: PortRequest) -> ExitError {
@@ -160,4 +172,17 @@ async fn describe_bridge(address: SocketAddr) -> Option<String> {
     let is_ours = answer.contains("\"status\"") && answer.contains("\"nodes\"");
     let page = dialable_address(address);
     is_ours.then(|| format!("a chat bridge runs there already; open http://{page}"))
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[tokio::test]
+    async fn a_client_cannot_connect_to_a_port_that_is_being_checked() {
+        let checked = bind_without_listening(([127, 0, 0, 1], 0).into()).unwrap();
+        let connected = TcpStream::connect(checked.local_addr().unwrap()).await;
+        let error = connected.unwrap_err();
+        assert_eq!(error.kind(), io::ErrorKind::ConnectionRefused);
+    }
 }
