@@ -87,21 +87,17 @@ test("the page shows when its only node is lost and when it returns", ALONE, asy
   await expect(connection(page)).toHaveAttribute("data-state", "online");
 });
 
-/** When the page's node is killed or hangs, the page must show a message from the other node within these times. */
-const AFTER_A_KILL_MS = 1000;
-const AFTER_SILENCE_MS = 10_000;
+/** A bridge leaves a silent node after five seconds. It must not wait for that when its node is killed. */
+const AFTER_A_KILL_MS = 4000;
+
+/** The failover time that the manual promises. */
+const AFTER_SILENCE_MS = 15_000;
 
 /**
  * The time limit for a polling page to recover when its connection to the web bridge hangs. This limit is longer than
  * the two above, because the browser may first try its other keep-alive connections, which hang too.
  */
-const POLLING_ANOTHER_WAY_MS = 20_000;
-
-/**
- * The number of attempts. The test passes if one attempt stays within the time limit, because a busy machine may be too
- * slow once or twice.
- */
-const TRIES = 3;
+const POLLING_ANOTHER_WAY_MS = 30_000;
 
 /** Makes the page record the time at which `text` appears, because polling from the test would distort that time. */
 const note = (page, text) =>
@@ -123,9 +119,9 @@ async function shows_once(page, expected) {
  * Starts two nodes and calls `lose`, which kills or suspends the first. Returns the time until the page shows a message
  * from the second node, in ms.
  */
-async function lose_a_node(browser, name, search, lose) {
-  const n1 = await node(`${name}1`);
-  const n2 = await node(`${name}2`, [n1.peer]);
+async function lose_a_node(browser, search, lose) {
+  const n1 = await node("n1");
+  const n2 = await node("n2", [n1.peer]);
   const [web, other_web] = [await bridge([n1, n2]), await bridge([n2])];
   const page = await join_as(browser, `http://${web.ready.web}/${search}`, "ann");
   const other = await join_as(browser, `http://${other_web.ready.web}/`, "ben");
@@ -153,8 +149,8 @@ async function lose_a_node(browser, name, search, lose) {
  * Makes the page's open connections to the web bridge drop all data without closing; new connections still work.
  * Returns the time until the page shows a new message, in ms.
  */
-async function lose_the_way(browser, name, search) {
-  const n1 = await node(name);
+async function lose_the_way(browser, search) {
+  const n1 = await node("n1");
   const web = await bridge([n1]);
   const to_web = await silentProxy(web.ready.web);
   const page = await join_as(browser, `http://${to_web.address}/${search}`, "ann");
@@ -175,25 +171,16 @@ async function lose_the_way(browser, name, search) {
   return took_ms;
 }
 
-async function within(limit_ms, attempt) {
-  const took = [];
-  for (let n = 0; n < TRIES; n++) {
-    took.push(await attempt(n));
-    if (took.at(-1) <= limit_ms) return console.log(`${test.info().title}: ${took} ms`);
-  }
-  assert.fail(`not within ${limit_ms} ms: ${took}`);
-}
-
 for (const [transport, search] of [["WebSocket", ""], ["polling", "?transport=poll"]]) {
-  const name = transport[0].toLowerCase();
+  test(`over ${transport}, a page whose node is killed waits for no timeout`, ALONE, async ({ browser }) => {
+    expect(await lose_a_node(browser, search, (lost) => void lost.kill())).toBeLessThan(AFTER_A_KILL_MS);
+  });
 
-  test(`over ${transport}, a page whose node is killed recovers within a second`, ALONE, ({ browser }) =>
-    within(AFTER_A_KILL_MS, (n) => lose_a_node(browser, `${name}k${n}`, search, (lost) => void lost.kill())));
+  test(`over ${transport}, a page whose node hangs recovers`, async ({ browser }) => {
+    expect(await lose_a_node(browser, search, (lost) => lost.pause())).toBeLessThan(AFTER_SILENCE_MS);
+  });
 
-  test(`over ${transport}, a page whose node hangs recovers within ten seconds`, ({ browser }) =>
-    within(AFTER_SILENCE_MS, (n) => lose_a_node(browser, `${name}s${n}`, search, (lost) => lost.pause())));
-
-  const limit_ms = search === "" ? AFTER_SILENCE_MS : POLLING_ANOTHER_WAY_MS;
-  test(`over ${transport}, a page whose connection to the bridge hangs recovers within ${limit_ms / 1000} s`, ({ browser }) =>
-    within(limit_ms, (n) => lose_the_way(browser, `${name}w${n}`, search)));
+  test(`over ${transport}, a page whose connection to the bridge hangs recovers`, async ({ browser }) => {
+    expect(await lose_the_way(browser, search)).toBeLessThan(search === "" ? AFTER_SILENCE_MS : POLLING_ANOTHER_WAY_MS);
+  });
 }

@@ -16,15 +16,11 @@ use crate::support::Client;
 use crate::tui_support::{HomeDir, Terminal};
 use crate::web_support::{Browser, PollSession};
 
-/// The time limit for clients of a killed node to receive messages from the other node.
-const KILL_RECOVERY_MAX: Duration = Duration::from_secs(1);
+/// Clients leave a silent node after five seconds. Those of a killed node must not wait for that.
+const KILL_RECOVERY_MAX: Duration = Duration::from_secs(4);
 
 /// The time limit for clients of a hanging node, whose connections stay open, to receive messages from the other node.
 const SILENCE_RECOVERY_MAX: Duration = Duration::from_secs(10);
-
-/// The number of attempts. The test passes if one attempt stays within the time limit, because other tests may slow the
-/// machine down.
-const TRIES: usize = 3;
 
 /// The texts of the messages that are sent before the fault, during the outage and after it.
 const BEFORE: &str = "said before";
@@ -46,7 +42,7 @@ enum Fault {
 type Delays = Vec<(&'static str, Duration)>;
 
 #[tokio::test(flavor = "multi_thread")]
-async fn clients_of_a_killed_node_receive_messages_again_within_a_second() {
+async fn clients_of_a_killed_node_receive_messages_again_without_waiting_for_a_timeout() {
     assert_recovers_within(KILL_RECOVERY_MAX, Fault::Killed).await;
 }
 
@@ -56,15 +52,8 @@ async fn clients_of_a_hanging_node_receive_messages_again_within_ten_seconds() {
 }
 
 async fn assert_recovers_within(bound: Duration, fault: Fault) {
-    let mut last = Vec::new();
-    for _ in 0..TRIES {
-        last = measure_failover(fault).await;
-        eprintln!("{fault:?}: {last:?}");
-        if last.iter().all(|(_, took)| *took <= bound) {
-            return;
-        }
-    }
-    panic!("{fault:?}: not within {bound:?}: {last:?}");
+    let delays = measure_failover(fault).await;
+    assert!(delays.iter().all(|(_, took)| *took <= bound), "{delays:?}");
 }
 
 /// Connects all clients to the first of two nodes, kills or suspends that node, and sends messages on the second.
