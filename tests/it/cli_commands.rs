@@ -1,10 +1,9 @@
 //! Tests the commands for scripts: `chat send`, `chat tail` and `chat status`.
 
-use std::net::TcpListener;
-
 use serde_json::Value;
 
 use crate::programs::{DEADLINE, RunningProgram, Workspace, path_str};
+use crate::support::reusable_address;
 
 fn send(space: &Workspace, node: &str, what: &str) {
     space
@@ -269,12 +268,7 @@ fn chat_send_reports_a_taken_name_and_sends_under_a_free_name() {
 #[test]
 fn without_a_running_node_the_commands_say_how_to_start_a_node() {
     let space = Workspace::new();
-    // Chooses a port on which nothing listens: this one was free a moment ago.
-    let address = TcpListener::bind("127.0.0.1:0")
-        .unwrap()
-        .local_addr()
-        .unwrap()
-        .to_string();
+    let address = reusable_address().to_string();
     for arguments in [
         &["send", "--room", "ops", "x"][..],
         &["tail", "--room", "ops"],

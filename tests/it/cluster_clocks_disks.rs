@@ -13,7 +13,7 @@ use tempfile::TempDir;
 use crate::cluster::wait_until;
 use crate::doctor;
 use crate::programs::{Workspace, path_str};
-use crate::support::{Client, config, test_secret, texts};
+use crate::support::{AWAITING_COPIES, Client, config, start_with_timers, test_secret, texts};
 
 const HOUR_US: i64 = 3_600_000_000;
 
@@ -54,7 +54,8 @@ impl Machine {
             address: SocketAddr::from(([127, 0, 0, 1], 0)),
             search: false,
         });
-        Node::start_tuned(config, self.tuning).await.unwrap()
+        let started = start_with_timers(config, self.tuning, AWAITING_COPIES, None);
+        started.await.unwrap()
     }
 
     fn log(&self) -> std::path::PathBuf {

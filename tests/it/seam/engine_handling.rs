@@ -11,7 +11,7 @@ use chat::node::{Config, Node, StartError, Tuning};
 use chat::protocol::presence::PresenceChanges;
 use chat::protocol::stats::{NodeFigures, NodeInfo, PeerFigures};
 
-use crate::support::{Client, config};
+use crate::support::{Client, config, reusable_address};
 
 /// An engine that fails either in `claim` or in `start`. A node calls `claim` before it opens its data folder, and
 /// `start` afterwards.
@@ -44,9 +44,7 @@ async fn start_error(config: Config, at_claim: bool) -> String {
 #[tokio::test]
 async fn an_engine_that_fails_to_start_leaves_the_folder_and_port_free() {
     let folder = tempfile::tempdir().unwrap();
-    let free = std::net::TcpListener::bind("127.0.0.1:0").unwrap();
-    let listen = free.local_addr().unwrap();
-    drop(free);
+    let listen = reusable_address();
     let config = Config {
         listen,
         ..config(&folder)

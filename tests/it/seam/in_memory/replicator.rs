@@ -122,7 +122,7 @@ impl Replicator for InMemoryReplicator {
                 }
             };
             let time_max = if engine.has_fault(Fault::WaitsForever) {
-                COPIES_WAIT_MAX * 10
+                COPIES_WAIT_MAX * 20
             } else {
                 COPIES_WAIT_MAX + engine.state().extra_copies_wait
             };

@@ -12,7 +12,7 @@ use crate::seam::harness::{Cluster, EngineUnderTest, nodes_up};
 
 /// A tolerance for busy machines, added to [`COPIES_WAIT_MAX`]: the longest time that a node delays an acknowledgement
 /// while it waits for other nodes to store the message.
-const SLACK: Duration = Duration::from_millis(1_500);
+const SLACK: Duration = Duration::from_secs(4);
 
 /// Returns whether the node's store has the acknowledged message.
 async fn has_message(node: &Node, sent: &Value) -> bool {

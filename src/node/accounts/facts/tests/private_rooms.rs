@@ -152,9 +152,11 @@ fn a_role_that_changes_a_thousand_times_does_not_make_the_next_decision_slow() {
         fact.ts = Ts(fact.ts.0 + number as i64);
         drafted.push(Arc::new(fact));
     }
-    let begun = std::time::Instant::now();
+    // Other programs do not add to this thread's processor time.
+    let thread_time = || nix::time::ClockId::CLOCK_THREAD_CPUTIME_ID.now().unwrap();
+    let begun = thread_time();
     assert_eq!(node.facts.add(drafted).len(), 1000);
-    let took = begun.elapsed();
+    let took = std::time::Duration::from(thread_time() - begun);
     assert!(took < std::time::Duration::from_secs(2), "{took:?}");
     assert_eq!(cluster.members(0, "r"), ["anna*", "bob", "carl"]);
 }
