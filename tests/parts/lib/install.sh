@@ -1,7 +1,7 @@
 # Finds the programs that the tests need, and installs the missing ones where it can.
 
 # A requirement is PROGRAM, or PROGRAM:PACKAGE if Debian's package has another name.
-rust_programs=(cc:gcc curl ip:iproute2 kill:procps oathtool openssl ssh:openssh-client time-zones:tzdata)
+rust_programs=(curl ip:iproute2 kill:procps oathtool openssl ssh:openssh-client time-zones:tzdata)
 story_programs=(browser:chromium-headless-shell nc:netcat-openbsd ssh:openssh-client telnet tmux)
 server_programs=(caddy haproxy nginx:nginx-light paramiko:python3-paramiko pebble prometheus-alertmanager)
 e2e_programs=("${rust_programs[@]}" "${story_programs[@]}" "${server_programs[@]}" chromium DejaVu:fonts-dejavu-core
@@ -85,7 +85,7 @@ earlier_program() {
   git archive "$3" | tar --extract --directory "$folder"
   # Cargo would otherwise take it for a part of this workspace.
   grep -qxF '[workspace]' "$folder/Cargo.toml" || echo '[workspace]' >>"$folder/Cargo.toml"
-  (cd "$folder" && cargo build --locked --quiet --bin chat --target-dir target)
+  (cd "$folder" && CARGO_INCREMENTAL=0 CARGO_PROFILE_DEV_DEBUG=false cargo build --locked --quiet --bin chat --target-dir target)
   export "$1=$folder/target/debug/chat"
 }
 
