@@ -1,9 +1,14 @@
 //! Tests that a user gets no data of a room if somebody takes the user out of it before the node has sent the answer.
 
+mod bookkeeping;
 mod grown_chat;
 mod request_work;
+mod small_team;
+mod stories;
 
 use std::net::{IpAddr, Ipv4Addr, SocketAddr};
+use std::pin::pin;
+use std::task::{Context, Waker};
 use std::time::Duration;
 
 use chat_protocol::ServerFrame;
@@ -14,7 +19,13 @@ use crate::session::{Answer, AnswerFuture, Effect, Handling, NodeSession, Pendin
 use crate::{Config, Node, Tuning};
 
 async fn start(folder: &std::path::Path) -> Node {
-    let config = Config {
+    Node::start_tuned(config(folder), Tuning::default())
+        .await
+        .unwrap()
+}
+
+fn config(folder: &std::path::Path) -> Config {
+    Config {
         name: "n1".to_owned(),
         listen: SocketAddr::from((Ipv4Addr::LOCALHOST, 0)),
         peer: None,
@@ -24,8 +35,7 @@ async fn start(folder: &std::path::Path) -> Node {
         secret: Secret::new(&[b's'; 32]).unwrap(),
         copies: 1,
         rate: 0,
-    };
-    Node::start_tuned(config, Tuning::default()).await.unwrap()
+    }
 }
 
 /// Begins a request. The node does the rest of the work when the answer is awaited.
@@ -108,6 +118,50 @@ async fn a_page_that_was_requested_before_the_user_lost_the_room_shows_nothing_o
         drop((alice, bob));
         node.stop().await;
     }
+}
+
+#[tokio::test]
+async fn a_user_who_loses_a_room_while_the_store_reads_it_gets_nothing_of_it() {
+    let folder = tempfile::tempdir().unwrap();
+    let (node, mut alice, mut bob) = room_of_two(folder.path()).await;
+    let id = format!("{}.1", alice.uid().unwrap());
+    ask(
+        &mut alice,
+        r#"{"type":"send","room":"&leads","text":"@bob hi","nonce":"1"}"#,
+    )
+    .await;
+    let line = |kind| format!(r#"{{"type":"{kind}","room":"&leads","id":"{id}","ids":["{id}"]}}"#);
+    request_work::answer(&mut bob, &line("save")).await;
+    for kind in [
+        "pins",
+        "room_files",
+        "threads",
+        "thread",
+        "thread_state",
+        "mentions",
+        "saved",
+    ] {
+        ask(
+            &mut alice,
+            r#"{"type":"member","room":"&leads","user":"bob"}"#,
+        )
+        .await;
+        ask(&mut bob, JOIN).await;
+        let line = line(kind);
+        let mut reading = pin!(request_work::answer(&mut bob, &line));
+        // The store's thread can finish within the first poll, which leaves no moment for the removal.
+        if reading
+            .as_mut()
+            .poll(&mut Context::from_waker(Waker::noop()))
+            .is_pending()
+        {
+            ask(&mut alice, EXPEL).await;
+            let answer = reading.await;
+            assert!(!answer.contains(r#""room":"#), "{kind}: {answer}");
+        }
+    }
+    drop((alice, bob));
+    node.stop().await;
 }
 
 #[tokio::test]

@@ -60,7 +60,7 @@ pub(super) async fn grow(shared: &Shared, user: &Uid, factor: usize) {
     shared.store.merge_soft(history.rows).await.unwrap();
 }
 
-async fn decide(shared: &Shared, changes: &[Value]) {
+pub(super) async fn decide(shared: &Shared, changes: &[Value]) {
     let changes: Vec<Change> = serde_json::from_value(changes.into()).unwrap();
     assert!(changes.iter().all(|it| it.uid().is_some()), "{changes:?}");
     shared.decide(Author::Machine, "", changes).await.unwrap();

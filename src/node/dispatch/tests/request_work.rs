@@ -54,7 +54,7 @@ fn cases() -> Vec<Case> {
         .collect()
 }
 
-async fn answer(session: &mut NodeSession, line: &str) -> String {
+pub(super) async fn answer(session: &mut NodeSession, line: &str) -> String {
     match handle_line(session, line) {
         PendingReply::Released(Handling::Now(answer)) => text(&answer),
         PendingReply::Released(Handling::Stored(answer) | Handling::Alone(answer)) => {

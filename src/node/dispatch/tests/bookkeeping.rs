@@ -1,0 +1,119 @@
+//! Tests what the stories cannot show: the node's counters and subscriptions, and the operator's own commands.
+
+use std::sync::Arc;
+use std::sync::atomic::Ordering::Relaxed;
+
+use chat_protocol::accounts::UserRef;
+use chat_protocol::{Body, ErrorCode, Event, NameKey, Nonce, Origin, Text, Ts, UserName};
+
+use super::grown_chat::ops;
+use super::small_team::{SmallTeam, uid};
+use crate::accounts::failed_sign_ins::password_change_key;
+use crate::dispatch::imported_people::{claim, undo_claim};
+use crate::dispatch::{end_everybodys, owner_link, team_export};
+
+impl SmallTeam {
+    /// Makes the request as the last of the ten free tries, and returns whether they are used up.
+    async fn counts_as_guess(&mut self, key: &NameKey, who: &str, request: &str) -> bool {
+        self.node.shared.end_sign_in(key);
+        (0..9).for_each(|_| self.node.shared.begin_sign_in(key).unwrap());
+        self.ask(who, request).await;
+        self.node.shared.has_used_free_tries(key)
+    }
+}
+
+#[tokio::test]
+async fn a_wrong_password_or_code_counts_as_a_guess_and_the_right_one_ends_the_count() {
+    let (mut team, gus) = (SmallTeam::start().await, uid("gus"));
+    team.ask("gus", r#"password "new":"rye bread and radishes""#)
+        .await;
+    team.ask("gus", r#"second_factor "action":"begin""#).await;
+    let (name, change) = (
+        UserName::parse("gus").unwrap().key(),
+        password_change_key(&gus),
+    );
+    let turn_on = r#"second_factor "action":"on","setup":"$SETUP","code":"$TOTP","password":"#;
+    for (key, who, start) in [
+        (&change, "gus", r#"password "new":"#),
+        (&change, "gus", turn_on),
+        (&change, "gus", r#"password "new":"#),
+        (&name, "visitor", r#"user_join "name":"gus","password":"#),
+    ] {
+        for (food, is_wrong) in [("radishes", false), ("turnips", true)] {
+            let request = format!(r#"{start}"rye bread and {food}""#);
+            let counts = team.counts_as_guess(key, who, &request).await;
+            assert_eq!(counts, is_wrong, "{request}");
+        }
+    }
+    let accounts = &team.node.shared.accounts;
+    let salt = accounts.look(|it| it.second_factor(&gus).unwrap().salt.clone());
+    let codes = NameKey::from(format!("={gus} {salt}"));
+    for (code, is_wrong) in [("none", true), ("$TOTP", true), ("$RECOVERY", false)] {
+        let request = format!(r#"second_factor "action":"off","code":"{code}""#);
+        let counts = team.counts_as_guess(&codes, "gus", &request).await;
+        assert_eq!(counts, is_wrong, "{request}");
+    }
+    team.stop().await;
+}
+
+#[tokio::test]
+async fn a_full_page_of_mentions_ends_after_5000_messages_of_a_room() {
+    let mut team = SmallTeam::start().await;
+    let begins = team.node.shared.now().0;
+    let events = (1..=5_001).map(|seq| {
+        let text = Text::parse(if seq % 100 == 1 { "@bob" } else { "." }).unwrap();
+        Arc::new(Event {
+            origin: Origin::parse("n2-busy").unwrap(),
+            seq,
+            ts: Ts(begins + seq as i64),
+            room: ops(),
+            uid: uid("cleo"),
+            name: UserName::parse("cleo").unwrap(),
+            nonce: Nonce::parse(&seq.to_string()).unwrap(),
+            body: Body::Message {
+                text,
+                reply_to: None,
+            },
+        })
+    });
+    team.node
+        .shared
+        .store
+        .ingest(events.collect())
+        .await
+        .unwrap();
+    let page = team.ask("bob", "mentions").await;
+    assert_eq!(page["messages"].as_array().unwrap().len(), 50);
+    assert_eq!(page["next"], begins + 2);
+    let rest = team
+        .ask("bob", &format!(r#"mentions "before":{}"#, page["next"]))
+        .await;
+    assert_eq!(rest["messages"][0]["id"], "cleoid.1");
+    team.stop().await;
+}
+
+#[tokio::test]
+async fn the_operators_commands_are_refused_beside_a_node_that_stores_no_facts() {
+    let team = SmallTeam::start().await;
+    let (shared, bob) = (&team.node.shared, UserRef::Uid(uid("bob")));
+    team.peer.is_old.store(true, Relaxed);
+    let refusals = [
+        end_everybodys(shared, true).await.err(),
+        owner_link(shared).await.err(),
+        team_export::begin(shared).await.err(),
+        claim(shared, &bob, None, 7).await.err(),
+        undo_claim(shared, &bob).await.err(),
+    ];
+    let codes = refusals.map(|it| Some(it?.code));
+    assert_eq!(codes, [Some(ErrorCode::Unavailable); 5]);
+    team.stop().await;
+}
+
+#[tokio::test]
+async fn asking_for_the_fitness_subscribes_the_session_to_its_changes() {
+    let mut team = SmallTeam::start().await;
+    assert!(team.session("bob", true).told_fitness.is_none());
+    team.ask("bob", "fitness").await;
+    assert!(team.session("bob", true).told_fitness.is_some());
+    team.stop().await;
+}
