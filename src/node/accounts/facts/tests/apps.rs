@@ -72,3 +72,29 @@ fn an_operators_app_may_post_to_a_private_room_but_not_read_it() {
         [true, false, false, false]
     );
 }
+
+#[test]
+fn a_room_that_an_app_gains_ends_by_a_concurrent_removal_or_a_new_token() {
+    let (bot, rooms) = (uid("bot"), ["ops", "dev", "art"].map(public));
+    let mut cluster = Cluster::with_people(2);
+    cluster.own(0, "bob", app("bot", &rooms[..1], true));
+    cluster.sync_all();
+    let account = |cluster: &Cluster| cluster.accounts(0).app_account(&bot).unwrap().clone();
+    let (first, created) = (account(&cluster), Ts(cluster.now));
+    for (node, room, on) in [(0, 1, true), (1, 1, true), (0, 2, false), (1, 2, true)] {
+        let change = first.room_change(&bot, &rooms[room], on);
+        cluster.own(node, "bob", Vec::from_iter(change));
+    }
+    cluster.sync_all();
+    assert_eq!(account(&cluster).rooms, rooms[..2]);
+    let is_new = |since| account(&cluster).got_room_after(&rooms[1], since);
+    assert!(is_new(created) && !is_new(Ts(cluster.now)));
+    let replacement = Change::App {
+        uid: bot.clone(),
+        token: Some(TokenId("second".to_owned())),
+        rooms: rooms[..1].to_vec(),
+        read: true,
+    };
+    cluster.own(0, "bob", vec![replacement]);
+    assert_eq!(account(&cluster).rooms, rooms[..1]);
+}

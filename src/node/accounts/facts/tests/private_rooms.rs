@@ -160,3 +160,12 @@ fn a_role_that_changes_a_thousand_times_does_not_make_the_next_decision_slow() {
     assert!(took < std::time::Duration::from_secs(2), "{took:?}");
     assert_eq!(cluster.members(0, "r"), ["anna*", "bob", "carl"]);
 }
+
+#[test]
+fn a_member_stays_out_although_the_manager_was_banned_on_another_node() {
+    let mut cluster = with_room(2);
+    cluster.by(0, "owner", removed("anna", true));
+    cluster.own(1, "anna", role("r", "bob", RoomRole::None, "leads"));
+    cluster.sync_all();
+    assert_eq!(cluster.members(0, "r"), ["anna", "carl*"]);
+}

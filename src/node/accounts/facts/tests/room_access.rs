@@ -183,3 +183,31 @@ fn of_two_decisions_about_an_external_member_the_stricter_wins() {
     assert_eq!(sees, [true, false, false]);
     assert_eq!(accounts.rank(&uid("bob")), Rank::Member);
 }
+
+#[test]
+fn somebody_who_becomes_external_stops_moderating_and_regains_no_room() {
+    let (mut cluster, bob) = (with_room(2), uid("bob"));
+    cluster.own(0, "anna", role("r", "bob", RoomRole::None, "leads"));
+    cluster.own(0, "bob", role("s", "bob", RoomRole::Manager, "plans"));
+    let changes = cluster.healed().making_external(&bob, None, Ts(0));
+    let demotion = role("s", "bob", RoomRole::Member, "plans");
+    assert_eq!(changes, [demotion, external(true)].concat());
+    cluster.by(0, "anna", changes);
+    assert!(cluster.healed().rooms_of_external(&bob).eq([&room("s")]));
+}
+
+#[test]
+fn a_rule_of_single_sign_on_leaves_owners_and_the_decisions_of_administrators_alone() {
+    let mut cluster = Cluster::with_people(1);
+    cluster.by(0, "anna", external(true));
+    let acts = |(name, on)| {
+        !cluster
+            .accounts(0)
+            .external_by_sign_on(&uid(name), Some(on), Ts(0))
+            .is_empty()
+    };
+    assert_eq!(
+        [("adam", true), ("owner", true), ("bob", false)].map(acts),
+        [true, false, false]
+    );
+}

@@ -206,3 +206,13 @@ fn an_end_date_revokes_the_invitation_and_can_be_lifted_until_a_ban_follows() {
     let accounts = cluster.accounts(0);
     assert!(!accounts.has_only_expired(&lee) && accounts.lifting_end(&lee).is_none());
 }
+
+#[test]
+fn an_invitation_that_a_closing_has_ended_is_revoked_when_the_chat_opens_again() {
+    let mut cluster = Cluster::with_people(1);
+    cluster.by(0, "anna", invitation("earlier"));
+    cluster.by(0, "owner", closed(&[]));
+    assert_eq!(cluster.store_outcomes(), []);
+    cluster.by(0, "owner", opened());
+    assert_eq!(cluster.store_outcomes(), [StricterCause::DeadTicket]);
+}
