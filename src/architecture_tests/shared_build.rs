@@ -41,6 +41,12 @@ fn packages_are_built_without_the_features_for_tests() {
     assert!(!tokio.unwrap().contains("test-util"));
 }
 
+#[test]
+fn only_tests_depend_on_the_fake_node() {
+    let libraries = libraries("--package chat --edges no-dev");
+    assert!(!libraries.iter().any(|it| it.starts_with("chat-fake-node ")));
+}
+
 /// Returns a line for each package, with its features.
 fn libraries(selection: &str) -> BTreeSet<String> {
     let output = Command::new(env!("CARGO"))

@@ -1,133 +1,89 @@
 //! Tests that a plain IRC client gives a member mentions, context, earlier messages and colleagues.
 
+use chat_fake_node::{FakeNode, Person, kind, named, uid, with};
+use chat_protocol::server::Message;
 use serde_json::{Value, json};
 
 use super::test_client::{NOON, TestClient, message, texts};
 
-/// A node at which alice is in `ops` with bob, is in the group `oncall`, has the keyword `payments`, and ignores eve.
-#[derive(Default)]
-struct Node {
-    /// The messages of all rooms, the oldest first.
-    log: Vec<Value>,
-    /// The entries of `rooms` beside `ops`.
-    rooms: Vec<Value>,
-    unread_in_ops: u32,
-    /// The unread mentions, the oldest first.
-    mentions: Vec<Value>,
-    people: Vec<Value>,
+/// Returns a node at which the member alice is in `ops` with bob, has the keyword `payments`, and ignores eve.
+fn node_with(read: &[Value], unread: &[Value]) -> FakeNode {
+    let mut node = FakeNode::default();
+    node.enter("bob", "ops");
+    node.people.insert("eve".to_owned(), Person::Member);
+    node.handle_request(&json!({"type": "password", "new": "tea at four"}));
+    node.handle_request(&json!({"type": "add_member", "room": "ops"}));
+    node.handle_request(&json!({"type": "notify", "words": ["payments"], "ignore": ["eve"]}));
+    store(&mut node, read);
+    for it in read {
+        node.handle_request(&json!({"type": "read_up_to", "room": it["room"], "id": it["id"]}));
+    }
+    store(&mut node, unread);
+    node.disconnect();
+    node
 }
 
-impl Node {
-    fn connect(&self) -> TestClient {
-        let mut client = TestClient::connect(true);
-        client.write("CAP REQ server-time\nPASS :tea at four\nNICK alice\nUSER a 0 * :A\nCAP END");
-        client.serve(|request| self.answer(request));
-        client
+/// Adds messages to the node's history without telling the client.
+fn store(node: &mut FakeNode, messages: &[Value]) {
+    for message in messages {
+        let message: Message = serde_json::from_value(message.clone()).unwrap();
+        node.store(&message.room, &message);
     }
+}
 
-    /// Returns the texts that the client gets for a command or a frame.
-    fn texts_after(
-        &self,
-        client: &mut TestClient,
-        cause: impl FnOnce(&mut TestClient),
-    ) -> Vec<String> {
-        client.output();
-        cause(client);
-        client.serve(|request| self.answer(request));
-        texts(&client.output())
-    }
+fn connect(node: &mut FakeNode) -> TestClient {
+    let mut client = sign_in(node);
+    serve(node, &mut client);
+    client
+}
 
-    fn answer(&self, request: &Value) -> Value {
-        let user = |name: &str| json!({"name": name, "uid": format!("{name}1")});
-        match request["type"].as_str().unwrap() {
-            "user_join" => json!({
-                "type": "session", "user": "alice", "uid": "alice1", "guest": false, "rank": "member", "role": "user",
-                "token": "t", "node": "n1",
-            }),
-            "notify" => {
-                json!({"type": "notify", "words": ["payments"], "ignore": [user("eve")], "stored": true})
+fn sign_in(node: &FakeNode) -> TestClient {
+    let mut client = TestClient::connect(true);
+    client.write("CAP REQ server-time\nPASS :tea at four\nNICK alice\nUSER a 0 * :A\nCAP END");
+    client.answer(node.session());
+    client
+}
+
+/// Passes requests and frames until both sides are silent.
+fn serve(node: &mut FakeNode, client: &mut TestClient) {
+    serve_except(node, client, |_| None);
+}
+
+/// Like [`serve`], but keeps the requests that `by_hand` answers from the node.
+fn serve_except(
+    node: &mut FakeNode,
+    client: &mut TestClient,
+    by_hand: impl Fn(&Value) -> Option<Value>,
+) {
+    while let requests @ [_, ..] = &client.requests()[..] {
+        for request in requests {
+            match by_hand(request) {
+                Some(answer) => client.answer_to(request, answer),
+                None => node.handle_request(request),
             }
-            "groups" => json!({"type": "groups", "groups": [
-                {"name": "oncall", "members": [user("alice")]}, {"name": "sales", "members": [user("bob")]},
-            ]}),
-            "browse_rooms" => {
-                let mut ops = listed("ops", self.unread_in_ops);
-                ops["own"] = json!(true);
-                json!({"type": "rooms_page", "rooms": ([&[ops], &self.rooms[..]].concat())})
+            for frame in node.outgoing.drain(..) {
+                client.frame(serde_json::from_slice(&frame.encode()).unwrap());
             }
-            "join" => {
-                let mut page = self.page(request);
-                page["type"] = json!("room");
-                page["users"] = json!([user("alice"), user("bob")]);
-                page["private"] = json!(request["room"] == "&leads");
-                page
-            }
-            "history" => self.page(request),
-            "unread" if request["room"].is_null() => self.counts(),
-            "unread" if request["room"] == "lobby" => {
-                let entry = json!({"room": request["room"], "membership": "left", "count": 0, "mentions": 0, "last": 0});
-                json!({"type": "unread", "rooms": [entry], "since": {}})
-            }
-            "receipts" if request["rooms"].is_null() => json!({"type": "receipts", "rooms": {}}),
-            "receipts" | "add_member" => json!({"type": "done"}),
-            "urgent_messages" => json!({"type": "urgent_messages", "messages": []}),
-            "find_users" => json!({"type": "users", "people": self.people, "apps": []}),
-            "who" => {
-                let both = [user("alice"), user("bob")];
-                json!({"type": "user_list_update", "room": request["room"], "total": 2, "users": both, "members": both})
-            }
-            "read" => json!({"type": "ok"}),
-            "mentions" => self.mention_page(request["before"].as_i64()),
-            "directory" => json!({"type": "directory", "people": self.people, "apps": []}),
-            _ => panic!("the test's node does not know {request}"),
         }
     }
-
-    fn page(&self, request: &Value) -> Value {
-        let seq = |it: &Value| it["seq"].as_i64();
-        let last = self.log.iter().find(|it| it["id"] == request["id"]);
-        let is_wanted = |it: &&Value| {
-            it["room"] == request["room"]
-                && request["before"]
-                    .as_i64()
-                    .is_none_or(|ts| it["ts"].as_i64() < Some(ts))
-                && request["since"]["n1"].as_i64() < seq(it)
-                && last.is_none_or(|last| seq(it) <= seq(last))
-        };
-        let all = Vec::from_iter(self.log.iter().filter(is_wanted));
-        let skipped = all
-            .len()
-            .saturating_sub(request["limit"].as_u64().unwrap() as usize);
-        json!({
-            "type": "history", "room": request["room"], "messages": all[skipped..], "more": skipped > 0, "topic": "",
-            "total": 2, "since": {"n1": self.log.last().and_then(seq).unwrap_or(1)}, "read": {},
-        })
-    }
-
-    fn counts(&self) -> Value {
-        let rooms = ["billing", "ops"].map(|room| {
-            let count = self.mentions.iter().filter(|it| it["room"] == room).count();
-            json!({"room": room, "membership": "outside", "count": count, "mentions": count, "last": NOON})
-        });
-        json!({"type": "unread", "rooms": rooms, "since": {}})
-    }
-
-    fn mention_page(&self, before: Option<i64>) -> Value {
-        let is_before = |it: &&Value| before.is_none_or(|ts| it["ts"].as_i64() < Some(ts));
-        let messages = Vec::from_iter(self.mentions.iter().rev().filter(is_before).take(50));
-        let unread = Vec::from_iter(messages.iter().map(|it| &it["id"]));
-        json!({"type": "mentions", "messages": messages, "unread": unread, "next": messages.get(49).map(|it| &it["ts"])})
-    }
 }
 
-fn listed(room: &str, unread: u32) -> Value {
-    json!({"room": room, "topic": "", "total": 2, "private": false, "joined": false, "last": NOON + 900, "unread": unread})
+/// Returns the texts that the client gets for a command or a frame.
+fn texts_after(
+    node: &mut FakeNode,
+    client: &mut TestClient,
+    cause: impl FnOnce(&mut TestClient),
+) -> Vec<String> {
+    client.output();
+    cause(client);
+    serve(node, client);
+    texts(&client.output())
 }
 
 fn said(seq: i64, room: &str, from: &str, text: &str) -> Value {
     let mut said = message(seq, text);
     (said["room"], said["from"]) = (json!(room), json!(from));
-    (said["uid"], said["id"]) = (json!(format!("{from}1")), json!(format!("{from}1.{seq}")));
+    (said["uid"], said["id"]) = (json!(uid(from)), json!(format!("{}.{seq}", uid(from))));
     said
 }
 
@@ -138,7 +94,14 @@ fn replying(mut reply: Value, answered: &Value) -> Value {
 
 #[test]
 fn calls_that_lack_the_nick_get_it() {
-    let mut client = Node::default().connect();
+    let mut node = node_with(&[], &[]);
+    let mut client = sign_in(&node);
+    let groups = json!({"type": "groups", "groups": [
+        {"name": "oncall", "members": [named("alice")]}, {"name": "sales", "members": [named("bob")]},
+    ]});
+    serve_except(&mut node, &mut client, |it| {
+        (kind(it) == "groups").then(|| groups.clone())
+    });
     let cases = [
         ("@room lunch", true),
         ("@here lunch", true),
@@ -158,11 +121,11 @@ fn calls_that_lack_the_nick_get_it() {
 
 #[test]
 fn a_reply_in_a_followed_thread_highlights_once() {
-    let mut client = Node::default().connect();
+    let mut client = connect(&mut node_with(&[], &[]));
     client.output();
-    for answered in ["bob1.1", "alice1.2"] {
+    for answered in ["uidbob.1", "uidalice.2"] {
         let reply = replying(message(11, "found it"), &json!({"id": answered}));
-        client.frame(json!({"type": "thread_called", "thread": "alice1.2", "message": reply}));
+        client.frame(json!({"type": "thread_called", "thread": "uidalice.2", "message": reply}));
     }
     assert_eq!(
         client.output(),
@@ -172,19 +135,16 @@ fn a_reply_in_a_followed_thread_highlights_once() {
 
 #[test]
 fn unread_mentions_highlight_in_their_channel_and_those_of_other_rooms_are_reported_or_counted() {
-    let in_thread = message(300, "found it");
     let mut mentions =
         Vec::from_iter((1..=205).map(|seq| said(seq, "billing", "bob", &format!("@alice {seq}"))));
-    mentions.push(in_thread.clone());
-    let node = Node {
-        log: vec![in_thread],
-        unread_in_ops: 1,
-        mentions,
-        ..Node::default()
-    };
-    let output = node.connect().output();
+    // Only the node knows whether an earlier `@here` has called alice.
+    mentions.push(message(300, "@here found it"));
+    let output = connect(&mut node_with(&[], &mentions)).output();
     let shown = texts(&output);
-    assert_eq!((shown.len(), &*shown[0]), (200, "found it (cc alice)"));
+    assert_eq!(
+        (shown.len(), &*shown[0]),
+        (200, "@here found it (cc alice)")
+    );
     assert_eq!(
         shown[1],
         "[12:00] bob has mentioned you in #billing: @alice 7"
@@ -194,15 +154,12 @@ fn unread_mentions_highlight_in_their_channel_and_those_of_other_rooms_are_repor
 
 #[test]
 fn a_mention_from_the_time_without_a_node_is_reported_after_it() {
-    let mut node = Node::default();
-    node.mentions
-        .push(said(1, "billing", "bob", "@alice before"));
-    let mut client = node.connect();
-    node.mentions
-        .push(said(2, "billing", "bob", "@alice meanwhile"));
-    let session = node.answer(&json!({"type": "user_join"}));
+    let mut node = node_with(&[], &[said(1, "billing", "bob", "@alice before")]);
+    let mut client = connect(&mut node);
+    store(&mut node, &[said(2, "billing", "bob", "@alice meanwhile")]);
+    let session = node.session();
     assert_eq!(
-        node.texts_after(&mut client, |it| it.frame(session)),
+        texts_after(&mut node, &mut client, |it| it.frame(session)),
         ["[12:00] bob has mentioned you in #billing: @alice meanwhile"]
     );
 }
@@ -210,24 +167,20 @@ fn a_mention_from_the_time_without_a_node_is_reported_after_it() {
 #[test]
 fn what_one_has_answered_on_another_device_is_played_with_the_question() {
     let mut from_irc = said(2, "@bob", "alice", "morning");
-    from_irc["id"] = json!("alice1.irc-1");
-    let log = vec![
+    from_irc["id"] = json!("uidalice.irc-1");
+    let log = [
         said(1, "@bob", "bob", "morning"),
         from_irc,
         said(3, "@bob", "bob", "at four?"),
         said(4, "@bob", "alice", "at five"),
-        said(5, "@bob", "bob", "agreed"),
-        said(6, "ops", "bob", "read elsewhere"),
+        said(5, "ops", "bob", "read elsewhere"),
+        said(6, "@bob", "bob", "agreed"),
     ];
     for unread in [1, 0] {
-        let node = Node {
-            log: log.clone(),
-            rooms: vec![listed("@bob", unread)],
-            ..Node::default()
-        };
-        let output = node.connect().output();
+        let (read, unread) = log.split_at(log.len() - unread);
+        let output = connect(&mut node_with(read, unread)).output();
         assert_eq!(texts(&output), ["at four?", "at five", "agreed"]);
-        assert!(output.contains(":alice!alice1@chat PRIVMSG bob :at five"));
+        assert!(output.contains(":alice!uidalice@chat PRIVMSG bob :at five"));
     }
 }
 
@@ -240,11 +193,8 @@ fn a_reply_quotes_what_it_answers_unless_that_is_the_line_above() {
             "bob",
             "shall we move the deploy\nto Friday, or rather wait?",
         );
-        let mut node = Node {
-            log: vec![old.clone()],
-            ..Node::default()
-        };
-        let mut client = node.connect();
+        let mut node = node_with(std::slice::from_ref(&old), &[]);
+        let mut client = connect(&mut node);
         let question = said(3, room, "alice", "lunch?");
         let live = [
             replying(said(2, room, "bob", "Friday"), &old),
@@ -252,8 +202,8 @@ fn a_reply_quotes_what_it_answers_unless_that_is_the_line_above() {
             replying(said(4, room, "bob", "yes"), &question),
             replying(said(5, room, "bob", "at one"), &question),
         ];
-        node.log.extend(live.clone());
-        let shown = node.texts_after(&mut client, |it| {
+        store(&mut node, &live);
+        let shown = texts_after(&mut node, &mut client, |it| {
             live.into_iter().for_each(|frame| it.frame(frame))
         });
         let quoted = "bob: [re: shall we move the deploy to Friday, or r…] Friday";
@@ -266,24 +216,18 @@ fn a_reply_quotes_what_it_answers_unless_that_is_the_line_above() {
 
 #[test]
 fn an_unread_reply_quotes_a_message_from_before_the_page() {
-    let mut log = Vec::from_iter((1..=300).map(|seq| message(seq, &format!("number {seq}"))));
-    log.push(replying(message(301, "yes"), &log[0]));
-    let node = Node {
-        log,
-        unread_in_ops: 1,
-        ..Node::default()
-    };
-    assert_eq!(texts(&node.connect().output()), ["bob: [re: number 1] yes"]);
+    let read = Vec::from_iter((1..=300).map(|seq| message(seq, &format!("number {seq}"))));
+    let mut node = node_with(&read, &[replying(message(301, "yes"), &read[0])]);
+    assert_eq!(
+        texts(&connect(&mut node).output()),
+        ["bob: [re: number 1] yes"]
+    );
 }
 
 #[test]
 fn nothing_of_an_ignored_person_is_shown() {
-    let node = Node {
-        log: vec![message(1, "unread"), said(2, "ops", "eve", "spam")],
-        unread_in_ops: 1,
-        ..Node::default()
-    };
-    let mut client = node.connect();
+    let mut node = node_with(&[], &[message(1, "unread"), said(2, "ops", "eve", "spam")]);
+    let mut client = connect(&mut node);
     assert_eq!(texts(&client.output()), ["unread"]);
     let spam = said(3, "ops", "eve", "spam");
     client.frame(spam.clone());
@@ -291,11 +235,11 @@ fn nothing_of_an_ignored_person_is_shown() {
     client.frame(replying(message(5, "stop"), &spam));
     for (seq, field, value) in [(6, "text", json!("more spam")), (7, "deleted", json!(true))] {
         client.frame(json!({
-            "type": "message_update", "room": "ops", "id": "eve1.3", "ts": NOON + seq, "origin": "n1", "seq": seq, field: value,
+            "type": "message_update", "room": "ops", "id": "uideve.3", "ts": NOON + seq, "origin": "n1", "seq": seq, field: value,
         }));
     }
     client.write("PRIVMSG *chat :history #ops\nCHATHISTORY LATEST #ops * 9");
-    client.serve(|request| node.answer(request));
+    serve(&mut node, &mut client);
     let output = client.output();
     assert_eq!(texts(&output), ["eve: stop", "[earlier] unread", "unread"]);
     assert!(!output.contains("deleted"), "{output}");
@@ -307,11 +251,9 @@ fn nothing_of_an_ignored_person_is_shown() {
 
 #[test]
 fn joining_shows_the_last_messages_and_history_reads_further_back() {
-    let node = Node {
-        log: Vec::from_iter((1..=80).map(|seq| said(seq, "dev", "bob", &seq.to_string()))),
-        ..Node::default()
-    };
-    let mut client = node.connect();
+    let log = Vec::from_iter((1..=80).map(|seq| said(seq, "dev", "bob", &seq.to_string())));
+    let mut node = node_with(&[], &log);
+    let mut client = connect(&mut node);
     for (command, seqs) in [
         ("JOIN #dev", 61..81),
         ("PRIVMSG *chat :history #dev more", 11..61),
@@ -322,7 +264,7 @@ fn joining_shows_the_last_messages_and_history_reads_further_back() {
     ] {
         let expected = Vec::from_iter(seqs.map(|seq| format!("[earlier] {seq}")));
         assert_eq!(
-            node.texts_after(&mut client, |it| it.write(command)),
+            texts_after(&mut node, &mut client, |it| it.write(command)),
             expected
         );
     }
@@ -330,21 +272,30 @@ fn joining_shows_the_last_messages_and_history_reads_further_back() {
 
 #[test]
 fn a_kick_differs_from_leaving() {
-    let alice = json!({"name": "alice", "uid": "alice1"});
+    let alice = json!({"name": "alice", "uid": "uidalice"});
     for (members, line) in [
         (
             json!([alice]),
             ":irc.test KICK &leads bob :No longer a member of this room\r\n",
         ),
         (
-            json!([alice, {"name": "bob", "uid": "bob1"}]),
-            ":bob!bob1@chat PART &leads\r\n",
+            json!([alice, {"name": "bob", "uid": "uidbob"}]),
+            ":bob!uidbob@chat PART &leads\r\n",
         ),
     ] {
-        let node = Node::default();
-        let mut client = node.connect();
-        node.texts_after(&mut client, |it| it.write("JOIN &leads"));
-        client.frame(json!({"type": "user_leave", "room": "&leads", "user": "bob", "uid": "bob1", "reason": "leave", "total": 1}));
+        let mut node = node_with(&[], &[]);
+        let mut client = connect(&mut node);
+        node.enter("bob", "&leads");
+        let joined = with(
+            node.join(&json!({"room": "&leads"})),
+            "private",
+            json!(true),
+        );
+        client.write("JOIN &leads");
+        client.answer(joined);
+        serve(&mut node, &mut client);
+        client.output();
+        client.frame(json!({"type": "user_leave", "room": "&leads", "user": "bob", "uid": "uidbob", "reason": "leave", "total": 1}));
         client.answer(json!({"type": "user_list_update", "room": "&leads", "total": 1, "users": [alice], "members": members}));
         assert_eq!(client.output(), line);
     }
@@ -353,14 +304,11 @@ fn a_kick_differs_from_leaving() {
 #[test]
 fn a_long_list_of_people_says_how_many_it_leaves_out() {
     let person = |number| json!({"name": format!("p{number}"), "uid": format!("user{number}"), "presence": "offline"});
-    let node = Node {
-        people: (0..1_000).map(person).collect(),
-        ..Node::default()
-    };
-    let mut client = node.connect();
+    let people = Value::from_iter((0..1_000).map(person));
+    let mut client = connect(&mut node_with(&[], &[]));
     client.output();
     client.write("PRIVMSG *chat who");
-    client.serve(|request| node.answer(request));
+    client.answer(json!({"type": "directory", "people": people, "apps": []}));
     let output = client.output();
     assert_eq!(output.matches(", offline").count(), 100);
     assert!(output.contains("And 900 more"));

@@ -25,7 +25,7 @@ const PIECES: &[&str] = &[
 #[rustfmt::skip]
 const WORDS: &[&str] = &[
     "#ops", "&leads", "bob", "alice", "*chat", "*", "+o", "+a", "-a", "0", "5", "LS", "REQ", "END", "LATEST", "AROUND",
-    "BETWEEN", "TARGETS", "msgid=bob1.11", "bob1.11", "timestamp=9999-12-30T00:00:00.000Z", "draft/multiline", "search",
+    "BETWEEN", "TARGETS", "msgid=uidbob.11", "uidbob.11", "timestamp=9999-12-30T00:00:00.000Z", "draft/multiline", "search",
     "silence", "#ops,bob", ":",
 ];
 
@@ -33,7 +33,7 @@ const WORDS: &[&str] = &[
 const COMMANDS: &[&str] = &[
     "AUTHENTICATE", "AWAY", "BATCH", "CAP", "CHATHISTORY", "HELP", "INVITE", "ISON", "JOIN", "KICK", "LIST", "MARKREAD",
     "MODE", "NAMES", "NICK", "NOTICE", "PART", "PASS", "PING", "PONG", "PRIVMSG", "REDACT", "TAGMSG", "TOPIC", "USER",
-    "USERHOST", "WHO", "WHOIS", "@batch=a PRIVMSG", "@label=x JOIN", "@label=x BATCH", "@+reply=bob1.11;+draft/react=x TAGMSG",
+    "USERHOST", "WHO", "WHOIS", "@batch=a PRIVMSG", "@label=x JOIN", "@label=x BATCH", "@+reply=uidbob.11;+draft/react=x TAGMSG",
 ];
 
 fn config() -> ProptestConfig {
@@ -133,7 +133,7 @@ proptest! {
         for capabilities in ["", ALL] {
             let mut client = TestClient::in_ops(capabilities);
             let mut frame = message(11, &format!("x{text}"));
-            frame["id"] = json!(format!("bob1.{nonce}"));
+            frame["id"] = json!(format!("uidbob.{nonce}"));
             client.frame(frame);
             let mut lines = checked_lines(&client.output());
             lines.retain(|line| line.name != "BATCH");
@@ -148,10 +148,10 @@ proptest! {
         for capabilities in ["", ALL] {
             let mut client = TestClient::in_ops(capabilities);
             let mut action = message(11, &format!("*{text}*"));
-            action["id"] = json!("alice1.irc-a-1");
+            action["id"] = json!("uidalice.irc-a-1");
             client.frame(action);
             client.frame(json!({
-                "type": "message_update", "room": "ops", "id": "alice1.irc-a-1", "ts": NOON + 20, "origin": "n1", "seq": 12,
+                "type": "message_update", "room": "ops", "id": "uidalice.irc-a-1", "ts": NOON + 20, "origin": "n1", "seq": 12,
                 "text": text, "reactions": {text.as_str(): [text]},
             }));
             client.frame(json!({"type": "topic", "room": "ops", "topic": text, "user": text, "ts": NOON + 21, "origin": "n1", "seq": 13}));

@@ -40,7 +40,7 @@ impl TestClient {
             "CAP REQ :{capabilities}\nNICK alice\nUSER a 0 * :A\nCAP END"
         ));
         client.answer(json!({
-            "type": "session", "user": "alice", "uid": "alice1", "guest": true, "role": "user", "token": "t", "node": "n1",
+            "type": "session", "user": "alice", "uid": "uidalice", "guest": true, "role": "user", "token": "t", "node": "n1",
         }));
         client.join("#ops");
         client
@@ -48,7 +48,7 @@ impl TestClient {
 
     pub fn join(&mut self, channel: &str) {
         self.write(&format!("JOIN {channel}"));
-        let users = json!([{"name": "alice", "uid": "alice1"}, {"name": "bob", "uid": "bob1"}]);
+        let users = json!([{"name": "alice", "uid": "uidalice"}, {"name": "bob", "uid": "uidbob"}]);
         self.answer(json!({
             "type": "room", "room": &channel[1..], "topic": "", "private": false, "total": 2, "users": users,
             "messages": [], "more": false, "since": {"n1": 10}, "read": {},
@@ -114,7 +114,7 @@ impl TestClient {
 /// Returns a message of bob in `ops`, as a live frame.
 pub fn message(seq: i64, text: &str) -> Value {
     json!({
-        "type": "new_message", "room": "ops", "id": format!("bob1.{seq}"), "from": "bob", "uid": "bob1",
+        "type": "new_message", "room": "ops", "id": format!("uidbob.{seq}"), "from": "bob", "uid": "uidbob",
         "ts": NOON + seq, "origin": "n1", "seq": seq, "text": text, "nonce": seq.to_string(),
     })
 }
@@ -123,7 +123,7 @@ pub fn message(seq: i64, text: &str) -> Value {
 pub fn sent(request: &Value) -> Value {
     let nonce = request["nonce"].as_str().unwrap();
     json!({
-        "type": "sent", "nonce": nonce, "room": request["room"], "id": format!("alice1.{nonce}"), "ts": NOON,
+        "type": "sent", "nonce": nonce, "room": request["room"], "id": format!("uidalice.{nonce}"), "ts": NOON,
         "origin": "n1", "seq": 99, "copies": 1,
     })
 }

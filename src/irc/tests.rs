@@ -188,7 +188,7 @@ fn a_gap_is_filled_before_later_messages_and_nothing_comes_twice() {
     client.frame(message(16, "16"));
     let output = client.output();
     assert!(
-        output.contains(" TOPIC #ops :new\r\n:bob!bob1@chat PART #ops"),
+        output.contains(" TOPIC #ops :new\r\n:bob!uidbob@chat PART #ops"),
         "{output}"
     );
     assert_eq!(texts(&output), ["11", "12", "13", "14", "15", "16"]);
@@ -218,11 +218,11 @@ fn somebody_quits_once_and_rejoins_where_another_device_remains() {
     client.join("#dev");
     client.join("#art");
     for room in ["ops", "dev"] {
-        client.frame(json!({"type": "user_leave", "room": room, "user": "bob", "uid": "bob1", "reason": "lost", "total": 1}));
+        client.frame(json!({"type": "user_leave", "room": room, "user": "bob", "uid": "uidbob", "reason": "lost", "total": 1}));
     }
-    assert_eq!(client.output(), ":bob!bob1@chat QUIT :lost\r\n");
+    assert_eq!(client.output(), ":bob!uidbob@chat QUIT :lost\r\n");
     client.wait(3);
-    assert_eq!(client.output(), ":bob!bob1@chat JOIN #art\r\n");
+    assert_eq!(client.output(), ":bob!uidbob@chat JOIN #art\r\n");
 }
 
 #[test]
@@ -265,7 +265,7 @@ fn a_batch_with_a_bad_line_is_not_sent_in_part() {
 fn a_file_is_its_name_and_its_link() {
     let mut client = TestClient::in_ops("");
     let link = format!(
-        "https://chat.example/files/bob1.11/{}-5/a.txt",
+        "https://chat.example/files/uidbob.11/{}-5/a.txt",
         "0".repeat(32)
     );
     client.frame(message(
@@ -349,7 +349,7 @@ fn changes_of_a_message_that_cannot_be_fetched_are_still_shown() {
     let mut client = TestClient::in_ops("");
     for (seq, field, value) in [(11, "text", json!("new")), (12, "deleted", json!(true))] {
         client.frame(json!({
-            "type": "message_update", "room": "ops", "id": "bob1.old", "ts": NOON, "origin": "n1", "seq": seq, field: value,
+            "type": "message_update", "room": "ops", "id": "uidbob.old", "ts": NOON, "origin": "n1", "seq": seq, field: value,
         }));
         client.answer(refusal("internal"));
     }

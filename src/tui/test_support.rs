@@ -1,7 +1,6 @@
 //! Shared helpers for the tests of this module: sample users and messages, and a test client that presses
 //! keys, receives frames and reads the screen.
 
-pub mod fake_node;
 #[path = "../../tests/cases/sample_size.rs"]
 pub mod sample_size;
 mod traffic;
@@ -10,10 +9,10 @@ use std::collections::BTreeMap;
 use std::time::Duration;
 
 use chat_client::{ClientEvent, Command};
+use chat_fake_node::{FakeNode, Person};
+pub use chat_fake_node::{MORNING, named, origin, uid, with};
 use chat_protocol::server::{Message, Sent, ServerFrame, UserInfo};
-use chat_protocol::{
-    ClientFrame, HistoryRange, MessageId, Nonce, Origin, Re, RoomRef, Ts, Uid, VersionVector,
-};
+use chat_protocol::{ClientFrame, HistoryRange, MessageId, Nonce, Re, RoomRef, Ts, VersionVector};
 use crossterm::event::{KeyCode, KeyEvent, KeyModifiers, MouseEvent, MouseEventKind};
 use jiff::tz::TimeZone;
 use ratatui::Terminal;
@@ -22,7 +21,6 @@ use ratatui::buffer::Buffer;
 use ratatui::layout::Rect;
 use serde_json::{Value, json};
 
-use self::fake_node::{FakeNode, Person};
 use self::traffic::Traffic;
 use super::model::event::{Effect, OutboxEntry, TuiEvent};
 use super::model::state::State;
@@ -31,34 +29,12 @@ use super::update::update;
 use super::view;
 use crate::model::draft::Draft;
 
-/// 22 November 2026, 09:00 UTC.
-pub const MORNING: Ts = Ts(1_795_338_000_000_000);
-
-/// Returns the user id that the tests give to a name.
-pub fn uid(name: &str) -> Uid {
-    let letters: String = name.chars().filter(char::is_ascii_lowercase).collect();
-    Uid::parse(&format!("uid{letters}")).unwrap()
-}
-
 pub fn user(name: &str) -> UserInfo {
     UserInfo {
         name: name.to_owned(),
         uid: uid(name),
         away: false,
     }
-}
-
-pub fn named(name: &str) -> Value {
-    json!({"name": name, "uid": uid(name)})
-}
-
-pub fn with(mut value: Value, field: &str, content: Value) -> Value {
-    value[field] = content;
-    value
-}
-
-pub fn origin() -> Origin {
-    Origin::parse("n1-a").unwrap()
 }
 
 /// Returns message number `n` of the lobby. Its timestamp is `n` minutes after [`MORNING`].
@@ -171,7 +147,7 @@ impl TestClient {
             .entry(name.to_owned())
             .or_insert(Person::Guest);
         self.client_event(ClientEvent::Online {
-            session: serde_json::from_value(fake_node::session(name, node)).unwrap(),
+            session: serde_json::from_value(chat_fake_node::session(name, node)).unwrap(),
             address: "127.0.0.1:9001".to_owned(),
         });
         self.state

@@ -6,12 +6,12 @@
 
 use chat_client::extensions::AnyCommand;
 use chat_client::{ClientEvent, Command};
+use chat_fake_node::{frame, kind};
 use chat_protocol::Re;
 use chat_protocol::requests::{AnyFrame, AnyRequest};
 use chat_protocol::server::ServerFrame;
 use serde_json::{Value, json};
 
-use super::fake_node::{frame, kind};
 use super::{TestClient, with};
 use crate::model::event::{Effect, TuiEvent};
 use crate::update::{update, update_with_extension};

@@ -5,6 +5,7 @@
 use std::collections::VecDeque;
 
 use chat_client::Command;
+use chat_fake_node::page;
 use chat_protocol::server::{History, Message, ServerFrame};
 use chat_protocol::{ClientFrame, HistoryRange, MessageId, Nonce, Origin, Re};
 use crossterm::event::KeyCode;
@@ -13,7 +14,6 @@ use proptest::prelude::*;
 use crate::model::event::Effect;
 use crate::model::timeline::HistoryEdge;
 use crate::reading::jump;
-use crate::test_support::fake_node::page;
 use crate::test_support::sample_size::sample_size;
 use crate::test_support::{TestClient, message, uid};
 

@@ -1,13 +1,13 @@
 //! Tests what the client does in place of the requests that a node of version 0.2.0 lacks. Further tests with such a
 //! node stand with their topics, and have `old_node` in their names.
 
+use chat_fake_node::kind;
 use chat_protocol::ClientFrame;
 use chat_protocol::requests::PIN;
 use crossterm::event::KeyCode;
 use serde_json::json;
 
 use crate::model::event::TuiEvent;
-use crate::test_support::fake_node::kind;
 use crate::test_support::{TestClient, message, origin};
 
 #[test]

@@ -1,6 +1,7 @@
 //! Tests scrolling, read markers, and messages that arrive twice.
 
 use chat_client::Command;
+use chat_fake_node::page;
 use chat_protocol::server::{History, Message, ServerFrame};
 use chat_protocol::{ClientFrame, HistoryRange, Re};
 use crossterm::event::{KeyCode, MouseEventKind};
@@ -8,7 +9,6 @@ use crossterm::event::{KeyCode, MouseEventKind};
 use crate::model::event::{Effect, TuiEvent};
 use crate::model::room::ScrollPosition;
 use crate::model::timeline::WINDOW_ITEMS_MAX;
-use crate::test_support::fake_node::page;
 use crate::test_support::{TestClient, message, origin};
 
 fn numbered(range: std::ops::Range<u64>) -> Vec<Message> {

@@ -22,6 +22,7 @@ mod urgent;
 mod welcome;
 
 use chat_client::{ClientEvent, Command};
+use chat_fake_node::{FakeNode, Person};
 
 use chat_protocol::server::{Message, ServerFrame};
 use chat_protocol::{ClientFrame, RoomRef};
@@ -29,7 +30,6 @@ use crossterm::event::KeyCode;
 use serde_json::{Value, json};
 
 use crate::model::event::Effect;
-use crate::test_support::fake_node::{FakeNode, Person};
 use crate::test_support::{TestClient, message, named, uid, user, with};
 
 /// Returns a client that has not connected yet. These rooms were open at its last run. Of the other members, bob is in

@@ -1,7 +1,12 @@
-//! A node in memory that serves alice's session. The transcripts in `tests/cases/transcripts/` keep it like the real one.
+//! A node in memory that serves alice's session in the tests of the terminal client and of IRC.
+//! The transcripts in `tests/cases/transcripts/` keep it like the real one.
+
+#![allow(clippy::unwrap_used, reason = "only tests use this crate")]
 
 mod messages;
+mod people;
 mod rooms;
+#[cfg(test)]
 mod tests;
 mod unread;
 
@@ -9,13 +14,17 @@ use std::collections::{BTreeMap, VecDeque};
 
 use chat_protocol::limits::Limits;
 use chat_protocol::requests::{AnyFrame, AnyRequest};
-use chat_protocol::{Nonce, VersionVector};
+use chat_protocol::{Nonce, Origin, Ts, Uid, VersionVector};
 use serde::de::DeserializeOwned;
 use serde_json::{Value, json};
 
 pub use self::messages::page;
+pub use self::people::{Person, session};
 use self::rooms::Room;
-use super::{MORNING, named, uid, with};
+use self::unread::Filter;
+
+/// 22 November 2026, 09:00 UTC.
+pub const MORNING: Ts = Ts(1_795_338_000_000_000);
 
 /// Milliseconds that the node tells a rate-limited client to wait.
 pub const RETRY_AFTER_MS: u64 = 100;
@@ -27,11 +36,13 @@ type Handler = fn(&mut FakeNode, &Value) -> Value;
 #[rustfmt::skip]
 const REQUESTS: &[(&str, &str, Handler)] = &[
     ("user_join", "name token", FakeNode::sign_in),
+    ("password", "new", FakeNode::set_password),
     ("ping", "", |_, _| json!({"type": "pong", "time": MORNING})),
     ("stats", "", |_, _| stats()),
     ("directory", "bounded", |node, _| node.directory()),
+    ("find_users", "users", FakeNode::find_users),
     ("preferences", "room muted favourite", FakeNode::preferences),
-    ("notify", "", |_, _| notify()),
+    ("notify", "words ignore", FakeNode::notify),
     ("team", "", |_, _| json!({"type": "team", "rooms": []})),
     ("groups", "", |_, _| json!({"type": "groups", "groups": []})),
     ("followed_threads", "unread", |_, _| json!({"type": "followed_threads", "threads": []})),
@@ -59,6 +70,8 @@ const REQUESTS: &[(&str, &str, Handler)] = &[
     ("offline_copy", "rooms have since", FakeNode::offline_copy),
 
     ("unread", "room words ignore", FakeNode::unread),
+    ("mentions", "before", FakeNode::mentions),
+    ("receipts", "client rooms", FakeNode::receipts),
     ("read", "room since", FakeNode::read),
     ("read_up_to", "room id folded", FakeNode::read_up_to),
     ("read_message", "id", FakeNode::read_message),
@@ -82,13 +95,10 @@ pub struct FakeNode {
     written: BTreeMap<Nonce, Value>,
     favourites: Vec<String>,
     muted: Vec<String>,
-}
-
-#[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub enum Person {
-    Guest,
-    Member,
-    OfflineMember,
+    /// The lists that alice has stored with `notify`.
+    filter: Option<Filter>,
+    /// The positions that each of her clients has saved.
+    receipts: BTreeMap<String, Value>,
 }
 
 impl FakeNode {
@@ -111,7 +121,7 @@ impl FakeNode {
         let before_notices = self.outgoing.len();
         let answer = self.refusal(request).unwrap_or_else(|| {
             let Some(handle) = handler(request) else {
-                panic!("the fake node does not know {request}: add it to `REQUESTS`, or `hold` it");
+                panic!("the fake node does not know {request}: add it to `REQUESTS`, or answer it by hand");
             };
             handle(self, request)
         });
@@ -147,21 +157,23 @@ impl FakeNode {
         }
     }
 
-    fn sign_in(&mut self, _: &Value) -> Value {
-        self.people.insert("alice".to_owned(), Person::Guest);
-        session("alice", "n1")
-    }
-
-    fn directory(&self) -> Value {
-        let people = self.people.iter().map(|(name, person)| {
-            let presence = match person {
-                Person::Guest | Person::Member => "online",
-                Person::OfflineMember => "offline",
-            };
-            let entry = with(named(name), "presence", json!(presence));
-            with(entry, "guest", json!(*person == Person::Guest))
+    fn notify(&mut self, request: &Value) -> Value {
+        let is_change = request["words"].is_array() || request["ignore"].is_array();
+        let filter = self.filter(request);
+        let ignored = self
+            .find_people(&filter.ignored)
+            .map(|(name, person)| with(named(name), "by_name", json!(*person == Person::Guest)));
+        let answer = json!({
+            "type": "notify", "words": filter.words, "ignore": Value::from_iter(ignored),
+            "stored": is_change || self.filter.is_some(), "levels": {}, "kinds": ["web", "ntfy"],
+            "key": self.has_password().then_some("key"), "targets": [],
         });
-        json!({"type": "directory", "people": Value::from_iter(people), "apps": []})
+        if is_change {
+            self.filter = Some(filter);
+            self.tell(answer.clone());
+            self.tell(json!({"type": "unread_changed"}));
+        }
+        answer
     }
 
     fn preferences(&mut self, request: &Value) -> Value {
@@ -196,18 +208,28 @@ fn handler(request: &Value) -> Option<Handler> {
         .then_some(*handler)
 }
 
-/// Returns the answer to a guest's `user_join`.
-pub fn session(name: &str, node: &str) -> Value {
-    json!({"type": "session", "user": name, "uid": uid(name), "guest": true, "role": "user", "token": "token", "node": node})
+/// Returns the user id that the tests give to a name.
+pub fn uid(name: &str) -> Uid {
+    let letters: String = name.chars().filter(char::is_ascii_lowercase).collect();
+    Uid::parse(&format!("uid{letters}")).unwrap()
+}
+
+pub fn named(name: &str) -> Value {
+    json!({"name": name, "uid": uid(name)})
+}
+
+pub fn with(mut value: Value, field: &str, content: Value) -> Value {
+    value[field] = content;
+    value
+}
+
+pub fn origin() -> Origin {
+    Origin::parse("n1-a").unwrap()
 }
 
 fn stats() -> Value {
     let node = json!({"name": "n1", "address": "127.0.0.1:1", "up": true});
     json!({"type": "stats", "node": "n1", "server": "chat/0", "uptime_s": 0, "nodes": [node]})
-}
-
-fn notify() -> Value {
-    json!({"type": "notify", "words": [], "ignore": [], "stored": false, "levels": {}, "kinds": ["web", "ntfy"], "targets": []})
 }
 
 fn error(code: &str) -> Value {

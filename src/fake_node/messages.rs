@@ -9,8 +9,7 @@ use chat_protocol::{ClientFrame, HistoryRange, MessageId, Nonce, Ts};
 use serde::Deserialize;
 use serde_json::{Value, json};
 
-use super::{FakeNode, Room, error, field, kind, parse};
-use crate::test_support::{MORNING, origin, uid, with};
+use super::{FakeNode, MORNING, Room, error, field, kind, origin, parse, uid, with};
 
 /// The messages in a page if the request names no limit.
 const DEFAULT_LIMIT: usize = 50;
@@ -44,6 +43,8 @@ impl FakeNode {
         self.store(room, &it);
         if self.has_joined(room) {
             self.tell(event);
+        } else if it.text.as_ref().is_some_and(|text| text.contains("@alice")) {
+            self.tell(json!({"type": "mentioned", "message": it}));
         }
         json!({"type": "sent", "nonce": it.nonce, "room": room, "id": id, "ts": it.ts, "origin": it.origin, "seq": it.seq, "copies": 1})
     }
@@ -93,7 +94,7 @@ impl FakeNode {
         with(event, "ts", json!(MORNING.0 + seq.cast_signed()))
     }
 
-    pub(super) fn store(&mut self, room: &str, message: &Message) {
+    pub fn store(&mut self, room: &str, message: &Message) {
         self.stored.advance(&message.origin, message.seq);
         let messages = &mut self.room(room).messages;
         match messages.binary_search_by(|it| (it.ts, &it.id).cmp(&(message.ts, &message.id))) {

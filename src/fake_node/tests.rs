@@ -1,6 +1,6 @@
 //! Replays the transcripts of a real node against the fake one.
 
-#[path = "../../../../tests/cases/transcripts/transcript.rs"]
+#[path = "../../tests/cases/transcripts/transcript.rs"]
 mod transcript;
 
 use std::path::Path;
@@ -8,8 +8,7 @@ use std::path::Path;
 use serde_json::{Value, json};
 
 use self::transcript::{Bindings, Step};
-use super::{FakeNode, Person, REQUESTS, handler, kind};
-use crate::test_support::{origin, uid};
+use super::{FakeNode, Person, REQUESTS, handler, kind, origin, uid};
 
 /// Returns the transcripts in which the fake knows all of alice's requests.
 fn transcripts() -> Vec<Vec<Step>> {

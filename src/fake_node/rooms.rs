@@ -7,8 +7,7 @@ use chat_protocol::server::{Message, ServerFrame};
 use chat_protocol::{HistoryRange, MessageId, Seq, Ts, Uid, VersionVector};
 use serde_json::{Value, json};
 
-use super::{FakeNode, Person, field};
-use crate::test_support::{named, uid};
+use super::{FakeNode, Person, field, named, uid};
 
 #[derive(Clone, Debug, Default)]
 pub struct Room {
@@ -164,13 +163,16 @@ impl FakeNode {
     }
 
     pub(super) fn list_rooms(&mut self, request: &Value) -> Value {
+        let (filter, has_counts) = (self.filter(request), request["counts"] != "none");
         let rooms = self.rooms.iter().map(|(name, room)| {
             let is_direct = name.starts_with('@');
-            let unread = room.unread().filter(|_| request["counts"] != "none");
+            let unread = room.unread(&filter).filter(|_| has_counts);
+            let is_member = self.has_password() && room.is_member == Some(true);
+            let is_own = has_counts && is_member && name != "lobby" && !is_direct;
             json!({
                 "room": name, "topic": room.topic, "total": if is_direct { 2 } else { room.present.len() },
                 "private": name.starts_with(['@', '&']), "joined": self.has_joined(name), "last": room.last(),
-                "unread": unread.count(), "visited": is_direct,
+                "unread": unread.count(), "visited": is_direct || is_own, "own": is_own,
             })
         });
         json!({"type": "rooms_page", "rooms": Value::from_iter(rooms)})
