@@ -5,12 +5,13 @@ use std::sync::atomic::Ordering::Relaxed;
 
 use chat_protocol::accounts::UserRef;
 use chat_protocol::{Body, ErrorCode, Event, NameKey, Nonce, Origin, Text, Ts, UserName};
+use serde_json::{from_value, json};
 
 use super::grown_chat::ops;
 use super::small_team::{SmallTeam, uid};
 use crate::accounts::failed_sign_ins::password_change_key;
-use crate::dispatch::imported_people::{claim, undo_claim};
-use crate::dispatch::{end_everybodys, owner_link, team_export};
+use crate::dispatch::imported_people::{ImportedLists, claim, undo_claim};
+use crate::dispatch::{end_everybodys, owner_link, sign_on, team_export};
 
 impl SmallTeam {
     /// Makes the request as the last of the ten free tries, and returns whether they are used up.
@@ -93,11 +94,19 @@ async fn a_full_page_of_mentions_ends_after_5000_messages_of_a_room() {
 }
 
 #[tokio::test]
-async fn the_operators_commands_are_refused_beside_a_node_that_stores_no_facts() {
+async fn the_operators_commands_and_sign_ons_are_refused_beside_a_node_that_stores_no_facts() {
     let team = SmallTeam::start().await;
     let (shared, bob) = (&team.node.shared, UserRef::Uid(uid("bob")));
     team.peer.is_old.store(true, Relaxed);
+    let person =
+        json!({"issuer": "a", "subject": "b", "days": 0, "address": "127.0.0.1", "secure": true});
+    let (mut import, log) = (ImportedLists::default(), Origin::parse("n1-log").unwrap());
     let refusals = [
+        sign_on(shared, &from_value(person).unwrap()).await.err(),
+        import
+            .add_people(shared, Vec::new(), &log, true)
+            .await
+            .err(),
         end_everybodys(shared, true).await.err(),
         owner_link(shared).await.err(),
         team_export::begin(shared).await.err(),
@@ -105,7 +114,7 @@ async fn the_operators_commands_are_refused_beside_a_node_that_stores_no_facts()
         undo_claim(shared, &bob).await.err(),
     ];
     let codes = refusals.map(|it| Some(it?.code));
-    assert_eq!(codes, [Some(ErrorCode::Unavailable); 5]);
+    assert_eq!(codes, [Some(ErrorCode::Unavailable); 7]);
     team.stop().await;
 }
 
