@@ -174,7 +174,7 @@ pub(super) async fn change_rooms(
     }
     if shared.accounts.gate.required() < FOR_APP_ROOMS.version {
         effects = format!(
-            "{effects}\nAfter this, the chat cannot be downgraded to a version before {}.",
+            "{effects}\nAfter this, the chat cannot be downgraded below {}.",
             FOR_APP_ROOMS.version
         );
     }
