@@ -4,14 +4,17 @@ use std::sync::Arc;
 use std::sync::atomic::Ordering::Relaxed;
 
 use chat_protocol::accounts::UserRef;
-use chat_protocol::{Body, ErrorCode, Event, NameKey, Nonce, Origin, Text, Ts, UserName};
+use chat_protocol::{
+    Body, ErrorCode, Event, NameKey, Nonce, Origin, RoomKey, RoomName, Text, Ts, UserName,
+};
 use serde_json::{from_value, json};
 
 use super::grown_chat::ops;
 use super::small_team::{SmallTeam, uid};
 use crate::accounts::failed_sign_ins::password_change_key;
 use crate::dispatch::imported_people::{ImportedLists, claim, undo_claim};
-use crate::dispatch::{end_everybodys, owner_link, sign_on, team_export};
+use crate::dispatch::{end_everybodys, move_issuer, owner_link, sign_on, team_export};
+use crate::store::Reader;
 
 impl SmallTeam {
     /// Makes the request as the last of the ten free tries, and returns whether they are used up.
@@ -124,5 +127,58 @@ async fn asking_for_the_fitness_subscribes_the_session_to_its_changes() {
     assert!(team.session("bob", true).told_fitness.is_none());
     team.ask("bob", "fitness").await;
     assert!(team.session("bob", true).told_fitness.is_some());
+    team.stop().await;
+}
+
+#[tokio::test]
+async fn a_change_of_somebodys_access_names_the_node_that_has_not_confirmed_it() {
+    let mut team = SmallTeam::start().await;
+    team.peer.is_down.store(true, Relaxed);
+    for action in ["sign_out", "ban", "unban", "erase"] {
+        let change = json!({"action": action, "user": "bob"});
+        let request = format!(r#"admin_change "confirm":true,"change":{change}"#);
+        let answer = team.ask("shell", &request).await;
+        assert!(
+            answer["type"] != "error" && answer.to_string().contains(": n2"),
+            "{action}: {answer}"
+        );
+    }
+    team.stop().await;
+}
+
+#[tokio::test]
+async fn before_signing_everybody_out_the_operator_learns_who_administers_the_chat() {
+    let team = SmallTeam::start().await;
+    let ended = end_everybodys(&team.node.shared, true).await.unwrap();
+    let mut names = Vec::from_iter(ended.administrators.iter().map(UserName::as_str));
+    names.sort_unstable();
+    assert_eq!((names, ended.members), (vec!["adam", "olga"], 5));
+    team.stop().await;
+}
+
+#[tokio::test]
+async fn sign_ons_move_only_to_a_valid_issuer() {
+    let team = SmallTeam::start().await;
+    let shared = &team.node.shared;
+    let person = json!({"issuer": "a", "subject": "b", "days": 0, "address": "127.0.0.1", "secure": true, "choice": {"name": "dana"}});
+    sign_on(shared, &from_value(person).unwrap()).await.unwrap();
+    for wrong in ["", "a/", "two words", &"x".repeat(10_000)] {
+        assert!(move_issuer(shared, "a", wrong).await.is_err(), "{wrong}");
+    }
+    move_issuer(shared, "a", "b").await.unwrap();
+    team.stop().await;
+}
+
+#[tokio::test]
+async fn a_join_beside_a_node_that_stores_no_facts_records_no_membership() {
+    let mut team = SmallTeam::start().await;
+    for (who, is_old) in [("bob", true), ("cleo", false)] {
+        team.peer.is_old.store(is_old, Relaxed);
+        team.ask(who, r#"join "room":"design""#).await;
+        let room = RoomKey::Room(RoomName::parse("design").unwrap());
+        let read = |reader: &Reader| reader.read_marker_and_own_room(&uid(who), &room);
+        let (_, own) = team.node.shared.store.read_blocking(read).unwrap();
+        assert_eq!(own.is_on(), !is_old);
+    }
     team.stop().await;
 }

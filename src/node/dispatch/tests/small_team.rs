@@ -38,6 +38,7 @@ pub(super) struct SmallTeam {
 #[derive(Default)]
 pub(super) struct Peer {
     pub is_old: AtomicBool,
+    pub is_down: AtomicBool,
     pub was_awaited: AtomicBool,
 }
 
@@ -188,7 +189,12 @@ impl Replicator for Peer {
 
     fn nodes_missing_facts(&self, _: &VersionVector) -> Vec<UnconfirmedNode> {
         self.was_awaited.fetch_or(is_in_request(), Relaxed);
-        Vec::new()
+        let (name, down_s) = ("n2".to_owned(), 60);
+        Vec::from_iter(
+            self.is_down
+                .load(Relaxed)
+                .then_some(UnconfirmedNode { name, down_s }),
+        )
     }
 
     fn committed(&self, _: &[Committed]) {}
