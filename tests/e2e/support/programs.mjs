@@ -17,6 +17,16 @@ function cargo_metadata() {
   return JSON.parse(execFileSync("cargo", words, { cwd: root, maxBuffer: 1 << 26, encoding: "utf8" }));
 }
 
+/** A shell or a client whose terminal has just closed may still save its history. Node's `maxRetries` skips such new files. */
+function remove_folder(folder, passes = 20) {
+  try {
+    rmSync(folder, { recursive: true, force: true });
+  } catch (error) {
+    if (error.code !== "ENOTEMPTY" || passes === 1) throw error;
+    remove_folder(folder, passes - 1);
+  }
+}
+
 /** Returns the path of a built program; `CHAT_E2E_PROFILE=release` selects the optimised build. */
 export const program = (name) => join(target, process.env.CHAT_E2E_PROFILE ?? "debug", name);
 
@@ -71,7 +81,7 @@ export function workspace() {
       XDG_RUNTIME_DIR: folder,
       ...extra,
     }),
-    close: () => rmSync(folder, { recursive: true, force: true }),
+    close: () => remove_folder(folder),
   };
 }
 
