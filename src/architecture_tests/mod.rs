@@ -2,6 +2,7 @@
 //! library. Compiled for tests only.
 
 mod imports;
+mod job_needs;
 mod layers;
 mod shared_build;
 

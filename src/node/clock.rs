@@ -99,6 +99,11 @@ impl NodeClock {
         Ts(self.steady().0 + self.confirmed_us.load(Ordering::Relaxed))
     }
 
+    /// Returns the time of the machine's clock.
+    pub(crate) fn wall(&self) -> Ts {
+        Ts(self.wall_us())
+    }
+
     /// Returns how far `own` is ahead of `steady`.
     pub(crate) fn own_adjustment_us(&self) -> i64 {
         self.own_us.load(Ordering::Relaxed)

@@ -197,6 +197,12 @@ pub trait NodeExt {
 
     fn space(&self) -> Space;
 
+    /// Returns whether the node is far behind the nodes in its reach, and is catching up.
+    fn is_fetching(&self) -> bool;
+
+    /// Returns why a backup of this node may lack something that other nodes have.
+    fn why_incomplete(&self) -> Option<String>;
+
     /// Changes `Tuning::clock_error_us` while the node runs, as if the machine's clock were set; for tests.
     fn set_clock_error(&self, error_us: i64);
 }
@@ -219,6 +225,15 @@ impl NodeExt for Node {
 
     fn set_clock_error(&self, error_us: i64) {
         self.shared.clock.set_error(error_us);
+    }
+
+    fn is_fetching(&self) -> bool {
+        let backlog = self.shared.backlog();
+        backlog.is_some_and(|it| it.overdue().is_some() && !it.is_stuck)
+    }
+
+    fn why_incomplete(&self) -> Option<String> {
+        self.shared.judge_health().why_incomplete(&self.name)
     }
 
     fn space(&self) -> Space {

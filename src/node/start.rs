@@ -189,13 +189,10 @@ fn start_account_upkeep(shared: &Arc<Shared>, tasks: &TaskTracker) {
             () = catching_up.stop.cancelled() => {}
         }
     });
-    let tidying = Arc::clone(shared);
-    tasks.spawn_boxed(async move {
-        let tidy = tidying.tidy_facts_regularly();
-        tokio::join!(
-            tidying.stop.run_until_cancelled(tidy),
-            tidying.take_left_facts_regularly()
-        );
+    let node = Arc::clone(shared);
+    tasks.spawn_boxed(async move { node.take_left_facts_regularly().await });
+    start_job(shared, "spent hashes", |node| async move {
+        node.tidy_facts_regularly().await
     });
 }
 

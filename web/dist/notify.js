@@ -2,7 +2,7 @@
 // their rooms, and replaces a subscription that the browser has lost. It stores no messages.
 
 /** The build replaces this line: see `listFilesInWorker` in vite.config.ts. */
-const BUILD = {"hash":"088f2ac83a2aa883","script":"assets/index-CMbStyyV.js","assets":["assets/ClosedLinks-DaXHx4K6.js","assets/CodeForm-Br48z_7n.js","assets/Dialogs-0PlqMnl7.js","assets/EmojiPicker-B16WEfP7.js","assets/ListPanels-Dk4AHlxW.js","assets/NewPersonForm-BWbtluzl.js","assets/SearchPanel-B6WDfSz6.js","assets/SetupSteps-DpOnfGgV.js","assets/ShortcutsHelp-BaPb5YQ_.js","assets/Switcher-4ERkPgDr.js","assets/TrialGuide-DNXIP0o3.js","assets/codeHighlight-DIQW8qjk.js","assets/commandHelp-BrdN798r.js","assets/emoji-vsDf9A-N.js","assets/index-BEUDKR6t.css","assets/index-CMbStyyV.js","assets/qrCode-uTFMRd6U.js","assets/rolldown-runtime-XKyaHtl9.js"]};
+const BUILD = {"hash":"a87e5a1974a0ee76","script":"assets/index-BaGQUJ1X.js","assets":["assets/ClosedLinks-Ck2F8JIp.js","assets/CodeForm-COJfsg6J.js","assets/Dialogs-CUApiYzJ.js","assets/EmojiPicker-KF8nvBj5.js","assets/ListPanels-CAaDIr_E.js","assets/NewPersonForm-C2w62I4d.js","assets/SearchPanel-C4_wZDXN.js","assets/SetupSteps-D0OIIC5t.js","assets/ShortcutsHelp-ZYOnO0mk.js","assets/Switcher-CZspscbu.js","assets/TrialGuide-Bwl62IFo.js","assets/codeHighlight-DIQW8qjk.js","assets/commandHelp-BrdN798r.js","assets/emoji-C2g-uqvs.js","assets/index-BEUDKR6t.css","assets/index-BaGQUJ1X.js","assets/qrCode-uTFMRd6U.js","assets/rolldown-runtime-XKyaHtl9.js"]};
 
 /** The page's address. A proxy may serve the chat below a path, beside other chats that share the browser's caches. */
 const PAGE = new URL("./", location.href);

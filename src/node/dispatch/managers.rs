@@ -13,6 +13,7 @@ use crate::accounts::facts::{Accounts, DeviceSignIn, PrivateRoomMember};
 use crate::accounts::tokens::TOKEN_VALID_US;
 use crate::online::people::People;
 use crate::shared::Shared;
+use crate::shared::catching_up::Need;
 
 /// For this many seconds after its start, a node may not have heard yet when the other nodes last saw a guest.
 const LAST_SEEN_KNOWN_AFTER_S: u64 = 60;
@@ -105,8 +106,8 @@ fn appointment(shared: &Shared, room: &RoomName) -> Option<Change> {
 /// Returns the time against which guests' tokens are measured; `None` if other nodes may have seen a guest more recently
 /// than this one knows.
 fn time_for_expiry(shared: &Shared) -> Option<Ts> {
-    let is_informed =
-        shared.started.elapsed().as_secs() >= LAST_SEEN_KNOWN_AFTER_S && shared.may_expire();
+    let is_informed = shared.started.elapsed().as_secs() >= LAST_SEEN_KNOWN_AFTER_S
+        && shared.is_up_to_date(Need::MajorityFacts);
     is_informed.then(|| shared.confirmed_now())
 }
 

@@ -98,12 +98,18 @@ impl Files {
         if let Some(peer) = source {
             return self.try_download(peer, key).await;
         }
-        let mut request = self.peers.request(self.peers.linked(), key, ask(0, 0));
+        let peers = self.peers.linked();
+        let mut request = self.peers.request(peers.clone(), key, ask(0, 0));
+        // Over a slow link, a node that has the file may answer too late. So silence does not count as a no.
+        let mut may_have_it = peers.len();
         while let Some((peer, answer)) = request.next(SILENCE_MAX).await {
-            if matches!(answer, FileFrame::Part { .. }) && self.try_download(peer, key).await {
+            if !matches!(answer, FileFrame::Part { .. }) {
+                may_have_it -= 1;
+            } else if self.try_download(peer, key).await {
                 return true;
             }
         }
+        self.wanted.set_unavailable(key, may_have_it == 0);
         false
     }
 
@@ -141,6 +147,7 @@ impl Files {
         while let Some(part) = parts.next().await {
             let part = part.ok_or_else(|| io::Error::other("the other node sends no more"))?;
             file = file.append(&part).await?;
+            self.wanted.count_step();
         }
         let draft = file.finish().await?;
         if !draft.is(&key.file) {

@@ -5,6 +5,7 @@ use std::sync::atomic::Ordering::Relaxed;
 use chat_protocol::extra_figures::ExtraFigures;
 
 use super::Files;
+use super::wanted::FileBacklog;
 
 impl Files {
     /// Leaves the free space, and the figures of notifications and bridges empty.
@@ -18,6 +19,10 @@ impl Files {
             notifications: Default::default(),
             entrances: Vec::new(),
         }
+    }
+
+    pub(crate) fn backlog(&self) -> FileBacklog {
+        self.wanted.backlog()
     }
 
     /// Returns the size of the disk.

@@ -3,7 +3,7 @@
 
 use std::io;
 use std::sync::Arc;
-use std::sync::atomic::Ordering::Relaxed;
+use std::sync::atomic::Ordering::{Relaxed, SeqCst};
 use std::time::{Duration, Instant};
 
 use chat_protocol::{Origin, Seq, VersionVector};
@@ -53,7 +53,7 @@ impl Files {
         let saved = saved.ok().filter(|saved| self.store.held().includes(saved));
         let (mut cursor, mut unsaved) = (saved.unwrap_or_default(), 0);
         loop {
-            let held = self.store.held();
+            let (began, held) = (Instant::now(), self.store.held());
             let behind = held
                 .iter()
                 .filter(|(origin, seq)| !cursor.covers(origin, *seq));
@@ -65,6 +65,9 @@ impl Files {
                     tracing::warn!(%error, "cannot note the files of new messages; trying again");
                     pause = RETRY_AFTER;
                 }
+            }
+            if cursor.includes(&held) {
+                self.wanted.set_followed_at(began);
             }
             if unsaved >= EVENTS_UNSAVED_MAX {
                 let cursor = cursor.clone();
@@ -98,6 +101,9 @@ impl Files {
                     .await?;
             }
             cursor.advance(&origin, up_to);
+            if up_to < last {
+                self.wanted.count_step();
+            }
         }
         Ok(())
     }
@@ -166,7 +172,11 @@ impl Files {
             let rules = rules.clone();
             let tidied = self.blocking(move |files| files.tidy_shard(shard, &rules));
             outcome = outcome.and(tidied.await);
+            if !self.wanted.has_earlier.load(SeqCst) {
+                self.wanted.count_step();
+            }
         }
+        self.wanted.has_earlier.store(true, SeqCst);
         outcome
     }
 }

@@ -3,6 +3,8 @@
 use std::cmp::Reverse;
 use std::collections::HashMap;
 use std::sync::Mutex;
+use std::sync::atomic::Ordering::SeqCst;
+use std::sync::atomic::{AtomicBool, AtomicU64};
 use std::time::{Duration, Instant};
 
 use chat_common::lock::lock;
@@ -15,34 +17,94 @@ const PAUSE_MAX: Duration = Duration::from_secs(3600);
 
 /// It has one entry for each `.wanted` on the disk.
 #[derive(Default)]
-pub(super) struct WantedFiles(Mutex<HashMap<FileKey, Wanted>>);
+pub(super) struct WantedFiles {
+    all: Mutex<HashMap<FileKey, Wanted>>,
+    /// The files of all messages that were stored by this time have been added.
+    followed_at: Mutex<Option<Instant>>,
+    /// True once the files that were wanted before the node's start have been added.
+    pub has_earlier: AtomicBool,
+    steps: AtomicU64,
+}
+
+pub(crate) struct FileBacklog {
+    /// The node has the files of the messages that it had at this time, except for the unavailable ones.
+    pub complete_as_of: Option<Instant>,
+    pub pending: u64,
+    pub unavailable: u64,
+    /// Grows during long work, such as the download of a large file.
+    pub steps: u64,
+}
 
 struct Wanted {
     /// The time of the file's message.
     ts: Ts,
     due: Instant,
     pause: Duration,
+    /// Its message was stored after this time.
+    stored_after: Option<Instant>,
+    /// True if no linked node had it at the last attempt.
+    is_unavailable: bool,
 }
 
 impl WantedFiles {
     pub(super) fn add(&self, key: FileKey, ts: Ts) {
-        let (due, pause) = (Instant::now(), PAUSE_MIN);
-        lock(&self.0)
-            .entry(key)
-            .or_insert(Wanted { ts, due, pause });
+        let wanted = Wanted {
+            ts,
+            due: Instant::now(),
+            pause: PAUSE_MIN,
+            stored_after: self.followed_at(),
+            is_unavailable: false,
+        };
+        lock(&self.all).entry(key).or_insert(wanted);
+    }
+
+    pub(super) fn set_unavailable(&self, key: &FileKey, is_unavailable: bool) {
+        if let Some(file) = lock(&self.all).get_mut(key) {
+            file.is_unavailable = is_unavailable;
+        }
+    }
+
+    pub(super) fn count_step(&self) {
+        self.steps.fetch_add(1, SeqCst);
+    }
+
+    pub(super) fn set_followed_at(&self, time: Instant) {
+        *lock(&self.followed_at) = Some(time);
+    }
+
+    fn followed_at(&self) -> Option<Instant> {
+        lock(&self.followed_at).filter(|_| self.has_earlier.load(SeqCst))
+    }
+
+    pub(super) fn backlog(&self) -> FileBacklog {
+        let mut backlog = FileBacklog {
+            complete_as_of: self.followed_at(),
+            pending: 0,
+            unavailable: 0,
+            steps: self.steps.load(SeqCst),
+        };
+        for file in lock(&self.all).values() {
+            if file.is_unavailable {
+                backlog.unavailable += 1;
+            } else {
+                backlog.pending += 1;
+                backlog.complete_as_of = backlog.complete_as_of.min(file.stored_after);
+            }
+        }
+        backlog
     }
 
     pub(super) fn remove(&self, key: &FileKey) {
-        lock(&self.0).remove(key);
+        lock(&self.all).remove(key);
     }
 
     pub(super) fn count(&self) -> u64 {
-        lock(&self.0).len() as u64
+        lock(&self.all).len() as u64
     }
 
     /// Returns the newest files that are due, and counts an attempt for them.
     pub(super) fn take_due(&self, limit: usize, now: Instant) -> Vec<FileKey> {
-        let mut all = lock(&self.0);
+        let mut all = lock(&self.all);
         let mut due: Vec<_> = all.iter_mut().filter(|(_, file)| file.due <= now).collect();
         due.sort_unstable_by_key(|(_, file)| Reverse(file.ts));
         let attempt = |(key, file): (&FileKey, &mut Wanted)| {
@@ -55,8 +117,8 @@ impl WantedFiles {
 
     /// Makes all files due, because a node has come that may have them.
     pub(super) fn retry_all(&self, now: Instant) {
-        for file in lock(&self.0).values_mut() {
-            (file.due, file.pause) = (now, PAUSE_MIN);
+        for file in lock(&self.all).values_mut() {
+            (file.due, file.pause, file.is_unavailable) = (now, PAUSE_MIN, false);
         }
     }
 }
@@ -67,6 +129,30 @@ mod tests {
 
     fn key(nonce: &str) -> FileKey {
         FileKey::parse(&format!("uidann.{nonce}/{:032x}-1", 7)).unwrap()
+    }
+
+    #[test]
+    fn a_file_keeps_the_node_incomplete_unless_no_linked_node_has_it() {
+        let (wanted, before) = (WantedFiles::default(), Instant::now());
+        let after = before + Duration::from_secs(1);
+        wanted.set_followed_at(before);
+        assert_eq!(
+            wanted.backlog().complete_as_of,
+            None,
+            "before the first sweep"
+        );
+        wanted.has_earlier.store(true, SeqCst);
+        wanted.add(key("runbook"), Ts(1));
+        wanted.set_followed_at(after);
+        assert_eq!(wanted.backlog().complete_as_of, Some(before));
+        wanted.set_unavailable(&key("runbook"), true);
+        assert_eq!(wanted.backlog().complete_as_of, Some(after));
+        wanted.retry_all(after);
+        assert_eq!(
+            wanted.backlog().complete_as_of,
+            Some(before),
+            "a node has come"
+        );
     }
 
     #[test]

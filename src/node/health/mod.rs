@@ -81,6 +81,9 @@ pub(crate) struct Record {
     pub roster: Roster,
     pub notices: Notices,
     pub journal: Journal,
+    retention_paused_at: Option<Ts>,
+    #[serde(skip)]
+    is_changed: bool,
     /// True until a normal shutdown. A node that finds it set has crashed.
     is_running: bool,
     #[serde(skip)]
@@ -134,6 +137,14 @@ impl HealthWatch {
         lock(&self.found).insert(job, Vec::from_iter(alarms));
     }
 
+    /// Records whether retention is paused, and returns since when. The time outlasts restarts.
+    pub(crate) fn note_retention_pause(&self, is_paused: bool, now: Ts) -> Option<Ts> {
+        let mut record = lock(&self.record);
+        let since = is_paused.then(|| record.retention_paused_at.unwrap_or(now).min(now));
+        record.is_changed |= std::mem::replace(&mut record.retention_paused_at, since) != since;
+        since
+    }
+
     pub(crate) fn fitness(&self) -> Fitness {
         *self.fitness.borrow()
     }
@@ -167,6 +178,7 @@ impl HealthWatch {
     pub(crate) fn take_unsaved(&self) -> Option<String> {
         let mut record = lock(&self.record);
         let changes = [
+            std::mem::take(&mut record.is_changed),
             record.roster.take_changed(),
             record.notices.take_changed(),
             record.journal.take_changed(),

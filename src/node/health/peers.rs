@@ -2,7 +2,7 @@
 
 use std::collections::BTreeMap;
 use std::sync::{Arc, Mutex};
-use std::time::Duration;
+use std::time::{Duration, Instant};
 
 use chat_common::lock::lock;
 use chat_protocol::extra_figures::ExtraFigures;
@@ -40,6 +40,7 @@ struct Peer {
     report: Option<(u64, NodeReport)>,
     load: (u64, Vec<LoadSample>),
     figures: Option<(u64, ExtraFigures)>,
+    reported_at: Option<Instant>,
 }
 
 /// Dropping it removes the link.
@@ -92,6 +93,7 @@ impl PeerReports {
                 NodeFrame::Report { answers, report } => {
                     let before = peer.report.as_ref().map_or(0, |(id, _)| *id);
                     peer.report = Some((answers.max(before), *report));
+                    peer.reported_at = Some(Instant::now());
                 }
                 NodeFrame::Load { id, samples } => peer.load = (id, samples),
                 NodeFrame::Figures(figures) => peer.figures = Some((state.last_id, figures)),
@@ -175,9 +177,15 @@ impl PeerReports {
 
     fn answers_to(&self, id: u64) -> Vec<NodeReport> {
         let state = self.state.borrow();
-        let reports = state.peers.values().filter_map(|peer| peer.report.as_ref());
-        let answers = reports.filter(|(answers, _)| *answers >= id);
-        answers.map(|(_, report)| report.clone()).collect()
+        let answer = |peer: &Peer| {
+            let (_, mut report) = peer.report.clone().filter(|(answers, _)| *answers >= id)?;
+            // The lag counts back from the time of the report.
+            if let Some(lag_ms) = report.backlog.as_mut().and_then(|it| it.lag_ms.as_mut()) {
+                *lag_ms += peer.reported_at?.elapsed().as_millis() as u64;
+            }
+            Some(report)
+        };
+        state.peers.values().filter_map(answer).collect()
     }
 
     async fn wait_for_all(&self, is_done: impl Fn(&Peer) -> bool) {

@@ -4,7 +4,7 @@
 //! The list is kept in `health.json` and not as facts, because a node with a full disk must still judge, and a backup
 //! should not bring back an old list of machines.
 
-use std::collections::BTreeSet;
+use std::collections::{BTreeMap, BTreeSet};
 
 use chat_protocol::Ts;
 use chat_protocol::health::{Absence, Forgotten, Member, Presence, Role};
@@ -194,6 +194,14 @@ impl Roster {
 
     pub(crate) fn forgotten(&self) -> Vec<Forgotten> {
         self.forgotten.clone()
+    }
+
+    /// Returns their names, each with its host name unless that is this machine's.
+    pub(crate) fn nodes_of_other_processes(&self) -> BTreeMap<String, Option<String>> {
+        let others = self.entries.iter().filter(|it| !it.shares_process);
+        let nodes = others.filter(|it| it.member.role == Role::Node);
+        let host = |it: &Entry| Some(it.member.host.clone()).filter(|host| *host != self.own_host);
+        nodes.map(|it| (it.member.name.clone(), host(it))).collect()
     }
 
     pub(crate) fn has_node(&self, name: &str) -> bool {

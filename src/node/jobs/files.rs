@@ -7,7 +7,7 @@ use futures_util::FutureExt;
 
 use crate::files::{SweepRules, WithoutMessage};
 use crate::shared::Shared;
-use crate::shared::catching_up::writers_of;
+use crate::shared::catching_up::{Need, writers_of};
 
 /// A node of a cluster counts as caught up once it has run, and has fetched no backlog, for this long.
 const CAUGHT_UP_AFTER: Duration = Duration::from_secs(600);
@@ -27,9 +27,12 @@ pub(crate) async fn run(shared: Arc<Shared>) {
 }
 
 fn without_message(shared: &Shared) -> WithoutMessage {
-    if !shared.may_expire() {
+    if !shared.is_up_to_date(Need::ReachableFacts) {
         WithoutMessage::Keep
-    } else if has_all_messages(shared) && !shared.clock.is_machine_ahead() {
+    } else if shared.is_up_to_date(Need::AllFacts)
+        && has_all_messages(shared)
+        && !shared.clock.is_machine_ahead()
+    {
         WithoutMessage::RemoveExpiredAndUnsent
     } else {
         WithoutMessage::RemoveExpired

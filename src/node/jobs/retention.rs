@@ -3,11 +3,19 @@
 use std::sync::Arc;
 use std::time::Duration;
 
+use chat_protocol::health::units::duration;
+use chat_protocol::health::{Alarm, AlarmKind};
+use tokio::time::sleep;
+
 use crate::shared::Shared;
+use crate::shared::catching_up::Need;
 use crate::store::StoreError;
 
 /// Time between two searches for expired messages.
 const SWEEP_INTERVAL: Duration = Duration::from_secs(60);
+
+/// A longer pause raises an alarm.
+const PAUSE_ALARM_S: u64 = 24 * 3600;
 
 /// Deletes expired messages until the node stops.
 pub async fn run(shared: Arc<Shared>) {
@@ -18,19 +26,44 @@ pub async fn run(shared: Arc<Shared>) {
 }
 
 async fn sweep_regularly(shared: &Shared) {
-    // A limit may have ended while this node was down.
-    shared.confirmed().await;
+    shared.up_to_date(Need::ReachableFacts).await;
     let mut is_regular = true;
     loop {
         let revision = shared.accounts.revision();
+        let is_paused = check_pause(shared);
         match sweep(shared, revision, is_regular).await {
             Ok(0) => {}
             Ok(events) => tracing::debug!(events, "expired events were deleted"),
             Err(error) => tracing::warn!(%error, "cannot delete expired messages"),
         }
-        let changed = shared.accounts.changed_since(revision);
-        is_regular = tokio::time::timeout(SWEEP_INTERVAL, changed).await.is_err();
+        is_regular = tokio::select! {
+            () = shared.accounts.changed_since(revision) => false,
+            () = shared.up_to_date(Need::MajorityFacts), if is_paused => true,
+            () = sleep(SWEEP_INTERVAL) => true,
+        };
     }
+}
+
+/// Returns whether retention has to wait, because another node may have lifted a limit. Keeps the alarm up to date.
+fn check_pause(shared: &Shared) -> bool {
+    let has_limits = shared
+        .accounts
+        .look(|it| it.retention.all().next().is_some());
+    let (is_paused, now) = (
+        has_limits && !shared.is_up_to_date(Need::MajorityFacts),
+        shared.now(),
+    );
+    let since = shared.health.note_retention_pause(is_paused, now);
+    let seconds = since.map_or(0, |since| now.0.abs_diff(since.0) / 1_000_000);
+    let alarm = (seconds > PAUSE_ALARM_S).then(|| {
+        let (time, nodes) = (duration(seconds), shared.unconfirmed_nodes().join(", "));
+        let text = format!(
+            "no expired messages have been deleted for {time}: that needs a majority of the machines, and this node has no news from {nodes}"
+        );
+        Alarm::new(AlarmKind::RetentionPaused, text)
+    });
+    shared.health.set_alarms("retention", alarm);
+    is_paused
 }
 
 /// Deletes all expired messages, and returns the number of their events. Stops early if the accounts change from
@@ -51,7 +84,10 @@ async fn sweep(shared: &Shared, revision: u64, is_regular: bool) -> Result<usize
     }
     for (room, cutoff) in shared.retention_cutoffs() {
         let (mut more, events_before) = (true, events);
-        while more && shared.may_expire() && shared.accounts.revision() == revision {
+        while more
+            && shared.is_up_to_date(Need::MajorityFacts)
+            && shared.accounts.revision() == revision
+        {
             let expired = shared.store.expire(room.clone(), cutoff).await?;
             events += expired.events;
             more = expired.more;

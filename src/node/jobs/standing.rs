@@ -4,6 +4,7 @@ use std::sync::Arc;
 use std::time::Duration;
 
 use crate::shared::Shared;
+use crate::shared::catching_up::Need;
 use crate::support::ticks;
 
 /// An end date takes effect at most this late.
@@ -30,6 +31,7 @@ async fn store_outcomes(shared: &Shared) {
     let (mut settled_revision, mut due_since) = (None, None);
     loop {
         ticks::pause(STORE_INTERVAL).await;
+        shared.up_to_date(Need::CaughtUp).await;
         let (revision, now) = (Some(shared.accounts.facts_revision()), shared.now());
         if settled_revision == revision {
             continue;

@@ -8,6 +8,7 @@ use chat_protocol::register::Register;
 use chat_protocol::{RoomKey, RoomName};
 
 use crate::shared::Shared;
+use crate::shared::catching_up::Need;
 use crate::store::Reader;
 
 /// How many times the node looks for unused rooms in each period of `Tuning::unused_room`. It removes a room that has
@@ -41,6 +42,7 @@ pub async fn run(shared: Arc<Shared>) {
             () = shared.stop.cancelled() => return,
             () = tokio::time::sleep(kept / CHECKS) => {}
         }
+        shared.up_to_date(Need::CaughtUp).await;
         let rooms = match shared.store.read(Reader::unused_rooms).await {
             Ok(rooms) => rooms,
             Err(error) => {

@@ -6,11 +6,14 @@ pub(super) mod node_handle;
 
 pub use self::engine::{Engine, EngineError};
 pub use self::node_handle::NodeHandle;
+pub(crate) use super::shared::catching_up::readiness::{ALONE_WAIT, PeerSearch};
+#[cfg(test)]
+pub(crate) use super::shared::catching_up::readiness::{
+    PeerState, Readiness, Surroundings, Verdict,
+};
+pub(crate) use super::shared::catching_up::{Announcement, PeerLink};
 #[cfg(test)]
 pub(crate) use super::shared::catching_up::{KnownNames, survey, writers_of};
-pub(crate) use super::shared::readiness::{ALONE_WAIT, PeerSearch};
-#[cfg(test)]
-pub(crate) use super::shared::readiness::{PeerState, Readiness, Surroundings, Verdict};
 #[expect(deprecated, reason = "for engines that were written against it")]
 pub use super::shared::replicator_trait::Together;
 pub use super::shared::replicator_trait::{Alone, COPIES_WAIT_MAX, Later, Replicator, Typist};

@@ -29,7 +29,8 @@ use crate::config::Config;
 use crate::monitoring::metrics::PeerPortRefusals;
 use crate::online::presence::Heard;
 use crate::rooms::ChannelKey;
-use crate::shared::readiness::PeerSearch;
+use crate::shared::catching_up::readiness::PeerSearch;
+use crate::shared::catching_up::{Announcement, PeerLink};
 use crate::shared::replicator_trait::Typist;
 use crate::shared::{SERVER, Shared, Tuning};
 use crate::stats::own_figures;
@@ -129,6 +130,20 @@ impl NodeHandle {
     /// nor hold a `NodeHandle`.
     pub(crate) fn report_search(&self, report: impl Fn() -> PeerSearch + Send + Sync + 'static) {
         self.shared.catch_up.add_search(report);
+    }
+
+    /// Passes on what the peer with this name has, so that the node knows how far it is behind.
+    pub(crate) fn announced(&self, link: PeerLink, name: &str, news: Announcement<'_>) {
+        self.shared.hear_announcement(link, name, news);
+    }
+
+    pub(crate) fn link_ended(&self, link: &PeerLink) {
+        self.shared.forget_announcements(link);
+    }
+
+    /// Reports up to which revision this node has stored the peer's soft rows.
+    pub(crate) fn soft_rows_stored(&self, peer: &Origin, rev: u64) {
+        self.shared.note_soft_rows_stored(peer, rev);
     }
 
     /// Returns whether the node has stopped waiting for the other nodes' decisions, and so needs no more reports.

@@ -128,6 +128,7 @@ impl Shared {
             server: SERVER.to_owned(),
             alarms,
             fitness: Some(self.health.fitness()),
+            backlog: self.backlog(),
             peers: BTreeMap::from_iter(summaries),
             linked: linked.map(|node| node.name).collect(),
             bridges: self.metrics.bridges.reports(),

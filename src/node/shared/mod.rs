@@ -14,7 +14,6 @@ mod named_people;
 mod notifications;
 mod own_messages;
 pub(super) mod own_rooms;
-pub(super) mod readiness;
 pub(super) mod replicator_trait;
 mod retention;
 mod room_access;

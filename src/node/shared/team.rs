@@ -11,7 +11,7 @@ use chat_protocol::requests::{ExtensionBody, TeamInfo, Trial};
 use chat_protocol::{AccessExt, ChangeExt, ErrorCode, PublicUrlExt, Refusal, RoomName, Uid};
 use tokio::time::timeout;
 
-use super::readiness::ALONE_WAIT;
+use super::catching_up::readiness::ALONE_WAIT;
 use super::{Shared, own_rooms};
 use crate::accounts::facts::Accounts;
 

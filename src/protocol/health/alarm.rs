@@ -60,6 +60,7 @@ pub enum AlarmKind {
     WaitsAsRestored,
     WaitsAfterRestart,
     ServesBackup,
+    RetentionPaused,
     NoLink,
     NatsRefuses,
     NatsUnreachable,
@@ -210,6 +211,7 @@ impl AlarmKind {
             K::LogDamaged | K::DecisionDamaged => "database damaged",
             K::WaitsAsNew | K::WaitsAsRestored | K::WaitsAfterRestart => "node lets nobody in",
             K::ServesBackup => "node serves a backup",
+            K::RetentionPaused => "retention paused",
             K::NoLink => "no connection between nodes",
             K::NatsRefuses => "refused by NATS",
             K::NatsUnreachable => "no connection to NATS",
@@ -289,7 +291,7 @@ impl AlarmKind {
                 "chat group     # shows who is on call\n\
                  put somebody on call whose /notify test works"
             }
-            K::Isolated => {
+            K::Isolated | K::RetentionPaused => {
                 "chat doctor     # on that machine, finds the cause\n\
                  only if a node is gone for good: chat machine forget NAME"
             }

@@ -18,7 +18,7 @@ pub enum Fitness {
     CannotStore,
     /// Writes take several seconds.
     Stalled,
-    /// The node stores, but reaches none of the other nodes.
+    /// The node stores, but reaches none of the other nodes, or is still fetching their data after its start.
     Isolated,
     /// The node stores, but it and the nodes that it reaches are no majority.
     Minority,

@@ -158,6 +158,7 @@ fn node_status((node, state): &(Member, Presence), reports: &[NodeReport]) -> No
         free_bytes: figures.map(|figures| figures.free_bytes),
         disk_bytes: report.and_then(|report| report.disk_bytes),
         last_backup: report.and_then(|report| report.last_backup),
+        backlog: report.and_then(|report| report.backlog),
     }
 }
 

@@ -5,6 +5,7 @@
 //! owners show that list. [`released`] reads the sentences of nodes that send no reports.
 
 mod alarm;
+mod backlog;
 mod fitness;
 mod frame;
 mod judge;
@@ -16,6 +17,7 @@ pub mod units;
 mod verdict;
 
 pub use self::alarm::{Alarm, AlarmCount, AlarmKey, AlarmKind, AlarmLevel};
+pub use self::backlog::Backlog;
 pub use self::fitness::Fitness;
 pub use self::frame::{AppConnection, AppNews, NodeFrame, PagedTarget, PagingNews};
 pub use self::judge::judge;

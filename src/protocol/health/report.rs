@@ -5,6 +5,7 @@ use std::collections::BTreeMap;
 use serde::{Deserialize, Serialize};
 
 use super::alarm::{Alarm, AlarmCount, AlarmKey};
+use super::backlog::Backlog;
 use super::fitness::Fitness;
 use crate::Ts;
 use crate::extra_figures::ExtraFigures;
@@ -18,6 +19,8 @@ pub struct NodeReport {
     pub alarms: Vec<Alarm>,
     /// Nodes up to version 0.4.0 do not tell it.
     pub fitness: Option<Fitness>,
+    /// Nodes up to version 0.5.0 do not tell it.
+    pub backlog: Option<Backlog>,
     /// The nodes to which it has a link.
     pub linked: Vec<String>,
     /// A summary of their reports, for a node that reaches them only through this one.

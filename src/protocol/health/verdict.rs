@@ -3,6 +3,7 @@
 use serde::{Deserialize, Serialize};
 
 use super::alarm::{Alarm, AlarmLevel};
+use super::backlog::Backlog;
 use super::units::duration;
 use crate::Ts;
 use crate::files::ByteSize;
@@ -53,6 +54,8 @@ pub struct NodeStatus {
     pub disk_bytes: Option<u64>,
     #[serde(skip_serializing_if = "Option::is_none", default)]
     pub last_backup: Option<Ts>,
+    #[serde(skip_serializing_if = "Option::is_none", default)]
+    pub backlog: Option<Backlog>,
 }
 
 #[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
@@ -106,6 +109,8 @@ impl Health {
         }
         for node in &self.nodes {
             let mut parts = vec![format!("node {} is {}", node.name, node.state.name())];
+            let missing = node.backlog.and_then(|it| it.overdue());
+            parts.extend(missing.map(|it| format!("still lacks {it}")));
             parts.extend(
                 node.free_bytes
                     .map(|free| format!("{} free", ByteSize(free))),

@@ -267,6 +267,29 @@ export type AwayChanged = { room: string,
  */
 user: string, uid: Uid, on: boolean, };
 
+export type Backlog = { 
+/**
+ * The node has all that the others had announced this long ago, and the files of the messages that it had then.
+ * `None` if it has not caught up with one of them yet.
+ */
+lag_ms: number | null, events: number, facts: number, 
+/**
+ * Changes of read markers, saved messages and other soft state. Some of them may have been overwritten since.
+ */
+personal: number, files: number, 
+/**
+ * Further events, which only nodes had that are out of reach now.
+ */
+unavailable_events: number, 
+/**
+ * Further files, which none of the others has.
+ */
+unavailable_files: number, 
+/**
+ * True if nothing of the backlog has arrived for minutes.
+ */
+is_stuck: boolean, };
+
 /**
  * The result of a ban.
  */
@@ -1072,7 +1095,7 @@ peer_address: string,
 /**
  * Its program and version; absent if the judging node has no report from it.
  */
-server?: string, free_bytes?: number, disk_bytes?: number, last_backup?: Ts, };
+server?: string, free_bytes?: number, disk_bytes?: number, last_backup?: Ts, backlog?: Backlog, };
 
 /**
  * The id that a client gives to each of its writes (messages, edits, reactions and so on). If it sends a write
@@ -1990,7 +2013,8 @@ const isSavedMessage = check.objectOf({ message: isMessage, saved_at: check.numb
 const isNotifyFigures = check.objectOf({ sent: check.number, failed: check.number, dropped: check.number, waiting: check.number, failing_targets: check.number });
 const isExtraFigures = check.objectOf({ node: check.text, files: check.number, bytes: check.number, wanted: check.number, free_bytes: check.number, notifications: isNotifyFigures });
 const isAlarm = check.objectOf({ kind: check.text, level: check.text, node: check.text, subject: check.text, since: check.number, text: check.text, fix: check.text });
-const isNodeStatus = check.objectOf({ name: check.text, host: check.text, state: check.text, since: check.number, peer_address: check.text, server: check.optional(check.text), free_bytes: check.optional(check.number), disk_bytes: check.optional(check.number), last_backup: check.optional(check.number) });
+const isBacklog = check.objectOf({ lag_ms: check.oneOf(check.number, check.isNull), events: check.number, facts: check.number, personal: check.number, files: check.number, unavailable_events: check.number, unavailable_files: check.number, is_stuck: check.boolean });
+const isNodeStatus = check.objectOf({ name: check.text, host: check.text, state: check.text, since: check.number, peer_address: check.text, server: check.optional(check.text), free_bytes: check.optional(check.number), disk_bytes: check.optional(check.number), last_backup: check.optional(check.number), backlog: check.optional(isBacklog) });
 const isBridgeStatus = check.objectOf({ name: check.text, host: check.text, state: check.text, since: check.number, node: check.text, own_origin: check.optional(check.text), certificate_expires: check.optional(check.number), entrances: check.arrayOf(check.text) });
 const isHealthEvent = check.objectOf({ at: check.number, node: check.text, level: check.text, text: check.text, is_over: check.boolean });
 const isLoadSample = check.objectOf({ at: check.number, messages_per_s: check.number, deliveries_per_s: check.number, sessions: check.number, cpu_ms: check.number, memory_bytes: check.number, store_bytes: check.number, commit_p99_us: check.number, delivery_p99_us: check.number, late: check.number, merged: check.number, refused: check.number, throttled: check.number, faults: check.number });

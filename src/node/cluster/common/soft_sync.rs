@@ -9,7 +9,7 @@ use chat_protocol::Origin;
 use chat_protocol::peer::PeerFrame;
 
 use crate::cluster::replication::Moment;
-use crate::replicator::NodeHandle;
+use crate::replicator::{Announcement, NodeHandle};
 
 /// Time between two `Beat` frames when nothing changes. A `Beat` frame tells the peers the latest revisions of this
 /// node's presence and soft rows. Read markers wait for it, so that they travel in batches.
@@ -38,6 +38,22 @@ pub fn beat(node: &NodeHandle) -> PeerFrame {
         soft: node.soft_rev(),
         facts: node.facts_held(),
         public_url: node.public_url().map(|url| url.to_string()),
+    }
+}
+
+/// Returns what the frame says about the sender's data. `fetches_soft_rows` says whether this node requests the
+/// sender's soft rows from the sender itself.
+pub(crate) fn announcement(
+    frame: &PeerFrame,
+    fetches_soft_rows: impl FnOnce() -> bool,
+) -> Option<Announcement<'_>> {
+    match frame {
+        PeerFrame::Vector { held, .. } => Some(Announcement::Events(held)),
+        PeerFrame::Beat { facts, soft, .. } => {
+            let soft_rev = fetches_soft_rows().then_some(*soft);
+            Some(Announcement::State { facts, soft_rev })
+        }
+        _ => None,
     }
 }
 

@@ -61,6 +61,7 @@ pub async fn store_soft_page(
         return None;
     }
     let next = lock(progress).rows_stored(started.elapsed(), peer, page.rev, page.more);
+    node.soft_rows_stored(peer, lock(progress).stored_rev(peer));
     let unsaved = lock(progress).take_unsaved(peer);
     if let Some(rev) = unsaved {
         node.save_peer_revision(peer, rev).await;

@@ -29,8 +29,8 @@ use crate::cluster::common::soft_sync::{BeatTimer, SoftProgress, beat};
 use crate::cluster::links::{LinkEvent, LinkOut, Links};
 use crate::cluster::replication::limits::COPIES_WAIT;
 use crate::cluster::replication::{Effect, LinkId, Moment, Replication};
-use crate::replicator::NodeHandle;
 use crate::replicator::direct_frames::DirectLink;
+use crate::replicator::{NodeHandle, PeerLink};
 use crate::support::ticks;
 
 mod fact_frames;
@@ -310,6 +310,7 @@ impl Driver {
         self.apply_effects(now, effects);
         if lock(&self.nodes).link_down(now, link, &peer.origin) {
             lock(&self.soft_progress).link_lost(&peer.origin);
+            self.node.link_ended(&PeerLink::Mesh(peer.origin.clone()));
             // The lists of online users show the other node's users for ten more seconds, in case that node reconnects.
             self.node.lost(&peer.origin);
         }

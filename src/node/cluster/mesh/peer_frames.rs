@@ -12,15 +12,20 @@ use chat_protocol::{Event, Origin};
 use super::driver::{Driver, LinkedPeer};
 use super::input::MeshInput;
 use crate::cluster::common::fact_sync::{FACTS_READ, facts_frame};
+use crate::cluster::common::soft_sync::announcement;
 use crate::cluster::common::store_requests::{answer, store_soft_page};
 use crate::cluster::replication::{LinkId, Moment};
-use crate::replicator::Typist;
+use crate::replicator::{PeerLink, Typist};
 
 impl Driver {
     pub(super) fn handle_frame(&mut self, now: Moment, link: LinkId, frame: PeerFrame) {
         let Some(peer) = self.peers.get_mut(&link) else {
             return;
         };
+        if let Some(news) = announcement(&frame, || true) {
+            self.node
+                .announced(PeerLink::Mesh(peer.origin.clone()), &peer.node, news);
+        }
         if let Some(frame) = peer.fact_gate.pass(frame) {
             self.process_frame(now, link, frame);
         }
@@ -130,6 +135,8 @@ impl Driver {
         if let Some(since) = lock(&self.soft_progress).next_request(now, origin, soft) {
             self.send(link, &PeerFrame::SoftAsk { since });
         }
+        let stored = lock(&self.soft_progress).stored_rev(origin);
+        self.node.soft_rows_stored(origin, stored);
     }
 
     fn send_presence_snapshot(&self, link: LinkId) {

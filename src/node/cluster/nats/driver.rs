@@ -34,8 +34,8 @@ use crate::cluster::links::PingStats;
 use crate::cluster::replication::limits::PIECE_EVERY;
 use crate::cluster::replication::scrub::Scrub;
 use crate::cluster::replication::{LinkId, Moment};
-use crate::replicator::Typist;
 use crate::replicator::direct_frames::DirectLink;
+use crate::replicator::{PeerLink, Typist};
 use crate::store::Clock;
 use crate::support::ticks;
 
@@ -502,6 +502,9 @@ impl NatsDriver {
         lock(&self.soft_progress).link_lost(&peer.origin);
         if lock(&self.parts.nodes).link_down(self.now(), id, &peer.origin) {
             self.parts.node.lost(&peer.origin);
+            self.parts
+                .node
+                .link_ended(&PeerLink::Nats(peer.origin.clone()));
         }
     }
 }

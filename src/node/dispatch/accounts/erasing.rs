@@ -11,6 +11,7 @@ use super::ways_in::removal_endings;
 use super::{Actor, find_person, forbidden};
 use crate::accounts::facts::Occasion;
 use crate::shared::Shared;
+use crate::shared::catching_up::Need;
 
 /// Counts what the person has left and, if `is_confirmed`, erases it. Answers when this node has erased its rows.
 pub(in crate::dispatch) async fn erase(
@@ -38,7 +39,7 @@ pub(in crate::dispatch) async fn erase(
         )));
     }
     shared.check_all_nodes_upgraded("erasing")?;
-    if is_confirmed && !shared.may_expire() {
+    if is_confirmed && !shared.is_up_to_date(Need::ReachableFacts) {
         let message =
             "this node may be behind the others, so it erases nobody; chat status says why";
         return Err(Refusal::new(ErrorCode::Unavailable, message));

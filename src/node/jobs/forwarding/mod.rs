@@ -13,6 +13,7 @@ mod worker;
 
 use std::sync::Arc;
 
+use chat_common::crashes::keep_running;
 use chat_common::spawn::SpawnBoxed;
 use chat_protocol::fact::Forward;
 pub use problems::Problems;
@@ -26,7 +27,7 @@ use crate::shared::Shared;
 pub async fn run(shared: Arc<Shared>, problems: Problems) {
     let alarming = problems.clone();
     shared.health.add_job(move || alarming.alarms());
-    let following = follow_facts(&shared, &problems);
+    let following = keep_running("outgoing webhooks", || follow_facts(&shared, &problems));
     shared.stop.run_until_cancelled(following).await;
 }
 

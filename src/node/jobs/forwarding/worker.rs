@@ -19,6 +19,7 @@ use super::problems::WebhookStatus;
 use crate::rooms::{ChannelKey, Subscriptions};
 use crate::rota::Order;
 use crate::shared::Shared;
+use crate::shared::catching_up::Need;
 use crate::store::{Outcome, Replay, StoreError};
 
 const BACKOFF: Backoff = Backoff::new(Duration::from_secs(1)).obeying(RETRY_AFTER_MAX);
@@ -81,6 +82,7 @@ impl Worker {
             Err(error) => return self.report(&error.to_string(), RETRY_AFTER_MAX),
         };
         loop {
+            self.shared.up_to_date(Need::CaughtUp).await;
             if self.shared.is_private(&self.webhook.room) {
                 return self.report("the room is private now", RETRY_AFTER_MAX);
             }

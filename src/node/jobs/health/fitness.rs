@@ -39,6 +39,10 @@ pub(super) async fn judge(shared: Arc<Shared>) {
             trouble if in_touch_at.elapsed() >= PATIENCE => fitness = fitness.min(trouble),
             _ => {}
         }
+        // Released clients would take a new value for `Fit`. This question is also the heartbeat that reveals a pause.
+        if shared.is_filling() {
+            fitness = fitness.min(Fitness::Isolated);
+        }
         if fitness != shared.health.fitness() {
             shared.health.fitness.send_replace(fitness);
             shared.health.changed.notify_one();

@@ -163,7 +163,7 @@ fn without_numbers(mut report: NodeReport) -> NodeReport {
     for alarm in report.alarms.iter_mut().chain(of_bridges) {
         alarm.text.clear();
     }
-    report.figures = None;
+    (report.figures, report.backlog) = (None, None);
     report
 }
 

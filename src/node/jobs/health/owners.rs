@@ -20,6 +20,7 @@ use crate::health::{AlarmRoom, Notice};
 use crate::notify::{Content, Excerpt};
 use crate::rota::Order;
 use crate::shared::Shared;
+use crate::shared::catching_up::Need;
 use crate::support::ticks;
 
 /// A message explains this many alarms, and lists this many ends. Both fit into its 4,000 characters.
@@ -33,7 +34,6 @@ const MENTIONED_MAX: usize = 10;
 const POST_WAIT_MAX: Duration = Duration::from_secs(45);
 
 pub(super) async fn tell(shared: Arc<Shared>) {
-    shared.accounts.current().await;
     let options = shared.health.options();
     if options.room == AlarmRoom::Off {
         return;
@@ -42,6 +42,7 @@ pub(super) async fn tell(shared: Arc<Shared>) {
     let mut fitness = shared.health.fitness();
     loop {
         ticks::pause(options.tick()).await;
+        shared.up_to_date(Need::CaughtUp).await;
         if std::mem::replace(&mut fitness, shared.health.fitness()) != fitness {
             retry_at = Instant::now();
         }
@@ -80,6 +81,7 @@ pub(super) async fn tell_of_crash(shared: Arc<Shared>) {
     }
     shared.accounts.current().await;
     sleep(watch.options().minute / 2).await;
+    shared.up_to_date(Need::CaughtUp).await;
     let key = (AlarmKind::NodeDown, name.clone());
     if lock(&watch.record).notices.has_told(&key, watch.started()) {
         return;

@@ -10,6 +10,7 @@ use tokio::time::sleep;
 
 use crate::accounts::facts::Accounts;
 use crate::shared::Shared;
+use crate::shared::catching_up::Need;
 
 const DAY_US: i64 = 86_400_000_000;
 
@@ -27,13 +28,13 @@ struct Reminder {
 
 /// Never returns.
 pub(super) async fn send(shared: Arc<Shared>) {
-    shared.accounts.current().await;
     let mut sent: HashMap<Uid, String> = HashMap::new();
     // Since when each member's reminder has been due. A second node's message has the same id, and changes nothing.
     let mut waiting: HashMap<Uid, Ts> = HashMap::new();
     let turn = shared.health.options().minute / 4;
     loop {
         sleep(turn).await;
+        shared.up_to_date(Need::CaughtUp).await;
         let (rota, now, waited) = (shared.rota(), shared.now(), std::mem::take(&mut waiting));
         let due: Vec<(Uid, Reminder)> = shared.accounts.look(|accounts| {
             let users = accounts.users().filter(|(_, account)| !account.removed);

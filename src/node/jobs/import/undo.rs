@@ -16,6 +16,7 @@ use chat_protocol::{
 use crate::dispatch::imported_people::{archived_by_imports, imported_people, people_with_code};
 use crate::dispatch::random_uid;
 use crate::shared::Shared;
+use crate::shared::catching_up::Need;
 use crate::store::{LogUse, Reader};
 
 /// Maximum people or rooms in one fact, so that the fact fits into a frame between nodes.
@@ -135,7 +136,7 @@ fn is_open(shared: &Shared, room: &RoomName) -> bool {
 
 fn check_possible(shared: &Shared) -> Result<(), Refusal> {
     shared.check_all_nodes_upgraded("undoing an import")?;
-    if shared.may_expire() {
+    if shared.is_up_to_date(Need::ReachableFacts) {
         return Ok(());
     }
     let message = "this node may be behind the others, so it undoes nothing; chat status says why";

@@ -9,11 +9,11 @@ use chat_protocol::{Refusal, RoomKey};
 use tokio::time::sleep;
 
 use crate::shared::Shared;
+use crate::shared::catching_up::Need;
 use crate::store::Reader;
 
 /// Never returns.
 pub(super) async fn run(shared: Arc<Shared>) {
-    shared.accounts.current().await;
     loop {
         sleep(shared.notifier.options().waits.reminders).await;
         if let Err(error) = look(&shared).await {
@@ -35,6 +35,7 @@ async fn look(shared: &Shared) -> Result<(), Refusal> {
 }
 
 async fn remind(shared: &Shared, name: MarkName, room: RoomKey) -> Result<(), Refusal> {
+    shared.up_to_date(Need::CaughtUp).await;
     let (uid, key) = (name.user, name.key);
     let register = Register::saved(&uid, room.clone(), &key);
     let (read_register, read_key) = (register.clone(), key.clone());

@@ -24,6 +24,7 @@ use crate::clock::unless_future;
 use crate::dispatch::{count_calls, is_read_apart};
 use crate::notify::{Attempt, Audience, Content, Excerpt, FailureKind, Note};
 use crate::shared::Shared;
+use crate::shared::catching_up::Need;
 use crate::store::{Reader, StoreError};
 
 /// Maximum requests at a time, in all and to one host. So a host that hangs leaves room for the others.
@@ -151,6 +152,8 @@ async fn send(
     let host = find_target().map(|target| shared.notifier.host_of(&target));
     let of_host = slots.of_host(host.unwrap_or_default());
     let permits = (of_host.acquire().await, slots.requests.acquire().await);
+    let caught_up = shared.up_to_date(Need::CaughtUp);
+    shared.stop.run_until_cancelled(caught_up).await;
     if shared.is_stopping() {
         return Ok(Vec::new());
     }

@@ -9,6 +9,7 @@ use chat_protocol::fact::{Author, Change, Fact};
 use chat_protocol::{ChangeErasure, ChangeExt, Ts, Uid};
 
 use crate::shared::Shared;
+use crate::shared::catching_up::Need;
 use crate::store::StoreError;
 
 /// Time between two searches for hashes that have become useless with time, or that the disk could not erase.
@@ -78,11 +79,14 @@ impl Shared {
             if let Err(error) = self.accounts.upgrade_rows(&self.store).await {
                 tracing::warn!(%error, "cannot add checksums to the stored account changes yet");
             }
-            self.confirmed().await;
+            self.up_to_date(Need::ReachableFacts).await;
             self.record_former_secret().await;
             let missing = self.replicator().nodes_missing_facts(&self.accounts.held());
-            self.erase_spent_hashes(None, self.may_expire() && missing.is_empty())
-                .await;
+            self.erase_spent_hashes(
+                None,
+                self.is_up_to_date(Need::AllFacts) && missing.is_empty(),
+            )
+            .await;
             tokio::time::sleep(TIDY_INTERVAL).await;
         }
     }

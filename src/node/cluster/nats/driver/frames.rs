@@ -11,13 +11,14 @@ use tokio::sync::mpsc;
 
 use super::{Delivery, NatsDriver};
 use crate::cluster::common::fact_sync::{self, FACTS_READ, facts_frame};
+use crate::cluster::common::soft_sync::announcement;
 use crate::cluster::common::soft_sync::beat;
 use crate::cluster::common::store_requests::answer;
 use crate::cluster::nats::intake::PULL_EVENTS_MAX;
 use crate::cluster::nats::parts::EngineParts;
 use crate::cluster::replication::LinkId;
 use crate::cluster::replication::limits::{BATCH_BYTES_MAX, SEQ_END};
-use crate::replicator::Typist;
+use crate::replicator::{PeerLink, Typist};
 
 impl NatsDriver {
     /// Handles a frame at once, or holds it back until this node has the sender's facts. `is_heartbeat` says that the
@@ -29,9 +30,15 @@ impl NatsDriver {
         is_heartbeat: bool,
         frame: PeerFrame,
     ) {
+        let news = announcement(&frame, || self.is_next_in_ring(id));
         let Some(peer) = self.peers.get_mut(&id) else {
             return;
         };
+        if let Some(news) = news {
+            self.parts
+                .node
+                .announced(PeerLink::Nats(peer.origin.clone()), &peer.name, news);
+        }
         match peer.fact_gate.pass(frame) {
             Some(PeerFrame::Beat {
                 presence,

@@ -28,7 +28,7 @@ const MANY_ROWS: u64 = 5_000;
 
 impl NatsDriver {
     pub(super) fn await_neighbour(&mut self, lost: LinkId) {
-        if self.ring().first() == Some(&lost) && !self.may_stand_in(lost) {
+        if self.is_next_in_ring(lost) && !self.may_stand_in(lost) {
             self.awaited_neighbour = Some(self.peers[&lost].name.clone());
             self.ring_settles_at = self.now() + SETTLES_AFTER_LOSS;
         }
@@ -37,6 +37,10 @@ impl NatsDriver {
     fn may_stand_in(&self, id: LinkId) -> bool {
         self.now() < self.ring_settles_at
             && self.awaited_neighbour.as_ref() != Some(&self.peers[&id].name)
+    }
+
+    pub(super) fn is_next_in_ring(&self, id: LinkId) -> bool {
+        self.ring().first() == Some(&id)
     }
 
     /// Returns the linked nodes in the order of the ring, beginning after this one.
@@ -97,13 +101,16 @@ impl NatsDriver {
     pub(super) fn handle_soft_revision(&self, id: LinkId, rev: u64) {
         let is_far =
             || rev > lock(&self.soft_progress).stored_rev(&self.peers[&id].origin) + MANY_ROWS;
-        if self.ring().first() == Some(&id)
+        if self.is_next_in_ring(id)
             && !(self.may_stand_in(id) && is_far())
             && let Some(since) =
                 lock(&self.soft_progress).next_request(self.now(), &self.peers[&id].origin, rev)
         {
             self.parts.outbox.send(id, &[PeerFrame::SoftAsk { since }]);
         }
+        let origin = &self.peers[&id].origin;
+        let stored = lock(&self.soft_progress).stored_rev(origin);
+        self.parts.node.soft_rows_stored(origin, stored);
     }
 
     /// Stores broadcast rows, or a requested page. After a page, requests the next one.

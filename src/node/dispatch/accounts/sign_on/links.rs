@@ -12,6 +12,7 @@ use crate::dispatch::accounts::moderation::wait_for_confirmations;
 use crate::dispatch::accounts::{find_user, forbidden};
 use crate::dispatch::managers::appoint_in_rooms_of;
 use crate::shared::Shared;
+use crate::shared::catching_up::Need;
 
 /// Maximum lapses or moved links in one fact, which has to fit into a frame between nodes.
 const MEMBERS_PER_FACT: usize = 100;
@@ -22,7 +23,8 @@ const WHY: &str = "sign-on has run out";
 /// Removes the members who have not signed on at this issuer for too long. Call it after a sign-on, which shows that the
 /// provider works.
 pub(super) async fn remove_lapsed(shared: &Shared, issuer: &str) {
-    while knows_all_sign_ons(shared) {
+    // Somebody may have signed on at any other node.
+    while shared.is_up_to_date(Need::AllFacts) {
         let (revision, now) = (shared.accounts.revision(), shared.confirmed_now());
         let mut users = shared.accounts.look(|it| it.lapsing(issuer, now));
         if users.is_empty() {
@@ -45,19 +47,6 @@ fn lapse(uid: &Uid) -> [Change; 2] {
     let mark = ExtensionChange::Lapsed { uid: uid.clone() };
     let (uid, removed) = (uid.clone(), true);
     [Change::Removed { uid, removed }, mark.into_change()]
-}
-
-/// Returns whether this node is linked with all others and has their facts. Otherwise somebody may have signed on there.
-fn knows_all_sign_ons(shared: &Shared) -> bool {
-    let (replicator, held) = (shared.replicator(), shared.accounts.held());
-    // No node has this node's next fact, so the list has all nodes of the last 30 days.
-    let (origin, mut next) = (shared.store.origin(), held.clone());
-    next.advance(&origin, held.get(&origin) + 1);
-    let others = replicator.nodes_missing_facts(&next);
-    shared.may_expire()
-        && replicator.nodes().iter().all(|node| node.up)
-        && others.iter().all(|node| node.down_s == 0)
-        && (others.is_empty() || replicator.has_facts_of_peers(&held) == Some(true))
 }
 
 /// Lists the links in the order of the members' names.

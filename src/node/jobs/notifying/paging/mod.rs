@@ -18,13 +18,14 @@ use crate::accounts::facts::Urgent;
 use crate::notify::end_of_rounds;
 use crate::rota::Rota;
 use crate::shared::Shared;
+use crate::shared::catching_up::Need;
 use crate::shared::urgent::{DAY_US, UrgentState};
 use crate::store::StoreError;
 use crate::support::ticks;
 
 const LOOK_INTERVAL: Duration = Duration::from_millis(500);
 
-/// If a pause between two looks takes this long, the process has stood still, and may have missed an acknowledgement.
+/// After a look that was this late, the turns begin anew, because this node may have slept into another one's turn.
 const FROZEN: Duration = Duration::from_secs(5);
 
 /// Maximum alarms about messages that have paged nobody. The newest count.
@@ -72,6 +73,7 @@ impl Paging {
     async fn look(&mut self) -> Result<(), StoreError> {
         let shared = Arc::clone(&self.shared);
         let (waits, now) = (shared.notifier.options().waits, shared.now());
+        let was_caught_up = shared.is_up_to_date(Need::CaughtUp);
         let has_other_nodes = self.rota.observe(shared.candidates(), now);
         self.update_watched(now);
         let states = match self.watched.is_empty() {
@@ -93,15 +95,19 @@ impl Paging {
             if (is_new || has_other_nodes) && now < end {
                 tell_nodes(&shared, &it);
             }
+            if !was_caught_up || !shared.is_up_to_date(Need::CaughtUp) {
+                continue;
+            }
             if it.state == Urgency::Open {
                 alarms.extend(rounds::page(&shared, &self.rota, &it).await?);
             } else if self.rota.has_turn(end, waits.turn, now) {
                 self.close(it);
             }
         }
-        shared
-            .health
-            .set_alarms("paging", alarms.into_iter().rev().take(ALARMS_MAX));
+        if was_caught_up {
+            let newest = alarms.into_iter().rev().take(ALARMS_MAX);
+            shared.health.set_alarms("paging", newest);
+        }
         Ok(())
     }
 

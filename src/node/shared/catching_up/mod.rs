@@ -1,5 +1,12 @@
-//! Holds a starting node back until it has the facts of the other nodes. [`readiness`](super::readiness) decides; this
-//! module gathers what it needs, tells people why the node waits, and keeps the data folder's record.
+//! Knows whether the node is up to date. Jobs ask by a [`Need`].
+//!
+//! Two pure parts decide: `readiness` when a starting node may let people in, and `progress` how far the node is behind
+//! its peers. This file gathers what the first needs, tells people why the node waits, and keeps the data folder's
+//! record. `needs` does the gathering for the second.
+
+mod needs;
+mod progress;
+pub(crate) mod readiness;
 
 use std::collections::BTreeSet;
 use std::sync::Mutex;
@@ -12,10 +19,12 @@ use chat_protocol::{ErrorCode, OriginExt, Refusal, VersionVector, answer};
 use tokio::sync::{Notify, watch};
 use tokio::time::{sleep, timeout};
 
-use super::Shared;
-use super::readiness::{
+pub(crate) use self::needs::Need;
+pub(crate) use self::progress::{Announcement, PeerLink};
+use self::readiness::{
     ALONE_WAIT, PeerSearch, PeerState, Readiness, Reason, Surroundings, Verdict, unconfirmed_alarm,
 };
+use super::Shared;
 use super::replicator_trait::Replicator;
 use crate::accounts::account_store::{AccountStore, DAMAGED_FACTS};
 use crate::store::Store;
@@ -47,6 +56,8 @@ type SearchReport = Box<dyn Fn() -> PeerSearch + Send + Sync>;
 #[derive(Default)]
 pub(crate) struct CatchUp {
     status: watch::Sender<Status>,
+    progress: Mutex<progress::Progress>,
+    stalls: Mutex<needs::Stalls>,
     record: Mutex<FolderRecord>,
     /// The record as it is on the disk; `None` if the node keeps none. The lock is held during a write.
     saved: tokio::sync::Mutex<Option<FolderRecord>>,
@@ -81,6 +92,7 @@ impl CatchUp {
         if let Ok(mut saved) = self.saved.try_lock() {
             *saved = Some(record.clone());
         }
+        lock(&self.progress).lacks_soft_rows = record.provenance != Provenance::Own;
         *lock(&self.record) = record;
     }
 
@@ -92,6 +104,10 @@ impl CatchUp {
     /// Returns why the node lets nobody in, or deletes no expired messages.
     pub(crate) fn alarm(&self) -> Option<Alarm> {
         self.status.borrow().alarm.clone()
+    }
+
+    fn has_built_in_engine(&self) -> bool {
+        !lock(&self.searches).is_empty()
     }
 
     fn search(&self) -> Option<PeerSearch> {
@@ -132,21 +148,6 @@ impl Shared {
             () = self.accounts.current() => {}
             _ = is_settled.wait_for(|is_settled| *is_settled) => {}
         }
-    }
-
-    /// Returns whether this node knows enough to delete expired messages.
-    pub(crate) fn may_expire(&self) -> bool {
-        self.accounts.is_current()
-            && self.catch_up.alarm().is_none()
-            && self.replicator().has_facts_of_peers(&self.accounts.held()) != Some(false)
-    }
-
-    /// Waits until the node has the other nodes' decisions, or the operator has said that they are gone.
-    pub(crate) async fn confirmed(&self) {
-        self.accounts.current().await;
-        let mut status = self.catch_up.status.subscribe();
-        // The sender lives as long as `self`, so this cannot fail.
-        let _ = status.wait_for(|status| status.alarm.is_none()).await;
     }
 
     /// Returns the answer to `node_state`.
@@ -192,7 +193,7 @@ impl Shared {
         self.health.changed.notify_one();
         if is_all {
             // The command should return with its effect, which is delayed only while facts are on their way.
-            let _ = timeout(ALONE_WAIT, self.confirmed()).await;
+            let _ = timeout(ALONE_WAIT, self.up_to_date(Need::ReachableFacts)).await;
         }
         self.save_record().await;
         has_forgotten
@@ -258,7 +259,7 @@ impl Shared {
                     lock(&self.catch_up.record).provenance = readiness.provenance;
                     self.save_record().await;
                     self.show_status(unconfirmed_alarm(&around.absent), false, true);
-                    self.accounts.set_current();
+                    self.let_people_in();
                     SERVING_POLL
                 }
             };
@@ -281,6 +282,14 @@ impl Shared {
         }
         self.catch_up.status.send_replace(Status::default());
         self.health.changed.notify_one();
+        self.let_people_in();
+    }
+
+    fn let_people_in(&self) {
+        if !self.accounts.is_current() {
+            self.progress()
+                .hold_jobs(self.notifier.options().waits.settle);
+        }
         self.accounts.set_current();
     }
 

@@ -1,0 +1,181 @@
+//! Answers whether the node knows enough for a job, and how far it is behind.
+
+use std::sync::MutexGuard;
+use std::time::{Duration, Instant};
+
+use chat_common::lock::lock;
+use chat_common::timers::Timer;
+use chat_protocol::health::Backlog;
+use chat_protocol::{Origin, VersionVector};
+
+use super::progress::{Announcement, OwnState, PeerLink, Progress};
+use crate::shared::Shared;
+use crate::support::ticks;
+
+/// Time between two checks of a job that waits.
+const POLL: Duration = Duration::from_millis(250);
+
+/// A backlog is stuck after this long without progress. On NATS, soft rows may wait two minutes for a node.
+const STUCK_AFTER: Timer = Timer("backlog-stuck", Duration::from_secs(180));
+
+/// How up to date a node must be for some work. Deleting a message, bans and end dates need nothing.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub(crate) enum Need {
+    /// The node has caught up since its start or its last pause, or has tried that for some seconds. For sending, which
+    /// a lone survivor must do too.
+    CaughtUp,
+    /// The node has the facts of the nodes in reach, and its data is no unconfirmed backup. For deleting on request.
+    ReachableFacts,
+    /// It also has current facts from a majority of the machines. For deleting by age.
+    MajorityFacts,
+    /// The same from all machines. For work that concludes something from the absence of data.
+    AllFacts,
+}
+
+/// The database and the files are watched separately, so that the progress of one does not hide a stall of the other.
+#[derive(Default)]
+pub(super) struct Stalls {
+    database: LastChange<(Option<Duration>, Backlog)>,
+    files: LastChange<(Option<Instant>, u64)>,
+}
+
+#[derive(Default)]
+struct LastChange<T>(Option<(T, Instant)>);
+
+impl<T: PartialEq> LastChange<T> {
+    fn unchanged_for(&mut self, state: T) -> Duration {
+        self.0.take_if(|(before, _)| *before != state);
+        self.0.get_or_insert((state, Instant::now())).1.elapsed()
+    }
+}
+
+impl Shared {
+    /// Ask this before reading the data that decides about the work, and again for each piece of work.
+    pub(crate) fn is_up_to_date(&self, need: Need) -> bool {
+        if !self.accounts.is_current() {
+            return false;
+        }
+        if need == Need::CaughtUp {
+            let is_held = self.progress().holds_jobs();
+            return !is_held || !self.compared_progress().holds_jobs();
+        }
+        self.catch_up.alarm().is_none()
+            && self.replicator().has_facts_of_peers(&self.accounts.held()) != Some(false)
+            && match need {
+                Need::CaughtUp | Need::ReachableFacts => true,
+                Need::MajorityFacts => self.compared_progress().has_facts_of_majority(),
+                Need::AllFacts => {
+                    self.unconfirmed_nodes().is_empty() && self.reaches_all_seen_nodes()
+                }
+            }
+    }
+
+    pub(crate) async fn up_to_date(&self, need: Need) {
+        self.accounts.current().await;
+        while !self.is_up_to_date(need) {
+            ticks::pause(POLL).await;
+        }
+    }
+
+    /// Returns the other machines' nodes that may have facts which this one lacks.
+    pub(crate) fn unconfirmed_nodes(&self) -> Vec<String> {
+        let progress = self.compared_progress();
+        progress.unconfirmed().into_iter().cloned().collect()
+    }
+
+    /// Returns whether other nodes would serve people better, because this one still fetches their data.
+    pub(crate) fn is_filling(&self) -> bool {
+        if self.progress().is_filled() {
+            return false;
+        }
+        let is_filling = self.compared_progress().is_filling(self.started.elapsed());
+        is_filling && self.backlog().is_some_and(|it| !it.is_stuck)
+    }
+
+    /// Returns `None` with an engine that is not built in, because it does not pass on what the peers have.
+    pub(crate) fn backlog(&self) -> Option<Backlog> {
+        let (files, now) = (self.files.backlog(), self.started.elapsed());
+        let progress = self.compared_progress();
+        let (as_of, missing) = (progress.up_to_date_as_of(now), progress.missing());
+        drop(progress);
+        let stalled_for = {
+            let mut stalls = lock(&self.catch_up.stalls);
+            let of_files = stalls
+                .files
+                .unchanged_for((files.complete_as_of, files.steps));
+            stalls
+                .database
+                .unchanged_for((as_of, missing))
+                .max(of_files)
+        };
+        let lag = as_of.zip(files.complete_as_of);
+        let lag = lag.map(|(database, files)| now.saturating_sub(database).max(files.elapsed()));
+        let is_known = self.catch_up.has_built_in_engine() || self.replicator().nodes().is_empty();
+        is_known.then(|| Backlog {
+            lag_ms: lag.map(|lag| lag.as_millis() as u64),
+            files: files.pending,
+            unavailable_files: files.unavailable,
+            is_stuck: stalled_for > self.timer(STUCK_AFTER),
+            ..missing
+        })
+    }
+
+    pub(crate) fn hear_announcement(&self, link: PeerLink, name: &str, news: Announcement<'_>) {
+        self.progress()
+            .hear(self.started.elapsed(), link, name, news);
+    }
+
+    pub(crate) fn note_soft_rows_stored(&self, peer: &Origin, rev: u64) {
+        self.progress().soft_rows_stored(peer, rev);
+    }
+
+    pub(crate) fn forget_announcements(&self, link: &PeerLink) {
+        self.progress().link_lost(link);
+    }
+
+    /// The engine remembers the nodes of the last 30 days even if the roster was lost.
+    fn reaches_all_seen_nodes(&self) -> bool {
+        // No node has this node's next fact, so the list has all of them.
+        let (origin, mut next) = (self.store.origin(), self.accounts.held());
+        next.advance(&origin, next.get(&origin) + 1);
+        let seen = self.replicator().nodes_missing_facts(&next);
+        seen.iter().all(|node| node.down_s == 0)
+            && self.replicator().nodes().iter().all(|node| node.up)
+    }
+
+    pub(super) fn progress(&self) -> MutexGuard<'_, Progress> {
+        let mut progress = lock(&self.catch_up.progress);
+        progress.heartbeat(self.started.elapsed(), self.clock.wall());
+        progress
+    }
+
+    fn compared_progress(&self) -> MutexGuard<'_, Progress> {
+        let linked = self.replicator().nodes().into_iter().filter(|it| it.up);
+        let roster = lock(&self.health.record).roster.nodes_of_other_processes();
+        let own = OwnState {
+            events: self.store.held(),
+            facts: self.accounts.held(),
+            linked: linked.map(|it| it.name).collect(),
+            roster,
+        };
+        if !self.catch_up.has_built_in_engine() {
+            own.linked
+                .iter()
+                .for_each(|name| self.assume_announcement(name));
+        }
+        let mut progress = self.progress();
+        progress.compare(self.started.elapsed(), own);
+        progress
+    }
+
+    /// With another engine, a link has to stand for an announcement, and `has_facts_of_peers` tells the rest.
+    fn assume_announcement(&self, name: &str) {
+        let (facts, soft_rev) = (&VersionVector::new(), None);
+        for news in [
+            Announcement::Events(facts),
+            Announcement::State { facts, soft_rev },
+        ] {
+            self.hear_announcement(PeerLink::OtherEngine(name.to_owned()), name, news);
+        }
+    }
+}
