@@ -276,9 +276,9 @@ fn run_command(command: ChatCommand, files: &FileOptions) -> Result<(), ExitErro
             "warn",
             admin::claim::run(&args, &files.claim),
         ),
-        ChatCommand::Backup(args) => run_async(&args.common, "warn", async {
-            backup::save(&args, &files.backup)
-        }),
+        ChatCommand::Backup(args) => {
+            run_async(&args.common, "warn", backup::save(&args, &files.backup))
+        }
         ChatCommand::Restore(args) => run_async(&args.common, "warn", async {
             backup::restore::run(&args, &files.restore)
         }),

@@ -118,6 +118,7 @@ mod tui_persistence;
 mod tui_startup;
 mod tui_support;
 mod tui_team;
+mod up_to_date;
 mod user_names;
 mod web;
 mod web_behind_proxy;

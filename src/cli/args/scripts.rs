@@ -79,7 +79,7 @@ pub struct Status {
     /// Print one JSON object
     #[arg(long)]
     pub json: bool,
-    /// Wait until all nodes are up and have all messages; works only on a machine where you run a node
+    /// Wait until all nodes are up and have all data; works only on a machine where you run a node
     #[arg(long)]
     pub wait: bool,
     #[command(flatten)]

@@ -4,6 +4,7 @@ use chat_protocol::admin::ListName;
 use clap::Args;
 
 use super::{Context, ExitError, Filter, output};
+use crate::cli::admin::catch_up::warn_if_incomplete;
 
 const EXAMPLES: &str = "Examples:
   chat audit-log --person bob
@@ -54,6 +55,9 @@ pub(super) async fn run(it: &Context, mut asked: Arguments) -> Result<(), ExitEr
         table
             .notes
             .push("There are older entries; -n COUNT shows more.".to_owned());
+    }
+    if let Some(data) = it.operator().ok().and_then(|shell| shell.data) {
+        warn_if_incomplete("chat audit-log", "the list", &data).await;
     }
     output::table(&table, it.options.json)
 }

@@ -1,7 +1,7 @@
 //! `chat export`: writes the messages of rooms to standard output, to read them or to take them to another chat.
 
 use std::io::{self, BufWriter, ErrorKind, Write};
-use std::path::PathBuf;
+use std::path::{Path, PathBuf};
 use std::time::Duration;
 
 use chat_client::Command;
@@ -16,7 +16,7 @@ use super::export_as_operator as operator;
 use super::export_format::ExportWriter;
 use super::files::export::{FileExport, FileSource};
 use super::script_client::{ScriptClient, SignIn};
-use crate::cli::admin::import;
+use crate::cli::admin::{catch_up, import};
 use crate::cli::args::{Export, ExportFiles};
 use crate::cli::discovery::local_nodes;
 use crate::cli::process::asking::{Ask, refused, unless_too_old};
@@ -41,7 +41,7 @@ pub(crate) async fn run(args: &Export, options: &ExportFiles) -> Result<(), Exit
                 "--all works only on a node's machine: leave out --node, or name the node by --data DIR",
             ));
         }
-        return import::export_all(path, &local_nodes::node_data(options.data.as_ref())?).await;
+        return export_all(path, &local_nodes::node_data(options.data.as_ref())?).await;
     }
     let mut reader = connect(args, options).await?;
     let rooms = match &mut reader {
@@ -79,6 +79,21 @@ pub(crate) async fn run(args: &Export, options: &ExportFiles) -> Result<(), Exit
     }
 }
 
+/// Writes even an incomplete export, because this may be the last machine.
+async fn export_all(path: &Path, data: &PathBuf) -> Result<(), ExitError> {
+    let stuck = catch_up::wait_for_local_node(PROGRAM, data).await?;
+    let why = stuck.or(catch_up::why_incomplete(data).await);
+    let incomplete = why.map(|why| format!("the export may be incomplete: {why}"));
+    match (import::export_all(path, data).await, incomplete) {
+        (Ok(()), Some(text)) => Err(failure(text)),
+        (Err(error), Some(text)) => {
+            print_notice(PROGRAM, &text);
+            Err(error)
+        }
+        (result, None) => result,
+    }
+}
+
 /// Signs in. If a node of this machine refuses that, its operator needs no account.
 async fn connect(args: &Export, options: &ExportFiles) -> Result<Reader, ExitError> {
     let data = match &options.data {
@@ -96,6 +111,7 @@ async fn connect(args: &Export, options: &ExportFiles) -> Result<Reader, ExitErr
     let notice =
         "exporting as the operator: the public rooms, without private rooms and direct messages";
     print_notice(PROGRAM, notice);
+    catch_up::warn_if_incomplete(PROGRAM, "the export", &data).await;
     Ok(Reader::Operator(data, Vec::new()))
 }
 

@@ -1,4 +1,4 @@
-//! `chat status --wait`: waits until all nodes are up and have all messages, for example between two steps of an
+//! `chat status --wait`: waits until all nodes are up and have all data, for example between two steps of an
 //! upgrade.
 
 use std::collections::{BTreeMap, VecDeque};
@@ -13,9 +13,10 @@ use tokio::time::sleep;
 
 use super::script_client::{ScriptClient, SignIn};
 use super::status::STATE_TIMEOUT;
+use crate::cli::admin::catch_up::{CatchUpWait, WaitState};
 use crate::cli::args::{Person, Status};
 use crate::cli::discovery::{local_nodes, node_choice};
-use crate::cli::process::exit_error::{ExitError, print_notice};
+use crate::cli::process::exit_error::{ExitError, failure, print_notice};
 
 const PROGRAM: &str = "chat status";
 
@@ -37,10 +38,10 @@ const RECENT_UPDATES: usize = 3;
 /// Shortest interval between two lines that differ only in the number of missing messages.
 const PROGRESS_INTERVAL: Duration = Duration::from_secs(10);
 
-/// Waits until all nodes are up and have all messages, and meanwhile prints what it is waiting for.
+/// Waits until all nodes are up and have all data, and meanwhile prints what it is waiting for.
 ///
 /// # Errors
-/// When the nodes do not grant the OS user administrator rights, or a signal arrives.
+/// When the nodes do not grant the OS user administrator rights, a node cannot fetch what it lacks, or a signal arrives.
 pub(crate) async fn wait(args: &Status) -> Result<(), ExitError> {
     let node = wait_for_node(args).await;
     wait_for_registration(&node).await;
@@ -52,7 +53,9 @@ pub(crate) async fn wait(args: &Status) -> Result<(), ExitError> {
     let mut script = ScriptClient::connect(PROGRAM, &person, SignIn::UnseenAdmin).await?;
     let (mut complete, mut recent) = (0, EventCounts::default());
     let (mut told, mut told_at) = (String::new(), Instant::now());
-    while complete < COMPLETE_UPDATES {
+    let mut catching_up = CatchUpWait::begin(Instant::now());
+    let notes = loop {
+        let mut data = WaitState::Waiting(None);
         let missing = match script.next_event().await? {
             ClientEvent::Online { .. } => {
                 script.request_stats()?;
@@ -64,7 +67,10 @@ pub(crate) async fn wait(args: &Status) -> Result<(), ExitError> {
             ClientEvent::Frame(frame) => match *frame {
                 ServerFrame::Stats(stats) if !stats.figures.is_empty() => {
                     recent.record(&stats);
+                    let asked_at = Instant::now();
                     let health = script.health().await?;
+                    let nodes = health.as_ref().map_or(&[][..], |it| &it.nodes);
+                    data = catching_up.check(nodes, asked_at, Instant::now());
                     what_is_missing(&stats, health, &recent)
                 }
                 _ => continue,
@@ -72,6 +78,12 @@ pub(crate) async fn wait(args: &Status) -> Result<(), ExitError> {
             _ => continue,
         };
         complete = if missing.is_none() { complete + 1 } else { 0 };
+        let missing = match data {
+            WaitState::Done(notes) if complete >= COMPLETE_UPDATES => break notes,
+            WaitState::Done(_) => missing,
+            WaitState::Waiting(backlog) => missing.or(backlog),
+            WaitState::Stuck(why) => return Err(failure(why)),
+        };
         let words = |line: &str| line.replace(|c: char| c.is_ascii_digit(), "");
         if let Some(missing) = missing.filter(|missing| *missing != told)
             && (words(&missing) != words(&told) || told_at.elapsed() >= PROGRESS_INTERVAL)
@@ -79,7 +91,8 @@ pub(crate) async fn wait(args: &Status) -> Result<(), ExitError> {
             print_notice(PROGRAM, &missing);
             (told, told_at) = (missing, Instant::now());
         }
-    }
+    };
+    notes.iter().for_each(|note| print_notice(PROGRAM, note));
     script.client.close().await;
     Ok(())
 }

@@ -139,3 +139,19 @@ async fn a_new_node_waits_for_a_node_that_hangs_on_nats() {
         .await;
     assert_eq!(answer["code"], "bad_password", "{answer}");
 }
+
+#[tokio::test]
+#[ignore = "needs nats-server: ./test nats"]
+async fn a_new_node_can_replace_the_old_one_after_the_wait() {
+    let (servers, space) = (NatsServers::started().await, Workspace::new());
+    let urls = servers.urls();
+    let start = |name| {
+        let data = space.path(name);
+        let options = ["--name", name, "--listen", "127.0.0.1:0", "--nats", &urls];
+        space.start(
+            "chat-node",
+            &[&options[..], &["--data", path_str(&data)]].concat(),
+        )
+    };
+    crate::up_to_date::replacing::check_replacing(&space, start("n1"), || start("n2")).await;
+}

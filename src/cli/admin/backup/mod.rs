@@ -14,6 +14,7 @@ use chat_node::store::backup::{self, Contents, OtherNodes, Progress, SavedFiles}
 use chat_protocol::cluster_secret::Secret;
 use chat_protocol::{SecretKeys, Ts};
 
+use super::catch_up::warn_if_incomplete;
 use crate::cli::args::{Backup, BackupFiles};
 use crate::cli::discovery::local_nodes;
 use crate::cli::process::exit_error::{ExitError, failure, print_notice, usage_error};
@@ -31,7 +32,7 @@ struct Saved {
 const NEEDS_SAME_SECRET: &str = "this backup does not contain the chat's secret. Under another secret, everybody has to sign \
     in again, and authenticator apps, SSH keys, invitations and webhooks stop working";
 
-pub(crate) fn save(args: &Backup, options: &BackupFiles) -> Result<(), ExitError> {
+pub(crate) async fn save(args: &Backup, options: &BackupFiles) -> Result<(), ExitError> {
     let data = local_nodes::node_data(args.data.as_ref())?;
     let secret = match args.without_secret {
         true => {
@@ -40,6 +41,7 @@ pub(crate) fn save(args: &Backup, options: &BackupFiles) -> Result<(), ExitError
         }
         false => Some(find_secret(&data, args.secret_file.as_deref())?),
     };
+    warn_if_incomplete("chat backup", "the backup", &data).await;
     let shows_progress = std::io::stderr().is_terminal();
     let mut progress = |part: f64| {
         if shows_progress {
@@ -129,7 +131,7 @@ fn make(
 }
 
 /// Returns the nodes to which the node with this data folder had a link in the last 30 days.
-fn other_nodes(data: &Path) -> OtherNodes {
+pub(super) fn other_nodes(data: &Path) -> OtherNodes {
     let now = Ts(jiff::Timestamp::now().as_microsecond());
     let saved = SavedPeers::load(data);
     let seen = SeenNodes::load(data, now, saved.names());

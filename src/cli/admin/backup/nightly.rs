@@ -43,6 +43,9 @@ struct Made {
     /// Says what the backup lacks, if anything.
     #[serde(default)]
     lacks: Option<String>,
+    /// True if other nodes may have had more. The chat has an alarm about those nodes, so the backup raises none.
+    #[serde(default)]
+    was_behind: bool,
 }
 
 #[derive(Clone)]
@@ -77,9 +80,13 @@ pub(crate) async fn run(schedule: Schedule, node: &Node) {
         let _ = job.write_list(&[]);
         sleep(minute).await;
     }
+    while node.is_fetching() {
+        sleep(minute).await;
+    }
     loop {
         let (job, space) = (job.clone(), node.space());
-        let outcome = tokio::task::spawn_blocking(move || job.back_up_if_due(space)).await;
+        let behind = node.why_incomplete();
+        let outcome = tokio::task::spawn_blocking(move || job.back_up_if_due(space, behind)).await;
         let failure = outcome
             .unwrap_or_else(|panic| Err(Failure::of(panic)))
             .err();
@@ -100,7 +107,12 @@ pub(crate) fn is_set_up(data: &Path) -> bool {
 }
 
 impl Job {
-    fn back_up_if_due(&self, space: chat_node::Space) -> Result<(), Failure> {
+    /// `behind` says why the node may lack data of the others.
+    fn back_up_if_due(
+        &self,
+        space: chat_node::Space,
+        behind: Option<String>,
+    ) -> Result<(), Failure> {
         let (now, mut made) = (Zoned::now(), self.read_list());
         let (now_s, night_s) = (
             now.timestamp().as_second(),
@@ -137,6 +149,7 @@ impl Job {
         let mut new = Made {
             file: self.schedule.folder.join(name),
             at: now_s,
+            was_behind: behind.is_some(),
             lacks: Some("its last check, because the node was stopped".to_owned()),
         };
         // A draft marks the entry as unfinished, should the node be stopped now.
@@ -158,7 +171,11 @@ impl Job {
         new.lacks = saved
             .lacking_settings
             .or(file.map(|it| format!("the file {it}")));
-        tracing::info!(file = %new.file.display(), "the nightly backup is complete and verified");
+        let file = new.file.display();
+        match behind {
+            None => tracing::info!(%file, "the nightly backup is complete and verified"),
+            Some(why) => tracing::warn!(%file, "the nightly backup may be incomplete: {why}"),
+        }
         made.push(new);
         self.prune(made)
     }
@@ -200,7 +217,8 @@ impl Job {
         let is_here =
             |it: &&Made| it.file.parent() == Some(&self.schedule.folder) && it.file.exists();
         let newest_first = Vec::from_iter(made.iter().rev().filter(is_here).cloned());
-        let complete = newest_first.iter().find(|it| it.lacks.is_none());
+        let whole = newest_first.iter().filter(|it| it.lacks.is_none());
+        let complete = whole.min_by_key(|it| it.was_behind);
         for old in newest_first.iter().skip(self.schedule.keep) {
             if complete.is_some_and(|complete| complete.file == old.file) {
                 continue;

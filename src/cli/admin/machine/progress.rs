@@ -14,7 +14,7 @@ use tokio::net::lookup_host;
 use tokio::time::sleep;
 
 use super::add::PROGRAM;
-use crate::cli::admin::control_client::ControlClient;
+use crate::cli::admin::catch_up::{checkup, wait_for_local_node};
 use crate::cli::process::exit_error::{ExitError, failure, print_notice, print_output};
 use crate::cli::settings::bundle::Settings;
 
@@ -25,36 +25,28 @@ const STALL_MAX: Duration = Duration::from_secs(180);
 
 const REPORT_EVERY: Duration = Duration::from_secs(10);
 
-/// Waits until the node has the decisions, and as many events as the others had when it met them. Unlike `chat status
-/// --wait`, it does not wait for a dead machine, which this one may replace.
+/// Waits until the node has all that the others had when it met them. Unlike `chat status --wait`, it does not wait for
+/// a dead machine, which this one may replace.
 pub(super) async fn wait_for_node(data: &PathBuf) -> Result<(), ExitError> {
-    let (mut goal, mut own) = (None, 0);
-    let (mut moved_at, mut told_at) = (Instant::now(), Instant::now());
-    while moved_at.elapsed() < STALL_MAX {
-        if let Ok(checkup) = checkup(data).await {
-            let (name, figures) = (&checkup.stats.node, &checkup.stats.figures);
-            let events = |is_own| {
-                figures
-                    .iter()
-                    .filter(|it| (it.node == *name) == is_own)
-                    .map(|it| it.events)
-                    .max()
-            };
-            goal = goal.or(events(false));
-            if let Some(more) = events(true).filter(|events| *events > own) {
-                (own, moved_at) = (more, Instant::now());
-            }
-            let mut alarms = checkup.health.iter().flat_map(|health| &health.alarms);
-            let waits = alarms.any(|alarm| alarm.node == *name && alarm.kind.is_waiting());
-            if !waits && goal.is_some_and(|goal| own >= goal) {
-                return print_output(&format!("the node {name} has caught up\n")).map(drop);
-            }
+    let name = wait_for_link(data).await?;
+    let stuck = wait_for_local_node(PROGRAM, data).await?;
+    let alone = "the node has lost its connection to the others: `chat doctor` says why";
+    let has_link = has_joined(&checkup(data).await?);
+    match stuck.or((!has_link).then(|| alone.to_owned())) {
+        None => print_output(&format!("the node {name} has caught up\n")).map(drop),
+        Some(why) => Err(failure(format!("{why}. Then run this command again"))),
+    }
+}
+
+/// Returns the node's name.
+async fn wait_for_link(data: &PathBuf) -> Result<String, ExitError> {
+    let (began, mut told_at) = (Instant::now(), Instant::now());
+    while began.elapsed() < STALL_MAX {
+        if let Some(checkup) = checkup(data).await.ok().filter(has_joined) {
+            return Ok(checkup.stats.node);
         }
         if told_at.elapsed() >= REPORT_EVERY {
-            let state = goal.map_or("is looking for the others".to_owned(), |goal| {
-                format!("has {own} of {goal} events")
-            });
-            print_notice(PROGRAM, &format!("the node {state}"));
+            print_notice(PROGRAM, "the node is looking for the others");
             told_at = Instant::now();
         }
         sleep(POLL).await;
@@ -62,6 +54,15 @@ pub(super) async fn wait_for_node(data: &PathBuf) -> Result<(), ExitError> {
     Err(failure(
         "the node does not catch up: `chat doctor` says why. Then run this command again",
     ))
+}
+
+/// Returns whether the node reaches another one, and lets people in.
+fn has_joined(checkup: &Checkup) -> bool {
+    let name = &checkup.stats.node;
+    checkup.health.as_ref().is_some_and(|health| {
+        (health.nodes.iter()).any(|it| it.name != *name && it.state == Presence::Up)
+            && !(health.alarms.iter()).any(|it| it.node == *name && it.kind.is_waiting())
+    })
 }
 
 /// Waits until the bridge is linked, and has its certificate if it orders one.
@@ -152,8 +153,4 @@ pub(super) async fn print_what_is_left(settings: &Settings) -> Result<(), ExitEr
         text += &format!("  add a DNS record: {name} → {target}\n");
     }
     print_output(&(text + "  type: chat doctor\n")).map(drop)
-}
-
-async fn checkup(data: &PathBuf) -> Result<Checkup, ExitError> {
-    ControlClient::connect(Some(data)).await?.checkup().await
 }

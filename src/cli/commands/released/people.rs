@@ -10,9 +10,11 @@ use chat_protocol::requests::ExtensionBody;
 use chat_protocol::text::clean;
 use chat_protocol::{RoomRef, ServerFrame, Uid, account_text, answer, request};
 
+use crate::cli::admin::catch_up::warn_if_incomplete;
 use crate::cli::admin::control_client::ControlClient;
 use crate::cli::admin::printing::{local_time, print_lines};
 use crate::cli::args::PeopleCommand;
+use crate::cli::discovery::local_nodes;
 use crate::cli::process::asking::{Ask, refused, unless_too_old};
 use crate::cli::process::exit_error::{ExitError, failure, print_notice};
 use crate::cli::scripts::message_format::frame_line;
@@ -30,6 +32,10 @@ pub(crate) async fn run(command: &PeopleCommand) -> Result<(), ExitError> {
     let shell = command.shell();
     let mut node = ControlClient::connect(shell.data.as_ref()).await?;
     reject_guessed_verbs(&mut node, command).await?;
+    if let PeopleCommand::Audit { .. } = command {
+        let data = local_nodes::node_data(shell.data.as_ref())?;
+        warn_if_incomplete("chat audit-log", "the list", &data).await;
+    }
     if let PeopleCommand::Audit { lines, .. } = command
         && !shell.json
         && let Some(log) = audit_sentences(&mut node, *lines).await?
@@ -58,12 +64,7 @@ pub(crate) async fn run(command: &PeopleCommand) -> Result<(), ExitError> {
         ServerFrame::Account(AccountAnswer::App {
             name, token, url, ..
         }) if matches!(command, PeopleCommand::Hook { .. }) && !shell.json => {
-            for line in hook_advice(name, url.is_some()) {
-                print_notice("chat webhook", &line);
-            }
-            if !url.as_ref().is_some_and(|url| url.starts_with("https:")) {
-                print_notice("chat webhook", HOOK_NEEDS_HTTPS);
-            }
+            print_hook_advice(name, url.as_deref());
             // Standard output has only the webhook's URL, so that a script can use it.
             account_text::hook_address(token, url.as_deref()) + "\n"
         }
@@ -105,6 +106,15 @@ pub(crate) async fn run(command: &PeopleCommand) -> Result<(), ExitError> {
             Ok(())
         }
         _ => Ok(()),
+    }
+}
+
+fn print_hook_advice(name: &str, url: Option<&str>) {
+    for line in hook_advice(name, url.is_some()) {
+        print_notice("chat webhook", &line);
+    }
+    if !url.is_some_and(|url| url.starts_with("https:")) {
+        print_notice("chat webhook", HOOK_NEEDS_HTTPS);
     }
 }
 

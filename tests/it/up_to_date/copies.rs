@@ -1,0 +1,45 @@
+//! Exports and backups of a node that may lack data are written, and say so.
+
+use super::{member, shell};
+use crate::cluster::wait_until;
+use crate::programs::{ProgramOutput, Workspace, path_str};
+
+fn warns(output: &ProgramOutput) -> bool {
+    let mut lines = output.err.lines();
+    lines.any(|line| line.contains("may be incomplete") && line.contains("n2"))
+}
+
+#[tokio::test]
+async fn copies_of_a_node_that_is_cut_off_name_the_missing_node_and_the_full_export_fails() {
+    let space = Workspace::new();
+    let one = space.node("n1", &[]);
+    let two = space.node("n2", &["--join", &one.peer_address()]);
+    member(&two, "ann").await.say("ops", "hello").await;
+    let copy_all = |name: &str| {
+        let [zip, backup] = ["zip", "backup"].map(|it| space.path(name).with_extension(it));
+        let commands = [
+            &["export", "--all", path_str(&zip)][..],
+            &["backup", path_str(&backup)],
+            &["export"],
+            &["audit-log"],
+        ];
+        let outputs = commands.map(|words| shell(&space, "n1", words));
+        assert!(zip.exists() && backup.exists());
+        outputs.map(|output| (output.code, warns(&output)))
+    };
+    assert_eq!(copy_all("whole"), [(Some(0), false); 4]);
+
+    two.kill();
+    wait_until("n1 misses n2", async || {
+        warns(&shell(&space, "n1", &["audit-log"]))
+    })
+    .await;
+    assert_eq!(
+        copy_all("part"),
+        [1, 0, 0, 0].map(|code| (Some(code), true))
+    );
+
+    one.stop();
+    let backup = space.path("stopped.backup");
+    assert!(warns(&shell(&space, "n1", &["backup", path_str(&backup)])));
+}
