@@ -7,6 +7,8 @@ use chat_protocol::soft::{DeviceRecord, SoftRow};
 use chat_protocol::{Ts, Uid};
 use rusqlite::{Connection, OptionalExtension, Row};
 
+use super::soft_state::REV_FLOOR_KEY;
+use crate::store::erasing::set_meta_number;
 use crate::store::error::StoreError;
 use crate::store::reading::reader::Reader;
 use crate::store::writing::log::Log;
@@ -84,13 +86,17 @@ impl Log {
                 rev,
                 merged.exposed,
             ))?;
-        self.conn
+        let deleted = self.conn
             .prepare_cached(
                 "DELETE FROM soft_devices WHERE uid = ?1 AND last_seen - signed_in_at < ?3 AND signed_in_at <=
                    (SELECT signed_in_at FROM soft_devices WHERE uid = ?1
                     ORDER BY signed_in_at DESC LIMIT 1 OFFSET ?2)",
             )?
             .execute((merged.uid.as_str(), ABANDONED_ROW_SIGN_INS, DEVICE_IN_USE_US))?;
+        if deleted > 0 {
+            // The new row may be among them. Peers must still reach the revision that this node announces.
+            set_meta_number(&self.conn, REV_FLOOR_KEY, rev)?;
+        }
         Ok(Some(SoftRow::Device(merged)))
     }
 }

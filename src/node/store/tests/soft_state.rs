@@ -217,3 +217,27 @@ async fn a_rollback_of_soft_rows_alone_makes_both_sides_fetch_everything() {
     assert_ne!(node.store.origin(), origin);
     assert_eq!(saved(&node), []);
 }
+
+#[tokio::test]
+async fn peers_reach_the_announced_revision_although_its_device_was_dropped_at_once() {
+    let node = TestStore::start("n1");
+    let device = |at: i64| {
+        SoftRow::Device(chat_protocol::soft::DeviceRecord {
+            uid: uid(ALICE),
+            signed_in_at: Ts(at),
+            last_seen: Ts(at),
+            address: "192.0.2.1".to_owned(),
+            name: "script".to_owned(),
+            exposed: false,
+        })
+    };
+    let kept = 2 * chat_protocol::limits::ABANDONED_DEVICE_SIGN_INS as i64;
+    node.merge((2..kept + 2).map(device).collect()).await;
+    let before = *node.store.soft_rev().borrow();
+    node.merge(vec![device(1)]).await;
+    let page = node.soft_since(before, 10);
+    assert_eq!(
+        (page.rows, page.rev),
+        (vec![], *node.store.soft_rev().borrow())
+    );
+}
