@@ -15,6 +15,10 @@ use chat_protocol::files::FileKey;
 const PAUSE_MIN: Duration = Duration::from_secs(1);
 const PAUSE_MAX: Duration = Duration::from_secs(3600);
 
+/// The longest pause for a file that a peer may have, as while this disk is full. It grows with the number of files.
+const AVAILABLE_PAUSE_MAX: Duration = Duration::from_secs(60);
+const AVAILABLE_PAUSE_PER_FILE: Duration = Duration::from_millis(20);
+
 /// It has one entry for each `.wanted` on the disk.
 #[derive(Default)]
 pub(super) struct WantedFiles {
@@ -59,8 +63,13 @@ impl WantedFiles {
     }
 
     pub(super) fn set_unavailable(&self, key: &FileKey, is_unavailable: bool) {
-        if let Some(file) = lock(&self.all).get_mut(key) {
+        let mut all = lock(&self.all);
+        let pause_max = AVAILABLE_PAUSE_MAX.max(AVAILABLE_PAUSE_PER_FILE * all.len() as u32);
+        if let Some(file) = all.get_mut(key) {
             file.is_unavailable = is_unavailable;
+            if !is_unavailable {
+                file.due = file.due.min(Instant::now() + pause_max);
+            }
         }
     }
 
@@ -129,6 +138,18 @@ mod tests {
 
     fn key(nonce: &str) -> FileKey {
         FileKey::parse(&format!("uidann.{nonce}/{:032x}-1", 7)).unwrap()
+    }
+
+    #[test]
+    fn a_file_that_a_peer_has_is_tried_each_minute_and_a_lost_one_less_often() {
+        let wanted = WantedFiles::default();
+        wanted.add(key("lost"), Ts(1));
+        wanted.add(key("large"), Ts(2));
+        wanted.take_due(9, Instant::now() + PAUSE_MAX);
+        wanted.set_unavailable(&key("lost"), true);
+        wanted.set_unavailable(&key("large"), false);
+        let due = wanted.take_due(9, Instant::now() + AVAILABLE_PAUSE_MAX);
+        assert_eq!(due, [key("large")]);
     }
 
     #[test]
