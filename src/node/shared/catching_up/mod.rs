@@ -277,6 +277,10 @@ impl Shared {
             record.forgotten.clear();
         }
         self.save_record().await;
+        if self.replicator().nodes().is_empty() {
+            // The chat begins or goes on with this node's data.
+            self.progress().lacks_soft_rows = false;
+        }
         if waited >= ALONE_WAIT {
             tracing::info!("the node no longer waits for other nodes");
         }

@@ -77,7 +77,7 @@ pub(super) struct Progress {
     linked_before_pause: BTreeSet<String>,
     /// True once the node has caught up since its start or its last pause.
     is_filled: bool,
-    /// True if the data folder is new or restored. Other nodes mostly fetch soft rows that they already have.
+    /// True until a new or restored data folder is filled. Other nodes mostly fetch soft rows that they already have.
     pub lacks_soft_rows: bool,
 }
 
@@ -172,6 +172,7 @@ impl Progress {
         // A new node may first meet another new one.
         self.is_filled |= is_current && !own.linked.is_empty() && !own.events.is_empty();
         let is_alone = own.linked.is_empty() && own.roster.is_empty();
+        self.lacks_soft_rows &= !self.is_filled;
         let is_back = own.linked.is_superset(&self.linked_before_pause);
         if self.holds_jobs()
             && (is_alone || (is_current && is_back && self.has_facts_of_majority()))

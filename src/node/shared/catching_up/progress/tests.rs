@@ -242,3 +242,13 @@ fn only_a_new_or_restored_node_is_filling_because_of_soft_rows() {
     node.progress.lacks_soft_rows = true;
     assert!(node.look().is_filling(60 * SECOND));
 }
+
+#[test]
+fn a_new_node_that_was_filled_counts_like_any_other_after_a_pause() {
+    let mut node = Node::knowing(&["n2"]);
+    node.progress.lacks_soft_rows = true;
+    node.hears("n2", [1; 3]);
+    node.stores([1; 3]);
+    node.now += 60 * SECOND;
+    assert!(!node.hears("n2", [1, 1, 5000]).is_filling(60 * SECOND));
+}
