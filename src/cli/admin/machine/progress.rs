@@ -23,13 +23,22 @@ const POLL: Duration = Duration::from_millis(500);
 /// The command gives up after this long without progress. The services go on trying.
 const STALL_MAX: Duration = Duration::from_secs(180);
 
+/// The node's service may restart this often while it catches up.
+const RESTARTS_MAX: u32 = 3;
+
 const REPORT_EVERY: Duration = Duration::from_secs(10);
 
 /// Waits until the node has all that the others had when it met them. Unlike `chat status --wait`, it does not wait for
 /// a dead machine, which this one may replace.
 pub(super) async fn wait_for_node(data: &PathBuf) -> Result<(), ExitError> {
-    let name = wait_for_link(data).await?;
-    let stuck = wait_for_local_node(PROGRAM, data).await?;
+    let mut restarts = 0;
+    let (name, stuck) = loop {
+        let name = wait_for_link(data).await?;
+        match wait_for_local_node(PROGRAM, data).await {
+            Err(_) if restarts < RESTARTS_MAX => restarts += 1,
+            waited => break (name, waited?),
+        }
+    };
     let alone = "the node has lost its connection to the others: `chat doctor` says why";
     let has_link = has_joined(&checkup(data).await?);
     match stuck.or((!has_link).then(|| alone.to_owned())) {
