@@ -183,6 +183,8 @@ test("copied conversations include times and names; copied parts of a message do
 
 test("deleting a message needs a confirmation, which Escape cancels", async () => {
   const page = await join_as(on.browser, `${on.url}#deletions`, "tom");
+  // A resting mouse takes the toolbar away when the element under it changes.
+  await page.mouse.move(0, 0);
   await say(page, "to be kept, then not");
   const row = article(page, "to be kept").and(page.locator('[data-status="sent"]'));
   await row.waitFor();
