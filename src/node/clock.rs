@@ -1,17 +1,17 @@
 //! The node's physical time: the machine's time, protected against jumps and errors.
 //!
 //! At the node's start, this time equals the wall clock. Afterwards it advances with the monotonic clock. It is slewed
-//! towards the wall clock, and follows a step of the wall clock that has lasted half a minute. The node also corrects
-//! this time to the median of all nodes' clocks, so that one machine's wrong clock neither misdates nor reorders
-//! messages. The hybrid logical clock of the [store](super::store) builds on this time.
+//! towards the wall clock, and follows a step of the wall clock that has lasted half a minute. The node uses this clock
+//! unless two other machines outvote it. The hybrid logical clock of the [store](super::store) builds on this time.
 //!
-//! The time can therefore jump in both directions. Use `now` for dates, `steady` for durations, and `confirmed` for
-//! whatever cannot be undone. A stored time may lie in the future; `unless_future` discards it.
+//! The time can therefore jump in both directions. Use `now` for dates, and `steady` for durations. Whatever is timed
+//! and cannot be undone pauses while the time is in doubt. A stored time may lie in the future; `unless_future` discards it.
 //!
 //! [`Discipline`] calculates the corrections and is pure; [`NodeClock`] reads the machine's clocks.
 
 mod alarms;
 mod discipline;
+mod steps;
 #[cfg(test)]
 mod tests;
 
@@ -26,6 +26,8 @@ use chat_protocol::{MessageId, Ts};
 
 pub(crate) use self::discipline::AGREEMENT_US;
 pub use self::discipline::Discipline;
+use self::steps::HOUR_US;
+pub(crate) use self::steps::{ClockRecord, Steps};
 use super::store::Clock;
 
 /// The node starts a new event log if the last event of its current log is dated more than this many microseconds in
@@ -44,17 +46,18 @@ pub struct NodeClock {
     wall_at_start: i64,
     /// Artificial error of this machine's wall clock, in microseconds; for tests.
     error_us: AtomicI64,
-    /// How far `own`, `now` and `confirmed` are ahead of `steady`. Each is one number, so no reader sees half a step.
+    /// How far `own` and `now` are ahead of `steady`. Each is one number, so no reader sees half a step.
     own_us: AtomicI64,
     now_us: AtomicI64,
-    confirmed_us: AtomicI64,
+    /// The least `now_us` so far.
+    least_us: AtomicI64,
     /// True with `--trust-clock`.
-    is_trusted: AtomicBool,
+    dates_by_clock: AtomicBool,
     /// The steady time at which a peer last dated an event correctly while this node's log was in the future.
     peer_returned_at: AtomicI64,
     /// The steady times at which messages became urgent.
     beginnings: Mutex<HashMap<MessageId, Ts>>,
-    /// Number of clocks, this node's included, whose median determines the time.
+    /// Number of clocks in the last vote, this node's included.
     clock_count: AtomicUsize,
     discipline: Mutex<Discipline>,
 }
@@ -72,8 +75,8 @@ impl NodeClock {
             error_us: AtomicI64::new(error_us),
             own_us: AtomicI64::new(0),
             now_us: AtomicI64::new(0),
-            confirmed_us: AtomicI64::new(0),
-            is_trusted: AtomicBool::new(false),
+            least_us: AtomicI64::new(0),
+            dates_by_clock: AtomicBool::new(false),
             peer_returned_at: AtomicI64::new(0),
             beginnings: Mutex::default(),
             clock_count: AtomicUsize::new(1),
@@ -87,16 +90,42 @@ impl NodeClock {
         Ts(self.wall_at_start + self.elapsed().as_micros() as i64)
     }
 
-    /// Returns the time without the correction to the median, for comparison with other nodes. If
+    /// Returns the time without the correction by a majority, for comparison with other nodes. If
     /// the nodes compared their corrected times, they would correct each other's corrections
     /// without end.
     pub fn own(&self) -> Ts {
         Ts(self.steady().0 + self.own_adjustment_us())
     }
 
-    /// Returns the time without the forward steps that neither another machine nor a restart has confirmed.
-    pub(crate) fn confirmed(&self) -> Ts {
-        Ts(self.steady().0 + self.confirmed_us.load(Ordering::Relaxed))
+    /// Returns the time, unless it is in doubt.
+    pub(crate) fn trusted(&self) -> Option<Ts> {
+        let discipline = lock(&self.discipline);
+        discipline.is_trusted().then(|| self.now())
+    }
+
+    /// Takes the operator's word that it is about `time`. Returns false if the node's time is another one.
+    pub(crate) fn confirm(&self, time: Ts) -> bool {
+        let mut discipline = lock(&self.discipline);
+        let is_right = time.0.abs_diff(self.now().0) <= HOUR_US.unsigned_abs();
+        if is_right {
+            discipline.steps = Steps::default();
+        }
+        is_right
+    }
+
+    /// The record leaves out the artificial error, because tests change it between two starts to let time pass.
+    pub(crate) fn record(&self) -> ClockRecord {
+        let discipline = lock(&self.discipline);
+        ClockRecord {
+            time: Ts(self.now().0 - self.error_us.load(Ordering::Relaxed)),
+            steps: discipline.steps,
+        }
+    }
+
+    /// Continues from the record of the node's last run.
+    pub(crate) fn resume(&self, record: ClockRecord) {
+        let steps = Steps::after_restart(record, self.record().time);
+        lock(&self.discipline).steps = steps;
     }
 
     /// Returns the time of the machine's clock.
@@ -114,17 +143,22 @@ impl NodeClock {
         self.now_us.load(Ordering::Relaxed)
     }
 
-    /// Returns how far the median is ahead of `own`; `None` if there are too few clocks to tell which one is wrong.
-    pub(crate) fn majority_offset_us(&self) -> Option<i64> {
-        let discipline = lock(&self.discipline);
-        discipline
-            .has_majority()
-            .then(|| discipline.correction_us())
+    /// Returns how far a clock that may be the right one is ahead of `now`; 0 with `--trust-clock`.
+    pub(crate) fn peer_lead_us(&self) -> i64 {
+        match self.dates_by_clock.load(Ordering::Relaxed) {
+            true => 0,
+            false => lock(&self.discipline).peer_lead_us(),
+        }
     }
 
     /// Returns whether ages that the machine's clock measures, such as those of files, may be too great.
     pub(crate) fn is_machine_ahead(&self) -> bool {
-        is_future(Ts(self.wall_us()), self.confirmed())
+        is_future(Ts(self.wall_us()), self.now())
+    }
+
+    /// Returns the earliest date that this run can have given to something of this age.
+    pub(crate) fn earliest_date(&self, age_us: i64) -> Ts {
+        Ts(self.steady().0 + self.least_us.load(Ordering::Relaxed) - age_us)
     }
 
     /// Returns when a message became urgent, by the present time. That is `recorded`, unless the time has jumped since
@@ -144,14 +178,18 @@ impl NodeClock {
     }
 
     /// Takes the operator's settings. `minute` is that of the alarms, which tests shorten.
-    pub(crate) fn prepare(&self, minute: Duration, is_trusted: bool) {
+    pub(crate) fn prepare(&self, minute: Duration, dates_by_clock: bool) {
         lock(&self.discipline).set_step_wait(minute / 2);
-        self.is_trusted.store(is_trusted, Ordering::Relaxed);
+        self.dates_by_clock.store(dates_by_clock, Ordering::Relaxed);
     }
 
     /// Records that a node runs on another machine than this one.
     pub(crate) fn record_machine(&self, node: &str, machine: &str) {
         lock(&self.discipline).record_machine(node, machine);
+    }
+
+    pub(crate) fn forget(&self, node: &str) {
+        lock(&self.discipline).forget(node);
     }
 
     /// Takes the time of another node's new event. `last_written` is the time of this node's last event.
@@ -168,7 +206,7 @@ impl NodeClock {
     pub(crate) fn needs_new_log(&self, last_written: Ts) -> bool {
         let since_us = self.steady().0 - self.peer_returned_at.load(Ordering::Relaxed);
         is_future(last_written, self.now())
-            && (self.is_trusted.load(Ordering::Relaxed)
+            && (self.dates_by_clock.load(Ordering::Relaxed)
                 || lock(&self.discipline)
                     .may_date_earlier(self.elapsed(), since_us < OWN_LOG_AHEAD_US))
     }
@@ -178,7 +216,7 @@ impl NodeClock {
     }
 
     /// Records that another node's clock is `offset_us` microseconds ahead of this node's clock. Both clocks are read
-    /// before their correction to the cluster's median.
+    /// before their correction by a majority.
     pub fn record_offset(&self, node: &str, offset_us: i64) {
         lock(&self.discipline).record_offset(self.elapsed(), node, offset_us);
     }
@@ -197,8 +235,7 @@ impl NodeClock {
         let now_us = discipline.slewed_us() + discipline.correction_us();
         self.own_us.store(discipline.slewed_us(), Ordering::Relaxed);
         self.now_us.store(now_us, Ordering::Relaxed);
-        self.confirmed_us
-            .store(now_us - discipline.held_back_us(), Ordering::Relaxed);
+        self.least_us.fetch_min(now_us, Ordering::Relaxed);
         self.clock_count
             .store(discipline.clock_count(), Ordering::Release);
     }
@@ -220,7 +257,7 @@ impl NodeClock {
 
     /// Returns a warning if the wall clock is far from the node's time.
     pub fn alarm(&self) -> Option<String> {
-        self.difference_alarm().map(|alarm| alarm.text)
+        self.machine_alarm().map(|alarm| alarm.text)
     }
 
     fn elapsed(&self) -> Duration {

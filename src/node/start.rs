@@ -128,6 +128,7 @@ pub(super) async fn start(
     shared
         .health
         .prepare(features.health, &shared.config.data, shared.now());
+    shared.resume_clock();
     apps::restore_progress(&shared);
     let tasks = TaskTracker::new();
     tasks.spawn_boxed(health::answer_peers(Arc::clone(&shared)));

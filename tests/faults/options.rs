@@ -82,7 +82,7 @@ pub enum Fault {
     ClockAhead,
     /// Start a node with a clock that is some seconds off
     Skew,
-    /// Start a node with a clock that is an hour or a day off
+    /// Start a node with a clock that is an hour, a day or over a year off
     ClockStart,
     /// Restore a node's data folder from a copy
     Restore,

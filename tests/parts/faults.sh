@@ -11,4 +11,4 @@ fault_tests --self-test
 step "real nodes under faults"
 fault_tests --duration 40 --power-cuts 2
 step "their alarms come and go"
-fault_tests --alarms --duration 1 --only kill,partition,full-disk,clock-ahead
+fault_tests --alarms --duration 1 --only kill,partition,full-disk,clock-ahead,clock-start

@@ -1,8 +1,10 @@
 //! `chat machine`.
 
 use chat_protocol::admin::{Cell, ListName};
-use chat_protocol::request;
+use chat_protocol::control::ControlRequest;
+use chat_protocol::{TsExt, request};
 use clap::{Args, Subcommand};
+use jiff::tz::TimeZone;
 
 use super::{Context, ExitError, Filter, output};
 use crate::cli::admin::control_client::ControlClient;
@@ -16,6 +18,7 @@ const EXAMPLES: &str = "Examples:
   chat machine export >machine.json
   chat machine add machine.json --own-name b.chat.example.org
   chat machine forget n3
+  chat machine confirm-time
   chat machine files";
 
 /// List, add and forget the chat's nodes and bridges
@@ -38,6 +41,8 @@ enum Verb {
         /// Its name, or `all` for all that are down
         name: String,
     },
+    /// Confirm that the clock is right after it has jumped forward, so that retention continues (operator only)
+    ConfirmTime,
     /// List the largest uploaded files on this node, and those that it lacks (operator only)
     Files {
         /// List all files, not only the ten largest
@@ -66,8 +71,25 @@ pub(super) async fn run(it: &Context, arguments: Arguments) -> Result<(), ExitEr
             let advice = forget::dns_advice(&before, &node.checkup().await?).await;
             output::done(format!("Forgot {name}.\n{advice}"), shell.json)
         }
+        Verb::ConfirmTime => confirm_time(it).await,
         Verb::Files { all } => list_files(it, if all { usize::MAX } else { files::LISTED_MAX }),
     }
+}
+
+async fn confirm_time(it: &Context) -> Result<(), ExitError> {
+    let shell = it.operator()?;
+    let connect = || ControlClient::connect(shell.data.as_ref());
+    let health = connect().await?.checkup().await?.health;
+    let time = health.map(|it| it.time).unwrap_or_default();
+    let date = time.format(&TimeZone::UTC, "%Y-%m-%d %H:%M UTC");
+    let effect = format!(
+        "The node's time is {date}. Messages and sign-ins that have expired by then will be deleted for good."
+    );
+    it.confirm(&[effect], "Confirm the time", false).await?;
+    // The node closes a connection that was idle during a long prompt.
+    let request = ControlRequest::ConfirmTime { time };
+    connect().await?.control(&request).await?;
+    output::done(format!("Confirmed the time {date}."), shell.json)
 }
 
 fn list_files(it: &Context, limit: usize) -> Result<(), ExitError> {

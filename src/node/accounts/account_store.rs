@@ -160,10 +160,12 @@ impl AccountStore {
         users
     }
 
-    /// Returns the next stricter outcome that no fact states yet.
+    /// Returns the next stricter outcome that no fact states yet. An end date revokes keys and tokens for good, so it is
+    /// left out unless `is_time_trusted`. The access has ended nevertheless.
     pub(crate) fn unstored_outcome(
         &self,
         now: Ts,
+        is_time_trusted: bool,
         secret: &Secret,
     ) -> Option<(StricterCause, Vec<Change>)> {
         let keys = Vec::from_iter(
@@ -171,7 +173,9 @@ impl AccountStore {
                 .chain(secret.former())
                 .map(Secret::sign_on_key),
         );
-        lock(&self.facts).unstored_outcome(now, &keys)
+        let facts = lock(&self.facts);
+        let mut outcomes = facts.unstored_outcomes(now, &keys);
+        outcomes.find(|(cause, _)| is_time_trusted || *cause != StricterCause::EndDate)
     }
 
     fn raise_gate(&self, facts: &[Arc<Fact>]) {

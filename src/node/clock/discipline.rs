@@ -3,6 +3,8 @@
 use std::collections::BTreeMap;
 use std::time::Duration;
 
+use super::steps::{HOUR_US, Steps};
+
 /// Time since the node's start.
 type Moment = Duration;
 
@@ -10,8 +12,8 @@ type Moment = Duration;
 /// the same limit, and the drift of a quartz clock is ten times smaller.
 const SLEW_PPM: i64 = 500;
 
-/// How long the last known clock offset of an unreachable node still counts in the median. Without this offset, the
-/// loss of one of three nodes would leave only two clocks, and nobody could tell which of them is wrong.
+/// How long the last known clock of an unreachable node still votes. Otherwise, each restart of one of three nodes would
+/// return an outvoted node to its wrong clock.
 const PEER_OFFSET_KEPT: Duration = Duration::from_secs(24 * 60 * 60);
 
 /// Two clocks agree if they differ by at most this many microseconds. A greater difference raises an alarm.
@@ -42,22 +44,30 @@ pub struct Discipline {
     /// The size of a step that the node does not follow yet, and when it was first seen.
     pending_step: Option<(i64, Moment)>,
     offsets_stale_until: Moment,
-    /// How much of its forward steps no other clock has confirmed.
-    unconfirmed_us: i64,
-    /// How far the confirmed time is behind the node's time.
-    held_back_us: i64,
-    /// True if the time is the median of three clocks, or two machines agree on it.
-    is_verified: bool,
+    pub(crate) steps: Steps,
+    /// When `correct` last ran, and how far the node's time was from its base then.
+    corrected: (Moment, i64),
+    pub(super) vote: Vote,
     /// After a verified time was set back: when it reaches its old value again.
     set_back_until: Moment,
 }
 
-/// Offsets say by how many microseconds that clock is ahead of this node's, both before their correction to the median.
+/// What the machines' clocks say about the node's time.
+#[derive(Clone, Copy, Debug, Default, PartialEq)]
+pub(super) enum Vote {
+    #[default]
+    Unopposed,
+    /// Another machine agrees with it, and so does the majority.
+    Verified,
+    /// No time has a majority. The latest clock is this far ahead of the node's.
+    Disputed { lead_us: i64 },
+}
+
 #[derive(Debug)]
 struct PeerClock {
+    /// How far that clock is ahead of this node's, both before their correction by a majority.
     offset_us: i64,
-    /// The least offset so far, which leaves out the forward steps of that clock.
-    earliest_us: i64,
+    has_stepped: bool,
     heard: Moment,
     /// `None` unless the node is known to run on another machine.
     machine: Option<String>,
@@ -78,20 +88,18 @@ impl Discipline {
         Some(ahead_us)
     }
 
-    /// Moves this node's clock. The node's time stays until the next median.
+    /// Moves this node's clock. The node's time stays until the next vote.
     fn step(&mut self, now: Moment, by_us: i64) {
         self.slew_us += by_us;
         self.correction -= by_us;
-        self.unconfirmed_us = (self.unconfirmed_us + by_us).max(0);
         (self.pending_step, self.offsets_stale_until) = (None, now + OFFSETS_STALE);
-        // The old reading of one absent clock is no majority, and must not hold a lone survivor at the wrong time.
+        // The old reading of one absent clock must not dispute the corrected clock of a lone survivor.
         if self.peers.len() == 1 {
             self.peers
                 .retain(|_, peer| now < peer.heard + PEER_ABSENT_AFTER);
         }
         for peer in self.peers.values_mut() {
             peer.offset_us = peer.offset_us.saturating_sub(by_us);
-            peer.earliest_us = peer.earliest_us.saturating_sub(by_us);
         }
     }
 
@@ -104,19 +112,19 @@ impl Discipline {
     }
 
     /// Records that another node's clock is `offset_us` microseconds ahead of this node's clock. Both clocks are read
-    /// before their correction to the cluster's median.
+    /// before their correction by a majority.
     pub fn record_offset(&mut self, now: Moment, node: &str, offset_us: i64) {
         if now < self.offsets_stale_until {
             return;
         }
         let peer = self.peers.entry(node.to_owned()).or_insert(PeerClock {
             offset_us,
-            earliest_us: offset_us,
+            has_stepped: false,
             heard: now,
             machine: None,
         });
+        peer.has_stepped |= offset_us.saturating_sub(peer.offset_us) > HOUR_US;
         (peer.offset_us, peer.heard) = (offset_us, now);
-        peer.earliest_us = peer.earliest_us.min(offset_us);
     }
 
     /// Records that a node runs on another machine than this one.
@@ -130,77 +138,100 @@ impl Discipline {
         self.step_wait = Some(wait);
     }
 
-    /// Corrects the time to the median of all nodes' clocks. With an even number of clocks, the median is the earlier
-    /// of the two middle clocks, because a timestamp in the future does more harm than one in the past.
+    pub(super) fn forget(&mut self, node: &str) {
+        self.peers.remove(node);
+    }
+
+    /// Holds the vote. The node uses its own clock, unless a majority of the machines agrees on another time.
     pub fn correct(&mut self, now: Moment) {
         self.peers
             .retain(|_, peer| now < peer.heard + PEER_OFFSET_KEPT);
-        let mut offsets = Vec::from_iter(self.peers.values().map(|peer| peer.offset_us));
-        offsets.push(0);
-        offsets.sort_unstable();
-        let median = offsets[(offsets.len() - 1) / 2];
-        let back_us = self.correction.saturating_sub(median);
-        if self.is_verified && back_us > AGREEMENT_US {
-            self.set_back_until =
-                self.set_back_until.max(now) + Duration::from_micros(back_us.unsigned_abs());
-        } else if back_us < -AGREEMENT_US {
-            self.set_back_until = self
-                .set_back_until
-                .saturating_sub(Duration::from_micros(back_us.unsigned_abs()));
+        let votes = self.votes();
+        let median = votes[votes.len() / 2];
+        let has_majority = 2 * votes.iter().filter(|it| agree(**it, median)).count() > votes.len();
+        let is_outvoted = has_majority && !agree(0, median);
+        self.correction = if is_outvoted { median } else { 0 };
+        self.note_step(now);
+        let is_confirmed = self.agreeing().any(|peer| peer.machine.is_some());
+        if is_confirmed {
+            self.steps = Steps::default();
         }
-        self.correction = median;
-        let agrees = |peer: &PeerClock| {
-            peer.machine.is_some() && peer.offset_us.saturating_abs() <= AGREEMENT_US
+        self.vote = match (has_majority, is_confirmed || votes.len() >= 3) {
+            (false, _) => Vote::Disputed {
+                lead_us: votes[votes.len() - 1],
+            },
+            (true, true) => Vote::Verified,
+            (true, false) => Vote::Unopposed,
         };
-        self.is_verified = self.has_majority() || self.peers.values().any(agrees);
-        let confirmed = self.latest_confirmed_us();
-        let excess = |offset: i64| {
-            Some(offset.saturating_sub(confirmed))
-                .filter(|us| *us > AGREEMENT_US)
-                .unwrap_or(0)
-        };
-        (self.unconfirmed_us, self.held_back_us) = (excess(0), excess(median));
     }
 
-    /// Returns the offset of the latest time that some clock has reached without a step, or that two machines have
-    /// reached. Nodes on one machine share its clock, so they cannot confirm a step for each other.
-    fn latest_confirmed_us(&self) -> i64 {
-        let mut by_machine = BTreeMap::from([(None, 0)]);
+    /// Returns the offset of each machine's clock, in ascending order. Nodes on one machine share a vote.
+    fn votes(&self) -> Vec<i64> {
+        let (mut machines, mut votes) = (BTreeMap::new(), vec![0]);
         for peer in self.peers.values() {
-            by_machine
-                .entry(peer.machine.as_deref())
-                .or_insert(peer.offset_us);
+            match &peer.machine {
+                Some(machine) => _ = machines.insert(machine, peer.offset_us),
+                None => votes.push(peer.offset_us),
+            }
         }
-        let mut machines = Vec::from_iter(by_machine.into_values());
-        machines.sort_unstable();
-        let second_latest = machines.into_iter().nth_back(1);
-        let without_steps = self.peers.values().map(|peer| peer.earliest_us);
-        without_steps
-            .chain(second_latest)
-            .fold(-self.unconfirmed_us, i64::max)
+        if !machines.is_empty() {
+            votes.retain(|offset| !agree(*offset, 0));
+            votes.extend(machines.into_values().chain([0]));
+        }
+        votes.sort_unstable();
+        votes
     }
 
-    pub(crate) fn held_back_us(&self) -> i64 {
-        self.held_back_us
+    fn agreeing(&self) -> impl Iterator<Item = &PeerClock> {
+        let peers = self.peers.values();
+        peers.filter(|peer| agree(peer.offset_us, self.correction))
     }
 
-    pub(crate) fn is_step_pending(&self) -> bool {
-        self.pending_step.is_some()
+    /// Records how the node's time has jumped since the last vote.
+    fn note_step(&mut self, now: Moment) {
+        let adjustment_us = self.slew_us.saturating_add(self.correction);
+        let (at, before_us) = std::mem::replace(&mut self.corrected, (now, adjustment_us));
+        let step_us = match agree(adjustment_us, before_us) {
+            true => 0,
+            false => adjustment_us.saturating_sub(before_us),
+        };
+        let size = Duration::from_micros(step_us.unsigned_abs());
+        if step_us > 0 {
+            self.set_back_until = self.set_back_until.saturating_sub(size);
+        } else if step_us < 0 && self.vote == Vote::Verified {
+            self.set_back_until = self.set_back_until.max(now) + size;
+        }
+        // A step to a clock that was there all along is a correction.
+        let counted_us = match self.agreeing().all(|peer| peer.has_stepped) {
+            true => step_us,
+            false => step_us.min(self.steps.sum_us.min(0).saturating_neg()),
+        };
+        let passed_us = now.saturating_sub(at).as_micros() as i64;
+        self.steps.advance(passed_us, counted_us);
     }
 
-    /// Returns whether there are enough clocks to tell which one is wrong.
-    pub(crate) fn has_majority(&self) -> bool {
-        self.clock_count() >= 3
+    /// Returns whether the time is certain enough for what cannot be undone.
+    pub(crate) fn is_trusted(&self) -> bool {
+        let is_disputed = matches!(self.vote, Vote::Disputed { .. });
+        !is_disputed && self.pending_step.is_none() && self.steps.sum_us <= 0
+    }
+
+    /// Returns how far a clock that may be the right one is ahead of the node's time.
+    pub(crate) fn peer_lead_us(&self) -> i64 {
+        match self.vote {
+            Vote::Disputed { lead_us } => lead_us,
+            Vote::Unopposed | Vote::Verified => 0,
+        }
     }
 
     /// Returns whether a node whose last events are dated in the future may date new ones by its time, which sorts them
     /// before those events. That needs a verified time. If the whole cluster was set back, all nodes continue after
     /// their last events and so keep the order, unless another node has already returned to the time.
     pub(crate) fn may_date_earlier(&self, now: Moment, has_peer_returned: bool) -> bool {
-        self.is_verified && (now >= self.set_back_until || has_peer_returned)
+        self.vote == Vote::Verified && (now >= self.set_back_until || has_peer_returned)
     }
 
-    /// Returns the number of clocks in the median, this node's included.
+    /// Returns the number of clocks that it knows, this node's included.
     pub fn clock_count(&self) -> usize {
         self.peers.len() + 1
     }
@@ -233,4 +264,8 @@ impl Discipline {
     pub fn drawn_us(&self) -> i64 {
         self.slewed_us()
     }
+}
+
+fn agree(one_us: i64, other_us: i64) -> bool {
+    one_us.abs_diff(other_us) <= AGREEMENT_US.unsigned_abs()
 }

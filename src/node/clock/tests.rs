@@ -2,7 +2,6 @@
 
 use super::*;
 
-const HOUR_US: i64 = 3_600_000_000;
 const SECOND: Duration = Duration::from_secs(1);
 const DAY: Duration = Duration::from_secs(24 * 3600);
 
@@ -39,17 +38,6 @@ fn one_wrong_clock_of_three_is_corrected_and_corrects_nobody() {
 }
 
 #[test]
-fn of_two_clocks_the_earlier_one_is_used() {
-    let mut time = Discipline::default();
-    time.record_offset(SECOND, "n2", HOUR_US);
-    time.correct(SECOND);
-    assert_eq!(time.correction_us(), 0);
-    time.record_offset(SECOND, "n2", -HOUR_US);
-    time.correct(SECOND);
-    assert_eq!(time.correction_us(), -HOUR_US);
-}
-
-#[test]
 fn the_clock_of_an_absent_node_counts_for_a_day() {
     let mut time = Discipline::default();
     time.record_offset(SECOND, "n2", -HOUR_US);
@@ -81,60 +69,116 @@ fn a_wrong_machine_clock_raises_an_alarm_once_other_nodes_disagree() {
 struct Scene {
     time: Discipline,
     now: Duration,
-    is_one_machine: bool,
+    /// The machines of the other nodes, if they do not have one each. `None` is this node's.
+    machines: Option<[Option<&'static str>; 2]>,
 }
 
+const TRUSTED: bool = true;
+const PAUSED: bool = false;
+const DAY_S: u32 = 24 * 3600;
+
 impl Scene {
-    /// Returns the errors of the node's time and of its confirmed time after these seconds.
-    fn run(&mut self, seconds: u32, wall: i64, peers: &[i64]) -> (i64, i64) {
-        let time = &mut self.time;
+    fn on(machines: [Option<&'static str>; 2]) -> Scene {
+        Scene {
+            machines: Some(machines),
+            ..Scene::default()
+        }
+    }
+
+    /// Returns the error of the node's time after these seconds, and whether that time is trusted.
+    fn run(&mut self, seconds: u32, wall: i64, peers: &[i64]) -> (i64, bool) {
+        let (time, names) = (&mut self.time, ["n2", "n3"]);
+        let machines = self.machines.unwrap_or(names.map(Some));
         for _ in 0..seconds {
             self.now += SECOND;
-            for (name, error) in ["n2", "n3"].into_iter().zip(peers) {
+            for ((name, machine), error) in names.into_iter().zip(machines).zip(peers) {
                 time.record_offset(self.now, name, error * HOUR_US - time.slewed_us());
-                if !self.is_one_machine {
-                    time.record_machine(name, name);
+                if let Some(machine) = machine {
+                    time.record_machine(name, machine);
                 }
             }
             time.follow(self.now, wall * HOUR_US - time.slewed_us());
             time.correct(self.now);
         }
-        let hours = |us: i64| (us as f64 / HOUR_US as f64).round() as i64;
         let error_us = time.slewed_us() + time.correction_us();
-        (hours(error_us), hours(error_us - time.held_back_us()))
+        let hours = (error_us as f64 / HOUR_US as f64).round() as i64;
+        (hours, time.is_trusted())
     }
 }
 
 #[test]
 fn a_step_is_followed_once_it_has_lasted_half_a_minute() {
     let mut scene = Scene::default();
-    for glitch in [5, 0, 5, -5] {
-        assert_eq!(scene.run(30, glitch, &[]), (0, 0));
+    for glitch in [5, -5, 5, -5] {
+        assert_eq!(scene.run(30, glitch, &[]), (0, PAUSED));
     }
-    assert_eq!(scene.run(1, -5, &[]), (-5, -5));
+    assert_eq!(scene.run(1, -5, &[]), (-5, TRUSTED));
 }
 
 #[test]
-fn a_forward_step_stays_unconfirmed_until_it_is_taken_back_or_another_machine_agrees() {
+fn without_a_majority_a_node_keeps_its_clock_and_pauses() {
+    for peers in [&[-3][..], &[3], &[-3, 3], &[3, 6]] {
+        let mut scene = Scene::default();
+        assert_eq!(scene.run(1, 0, peers), (0, PAUSED), "{peers:?}");
+        assert_eq!(scene.run(1, 0, &[0]), (0, TRUSTED), "{peers:?}");
+    }
+}
+
+#[test]
+fn a_forgotten_node_has_no_vote() {
     let mut scene = Scene::default();
-    assert_eq!(scene.run(100_000, 24, &[]), (24, 0));
-    assert_eq!(scene.run(31, 0, &[]), (0, 0));
-    assert_eq!(scene.run(31, 9, &[]), (9, 0));
-    assert_eq!(scene.run(1, 9, &[9]), (9, 9));
-    assert_eq!(scene.run(100_000, 9, &[]), (9, 9));
+    scene.run(1, 0, &[-3]);
+    assert_eq!(scene.run(60, 0, &[]), (0, PAUSED));
+    scene.time.forget("n2");
+    assert_eq!(scene.run(1, 0, &[]), (0, TRUSTED));
 }
 
 #[test]
-fn nodes_on_one_machine_do_not_confirm_its_step() {
-    for (is_one_machine, confirmed) in [(true, 0), (false, 24)] {
-        for peers in 1..=2 {
-            let mut scene = Scene {
-                is_one_machine,
-                ..Scene::default()
-            };
+fn two_nodes_on_one_machine_have_one_vote() {
+    let mut outside = Scene::on([Some("alder"), Some("alder")]);
+    assert_eq!(outside.run(1, 0, &[3, 3]), (0, PAUSED));
+    let mut inside = Scene::on([None, Some("birch")]);
+    assert_eq!(inside.run(1, 0, &[0, -3]), (0, PAUSED));
+}
+
+#[test]
+fn steps_of_up_to_an_hour_pause_nothing() {
+    let mut scene = Scene::default();
+    scene.time.follow(scene.now, HOUR_US);
+    scene.time.follow(SECOND * 30, HOUR_US);
+    scene.time.correct(SECOND * 30);
+    assert_eq!(
+        (scene.time.slewed_us(), scene.time.is_trusted()),
+        (HOUR_US, TRUSTED)
+    );
+}
+
+#[test]
+fn a_greater_step_pauses_for_a_day_and_one_of_over_a_week_until_another_machine_agrees() {
+    let mut scene = Scene::default();
+    assert_eq!(scene.run(DAY_S, 2, &[]), (2, PAUSED));
+    assert_eq!(scene.run(31, 2, &[]), (2, TRUSTED));
+    assert_eq!(scene.run(3 * DAY_S, 171, &[]), (171, PAUSED));
+    assert_eq!(scene.run(1, 171, &[171]), (171, TRUSTED));
+}
+
+#[test]
+fn the_correction_of_a_wrong_step_in_either_direction_leaves_nothing_to_confirm() {
+    for wrong in [-9000, 9000] {
+        let mut scene = Scene::default();
+        assert_eq!(scene.run(600, wrong, &[]), (wrong, wrong < 0));
+        assert_eq!(scene.run(31, 0, &[]), (0, TRUSTED));
+    }
+}
+
+#[test]
+fn nodes_on_one_machine_do_not_confirm_its_step_whichever_follows_it_first() {
+    for peers in 1..=2 {
+        for peers_at_first in [[0, 0], [0, 24], [24, 24]] {
+            let mut scene = Scene::on([None, None]);
             scene.run(1, 0, &[0, 0][..peers]);
-            assert!(scene.run(5, 24, &[24, 24][..peers]).1 <= confirmed);
-            assert_eq!(scene.run(30, 24, &[24, 24][..peers]), (24, confirmed));
+            scene.run(33, 24, &peers_at_first[..peers]);
+            assert_eq!(scene.run(1, 24, &[24, 24][..peers]), (24, PAUSED));
         }
     }
 }
@@ -145,7 +189,8 @@ fn a_step_of_one_clock_of_three_changes_nothing_even_while_its_node_is_isolated(
         for peers in [&[0, 0][..], &[]] {
             let mut scene = Scene::default();
             scene.run(1, 0, &[0, 0]);
-            assert!((0..60).all(|_| scene.run(1, wall, peers) == (0, 0)));
+            assert!((0..60).all(|_| scene.run(1, wall, peers).0 == 0));
+            assert!(scene.time.is_trusted());
         }
     }
 }
@@ -154,7 +199,34 @@ fn a_step_of_one_clock_of_three_changes_nothing_even_while_its_node_is_isolated(
 fn the_survivor_of_two_follows_its_corrected_clock() {
     let mut scene = Scene::default();
     scene.run(1, 0, &[0]);
-    assert_eq!(scene.run(31, 1, &[]), (1, 0));
+    assert_eq!(scene.run(31, -1, &[]), (-1, TRUSTED));
+}
+
+#[test]
+fn a_restart_confirms_nothing_and_a_downtime_of_up_to_a_week_needs_no_confirmation() {
+    // The unconfirmed step before the stop, and the change of the clock until the start, in hours.
+    for (step, gap, expected) in [
+        (0, 0, TRUSTED),
+        (0, 167, TRUSTED),
+        (0, 169, PAUSED),
+        (0, -9000, TRUSTED),
+        (5, 23, PAUSED),
+        (5, 25, TRUSTED),
+        (9000, 0, PAUSED),
+        (9000, 100, PAUSED),
+        (9000, -9000, TRUSTED),
+    ] {
+        let clock = NodeClock::start();
+        let mut record = clock.record();
+        record.time.0 -= gap * HOUR_US;
+        record.steps.advance(0, step * HOUR_US);
+        clock.resume(record);
+        clock.keep();
+        assert_eq!(clock.trusted().is_some(), expected, "{step} h, {gap} h");
+        assert_eq!(clock.alarms(Ts(0)).is_empty(), expected);
+        assert!(!clock.confirm(Ts(clock.now().0 - 2 * HOUR_US)));
+        assert!(clock.confirm(clock.now()) && clock.trusted().is_some());
+    }
 }
 
 #[test]
@@ -173,7 +245,7 @@ fn dates_go_back_only_if_the_other_nodes_are_there_already() {
 }
 
 #[test]
-fn an_urgent_message_keeps_its_age_through_steps_and_files_are_not_judged_by_them() {
+fn an_urgent_message_keeps_its_age_through_steps() {
     let (clock, id) = (
         NodeClock::start(),
         MessageId::parse("k7q2m4zt5a3c.nonce123").unwrap(),
@@ -186,6 +258,6 @@ fn an_urgent_message_keeps_its_age_through_steps_and_files_are_not_judged_by_the
         clock.keep();
         let began = clock.beginning_of(&id, recorded);
         assert_eq!((clock.now().0 - began.0) / HOUR_US, 1);
-        assert_eq!(clock.is_machine_ahead(), error_us > 0);
+        assert_eq!(clock.trusted().is_none(), error_us > 0);
     }
 }

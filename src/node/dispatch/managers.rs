@@ -72,7 +72,7 @@ pub(super) fn is_shut_out(shared: &Shared, room: &RoomName, uid: &Uid) -> bool {
 fn appointment(shared: &Shared, room: &RoomName) -> Option<Change> {
     let (now, awaited_since) = (
         time_for_expiry(shared),
-        Ts(shared.confirmed_now().0 - IMPORTED_AWAITED_US),
+        Ts(shared.expiry_time().unwrap_or_default().0 - IMPORTED_AWAITED_US),
     );
     let people = shared.people();
     shared.accounts.look(|accounts| {
@@ -108,7 +108,7 @@ fn appointment(shared: &Shared, room: &RoomName) -> Option<Change> {
 fn time_for_expiry(shared: &Shared) -> Option<Ts> {
     let is_informed = shared.started.elapsed().as_secs() >= LAST_SEEN_KNOWN_AFTER_S
         && shared.is_up_to_date(Need::MajorityFacts);
-    is_informed.then(|| shared.confirmed_now())
+    shared.expiry_time().filter(|_| is_informed)
 }
 
 /// Returns whether a member of a room is a person of the team who can sign in. A guest cannot if the chat was closed without them,

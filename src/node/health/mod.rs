@@ -33,9 +33,13 @@ pub use self::options::{AlarmRoom, HealthOptions};
 pub(crate) use self::peers::{PeerReports, ReportLink};
 use self::roster::Roster;
 pub(crate) use self::roster::Sighting;
+use crate::clock::ClockRecord;
 
 /// The file in the data folder that has the [`Record`].
 const FILE_NAME: &str = "health.json";
+
+/// The saved time is at most this many microseconds old. After a restart, the rest counts as downtime.
+const CLOCK_SAVED_EVERY_US: u64 = 600_000_000;
 
 type AlarmSource = Box<dyn Fn() -> Vec<Alarm> + Send + Sync>;
 
@@ -82,6 +86,8 @@ pub(crate) struct Record {
     pub notices: Notices,
     pub journal: Journal,
     retention_paused_at: Option<Ts>,
+    /// `None` at a first start, and after a restore or an upgrade. The node then believes its clock.
+    pub clock: Option<ClockRecord>,
     #[serde(skip)]
     is_changed: bool,
     /// True until a normal shutdown. A node that finds it set has crashed.
@@ -143,6 +149,16 @@ impl HealthWatch {
         let since = is_paused.then(|| record.retention_paused_at.unwrap_or(now).min(now));
         record.is_changed |= std::mem::replace(&mut record.retention_paused_at, since) != since;
         since
+    }
+
+    pub(crate) fn note_clock(&self, new: ClockRecord) {
+        let mut record = lock(&self.record);
+        if record.clock.is_none_or(|old| {
+            old.steps.sum_us != new.steps.sum_us
+                || old.time.0.abs_diff(new.time.0) > CLOCK_SAVED_EVERY_US
+        }) {
+            (record.clock, record.is_changed) = (Some(new), true);
+        }
     }
 
     pub(crate) fn fitness(&self) -> Fitness {

@@ -101,6 +101,7 @@ impl PeerReports {
                 | NodeFrame::Receipts { .. }
                 | NodeFrame::AskLoad { .. }
                 | NodeFrame::ProbeDisk {}
+                | NodeFrame::TimeConfirmed(_)
                 | NodeFrame::Paging(_)
                 | NodeFrame::App(_)
                 | NodeFrame::AppWrites(_)

@@ -68,19 +68,27 @@ pub async fn run(shared: Arc<Shared>) {
             shared.remind_of_sign_on_limits();
         }
         if tick % TICKS_FORGET == 0 {
-            let (now, node) = (shared.confirmed_now(), Arc::clone(&shared));
-            shared
-                .tasks
-                .spawn_boxed(async move { node.accounts.unload_resolved(now).await });
-            let mut people = shared.people();
-            let people = &mut *people;
-            // Frees the former names of members once their 90-day reservation has expired.
-            shared
-                .accounts
-                .look(|accounts| people.names.reserve(accounts, now));
-            people.names.forget(&people.presence, now);
+            forget_old(&shared);
         }
     }
+}
+
+fn forget_old(shared: &Arc<Shared>) {
+    let (now, node) = (shared.now(), Arc::clone(shared));
+    shared
+        .tasks
+        .spawn_boxed(async move { node.accounts.unload_resolved(now).await });
+    let expiry_time = shared.expiry_time();
+    let people = &mut *shared.people();
+    if let Some(now) = expiry_time {
+        // Frees the former names of members once their 90-day reservation has expired.
+        shared
+            .accounts
+            .look(|accounts| people.names.reserve(accounts, now));
+    }
+    people
+        .names
+        .forget(&people.presence, expiry_time.unwrap_or_default());
 }
 
 /// Clients that watch people get no other notice of a crowded room's presence. `told` has the last numbers.
@@ -121,7 +129,7 @@ fn keep_time(shared: &Shared, own_clock: &str) {
             shared.clock.record_machine(&node, &clock);
         }
     }
-    shared.clock.keep();
+    shared.keep_time();
 }
 
 /// Sends presence updates to clients, and renames users who have lost a name conflict. If `seen` is true, also updates

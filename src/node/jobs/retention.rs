@@ -44,7 +44,8 @@ async fn sweep_regularly(shared: &Shared) {
     }
 }
 
-/// Returns whether retention has to wait, because another node may have lifted a limit. Keeps the alarm up to date.
+/// Returns whether retention has to wait, because another node may have lifted a limit or the time is in doubt.
+/// Keeps the alarm up to date.
 fn check_pause(shared: &Shared) -> bool {
     let has_limits = shared
         .accounts
@@ -53,7 +54,9 @@ fn check_pause(shared: &Shared) -> bool {
         has_limits && !shared.is_up_to_date(Need::MajorityFacts),
         shared.now(),
     );
-    let since = shared.health.note_retention_pause(is_paused, now);
+    // The clock has its own alarm.
+    let lacks_facts = is_paused && shared.is_up_to_date(Need::TrustedTime);
+    let since = shared.health.note_retention_pause(lacks_facts, now);
     let seconds = since.map_or(0, |since| now.0.abs_diff(since.0) / 1_000_000);
     let alarm = (seconds > PAUSE_ALARM_S).then(|| {
         let (time, nodes) = (duration(seconds), shared.unconfirmed_nodes().join(", "));
@@ -81,6 +84,10 @@ async fn sweep(shared: &Shared, revision: u64, is_regular: bool) -> Result<usize
     }
     if events > 0 {
         shared.show_history_changed();
+    }
+    // A starting node's time may be wrong until this holds.
+    if !shared.is_up_to_date(Need::MajorityFacts) {
+        return Ok(events);
     }
     for (room, cutoff) in shared.retention_cutoffs() {
         let (mut more, events_before) = (true, events);

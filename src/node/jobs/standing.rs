@@ -28,22 +28,20 @@ async fn follow_clock(shared: &Shared) {
 }
 
 async fn store_outcomes(shared: &Shared) {
-    let (mut settled_revision, mut due_since) = (None, None);
+    let (mut settled, mut due_since) = (None, None);
     loop {
         ticks::pause(STORE_INTERVAL).await;
         shared.up_to_date(Need::CaughtUp).await;
-        let (revision, now) = (Some(shared.accounts.facts_revision()), shared.now());
-        if settled_revision == revision {
+        let is_time_trusted = shared.is_up_to_date(Need::TrustedTime);
+        let state = Some((shared.accounts.facts_revision(), is_time_trusted));
+        if settled == state {
             continue;
         }
-        if shared
-            .accounts
-            .unstored_outcome(now, &shared.config.secret)
-            .is_none()
-        {
-            (settled_revision, due_since) = (revision, None);
+        if shared.unstored_outcome().is_none() {
+            (settled, due_since) = (state, None);
             continue;
         }
+        let now = shared.now();
         let since = now.min(*due_since.get_or_insert(now));
         if shared.rota().has_turn(since, TURN, now) {
             shared.store_stricter_outcomes().await;

@@ -120,6 +120,10 @@ impl NodeHandle {
         &self.shared.clock
     }
 
+    pub(crate) fn keep_time(&self) {
+        self.shared.keep_time();
+    }
+
     /// Returns the counters for what the engine has rejected: connections and frames that did not come from a node of
     /// this cluster.
     pub fn refusals(&self) -> &PeerPortRefusals {

@@ -140,11 +140,8 @@ impl Shared {
         let users: HashSet<&Uid> = changes.filter_map(Change::uid).collect();
         let now = self.now();
         let records = self.change_people(|people| {
-            self.accounts.look(|accounts| {
-                people
-                    .names
-                    .reserve_for(facts, accounts, self.confirmed_now())
-            });
+            self.accounts
+                .look(|accounts| people.names.reserve_for(facts, accounts, now));
             let (mut records, mut notices) = (Vec::new(), Vec::new());
             for uid in &users {
                 if let Some(record) = people.names.take_reserved_name(uid, now) {
@@ -395,7 +392,7 @@ impl Shared {
     /// Merges another node's record of a user into this node's records. If the record renames a user who is online
     /// here, announces the new name.
     pub fn merge_user(&self, user: &UserRecord) {
-        let now = self.confirmed_now();
+        let now = self.expiry_time().unwrap_or_default();
         self.change_people(|people| {
             let merged = people.names.merge(user, now);
             let shown = people.presence.face(&user.uid).map(|face| &face.name);

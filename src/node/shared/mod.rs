@@ -21,6 +21,7 @@ mod room_states;
 mod short_vectors;
 mod sign_on_notices;
 mod team;
+mod timekeeping;
 mod tuning;
 pub(super) mod urgent;
 mod versions;
@@ -242,11 +243,6 @@ impl Shared {
     /// nodes compare.
     pub fn now(&self) -> Ts {
         self.clock.now()
-    }
-
-    /// Returns the time without unconfirmed forward steps of the clock. Use it for whatever cannot be undone.
-    pub(crate) fn confirmed_now(&self) -> Ts {
-        self.clock.confirmed()
     }
 
     /// Returns a monotonic time. Use it for durations on this node.

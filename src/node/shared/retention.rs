@@ -81,7 +81,7 @@ impl Shared {
     }
 
     /// Returns the limits that are in force, each as its room and the time before which messages have expired. `None`
-    /// stands for all rooms and conversations.
+    /// stands for all rooms and conversations. No limit is in force while the time is in doubt.
     pub(crate) fn retention_cutoffs(&self) -> Vec<(Option<RoomKey>, Ts)> {
         let limits: Vec<(Option<RoomKey>, RetentionLimit)> = self.accounts.look(|accounts| {
             let limits = accounts.retention.all();
@@ -89,7 +89,9 @@ impl Shared {
                 .map(|(room, limit)| (room.cloned().map(RoomKey::Room), limit.clone()))
                 .collect()
         });
-        let now = self.confirmed_now();
+        let Some(now) = self.expiry_time() else {
+            return Vec::new();
+        };
         let in_force = limits.into_iter();
         let in_force = in_force.filter(|(_, limit)| self.is_in_force(limit, now));
         in_force

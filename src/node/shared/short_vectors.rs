@@ -12,7 +12,7 @@ impl Shared {
     pub(crate) fn retirement(&self) -> Retirement {
         // Facts and the entry for retired logs came in the same release.
         let is_allowed = || self.replicator().nodes_without_facts().is_empty();
-        self.store.retirement(self.confirmed_now(), is_allowed)
+        self.store.retirement(self.now(), is_allowed)
     }
 
     pub(crate) fn held_logs(&self, held: Arc<VersionVector>) -> HeldLogs {

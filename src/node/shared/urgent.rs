@@ -6,7 +6,7 @@ use chat_common::lock::lock;
 use chat_markup::excerpt;
 use chat_protocol::requests::{ACKNOWLEDGED, Urgency, UrgentAlert, UrgentMessage};
 use chat_protocol::server::Message;
-use chat_protocol::{Ts, Uid};
+use chat_protocol::Uid;
 
 use super::Shared;
 use crate::accounts::facts::Urgent;
@@ -25,11 +25,12 @@ pub(crate) struct UrgentState {
 }
 
 impl Shared {
-    /// Returns the urgent messages of the last day.
+    /// Returns the urgent messages of the last day. A forward step of the clock makes none of them older.
     pub(crate) fn recent_urgent(&self) -> Vec<Urgent> {
-        let day_ago = Ts(self.confirmed_now().0 - DAY_US);
-        self.accounts
-            .look(|accounts| accounts.urgent.after(day_ago))
+        let (now, earliest) = (self.now(), self.clock.earliest_date(DAY_US));
+        let mut all = self.accounts.look(|it| it.urgent.after(earliest));
+        all.retain(|it| self.clock.beginning_of(&it.id, it.since).0 > now.0 - DAY_US);
+        all
     }
 
     /// Leaves out the messages that this node does not have.

@@ -182,6 +182,7 @@ impl Store {
             counters: stats::Counters::new(&path),
             disk: Mutex::default(),
             events: AtomicU64::new(events),
+            peer_lead_us: Arc::clone(&log.peer_lead_us),
             last_written: AtomicI64::new(log.last_written().0),
         });
         shown.update_day_index(&log, &[]);
@@ -430,6 +431,11 @@ impl Store {
     /// event.
     pub fn last_written(&self) -> Ts {
         Ts(self.shared.last_written.load(Ordering::Acquire))
+    }
+
+    /// Says by how many microseconds another node's clock is ahead, while nobody knows which one is right.
+    pub(crate) fn set_peer_lead(&self, lead_us: i64) {
+        self.shared.peer_lead_us.store(lead_us, Ordering::Relaxed);
     }
 
     /// Returns the store's current origin.

@@ -47,6 +47,14 @@ pub enum InjectedFault {
     RevivesInvitations,
     /// Applies another node's decisions about people without storing them on the disk.
     TakesUnstoredFacts,
+    /// Deletes by age without the facts of a majority.
+    DeletesAlone,
+    /// Deletes by age while the time is in doubt.
+    TrustsAnyTime,
+    /// Goes on with its jobs after a pause of the process, as if it had missed nothing.
+    OverlooksPauses,
+    /// Counts as up to date with the events and facts alone.
+    OverlooksSoftRows,
 }
 
 #[cfg(not(test))]

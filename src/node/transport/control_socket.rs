@@ -299,6 +299,10 @@ impl ControlConnection {
             ControlRequest::EndAccess { dry_run } => {
                 ControlAnswer::AccessEnded(dispatch::end_everybodys(shared, dry_run).await?)
             }
+            ControlRequest::ConfirmTime { time } => {
+                shared.confirm_time(time)?;
+                ControlAnswer::Done
+            }
             ControlRequest::TestMail { to } => {
                 shared.send_test_mail(&to).await?;
                 ControlAnswer::Done

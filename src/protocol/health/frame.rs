@@ -32,6 +32,9 @@ pub enum NodeFrame {
     /// stall together, and nobody moves in vain.
     #[serde(rename = "node_probe_disk")]
     ProbeDisk {},
+    /// The operator has confirmed this time at the sender.
+    #[serde(rename = "node_time_confirmed")]
+    TimeConfirmed(Ts),
     #[serde(rename = "node_paging")]
     Paging(PagingNews),
     /// What one of a member's clients has received; see the request `receipts`.

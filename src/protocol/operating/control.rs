@@ -120,6 +120,8 @@ pub enum ControlRequest {
     EndAccess { dry_run: bool },
     /// Sends a mail with the node's settings. The answer is `Done`.
     TestMail { to: String },
+    /// Says that `time`, which the operator has read in the `Checkup`, is right. The answer is `Done`.
+    ConfirmTime { time: Ts },
 }
 
 #[derive(Clone, Debug, PartialEq, Serialize, Deserialize)]

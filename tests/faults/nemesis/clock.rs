@@ -50,9 +50,10 @@ pub async fn start_skewed(world: &mut Cluster) -> Result<Option<Instant>> {
     Ok(None)
 }
 
-/// Starts a node with a clock that is an hour or a day off.
+/// Starts a node with a clock that is an hour, a day or over a year off. The others outvote it, so its messages have the
+/// right dates, and no step remains that the operator would have to confirm.
 pub async fn start_far_off(world: &mut Cluster) -> Result<Option<Instant>> {
-    let offset = ["-1h", "+1d"][world.rng.below(2)];
+    let offset = ["-1h", "+1d", "-400d", "+400d"][world.rng.below(4)];
     let at = world.random_node();
     restart_with_offset(world, at, offset).await?;
     world.wait_random(2_000, 4_000).await;

@@ -13,6 +13,7 @@ use super::{AT_ONCE, add_topic, notify};
 use crate::cluster::{history, wait_until};
 use crate::moderation::at_shell;
 use crate::people_support::{DAY_US, PASSWORD, accepted, sign_in};
+use crate::programs::{Workspace, path_str};
 use crate::support::{Client, config, texts};
 
 struct Machine {
@@ -75,6 +76,12 @@ impl Machine {
     async fn shell(&self, request: Value) {
         let answer = at_shell(&self.node.shared().config.data, request).await;
         assert_ne!(answer["type"], "error", "{answer}");
+    }
+
+    fn confirm_time(&self) {
+        let data = path_str(&self.node.shared().config.data);
+        let command = ["machine", "confirm-time", "--yes", "--data", data];
+        Workspace::new().run("chat", &command).assert_success();
     }
 
     /// Returns the alarms about clocks.
@@ -173,33 +180,115 @@ async fn after_a_start_a_day_ahead_an_alarm_explains_the_dates_until_the_operato
     machine.node.stop().await;
 }
 
-#[tokio::test]
-async fn a_forward_step_deletes_and_revokes_nothing_until_a_restart_confirms_it() {
+async fn token_answer(machine: &Machine, owner: &Client) -> Value {
+    let mut client = Client::connect(machine.node.listen).await;
+    sign_in(&mut client, json!({"token": owner.session["token"]})).await
+}
+
+#[tokio::test(flavor = "multi_thread")]
+async fn a_step_of_over_a_week_deletes_nothing_even_after_a_restart_until_the_operator_confirms_it()
+{
     let machine = Machine::start("n1", 0, &[]).await;
-    let mut ann = machine.member("ann").await;
-    ann.say("ops", "still needed").await;
     let mut away = machine.member("bob").await;
-    away.send(json!({"type": "quit"})).await;
+    away.say("ops", "still needed").await;
+    // After the restart, the node no longer counts bob as online.
+    let machine = machine.restart(0, false).await;
     set_clocks(&[&machine], 40 * DAY_US).await;
-    machine.wait_for_alarm("no other machine confirms").await;
-    machine
-        .client(json!({"token": away.session["token"]}))
-        .await;
+    machine.wait_for_alarm("chat machine confirm-time").await;
     machine
         .shell(json!({"type": "retention", "room": "ops", "days": 7, "now": true}))
         .await;
-    // Another step gives the sweep its turn.
-    set_clocks(&[&machine], 41 * DAY_US).await;
-    assert_eq!(texts_in_ops(&mut ann).await, ["still needed"]);
+    assert_eq!(token_answer(&machine, &away).await["code"], "unavailable");
 
-    let machine = machine.restart(41 * DAY_US, false).await;
+    let machine = machine.restart(40 * DAY_US, false).await;
+    // A second node on the machine is no witness.
+    let beside = Machine::start("n2", 40 * DAY_US, &[&machine]).await;
+    machine.wait_for_alarm("chat machine confirm-time").await;
     let mut cleo = machine.client(json!({"name": "cleo"})).await;
+    assert_eq!(texts_in_ops(&mut cleo).await, ["still needed"]);
+
+    beside.confirm_time();
     wait_until("the message expires", async || {
         texts_in_ops(&mut cleo).await.is_empty()
     })
     .await;
-    assert_eq!(machine.alarms().await, [Value::Null; 0]);
+    wait_until("the alarm ends", async || machine.alarms().await.is_empty()).await;
+    assert_eq!(token_answer(&machine, &away).await["code"], "bad_token");
+    tokio::join!(machine.node.stop(), beside.node.stop());
+}
+
+#[tokio::test]
+async fn an_end_date_ends_access_during_the_pause_and_the_corrected_clock_gives_it_back() {
+    let machine = Machine::start("n1", 0, &[]).await;
+    machine.member("olga").await;
+    machine
+        .shell(json!({"type": "rank", "user": "olga", "rank": "owner"}))
+        .await;
+    let vera = machine.member("vera").await;
+    let until = machine.node.shared().now().0 + DAY_US;
+    machine
+        .shell(json!({"type": "access", "access": "closed"}))
+        .await;
+    machine
+        .shell(json!({"type": "set_external", "user": "vera", "on": true, "until": until}))
+        .await;
+    let facts = machine.node.shared().accounts.held();
+    set_clocks(&[&machine], 2 * DAY_US).await;
+    wait_until("her access ends", async || {
+        token_answer(&machine, &vera).await["code"] == "forbidden"
+    })
+    .await;
+    // The job that would revoke her keys and tokens runs each second.
+    tokio::time::sleep(Duration::from_millis(2500)).await;
+    assert_eq!(machine.node.shared().accounts.held(), facts);
+    set_clocks(&[&machine], 0).await;
+    wait_until("she is back", async || {
+        token_answer(&machine, &vera).await["type"] == "session"
+    })
+    .await;
     machine.node.stop().await;
+}
+
+#[tokio::test]
+async fn two_nodes_that_disagree_keep_their_clocks_and_the_order_of_a_conversation() {
+    for error_us in [-DAY_US, DAY_US] {
+        let one = Machine::start("n1", 0, &[]).await;
+        let two = Machine::start("n2", error_us, &[&one]).await;
+        for machine in [&one, &two] {
+            machine.wait_for_alarm("no majority").await;
+        }
+        let mut people = [
+            one.client(json!({"name": "ann"})).await,
+            two.client(json!({"name": "bob"})).await,
+        ];
+        people[1].say("ops", "first").await;
+        people[0].next_where("it", |it| it["text"] == "first").await;
+        people[0].join("other").await;
+        let elsewhere = people[0].say("other", "on time").await;
+        assert!(is_now(elsewhere["ts"].as_i64().unwrap()));
+        for (speaker, text) in [(0, "a"), (1, "b"), (0, "c"), (1, "d")] {
+            people[speaker].say("ops", text).await;
+            people[1 - speaker]
+                .next_where(text, |it| it["text"] == text)
+                .await;
+        }
+        assert_eq!(
+            texts_in_ops(&mut people[0]).await,
+            ["first", "a", "b", "c", "d"]
+        );
+        assert!(is_now(one.node.shared().now().0));
+
+        two.node.stop().await;
+        wait_until("the forgotten clock counts no more", async || {
+            let forget = json!({"type": "forget", "node": "n2"});
+            at_shell(&one.node.shared().config.data, forget).await;
+            !json!(one.alarms().await)
+                .to_string()
+                .contains("no majority")
+        })
+        .await;
+        one.node.stop().await;
+    }
 }
 
 #[tokio::test]

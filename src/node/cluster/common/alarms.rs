@@ -77,7 +77,7 @@ impl KnownNodes {
             }
             let offset_us = known.figures().clock_offset_us;
             // A node whose own clock is outvoted must not blame the others.
-            let offset_us = offset_us.saturating_sub(self.majority_offset_us.unwrap_or(0));
+            let offset_us = offset_us.saturating_sub(self.majority_offset_us);
             if known.is_clock_known() && offset_us.abs() > CLOCK_OFFSET_ALARM_US {
                 let side = if offset_us > 0 { "ahead of" } else { "behind" };
                 let seconds = offset_us.unsigned_abs() as f64 / 1e6;

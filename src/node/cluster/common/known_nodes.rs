@@ -42,8 +42,8 @@ pub struct KnownNodes {
     pub seen: SeenNodes,
     /// Wakes the task that saves the known nodes to the disk, whenever a link opens or `seen` changes.
     pub changed: Arc<Notify>,
-    /// How far the median of three or more clocks is ahead of this node's clock, in microseconds.
-    pub(super) majority_offset_us: Option<i64>,
+    /// How far the majority that outvotes this node's clock is ahead of it, in microseconds.
+    pub(super) majority_offset_us: i64,
 }
 
 /// Another node, which has a link to this one or had one recently.

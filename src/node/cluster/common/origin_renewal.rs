@@ -70,9 +70,8 @@ impl OriginRenewal {
         for (node, offset_us) in lock(&self.nodes).clock_offsets_us() {
             clock.record_offset(node, offset_us);
         }
-        clock.keep();
-        let majority_offset_us = clock.majority_offset_us();
-        lock(&self.nodes).majority_offset_us = majority_offset_us;
+        self.node.keep_time();
+        lock(&self.nodes).majority_offset_us = clock.adjustment_us() - clock.own_adjustment_us();
         let last_written = self.node.last_written();
         if clock.needs_new_log(last_written) && self.begin() {
             let ahead_us = last_written.0 - clock.now().0;

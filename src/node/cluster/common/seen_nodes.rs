@@ -20,6 +20,9 @@ const REMEMBERED_US: i64 = 30 * 24 * 3600 * 1_000_000;
 /// Interval at which the saved time `seen` of a linked node is updated, in microseconds.
 const SAVED_EVERY_US: i64 = 3600 * 1_000_000;
 
+/// A shorter list keeps its old nodes, so that they count again when a clock that was ahead is corrected.
+const PRUNED_ABOVE: usize = 64;
+
 /// The nodes that this one had a link to, by name.
 #[derive(Clone, Debug, Default, PartialEq, Serialize, Deserialize)]
 pub struct SeenNodes(BTreeMap<String, SeenNode>);
@@ -64,10 +67,13 @@ impl SeenNodes {
 
     /// Records that there is a link to a node. Returns whether the file should be written again.
     pub fn add(&mut self, name: &str, facts: bool, now: Ts) -> bool {
-        self.0
-            .retain(|_, node| now.0 - node.seen.0 <= REMEMBERED_US);
-        let is_recent =
-            |known: &SeenNode| known.facts == facts && now.0 - known.seen.0 < SAVED_EVERY_US;
+        if self.0.len() > PRUNED_ABOVE {
+            self.0
+                .retain(|_, node| now.0 - node.seen.0 <= REMEMBERED_US);
+        }
+        let is_recent = |known: &SeenNode| {
+            known.facts == facts && (now.0 - known.seen.0).abs() < SAVED_EVERY_US
+        };
         if self.0.get(name).is_some_and(is_recent) {
             return false;
         }

@@ -31,6 +31,7 @@ use crate::cluster::replication::limits::COPIES_WAIT;
 use crate::cluster::replication::{Effect, LinkId, Moment, Replication};
 use crate::replicator::direct_frames::DirectLink;
 use crate::replicator::{NodeHandle, PeerLink};
+use crate::store::Clock;
 use crate::support::ticks;
 
 mod fact_frames;
@@ -206,7 +207,7 @@ impl Driver {
             self.broadcast(&beat(&self.node));
             self.update_has_facts();
             let mut nodes = lock(&self.nodes);
-            nodes.update_seen(self.node.clock().confirmed());
+            nodes.update_seen(self.node.clock().now());
             nodes.set_refused(self.node.refusals().links.get());
             nodes.refresh(now, |link| self.core.lag(link));
             for (link, frames) in queued {

@@ -348,7 +348,7 @@ impl Replicator for Mesh {
     }
 
     fn nodes_without_facts(&self) -> Vec<String> {
-        lock(&self.nodes).without_facts(self.clock.confirmed())
+        lock(&self.nodes).without_facts(self.clock.now())
     }
 
     fn has_facts_of_peers(&self, held: &VersionVector) -> Option<bool> {
@@ -356,11 +356,15 @@ impl Replicator for Mesh {
     }
 
     fn forget_node(&self, name: &str) -> bool {
-        lock(&self.nodes).forget(name)
+        let is_forgotten = lock(&self.nodes).forget(name);
+        if is_forgotten {
+            self.clock.forget(name);
+        }
+        is_forgotten
     }
 
     fn nodes_missing_facts(&self, held: &VersionVector) -> Vec<UnconfirmedNode> {
-        lock(&self.nodes).missing_facts(held, self.clock.confirmed())
+        lock(&self.nodes).missing_facts(held, self.clock.now())
     }
 
     fn public_urls(&self) -> Vec<PublicUrl> {

@@ -266,7 +266,7 @@ impl NatsDriver {
             ..
         } = &*self.parts;
         let mut nodes = lock(nodes);
-        nodes.update_seen(node.clock().confirmed());
+        nodes.update_seen(node.clock().now());
         nodes.refresh(self.now(), |id| holdings.lag(id, &self.announced_events));
         for shared_name in nodes.new_duplicate_names() {
             tracing::warn!("{shared_name}");

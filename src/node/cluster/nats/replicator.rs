@@ -27,7 +27,7 @@ use crate::cluster::common::alarms::sentences;
 use crate::cluster::common::figures::collect_figures;
 use crate::cluster::common::known_nodes::KnownNodes;
 use crate::replicator::{Later, Replicator, Typist};
-use crate::store::{Committed, WriteReceipt};
+use crate::store::{Clock, Committed, WriteReceipt};
 
 /// Time that the other nodes have to answer a starting node's first heartbeat. Nobody knows how many there are.
 const GREETINGS_WAIT: Duration = Duration::from_millis(150);
@@ -122,7 +122,7 @@ impl Replicator for NatsReplicator {
     }
 
     fn nodes_without_facts(&self) -> Vec<String> {
-        lock(&self.nodes).without_facts(self.clock.confirmed())
+        lock(&self.nodes).without_facts(self.clock.now())
     }
 
     fn has_facts_of_peers(&self, held: &VersionVector) -> Option<bool> {
@@ -130,11 +130,15 @@ impl Replicator for NatsReplicator {
     }
 
     fn forget_node(&self, name: &str) -> bool {
-        lock(&self.nodes).forget(name)
+        let is_forgotten = lock(&self.nodes).forget(name);
+        if is_forgotten {
+            self.clock.forget(name);
+        }
+        is_forgotten
     }
 
     fn nodes_missing_facts(&self, held: &VersionVector) -> Vec<UnconfirmedNode> {
-        lock(&self.nodes).missing_facts(held, self.clock.confirmed())
+        lock(&self.nodes).missing_facts(held, self.clock.now())
     }
 
     fn public_urls(&self) -> Vec<PublicUrl> {

@@ -104,9 +104,7 @@ fn token_user(shared: &Shared, token: &str) -> Result<TokenUser, Refusal> {
     let user = {
         let people = shared.people();
         let last_seen = |uid: &Uid| people.names.last_seen(uid);
-        shared
-            .tokens
-            .check(token, shared.confirmed_now(), last_seen)?
+        shared.tokens.check(token, shared.now(), last_seen)?
     };
     check_device(shared, user)
 }

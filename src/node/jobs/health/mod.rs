@@ -73,6 +73,10 @@ pub async fn answer_peers(shared: Arc<Shared>) {
                 }
                 continue;
             }
+            NodeFrame::TimeConfirmed(time) => {
+                shared.clock.confirm(time);
+                continue;
+            }
             NodeFrame::ProbeDisk {} => {
                 shared.health.probe_wanted.notify_one();
                 continue;

@@ -6,7 +6,7 @@ use std::time::Duration;
 
 use chat_protocol::fact::extensions::ExtensionChange;
 use chat_protocol::fact::{Author, Change, Fact};
-use chat_protocol::{ChangeErasure, ChangeExt, Ts, Uid};
+use chat_protocol::{ChangeErasure, ChangeExt, Uid};
 
 use crate::shared::Shared;
 use crate::shared::catching_up::Need;
@@ -103,14 +103,8 @@ impl Shared {
 
     /// Without `has_all_facts`, keeps the hashes that only time makes useless: a missing fact may bring them back.
     async fn erase_spent_hashes(&self, users: Option<Vec<Uid>>, has_all_facts: bool) {
-        let (store, now) = (
-            &self.store,
-            if has_all_facts {
-                self.confirmed_now()
-            } else {
-                Ts(0)
-            },
-        );
+        let now = self.expiry_time().filter(|_| has_all_facts);
+        let (store, now) = (&self.store, now.unwrap_or_default());
         if let Err(error) = self.accounts.erase_spent_hashes(store, users, now).await {
             tracing::warn!(%error, "cannot erase old password hashes and settings yet");
         }

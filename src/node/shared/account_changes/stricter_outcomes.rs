@@ -1,6 +1,7 @@
 //! Stores the outcomes that are stricter than the facts say, and tells the owners of those that would surprise them.
 
 use chat_protocol::Refusal;
+use chat_protocol::fact::Change;
 use chat_protocol::fact::Rank;
 use chat_protocol::version::FOR_ROOM_ACCESS;
 
@@ -18,10 +19,16 @@ impl Shared {
         }
     }
 
+    pub(crate) fn unstored_outcome(&self) -> Option<(StricterCause, Vec<Change>)> {
+        let trusted = self.expiry_time();
+        let (now, secret) = (trusted.unwrap_or_else(|| self.now()), &self.config.secret);
+        self.accounts
+            .unstored_outcome(now, trusted.is_some(), secret)
+    }
+
     async fn try_storing_outcomes(&self) -> Result<(), Refusal> {
         for _ in 0..FACTS_MAX {
-            let (revision, now) = (self.accounts.revision(), self.confirmed_now());
-            let outcome = self.accounts.unstored_outcome(now, &self.config.secret);
+            let (revision, outcome) = (self.accounts.revision(), self.unstored_outcome());
             let Some((cause, changes)) = outcome.filter(|_| self.accounts.is_current()) else {
                 break;
             };

@@ -1,15 +1,17 @@
 //! Answers whether the node knows enough for a job, and how far it is behind.
 
+use std::collections::BTreeSet;
 use std::sync::MutexGuard;
 use std::time::{Duration, Instant};
 
 use chat_common::lock::lock;
 use chat_common::timers::Timer;
 use chat_protocol::health::Backlog;
-use chat_protocol::{Origin, VersionVector};
+use chat_protocol::{Origin, Ts, VersionVector};
 
 use super::progress::{Announcement, OwnState, PeerLink, Progress};
 use crate::shared::Shared;
+use crate::support::injected_faults::{InjectedFault, is_injected};
 use crate::support::ticks;
 
 /// Time between two checks of a job that waits.
@@ -18,7 +20,7 @@ const POLL: Duration = Duration::from_millis(250);
 /// A backlog is stuck after this long without progress. On NATS, soft rows may wait two minutes for a node.
 const STUCK_AFTER: Timer = Timer("backlog-stuck", Duration::from_secs(180));
 
-/// How up to date a node must be for some work. Deleting a message, bans and end dates need nothing.
+/// How up to date a node must be for some work. Deleting a message, bans and the end of access need nothing.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub(crate) enum Need {
     /// The node has caught up since its start or its last pause, or has tried that for some seconds. For sending, which
@@ -26,10 +28,76 @@ pub(crate) enum Need {
     CaughtUp,
     /// The node has the facts of the nodes in reach, and its data is no unconfirmed backup. For deleting on request.
     ReachableFacts,
-    /// It also has current facts from a majority of the machines. For deleting by age.
+    /// The time is not in doubt. For whatever is timed and cannot be undone; see [`Shared::expiry_time`].
+    TrustedTime,
+    /// Both of these, and current facts from a majority of the machines. For deleting by age.
     MajorityFacts,
     /// The same from all machines. For work that concludes something from the absence of data.
     AllFacts,
+}
+
+/// What a node knows. The simulation has its own source of the answers.
+pub(crate) trait Knowledge {
+    fn lets_people_in(&self) -> bool;
+    fn holds_jobs(&self) -> bool;
+    fn has_reachable_facts(&self) -> bool;
+    fn has_facts_of_majority(&self) -> bool;
+    fn has_facts_of_all(&self) -> bool;
+    fn trusts_time(&self) -> bool;
+    /// A starting node may get the facts of its peers before their clocks have voted.
+    fn knows_linked_clocks(&self) -> bool;
+}
+
+impl Need {
+    pub(crate) fn is_met(self, node: &impl Knowledge) -> bool {
+        let may_expire = || {
+            Need::ReachableFacts.is_met(node)
+                && node.knows_linked_clocks()
+                && Need::TrustedTime.is_met(node)
+        };
+        match self {
+            Need::CaughtUp => node.lets_people_in() && !node.holds_jobs(),
+            Need::ReachableFacts => node.lets_people_in() && node.has_reachable_facts(),
+            Need::TrustedTime => node.trusts_time() || is_injected(InjectedFault::TrustsAnyTime),
+            Need::MajorityFacts if is_injected(InjectedFault::DeletesAlone) => may_expire(),
+            Need::MajorityFacts => may_expire() && node.has_facts_of_majority(),
+            Need::AllFacts => may_expire() && node.has_facts_of_all(),
+        }
+    }
+}
+
+impl Knowledge for Shared {
+    fn lets_people_in(&self) -> bool {
+        self.accounts.is_current()
+    }
+
+    fn holds_jobs(&self) -> bool {
+        let is_held = self.progress().holds_jobs();
+        is_held && self.compared_progress().holds_jobs()
+    }
+
+    fn has_reachable_facts(&self) -> bool {
+        self.catch_up.alarm().is_none()
+            && self.replicator().has_facts_of_peers(&self.accounts.held()) != Some(false)
+    }
+
+    fn has_facts_of_majority(&self) -> bool {
+        self.compared_progress().has_facts_of_majority()
+    }
+
+    fn has_facts_of_all(&self) -> bool {
+        self.unconfirmed_nodes().is_empty() && self.reaches_all_seen_nodes()
+    }
+
+    fn trusts_time(&self) -> bool {
+        self.expiry_time().is_some()
+    }
+
+    fn knows_linked_clocks(&self) -> bool {
+        let linked = self.replicator().nodes().into_iter().filter(|it| it.up);
+        let names = BTreeSet::from_iter(linked.map(|it| it.name));
+        names.len() < self.clock.clock_count() || !self.catch_up.has_built_in_engine()
+    }
 }
 
 /// The database and the files are watched separately, so that the progress of one does not hide a stall of the other.
@@ -52,22 +120,12 @@ impl<T: PartialEq> LastChange<T> {
 impl Shared {
     /// Ask this before reading the data that decides about the work, and again for each piece of work.
     pub(crate) fn is_up_to_date(&self, need: Need) -> bool {
-        if !self.accounts.is_current() {
-            return false;
-        }
-        if need == Need::CaughtUp {
-            let is_held = self.progress().holds_jobs();
-            return !is_held || !self.compared_progress().holds_jobs();
-        }
-        self.catch_up.alarm().is_none()
-            && self.replicator().has_facts_of_peers(&self.accounts.held()) != Some(false)
-            && match need {
-                Need::CaughtUp | Need::ReachableFacts => true,
-                Need::MajorityFacts => self.compared_progress().has_facts_of_majority(),
-                Need::AllFacts => {
-                    self.unconfirmed_nodes().is_empty() && self.reaches_all_seen_nodes()
-                }
-            }
+        need.is_met(self)
+    }
+
+    /// Returns the time if [`Need::TrustedTime`] is met. No step can come between that check and the reading.
+    pub(crate) fn expiry_time(&self) -> Option<Ts> {
+        self.clock.trusted()
     }
 
     pub(crate) async fn up_to_date(&self, need: Need) {
@@ -176,6 +234,53 @@ impl Shared {
             Announcement::State { facts, soft_rev },
         ] {
             self.hear_announcement(PeerLink::OtherEngine(name.to_owned()), name, news);
+        }
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    /// A node that knows everything but this.
+    struct Lacking(&'static str);
+
+    #[rustfmt::skip]
+    impl Knowledge for Lacking {
+        fn lets_people_in(&self) -> bool { self.0 != "start" }
+        fn holds_jobs(&self) -> bool { self.0 == "backlog" }
+        fn has_reachable_facts(&self) -> bool { self.0 != "reachable" }
+        fn has_facts_of_majority(&self) -> bool { self.0 != "majority" }
+        fn has_facts_of_all(&self) -> bool { !["majority", "all"].contains(&self.0) }
+        fn trusts_time(&self) -> bool { self.0 != "time" }
+        fn knows_linked_clocks(&self) -> bool { self.0 != "clocks" }
+    }
+
+    #[test]
+    fn each_gap_in_a_nodes_knowledge_pauses_exactly_the_work_that_depends_on_it() {
+        use Need::{AllFacts, CaughtUp, MajorityFacts, ReachableFacts, TrustedTime};
+        for (lacking, paused) in [
+            ("nothing", &[][..]),
+            (
+                "start",
+                &[CaughtUp, ReachableFacts, MajorityFacts, AllFacts],
+            ),
+            ("backlog", &[CaughtUp]),
+            ("reachable", &[ReachableFacts, MajorityFacts, AllFacts]),
+            ("majority", &[MajorityFacts, AllFacts]),
+            ("all", &[AllFacts]),
+            ("time", &[TrustedTime, MajorityFacts, AllFacts]),
+            ("clocks", &[MajorityFacts, AllFacts]),
+        ] {
+            let mut needs = vec![
+                CaughtUp,
+                ReachableFacts,
+                TrustedTime,
+                MajorityFacts,
+                AllFacts,
+            ];
+            needs.retain(|need| !need.is_met(&Lacking(lacking)));
+            assert_eq!(needs, paused, "{lacking}");
         }
     }
 }

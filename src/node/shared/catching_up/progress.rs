@@ -13,6 +13,8 @@ use std::time::Duration;
 use chat_protocol::health::Backlog;
 use chat_protocol::{Origin, Ts, VersionVector};
 
+use crate::support::injected_faults::{InjectedFault, is_injected};
+
 /// Time since the node's start.
 type Moment = Duration;
 
@@ -52,7 +54,7 @@ pub(crate) enum Announcement<'a> {
 
 /// This node's side of the comparison.
 #[derive(Clone, Debug, Default)]
-pub(super) struct OwnState {
+pub(crate) struct OwnState {
     pub events: VersionVector,
     pub facts: VersionVector,
     /// The names of the nodes to which this one has a link.
@@ -62,7 +64,7 @@ pub(super) struct OwnState {
 }
 
 #[derive(Debug, Default)]
-pub(super) struct Progress {
+pub(crate) struct Progress {
     own: OwnState,
     peers: BTreeMap<PeerLink, Peer>,
     /// The events that each node had announced when its link ended.
@@ -102,17 +104,17 @@ struct Holdings {
 
 impl Progress {
     /// Lets jobs wait until the node has caught up, but at most this long.
-    pub(super) fn hold_jobs(&mut self, wait_max: Duration) {
+    pub(crate) fn hold_jobs(&mut self, wait_max: Duration) {
         self.wait_left = wait_max;
     }
 
     /// Call this several times a second, and before each question: after a pause, an overdue job may be the first to
     /// run. Only the machine's clock, `wall`, goes on while the machine is suspended.
-    pub(super) fn heartbeat(&mut self, now: Moment, wall: Ts) {
+    pub(crate) fn heartbeat(&mut self, now: Moment, wall: Ts) {
         let (last, last_wall) = self.heartbeat.replace((now, wall)).unwrap_or((now, wall));
         let by_wall = Duration::from_micros((wall.0 - last_wall.0).max(0) as u64);
         let passed = now.saturating_sub(last);
-        if passed.max(by_wall) < PAUSE_MIN {
+        if passed.max(by_wall) < PAUSE_MIN || is_injected(InjectedFault::OverlooksPauses) {
             self.wait_left = self.wait_left.saturating_sub(passed);
             return;
         }
@@ -124,7 +126,7 @@ impl Progress {
         }
     }
 
-    pub(super) fn hear(&mut self, now: Moment, link: PeerLink, name: &str, news: Announcement<'_>) {
+    pub(crate) fn hear(&mut self, now: Moment, link: PeerLink, name: &str, news: Announcement<'_>) {
         let peer = self.peers.entry(link).or_default();
         name.clone_into(&mut peer.name);
         match news {
@@ -143,7 +145,7 @@ impl Progress {
         }
     }
 
-    pub(super) fn soft_rows_stored(&mut self, peer: &Origin, rev: u64) {
+    pub(crate) fn soft_rows_stored(&mut self, peer: &Origin, rev: u64) {
         for link in [PeerLink::Mesh, PeerLink::Nats] {
             if let Some(peer) = self.peers.get_mut(&link(peer.clone())) {
                 peer.stored_soft_rev = peer.stored_soft_rev.max(rev);
@@ -151,14 +153,14 @@ impl Progress {
         }
     }
 
-    pub(super) fn link_lost(&mut self, link: &PeerLink) {
+    pub(crate) fn link_lost(&mut self, link: &PeerLink) {
         if let Some(peer) = self.peers.remove(link) {
             self.lost.insert(peer.name, peer.announced.events);
         }
     }
 
     /// Checks the goals. The questions below are answered as of the last call.
-    pub(super) fn compare(&mut self, now: Moment, own: OwnState) {
+    pub(crate) fn compare(&mut self, now: Moment, own: OwnState) {
         for peer in self.peers.values_mut() {
             peer.compare(&own);
         }
@@ -181,19 +183,19 @@ impl Progress {
         }
     }
 
-    pub(super) fn holds_jobs(&self) -> bool {
+    pub(crate) fn holds_jobs(&self) -> bool {
         !self.wait_left.is_zero()
     }
 
     /// Returns the time by which the linked nodes had announced nothing that this one lacks.
-    pub(super) fn up_to_date_as_of(&self, now: Moment) -> Option<Moment> {
+    pub(crate) fn up_to_date_as_of(&self, now: Moment) -> Option<Moment> {
         let heard = BTreeSet::from_iter(self.linked().map(|peer| &peer.name));
         let oldest = self.slowest().map_or(Some(now), |peer| peer.reached);
         oldest.filter(|_| heard.len() == self.own.linked.len())
     }
 
     /// Returns what the node lacks of its oldest goal, and of the events that only lost nodes had.
-    pub(super) fn missing(&self) -> Backlog {
+    pub(crate) fn missing(&self) -> Backlog {
         let [events, facts, personal] = self.slowest().map_or([0; 3], |it| it.missing(&self.own));
         let (mut lost, mut in_reach) = (VersionVector::new(), self.own.events.clone());
         let absent = self
@@ -215,12 +217,12 @@ impl Progress {
         }
     }
 
-    pub(super) fn is_filled(&self) -> bool {
+    pub(crate) fn is_filled(&self) -> bool {
         self.is_filled
     }
 
     /// Returns whether the node is still fetching what it has missed before its start, or during a pause.
-    pub(super) fn is_filling(&self, now: Moment) -> bool {
+    pub(crate) fn is_filling(&self, now: Moment) -> bool {
         let is_far_ahead = |peer: &Peer| {
             let [events, facts, soft_rows] = peer.missing(&self.own);
             let changes = events + facts + if self.lacks_soft_rows { soft_rows } else { 0 };
@@ -234,7 +236,7 @@ impl Progress {
     }
 
     /// It must be a majority of the nodes too, because host names may be unknown or the same.
-    pub(super) fn has_facts_of_majority(&self) -> bool {
+    pub(crate) fn has_facts_of_majority(&self) -> bool {
         let (roster, unconfirmed) = (&self.own.roster, self.unconfirmed());
         let mut machines = BTreeMap::from([(&None, true)]);
         for (name, host) in roster {
@@ -249,7 +251,7 @@ impl Progress {
     }
 
     /// Returns the nodes of the roster that may have facts which this one lacks.
-    pub(super) fn unconfirmed(&self) -> BTreeSet<&String> {
+    pub(crate) fn unconfirmed(&self) -> BTreeSet<&String> {
         let mut names = BTreeSet::from_iter(self.own.roster.keys());
         for peer in self
             .linked()
@@ -291,10 +293,11 @@ impl Peer {
         let Some((_, goal)) = &self.goal else {
             return [0; 3];
         };
+        let counts_soft_rows = !is_injected(InjectedFault::OverlooksSoftRows);
         [
             lacking(&goal.events, &own.events),
             lacking(&goal.facts, &own.facts),
-            goal.soft_rev.saturating_sub(self.stored_soft_rev),
+            goal.soft_rev.saturating_sub(self.stored_soft_rev) * u64::from(counts_soft_rows),
         ]
     }
 }

@@ -5,10 +5,11 @@
 use std::cell::Cell;
 use std::collections::HashMap;
 use std::sync::Arc;
+use std::sync::atomic::{AtomicI64, Ordering};
 
 use chat_protocol::limits::CLOCK_AHEAD_MAX_US;
 use chat_protocol::{Body, Event, MessageId, Origin, Seq, Ts, VersionVector};
-use rusqlite::Connection;
+use rusqlite::{Connection, OptionalExtension};
 
 use super::clock::{Clock, HybridClock};
 use super::commit::{Ingested, NewEvent, Outcome, WriteReceipt};
@@ -43,6 +44,8 @@ pub(crate) struct Log {
     node: String,
     hybrid_clock: HybridClock,
     pub(in crate::store) clock: Arc<dyn Clock>,
+    /// See `Store::set_peer_lead`.
+    pub(in crate::store) peer_lead_us: Arc<AtomicI64>,
     /// The latest revision of the soft state, which grows by one with each change. Soft state is the rooms, names and
     /// read markers, which nodes exchange outside the log.
     pub(crate) soft_rev: i64,
@@ -92,6 +95,7 @@ impl Log {
             node: node.to_owned(),
             hybrid_clock: HybridClock::default(),
             clock,
+            peer_lead_us: Arc::default(),
             soft_rev: 0,
             stale: true,
             last_fact: 0,
@@ -289,6 +293,7 @@ impl Log {
         let rid = self.interner.rid_or_new(&self.conn, &event.room)?;
         let (oid, origin) = (self.own.0, self.own.1.clone());
         let head = self.heads.get(&oid).copied().unwrap_or_default();
+        self.follow_room(rid, event.after, now)?;
         let ts = self.hybrid_clock.next(now, event.after);
         let event = Event {
             origin,
@@ -309,6 +314,29 @@ impl Log {
             repeated: false,
         };
         Ok(Ok((placed, Some((Arc::new(event), outcome)))))
+    }
+
+    /// While another node's clock is ahead and may be right, continues after the room's newest event, so that a reply
+    /// follows its question. Rooms in which that node has not written are no reason to leave the node's own time.
+    fn follow_room(&mut self, rid: Rid, after: Option<Ts>, now: Ts) -> Result<(), StoreError> {
+        let lead_us = self.peer_lead_us.load(Ordering::Relaxed);
+        if lead_us == 0 {
+            return Ok(());
+        }
+        let limit = now
+            .0
+            .saturating_add(lead_us)
+            .saturating_add(CLOCK_AHEAD_MAX_US);
+        let sql = "SELECT ts FROM events WHERE rid = ?1 AND oid = ?2 ORDER BY seq DESC LIMIT 1";
+        let (mut select, mut times) = (self.conn.prepare_cached(sql)?, Vec::from_iter(after));
+        for (oid, _) in self.heads.iter().filter(|(_, head)| head.ts > now.0) {
+            let newest = select.query_row((rid, oid), |row| row.get(0));
+            times.extend(newest.optional()?.map(Ts));
+        }
+        if let Some(newest) = times.into_iter().filter(|ts| ts.0 <= limit).max() {
+            self.hybrid_clock.resume(newest);
+        }
+        Ok(())
     }
 
     /// If the client has sent this event before, returns the receipt of the event that was stored then.

@@ -117,6 +117,7 @@ pub(crate) struct SharedState {
     /// The time in microseconds of the last event that this node wrote under its current origin, or 0 if there is no
     /// such event.
     pub(crate) last_written: AtomicI64,
+    pub peer_lead_us: Arc<AtomicI64>,
 }
 
 pub(crate) struct Writer {

@@ -52,12 +52,12 @@ impl StricterCause {
 }
 
 impl Facts {
-    /// Returns the next outcome that no fact states yet. `sign_on_keys` are those of this node's secrets.
-    pub(crate) fn unstored_outcome(
+    /// Returns the outcomes that no fact states yet. `sign_on_keys` are those of this node's secrets.
+    pub(crate) fn unstored_outcomes(
         &self,
         now: Ts,
         sign_on_keys: &[[u8; 32]],
-    ) -> Option<(StricterCause, Vec<Change>)> {
+    ) -> impl Iterator<Item = (StricterCause, Vec<Change>)> {
         let accounts = self.accounts();
         let of_chat = self
             .outcomes_of_chat(now, sign_on_keys)
@@ -74,7 +74,7 @@ impl Facts {
             .map(|uid| self.ending_ways_around_factor(uid));
         let of_externals = accounts
             .externals()
-            .filter_map(|(uid, _)| self.outcome_of_external(uid, now));
+            .filter_map(move |(uid, _)| self.outcome_of_external(uid, now));
         let lockings = self
             .lockings(now)
             .map(|(uid, changes)| (StricterCause::VoidReset(uid.clone()), changes));
@@ -83,7 +83,7 @@ impl Facts {
             .chain(with_factor.map(|changes| (StricterCause::SkippedFactor, changes)))
             .chain(of_externals)
             .chain(lockings)
-            .find(|(_, changes)| !changes.is_empty())
+            .filter(|(_, changes)| !changes.is_empty())
     }
 
     fn outcomes_of_chat(

@@ -32,7 +32,8 @@ impl Cluster {
     pub(super) fn store_outcomes(&mut self) -> Vec<StricterCause> {
         self.sync_all();
         let mut causes = Vec::new();
-        while let Some((cause, changes)) = self.nodes[0].facts.unstored_outcome(Ts(self.now), &[]) {
+        let next = |facts: &Facts, now| facts.unstored_outcomes(Ts(now), &[]).next();
+        while let Some((cause, changes)) = next(&self.nodes[0].facts, self.now) {
             causes.push(cause);
             assert!(causes.len() < 10, "an outcome repeats: {causes:?}");
             self.at_machine(0, changes);

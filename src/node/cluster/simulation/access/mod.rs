@@ -33,14 +33,15 @@ impl Replica {
     /// Does the work of the job `standing`, which has to come to an end.
     fn store_stricter_outcomes(&mut self, now: Ts) -> Result<(), String> {
         for _ in 0..100 {
-            match self.facts.unstored_outcome(now, &[]) {
+            let outcome = self.facts.unstored_outcomes(now, &[]).next();
+            match outcome {
                 Some((_, changes)) => self.decide(now, Author::Machine, changes),
                 None => return Ok(()),
             }
         }
         Err(format!(
             "this outcome is stored again and again: {:?}",
-            self.facts.unstored_outcome(now, &[])
+            self.facts.unstored_outcomes(now, &[]).next()
         ))
     }
 }

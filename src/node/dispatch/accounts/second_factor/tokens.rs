@@ -2,7 +2,7 @@
 //! a token says whether its node knew the factor, and other nodes refuse the devices that came past it.
 
 use chat_protocol::presence::UserRecord;
-use chat_protocol::{Refusal, Ts, Uid};
+use chat_protocol::{ErrorCode, Refusal, Ts, Uid};
 
 use crate::accounts::facts::DeviceSignIn;
 use crate::accounts::facts::KnownFactor;
@@ -23,14 +23,25 @@ pub(in crate::dispatch) fn issue_token(
 /// Returns the user of a token whose device is still signed in.
 ///
 /// # Errors
-/// `bad_token`; `forbidden`, for a removed user.
+/// `bad_token`; `forbidden`, for a removed user; `unavailable`, if the token has expired by a time that is in doubt.
 pub(in crate::dispatch) fn check_token(
     shared: &Shared,
     tokens: &Tokens,
     token: &str,
     last_seen: impl Fn(&Uid) -> Option<Ts>,
 ) -> Result<TokenUser, Refusal> {
-    let (user, known) = tokens.open(token, shared.confirmed_now(), last_seen)?;
+    let (trusted, now) = (shared.expiry_time(), shared.now());
+    let opened = tokens.open(token, trusted.unwrap_or(now), last_seen);
+    // After `bad_token`, a device deletes its token and its offline copy, and a guest has lost the name for good.
+    if opened.is_err()
+        && trusted.is_none()
+        && let Ok((user, known)) = tokens.open(token, now, |_| Some(now))
+    {
+        check_session(shared, &user.uid, user.sign_in, known)?;
+        let message = "your sign-in has expired by the server's clock, which may be wrong: sign in again, or wait until the operator has checked the clock";
+        return Err(Refusal::new(ErrorCode::Unavailable, message));
+    }
+    let (user, known) = opened?;
     check_session(shared, &user.uid, user.sign_in, known).map(|()| user)
 }
 

@@ -97,9 +97,7 @@ pub(super) async fn verify(
 /// Refuses a member's token, because a stolen one would become a lasting key.
 fn guest_of(shared: &Shared, token: &str) -> Result<(Uid, UserName), Refusal> {
     let last_seen = |uid: &Uid| shared.people().names.last_seen(uid);
-    let user = shared
-        .tokens
-        .check(token, shared.confirmed_now(), last_seen)?;
+    let user = shared.tokens.check(token, shared.now(), last_seen)?;
     if !shared.accounts.look(|it| it.is_guest(&user.uid)) {
         let message = "this token is a member's: give that member's name and password";
         return Err(Refusal::new(ErrorCode::BadToken, message));

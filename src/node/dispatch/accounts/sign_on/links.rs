@@ -24,8 +24,10 @@ const WHY: &str = "sign-on has run out";
 /// provider works.
 pub(super) async fn remove_lapsed(shared: &Shared, issuer: &str) {
     // Somebody may have signed on at any other node.
-    while shared.is_up_to_date(Need::AllFacts) {
-        let (revision, now) = (shared.accounts.revision(), shared.confirmed_now());
+    while shared.is_up_to_date(Need::AllFacts)
+        && let Some(now) = shared.expiry_time()
+    {
+        let revision = shared.accounts.revision();
         let mut users = shared.accounts.look(|it| it.lapsing(issuer, now));
         if users.is_empty() {
             return;

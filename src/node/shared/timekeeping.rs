@@ -1,0 +1,39 @@
+//! Connects the node's clock with the other nodes, the store, the data folder's record, and the operator.
+
+use chat_common::lock::lock;
+use chat_protocol::health::NodeFrame;
+use chat_protocol::{ErrorCode, Refusal, Ts};
+
+use super::Shared;
+
+impl Shared {
+    /// Call this once the health record is read, and before any job starts.
+    pub(crate) fn resume_clock(&self) {
+        let saved = lock(&self.health.record).clock;
+        if let Some(record) = saved {
+            self.clock.resume(record);
+        }
+    }
+
+    /// Adjusts the node's time to the clocks of this machine and of the other nodes.
+    pub(crate) fn keep_time(&self) {
+        self.clock.keep();
+        self.store.set_peer_lead(self.clock.peer_lead_us());
+        self.health.note_clock(self.clock.record());
+    }
+
+    /// Ends the pause after a step of the clock, on all nodes in reach whose time is about `time`.
+    pub(crate) fn confirm_time(&self, time: Ts) -> Result<(), Refusal> {
+        let message = if !self.clock.confirm(time) {
+            "the node's time has changed meanwhile: run the command again"
+        } else if self.clock.trusted().is_none() {
+            "the machines' clocks disagree, or this one has just been set: correct the wrong clock, and wait a minute"
+        } else {
+            self.health.note_clock(self.clock.record());
+            let frame = NodeFrame::TimeConfirmed(time);
+            self.health.peers.send_to_all(&frame);
+            return Ok(());
+        };
+        Err(Refusal::new(ErrorCode::Unavailable, message))
+    }
+}
