@@ -4,22 +4,35 @@ use std::collections::BTreeSet;
 
 use super::{code_without_comments, is_in_part, repository_root, source_files};
 
-/// The jobs that send or delete, each with the file in `src/node/` that checks its `Need`.
+const CAUGHT_UP: &str = "up_to_date(Need::CaughtUp)";
+
+/// These three also pause while the time is in doubt, as the test in `needs.rs` shows.
+const MAJORITY_FACTS: &str = "up_to_date(Need::MajorityFacts)";
+const ALL_FACTS: &str = "up_to_date(Need::AllFacts)";
+const TRUSTED_TIME: &str = ".expiry_time()";
+
+/// The jobs that send or delete, each with a file in `src/node/` and the check in it.
 #[rustfmt::skip]
 const GATED: &[(&str, &str, &str)] = &[
-    ("account reminders", "jobs/health/reminders.rs", "CaughtUp"),
-    ("alarm messages", "jobs/health/owners.rs", "CaughtUp"),
-    ("crash notice", "jobs/health/owners.rs", "CaughtUp"),
-    ("files", "jobs/files.rs", "AllFacts"),
-    ("notifications", "jobs/notifying/sending.rs", "CaughtUp"),
-    ("outgoing webhooks", "jobs/forwarding/worker.rs", "CaughtUp"),
-    ("paging", "jobs/notifying/paging/mod.rs", "CaughtUp"),
-    ("reminders", "jobs/notifying/reminding.rs", "CaughtUp"),
-    ("retention", "jobs/retention.rs", "MajorityFacts"),
-    ("spent hashes", "shared/account_changes/stored_facts.rs", "AllFacts"),
-    ("standing", "jobs/standing.rs", "CaughtUp"),
-    ("unused rooms", "jobs/unused_rooms.rs", "CaughtUp"),
+    ("account reminders", "jobs/health/reminders.rs", CAUGHT_UP),
+    ("alarm messages", "jobs/health/owners.rs", CAUGHT_UP),
+    ("crash notice", "jobs/health/owners.rs", CAUGHT_UP),
+    ("files", "jobs/files.rs", ALL_FACTS),
+    ("housekeeping", "jobs/housekeeping.rs", TRUSTED_TIME),
+    ("notifications", "jobs/notifying/sending.rs", CAUGHT_UP),
+    ("outgoing webhooks", "jobs/forwarding/worker.rs", CAUGHT_UP),
+    ("paging", "jobs/notifying/paging/mod.rs", CAUGHT_UP),
+    ("reminders", "jobs/notifying/reminding.rs", CAUGHT_UP),
+    ("retention", "jobs/retention.rs", MAJORITY_FACTS),
+    ("retention", "shared/retention.rs", TRUSTED_TIME),
+    ("spent hashes", "shared/account_changes/stored_facts.rs", ALL_FACTS),
+    ("standing", "jobs/standing.rs", CAUGHT_UP),
+    ("standing", "shared/account_changes/stricter_outcomes.rs", TRUSTED_TIME),
+    ("unused rooms", "jobs/unused_rooms.rs", CAUGHT_UP),
 ];
+
+/// How many tasks `start.rs` spawns without a name. They serve sockets, publish, catch up, or start the jobs above.
+const UNNAMED_TASKS: usize = 11;
 
 /// These only watch, or update the connected clients. `erasing` carries out deletions that nobody can take back.
 const UNGATED: &[&str] = &[
@@ -32,7 +45,6 @@ const UNGATED: &[&str] = &[
     "fitness",
     "health",
     "health of older nodes",
-    "housekeeping",
     "mail check",
     "quiet hours",
     "room changes",
@@ -43,12 +55,15 @@ fn every_job_that_sends_or_deletes_checks_that_the_node_is_up_to_date() {
     let mut started = BTreeSet::new();
     for file in source_files().iter().filter(|it| is_in_part(it, "node")) {
         let code = code_without_comments(file);
+        if file.ends_with("supervision.rs") {
+            continue;
+        }
         for call in ["start_job(", "keep_running("]
             .iter()
             .flat_map(|it| code.split(it).skip(1))
         {
-            let arguments = call.split(')').next().unwrap();
-            started.extend(arguments.split('"').nth(1).map(str::to_owned));
+            let name = call.split(';').next().unwrap().split('"').nth(1);
+            started.insert(name.expect("a job's name is a literal").to_owned());
         }
     }
     let listed = GATED.iter().map(|(job, ..)| job).chain(UNGATED);
@@ -57,11 +72,17 @@ fn every_job_that_sends_or_deletes_checks_that_the_node_is_up_to_date() {
         listed.map(ToString::to_string).collect(),
         "list each job in this file"
     );
-    for (job, file, need) in GATED {
-        let code = code_without_comments(&repository_root().join("src/node").join(file));
-        assert!(
-            code.contains(&format!("up_to_date(Need::{need})")),
-            "{job} does not check {need}"
-        );
+    for (job, file, check) in GATED {
+        assert!(code_of(file).contains(check), "{job} lacks {check}");
     }
+}
+
+#[test]
+fn no_job_starts_past_the_list() {
+    let spawned = code_of("start.rs").matches("spawn_boxed(").count();
+    assert_eq!(spawned, UNNAMED_TASKS, "start a job with `start_job`");
+}
+
+fn code_of(file: &str) -> String {
+    code_without_comments(&repository_root().join("src/node").join(file))
 }

@@ -13,7 +13,9 @@ pub(crate) use super::shared::catching_up::readiness::{
 };
 pub(crate) use super::shared::catching_up::{Announcement, PeerLink};
 #[cfg(test)]
-pub(crate) use super::shared::catching_up::{KnownNames, survey, writers_of};
+pub(crate) use super::shared::catching_up::{
+    Knowledge, KnownNames, Need, OwnState, Progress, survey, writers_of,
+};
 #[expect(deprecated, reason = "for engines that were written against it")]
 pub use super::shared::replicator_trait::Together;
 pub use super::shared::replicator_trait::{Alone, COPIES_WAIT_MAX, Later, Replicator, Typist};

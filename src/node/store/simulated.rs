@@ -3,6 +3,7 @@
 
 use std::path::{Path, PathBuf};
 use std::sync::Arc;
+use std::sync::atomic::Ordering;
 
 use chat_protocol::fact::Fact;
 use chat_protocol::{Event, Origin, Ts, VersionVector};
@@ -31,6 +32,7 @@ pub(crate) struct SimulatedDisk {
 }
 
 /// A copy of the event log's files on a simulated disk: the database and its write-ahead log.
+#[derive(Default)]
 pub(crate) struct DiskSnapshot {
     file: Vec<u8>,
     wal: Vec<u8>,
@@ -128,6 +130,10 @@ impl SimulatedStore {
 
     pub(crate) fn last_written(&self) -> Ts {
         self.log.last_written()
+    }
+
+    pub(crate) fn set_peer_lead(&self, lead_us: i64) {
+        self.log.peer_lead_us.store(lead_us, Ordering::Relaxed);
     }
 
     pub(crate) fn held(&self) -> VersionVector {

@@ -48,6 +48,10 @@ impl FactOracle {
         self.confirmed.len()
     }
 
+    pub fn stored(&self, node: usize) -> &VersionVector {
+        &self.stored[node]
+    }
+
     pub fn all_hold_the_same(&self) -> bool {
         self.stored.iter().all(|held| *held == self.stored[0])
     }

@@ -7,7 +7,7 @@ use super::Rng;
 use crate::cluster::replication::Moment;
 
 const HOUR_US: i64 = 3_600_000_000;
-const DAY_US: i64 = 24 * HOUR_US;
+pub const DAY_US: i64 = 24 * HOUR_US;
 
 /// A restore from a backup that lasts longer than this has late peers.
 const LATE_FROM: Duration = Duration::from_secs(3);
@@ -37,6 +37,12 @@ pub enum Fault {
     Restore { node: usize, in_place: bool },
     /// The node is restored from a backup and starts at once, while all other nodes are frozen.
     LatePeers { node: usize },
+    /// Like `Freeze`, but the monotonic clock stops too, so only the wall clock shows the pause.
+    Suspend { node: usize },
+    /// The node loses its data folder, and starts as a new one.
+    Empty { node: usize },
+    /// The node is off while the others go on. Then `days` pass, and it returns without reaching them at first.
+    LongAbsence { node: usize, days: i64 },
 }
 
 /// A fault with its start and duration.
@@ -48,8 +54,14 @@ pub struct PlannedFault {
 }
 
 /// Plans faults that start after `from` and end before `to`. Only one node's disk is ever restored to an earlier state,
-/// so an event that is on two disks is never lost.
-pub fn plan(chance: &mut Rng, nodes: usize, from: Moment, to: Moment) -> Vec<PlannedFault> {
+/// so an event that is on two disks is never lost. With `has_absences`, nodes are also suspended, emptied or long absent.
+pub fn plan(
+    chance: &mut Rng,
+    nodes: usize,
+    from: Moment,
+    to: Moment,
+    has_absences: bool,
+) -> Vec<PlannedFault> {
     let count = 2 + chance.below(6);
     let restored = chance.below(nodes as u64) as usize;
     let mut planned = Vec::new();
@@ -85,6 +97,17 @@ pub fn plan(chance: &mut Rng, nodes: usize, from: Moment, to: Moment) -> Vec<Pla
                 },
             },
         };
+        planned.push(PlannedFault { at, lasts, fault });
+    }
+    for _ in 0..if has_absences { 2 } else { 0 } {
+        let node = chance.below(nodes as u64) as usize;
+        let days = *chance.pick(&[5, 40]);
+        let fault = match chance.below(3) {
+            0 => Fault::Suspend { node },
+            1 => Fault::Empty { node: restored },
+            _ => Fault::LongAbsence { node, days },
+        };
+        let (at, lasts) = (from + chance.millis(0, 6_000), chance.millis(2_000, 7_000));
         planned.push(PlannedFault { at, lasts, fault });
     }
     planned.sort_by_key(|planned| planned.at);

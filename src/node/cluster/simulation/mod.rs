@@ -10,13 +10,14 @@
 //!
 //! Reading order: `world` (time and events), `node` (a process: store and core), `accounts` (its accounts), `network`
 //! (links), `faults` (the plan of faults), `writers`, `readers` and `people` (users), `oracle` and `fact_oracle` (the
-//! checks that nothing acknowledged gets lost), `trace` (a text log for debugging a failure). `access` checks
-//! that access widens only by a valid grant.
+//! checks that nothing acknowledged gets lost), `job_oracle` (the check that no job acts on stale knowledge), `trace` (a
+//! text log for debugging a failure). `access` checks that access widens only by a valid grant.
 
 mod access;
 mod accounts;
 mod fact_oracle;
 mod faults;
+mod job_oracle;
 mod network;
 mod node;
 mod oracle;

@@ -10,7 +10,7 @@ use tokio::sync::oneshot;
 
 use super::Rng;
 use super::accounts::{AccountOutput, AccountProcess};
-use crate::clock::{Discipline, OWN_LOG_AHEAD_US};
+use crate::clock::{ClockRecord, Discipline, OWN_LOG_AHEAD_US, Steps};
 use crate::cluster::common::known_nodes::KnownNodes;
 use crate::cluster::replication::{Effect, LinkId, Moment, Replication};
 use crate::store::provenance::Provenance;
@@ -78,7 +78,10 @@ pub struct Node {
     /// How far the process's clock is ahead of the true time, in microseconds. It equals the error that the wall clock
     /// had when the process started.
     clock_error: i64,
-    discipline: Discipline,
+    /// How much true time has passed while all nodes were off, in microseconds.
+    pub skipped_us: i64,
+    pub discipline: Discipline,
+    clock_record: Option<ClockRecord>,
     pub process: Option<Process>,
     /// True if the node's processes run an old version, which cannot store account facts.
     pub is_old: bool,
@@ -106,7 +109,9 @@ impl Node {
             clock: Arc::new(ManualClock::at(START)),
             wall_error: 0,
             clock_error: 0,
+            skipped_us: 0,
             discipline: Discipline::default(),
+            clock_record: None,
             process: None,
             is_old: false,
             known_nodes: KnownNodes::default(),
@@ -118,6 +123,9 @@ impl Node {
         self.clock_error = self.wall_error;
         self.discipline = Discipline::default();
         self.tick_clock(now);
+        if let Some(record) = self.clock_record {
+            self.discipline.steps = Steps::after_restart(record, self.clock.now());
+        }
         let store = self.disk.start(&self.name, self.clock.clone());
         let core = Replication::new(store.origin(), store.held(), 2);
         let accounts = (!self.is_old).then(|| {
@@ -151,15 +159,33 @@ impl Node {
     /// Ends the process, as `kill -9` does.
     pub fn kill(&mut self) {
         let process = self.process.take();
+        if process.is_some() {
+            let (time, steps) = (self.clock.now(), self.discipline.steps);
+            self.clock_record = Some(ClockRecord { time, steps });
+        }
         if let Some(accounts) = process.and_then(|process| process.accounts) {
             self.known_nodes = accounts.look_at_nodes(std::mem::take);
             self.provenance = accounts.readiness.provenance;
         }
     }
 
-    /// Leaves the stopped node as `chat restore` does: it knows that its log is restored, and remembers no other node.
-    pub fn mark_restored(&mut self) {
-        (self.provenance, self.known_nodes) = (Provenance::Restored, KnownNodes::default());
+    /// Gives the stopped node a new or restored data folder, which remembers no other node and no time.
+    pub fn replace_folder(&mut self, provenance: Provenance) {
+        (self.provenance, self.known_nodes) = (provenance, KnownNodes::default());
+        self.clock_record = None;
+    }
+
+    /// Holds the monotonic clock still for this long, as a suspended machine does.
+    pub fn stop_monotonic_clock(&mut self, time: Duration) {
+        if let Some(process) = &mut self.process {
+            process.started += time;
+            self.clock_error -= time.as_micros() as i64;
+        }
+    }
+
+    /// Returns what the machine's clock shows.
+    pub fn wall(&self, now: Moment) -> Ts {
+        Ts(true_time(now).0 + self.skipped_us + self.wall_error)
     }
 
     /// Installs the new version, which can store account facts. Like a real node after an upgrade, this node assumes at
@@ -172,7 +198,8 @@ impl Node {
     }
 
     pub fn tick_clock(&self, now: Moment) {
-        self.clock.set(Ts(true_time(now).0 + self.time_error()));
+        self.clock
+            .set(Ts(true_time(now).0 + self.skipped_us + self.time_error()));
     }
 
     /// Returns how far the node's time is ahead of the true one, in microseconds.
@@ -201,8 +228,9 @@ impl Node {
         self.discipline.set_step_wait(Moment::from_secs(1));
         self.discipline.follow(moment, self.wall_error - own);
         self.discipline.correct(moment);
+        process.store.set_peer_lead(self.discipline.peer_lead_us());
         let own = self.clock_error + self.discipline.slewed_us();
-        let time = true_time(now).0 + own + self.discipline.correction_us();
+        let time = true_time(now).0 + self.skipped_us + own + self.discipline.correction_us();
         let ahead = process.store.last_written().0 - time;
         if ahead > OWN_LOG_AHEAD_US && self.discipline.may_date_earlier(moment, false) {
             process.renew_origin();

@@ -54,6 +54,17 @@ impl Oracle {
         self.violations.push(what);
     }
 
+    /// For a violation that lasts.
+    pub fn report_once(&mut self, what: String) {
+        if !self.violations.contains(&what) {
+            self.report(what);
+        }
+    }
+
+    pub fn violations(&self) -> &[String] {
+        &self.violations
+    }
+
     pub fn durable(&self, node: usize) -> &VersionVector {
         &self.durable[node]
     }

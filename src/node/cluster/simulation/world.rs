@@ -10,7 +10,8 @@ use chat_protocol::{MessageId, RoomKey, Ts};
 use super::Rng;
 use super::accounts::AccountProcess;
 use super::fact_oracle::FactOracle;
-use super::faults::{self, PlannedFault};
+use super::faults::{self, Fault, PlannedFault};
+use super::job_oracle::JobOracle;
 use super::network::{Arrival, Network};
 use super::node::{Node, ProcessOutput};
 use super::oracle::Oracle;
@@ -22,9 +23,11 @@ use crate::cluster::replication::{Acknowledged, Effect, Moment};
 use crate::store::simulated::{DiskSnapshot, chosen};
 use crate::store::{Committed, WriteReceipt};
 
+mod absence_tests;
 mod catching_up;
 mod clients;
 mod fault_injection;
+mod jobs;
 mod people;
 mod people_tests;
 
@@ -71,6 +74,9 @@ pub struct World {
     upgrades_at: Moment,
     pub oracle: Oracle,
     pub fact_oracle: FactOracle,
+    job_oracle: JobOracle,
+    /// For each node, what its process knows about its own progress.
+    jobs: Vec<jobs::Jobs>,
     pub trace: Trace,
 }
 
@@ -80,7 +86,7 @@ impl World {
         let mut rng = Rng::from_seed(seed);
         let count = 3 + rng.below(5).min(rng.below(5)) as usize;
         let from = Duration::from_secs(2);
-        let plan = faults::plan(&mut rng, count, from, FAULTS_DURATION);
+        let plan = faults::plan(&mut rng, count, from, FAULTS_DURATION, seed % 4 == 3);
         let loss = if rng.one_in(4) { 1 + rng.below(15) } else { 0 };
         let snapshot_at = rng.millis(2_000, 12_000);
         let writers = 2 + rng.below(3) as usize;
@@ -122,6 +128,8 @@ impl World {
             upgrades_at: FOREVER,
             oracle: Oracle::new(count),
             fact_oracle: FactOracle::new(count),
+            job_oracle: JobOracle::new(count),
+            jobs: (0..count).map(|_| jobs::Jobs::default()).collect(),
             trace: Trace::default(),
             rng,
         }
@@ -165,6 +173,9 @@ impl World {
             .map(|node| self.is_running(node))
             .collect();
         for (node, arrival) in self.network.step(self.now, &mut self.rng, &up) {
+            if let Arrival::Up { link, from } = arrival {
+                self.job_oracle.link_opened(node, link, self.holdings(from));
+            }
             if self.frozen[node] {
                 self.delayed_arrivals.entry(node).or_default().push(arrival);
             } else {
@@ -172,6 +183,10 @@ impl World {
             }
         }
         for node in 0..self.nodes.len() {
+            let is_suspended = |it: &PlannedFault| it.fault == Fault::Suspend { node };
+            if self.frozen[node] && self.active_faults.iter().any(is_suspended) {
+                self.nodes[node].stop_monotonic_clock(STEP);
+            }
             self.update_clock(node);
             if self.frozen[node] {
                 continue;
@@ -183,6 +198,7 @@ impl World {
                 self.answer_repeated(node);
                 self.check_accounts(node);
                 self.catch_up(node);
+                self.run_jobs(node);
             }
         }
         self.run_writers(trouble);
@@ -230,6 +246,7 @@ impl World {
 
     fn start(&mut self, node: usize) {
         self.nodes[node].start(self.now);
+        self.jobs[node] = jobs::Jobs::default();
         let Some(process) = &self.nodes[node].process else {
             return;
         };
@@ -241,6 +258,8 @@ impl World {
         if let Some(accounts) = &process.accounts {
             self.fact_oracle.started(node, &accounts.store);
         }
+        self.job_oracle
+            .started(node, self.now, &self.all_holdings());
     }
 
     fn kill(&mut self, node: usize) {
@@ -259,6 +278,7 @@ impl World {
     }
 
     fn handle_arrival(&mut self, node: usize, arrival: Arrival) {
+        self.note_arrival(node, &arrival);
         let from = match arrival {
             Arrival::Up { from, .. } => self.nodes[from]
                 .process

@@ -24,6 +24,8 @@ pub(crate) use self::progress::{Announcement, PeerLink};
 use self::readiness::{
     ALONE_WAIT, PeerSearch, PeerState, Readiness, Reason, Surroundings, Verdict, unconfirmed_alarm,
 };
+#[cfg(test)]
+pub(crate) use self::{needs::Knowledge, progress::OwnState, progress::Progress};
 use super::Shared;
 use super::replicator_trait::Replicator;
 use crate::accounts::account_store::{AccountStore, DAMAGED_FACTS};

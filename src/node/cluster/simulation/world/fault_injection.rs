@@ -1,7 +1,14 @@
 //! Starts and ends the planned faults.
 
+use std::time::Duration;
+
 use super::World;
-use crate::cluster::simulation::faults::{Fault, PlannedFault};
+use crate::cluster::simulation::faults::{DAY_US, Fault, PlannedFault};
+use crate::store::provenance::Provenance;
+use crate::store::simulated::DiskSnapshot;
+
+/// A node that returns from a long absence is cut off for this long. It serves people after five seconds.
+const RETURNS_ALONE_FOR: Duration = Duration::from_secs(8);
 
 impl World {
     pub(super) fn update_faults(&mut self) {
@@ -36,7 +43,7 @@ impl World {
 
     pub(super) fn begin_fault(&mut self, fault: &Fault) {
         match *fault {
-            Fault::Kill { node } => self.kill(node),
+            Fault::Kill { node } | Fault::LongAbsence { node, .. } => self.kill(node),
             Fault::PowerCut { node } => {
                 self.kill(node);
                 self.nodes[node].disk.reboot();
@@ -47,7 +54,9 @@ impl World {
                     self.nodes[node].disk.reboot();
                 }
             }
-            Fault::Freeze { node } => self.frozen[node] = self.nodes[node].process.is_some(),
+            Fault::Freeze { node } | Fault::Suspend { node } => {
+                self.frozen[node] = self.nodes[node].process.is_some()
+            }
             Fault::DiskFull { node } => self.disk_full[node] = true,
             Fault::ClockJump { node, us, restart } => {
                 self.nodes[node].wall_error += us;
@@ -56,6 +65,15 @@ impl World {
                 }
             }
             Fault::Restore { node, in_place } => self.restore(node, in_place),
+            Fault::Empty { node } => {
+                self.kill(node);
+                self.nodes[node]
+                    .disk
+                    .restore(&DiskSnapshot::default(), false);
+                self.note_lost_disk(node);
+                self.nodes[node].replace_folder(Provenance::New);
+                self.restored = None;
+            }
             Fault::LatePeers { node } => {
                 self.restore(node, false);
                 for other in (0..self.nodes.len()).filter(|other| *other != node) {
@@ -72,13 +90,33 @@ impl World {
         self.restored = None;
         if let Some(snapshot) = self.snapshots.get(&node) {
             self.nodes[node].disk.restore(snapshot, in_place);
-            self.oracle.disk_restored(node);
-            self.fact_oracle.disk_restored(node);
+            self.note_lost_disk(node);
             if !in_place {
-                self.nodes[node].mark_restored();
+                self.nodes[node].replace_folder(Provenance::Restored);
                 self.watch_restored(node);
             }
         }
+    }
+
+    fn note_lost_disk(&mut self, node: usize) {
+        self.oracle.disk_restored(node);
+        self.fact_oracle.disk_restored(node);
+        self.job_oracle.disk_lost(node);
+    }
+
+    fn return_after(&mut self, node: usize, days: i64) {
+        for other in 0..self.nodes.len() {
+            self.kill(other);
+            self.nodes[other].skipped_us += days * DAY_US;
+        }
+        let directions = (0..self.nodes.len()).map(|other| (node, other)).collect();
+        self.active_faults.push(PlannedFault {
+            at: self.now,
+            lasts: RETURNS_ALONE_FOR,
+            fault: Fault::Cut { directions },
+        });
+        self.update_cuts();
+        self.start_all();
     }
 
     pub(super) fn end_fault(&mut self, fault: &Fault) {
@@ -87,8 +125,10 @@ impl World {
             | Fault::PowerCut { .. }
             | Fault::PowerCutOfAll
             | Fault::ClockJump { restart: true, .. }
+            | Fault::Empty { .. }
             | Fault::Restore { .. } => self.start_all(),
-            Fault::Freeze { node } => self.unfreeze(node),
+            Fault::LongAbsence { node, days } => self.return_after(node, days),
+            Fault::Freeze { node } | Fault::Suspend { node } => self.unfreeze(node),
             Fault::LatePeers { .. } => (0..self.nodes.len()).for_each(|node| self.unfreeze(node)),
             Fault::DiskFull { node } => self.disk_full[node] = false,
             Fault::ClockJump { .. } | Fault::Cut { .. } | Fault::Flap { .. } => {}

@@ -27,7 +27,7 @@ const SETTLED_AFTER: Duration = Duration::from_secs(8);
 
 impl World {
     /// Starts nodes that all know the same people: two owners, two administrators, and the members Bob and Carol.
-    fn with_people(nodes: usize) -> World {
+    pub(super) fn with_people(nodes: usize) -> World {
         chosen::set_seed(1);
         let mut world = World::quiet(nodes, Rng::from_seed(1));
         world.start_all();
@@ -39,7 +39,7 @@ impl World {
         world
     }
 
-    fn run_for(&mut self, time: Duration) {
+    pub(super) fn run_for(&mut self, time: Duration) {
         let until = self.now + time;
         while self.now < until {
             self.step(false);
@@ -57,7 +57,7 @@ impl World {
     }
 
     /// Makes a decision on this node, and waits until the node confirms it.
-    fn decide(&mut self, node: usize, by: Author, changes: Vec<Change>) {
+    pub(super) fn decide(&mut self, node: usize, by: Author, changes: Vec<Change>) {
         let confirmed = self.fact_oracle.confirmed_count();
         let process = self.nodes[node].process.as_mut().unwrap();
         process.accounts.as_mut().unwrap().decide(by, changes);
@@ -86,7 +86,7 @@ impl World {
     }
 
     /// Lets a user write a message on this node, and does not wait for the answer.
-    fn write(&mut self, node: usize, name: &str, room: &RoomName, text: &str) {
+    pub(super) fn write(&mut self, node: usize, name: &str, room: &RoomName, text: &str) {
         let event = NewEvent {
             room: RoomKey::Room(room.clone()),
             uid: uid(name),
