@@ -4,9 +4,9 @@ use std::sync::Arc;
 
 use chat_common::lock::lock;
 use chat_markup::excerpt;
+use chat_protocol::Uid;
 use chat_protocol::requests::{ACKNOWLEDGED, Urgency, UrgentAlert, UrgentMessage};
 use chat_protocol::server::Message;
-use chat_protocol::Uid;
 
 use super::Shared;
 use crate::accounts::facts::Urgent;
