@@ -271,7 +271,7 @@ impl EventSender {
         match (self, event) {
             (EventSender::Any(to), event) => to.send(event).await.is_ok(),
             (EventSender::Released(to), AnyEvent::Released(event)) => to.send(event).await.is_ok(),
-            (EventSender::Released(_), AnyEvent::Frame(_)) => true,
+            (EventSender::Released(_), AnyEvent::Frame(_) | AnyEvent::Token(..)) => true,
         }
     }
 }
@@ -439,6 +439,9 @@ impl ClientTask {
                     AnyEffect::Move => self.move_to_offered(),
                     AnyEffect::Tell(frame) => {
                         is_read = self.events.send(AnyEvent::Frame(frame)).await
+                    }
+                    AnyEffect::TellVerdict(uid, verdict) => {
+                        is_read = self.events.send(AnyEvent::Token(uid, verdict)).await
                     }
                     AnyEffect::Released(Effect::Tell(event)) => {
                         self.note_event(&event);

@@ -1,11 +1,12 @@
 //! The client's inputs and outputs, widened by the requests and frames that came after version 0.2.0. The public enums
 //! of [`event`](super::event) cannot get variants for them. Other programs see such a frame as [`Input::Noise`].
 
-use chat_protocol::RoomRef;
 use chat_protocol::health::Fitness;
 use chat_protocol::requests::{AnyFrame, ExtensionFrame, ExtensionRequest, Hidden};
+use chat_protocol::{RoomRef, Uid};
 
 use super::event::{ClientEvent, Command, Effect, Input};
+use super::token_verdict::{TokenOwner, TokenVerdict};
 
 #[derive(Clone, Debug, PartialEq)]
 pub enum AnyCommand {
@@ -28,10 +29,15 @@ pub enum AnyCommand {
         code: Hidden,
         setup: Option<String>,
     },
+    /// If a server does not know the user of the last session, keep the token and wait for the user's own chat. Without
+    /// this command, the client joins that server by name. The argument is the user before the first session.
+    WaitForOwnChat(Option<TokenOwner>),
 }
 
 #[derive(Clone, Debug, PartialEq)]
 pub enum AnyEvent {
+    /// A server has not accepted this user's token. The event that says how the client goes on follows.
+    Token(Uid, TokenVerdict),
     Released(ClientEvent),
     /// Like [`ClientEvent::Frame`].
     Frame(Box<ExtensionFrame>),
@@ -53,6 +59,7 @@ pub enum AnyInput {
         code: Hidden,
         setup: Option<String>,
     },
+    WaitForOwnChat(Option<TokenOwner>),
     Frame(Box<ExtensionFrame>),
     /// Like [`Input::Dialed`].
     Reached(Reached),
@@ -65,6 +72,8 @@ pub enum AnyEffect {
     Released(Effect),
     /// Like [`Effect::Tell`].
     Tell(Box<ExtensionFrame>),
+    /// Report [`AnyEvent::Token`].
+    TellVerdict(Uid, TokenVerdict),
     /// Ask other servers how fit they are, and keep the connection.
     Scout(Scouting),
     /// Like [`Effect::Dial`], for the server that [`AnyInput::Scouted`] has just named.
@@ -104,6 +113,7 @@ impl From<AnyCommand> for AnyInput {
             AnyCommand::Appear => AnyInput::Appear,
             AnyCommand::FollowRename { from, to } => AnyInput::FollowRename { from, to },
             AnyCommand::OneTimeCode { code, setup } => AnyInput::OneTimeCode { code, setup },
+            AnyCommand::WaitForOwnChat(user) => AnyInput::WaitForOwnChat(user),
         }
     }
 }

@@ -20,6 +20,7 @@ mod node_stream;
 pub mod query;
 pub mod resume_point;
 pub mod ssh_bridge;
+pub mod token_verdict;
 
 pub use connection::{Busy, Client, ClientExt, Handle, HandleExt};
 pub use event::{ClientEvent, Command, Found, Options, Seek};

@@ -96,7 +96,7 @@ pub const COMMANDS: &[SlashCommand] = &[
     command(&["number"], "1-9", "give this room a number, on this device", crate::rooms::list::set_number),
     command(&["mute"], "[ROOM]", "mute or unmute a room: only mentions count as unread", settings::mute),
     command(&["quiet"], "[HH:MM-HH:MM]", "hours without bell and notifications, or off", notifications::quiet),
-    command(&["offline"], "[on|off]", "keep recent, pinned and saved messages on this device, for outages", settings::offline),
+    command(&["offline"], "[on|off|delete]", "keep recent, pinned and saved messages on this device, for outages", settings::offline),
     command(&["plain"], "", "turn Markdown formatting off or on", settings::plain),
     command(&["theme"], "[THEME]", "dark, light, or terminal: the terminal's own", settings::theme),
     command(&["password", "passwd"], "[undo]", "set a password, so that you have an account", settings::password),

@@ -20,7 +20,6 @@ use tokio::signal::unix::{SignalKind, signal};
 use tokio::sync::mpsc;
 use tokio::time::{Instant, MissedTickBehavior, interval, sleep_until};
 
-use self::confinement::session_of;
 use self::editor::Editor;
 use self::files::{FileWork, KnownServers};
 use self::state_files::SavedItems;
@@ -50,6 +49,7 @@ mod drawing;
 mod editor;
 mod files;
 mod offline_file;
+mod own_chat;
 mod persistence;
 mod saved_items;
 mod state_files;
@@ -99,6 +99,8 @@ pub struct StartOptions {
     pub confinement: Confinement,
     pub keep_chat: Option<KeepChat>,
     pub keyring: Option<Box<dyn Keyring>>,
+    /// Whether the token is known to belong to the chat at these addresses. Otherwise the user may be new there.
+    pub expects_own_chat: bool,
     /// The command that runs `chat` in the user's shell, for the examples in an empty lobby.
     pub chat_command: Option<String>,
 }
@@ -130,6 +132,7 @@ pub async fn run_with(config: Config, options: StartOptions) -> Result<(), Termi
         );
         runtime.offline_file = Some(OfflineFile::open(path, has_token, &mut runtime.state));
     }
+    runtime.wait_for_own_chat(options.expects_own_chat);
     runtime.state.files.has_desktop = runtime.confinement.has_desktop();
     runtime.state.links.at_start = options.message;
     for room in runtime
@@ -399,15 +402,10 @@ impl Runtime {
             match event {
                 AnyEvent::Released(event) => {
                     self.files.servers.note(&event);
-                    if let Some(session) = session_of(&event) {
-                        let kept = (self.config.keep_session)(session);
-                        self.report_save_error("the session's token", kept);
-                    }
-                    if let Some(event) = KeyEvent::of(&event) {
-                        self.tell_of_key(event);
-                    }
+                    self.save_sign_in(&event);
                     self.handle_event(TuiEvent::Net(event));
                 }
+                AnyEvent::Token(uid, verdict) => self.handle_verdict(&uid, verdict),
                 AnyEvent::Frame(frame) => {
                     let effects = update::update_with_extension(&mut self.state, *frame);
                     self.run_effects(effects);

@@ -72,7 +72,8 @@ test("the copy stands in for an error or silence, but one reload shows an upgrad
   await room_is_open(page);
   await reload_with(() => undefined);
   await room_is_open(page);
-  await reload_with((route) => route.fulfill({ contentType: "text/html", body: "<h1>The next version</h1>" }));
+  const body = (await (await fetch(url)).text()).replace(/<script.*?<\/script>/g, "").replace("<body>", "<body><h1>The next version</h1>");
+  await reload_with((route) => route.fulfill({ contentType: "text/html", body }));
   await page.getByRole("heading", { name: "The next version" }).waitFor();
 });
 

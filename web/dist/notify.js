@@ -2,7 +2,7 @@
 // their rooms, and replaces a subscription that the browser has lost. It stores no messages.
 
 /** The build replaces this line: see `listFilesInWorker` in vite.config.ts. */
-const BUILD = {"hash":"a87e5a1974a0ee76","script":"assets/index-BaGQUJ1X.js","assets":["assets/ClosedLinks-Ck2F8JIp.js","assets/CodeForm-COJfsg6J.js","assets/Dialogs-CUApiYzJ.js","assets/EmojiPicker-KF8nvBj5.js","assets/ListPanels-CAaDIr_E.js","assets/NewPersonForm-C2w62I4d.js","assets/SearchPanel-C4_wZDXN.js","assets/SetupSteps-D0OIIC5t.js","assets/ShortcutsHelp-ZYOnO0mk.js","assets/Switcher-CZspscbu.js","assets/TrialGuide-Bwl62IFo.js","assets/codeHighlight-DIQW8qjk.js","assets/commandHelp-BrdN798r.js","assets/emoji-C2g-uqvs.js","assets/index-BEUDKR6t.css","assets/index-BaGQUJ1X.js","assets/qrCode-uTFMRd6U.js","assets/rolldown-runtime-XKyaHtl9.js"]};
+const BUILD = {"hash":"b8d5c2dd97922716","script":"assets/index-B0nhUYsI.js","assets":["assets/ClosedLinks-CUDiFkYQ.js","assets/CodeForm-DC5KhNX1.js","assets/Dialogs-DFchLHcH.js","assets/EmojiPicker-j93ggMbz.js","assets/ListPanels-C-1SlWfH.js","assets/NewPersonForm-BFgtQbgj.js","assets/SearchPanel-CqXvtt3O.js","assets/SetupSteps-QQ038JPG.js","assets/ShortcutsHelp-DwDGuRD-.js","assets/Switcher-DLd55hQD.js","assets/TrialGuide-CMbsPKi1.js","assets/codeHighlight-DIQW8qjk.js","assets/commandHelp-BErP4Anv.js","assets/emoji-Ck3_QEFw.js","assets/index-B0nhUYsI.js","assets/index-FUsNentQ.css","assets/qrCode-uTFMRd6U.js","assets/rolldown-runtime-XKyaHtl9.js"]};
 
 /** The page's address. A proxy may serve the chat below a path, beside other chats that share the browser's caches. */
 const PAGE = new URL("./", location.href);
@@ -40,7 +40,7 @@ addEventListener("fetch", (event) => {
   if (!isPage(request.url)) return;
   const fetched = fetch(request);
   event.waitUntil(fetched.then((answer) => renewCopy(answer.clone())).catch(() => undefined));
-  event.respondWith(request.mode === "navigate" ? loadPage(fetched) : fetched);
+  event.respondWith(request.mode === "navigate" ? loadPage(request, fetched) : fetched);
 });
 
 // Safari ends a subscription after three pushes that show nothing, so the worker shows every push.
@@ -91,13 +91,24 @@ function isPage(address) {
   return [PAGE.href, `${PAGE.href}index.html`].includes(origin + pathname);
 }
 
-/** Asks the network first, so that one reload shows the new page after an upgrade. */
-async function loadPage(fetched) {
+/**
+ * Asks the network first, so that one reload shows the new page after an upgrade. The page's banner links to `?server`,
+ * because a proxy's page may be its sign-in form.
+ */
+async function loadPage(request, fetched) {
+  if (new URL(request.url).search === "?server") return fetched;
   const tooLate = new Promise((resolve) => setTimeout(resolve, NETWORK_WAIT_MS));
-  const answer = await Promise.race([fetched, tooLate]).catch(() => undefined);
-  const knowsLess = answer?.headers.has(NO_NODE) && (await isThisBuild(answer));
-  if (answer && answer.status < 500 && !knowsLess) return answer;
-  return (await findCopy(PAGE)) ?? fetched;
+  const isBetter = await Promise.race([fetched.then(isBetterThanCopy), tooLate]).catch(() => false);
+  return isBetter ? fetched : ((await findCopy(PAGE)) ?? fetched);
+}
+
+/** Accepts a chat page of any version, a redirect, and a proxy's question for a password. */
+async function isBetterThanCopy(answer) {
+  if (answer.type === "opaqueredirect") return true;
+  if (!answer.ok) return answer.status === 401 && answer.headers.has("www-authenticate");
+  if (answer.headers.has(NO_NODE) && (await isThisBuild(answer))) return false;
+  const html = await answer.clone().text();
+  return html.includes('<div id="app">') && html.includes("<noscript>This page needs JavaScript");
 }
 
 async function loadAsset(request) {

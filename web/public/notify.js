@@ -40,7 +40,7 @@ addEventListener("fetch", (event) => {
   if (!isPage(request.url)) return;
   const fetched = fetch(request);
   event.waitUntil(fetched.then((answer) => renewCopy(answer.clone())).catch(() => undefined));
-  event.respondWith(request.mode === "navigate" ? loadPage(fetched) : fetched);
+  event.respondWith(request.mode === "navigate" ? loadPage(request, fetched) : fetched);
 });
 
 // Safari ends a subscription after three pushes that show nothing, so the worker shows every push.
@@ -91,13 +91,24 @@ function isPage(address) {
   return [PAGE.href, `${PAGE.href}index.html`].includes(origin + pathname);
 }
 
-/** Asks the network first, so that one reload shows the new page after an upgrade. */
-async function loadPage(fetched) {
+/**
+ * Asks the network first, so that one reload shows the new page after an upgrade. The page's banner links to `?server`,
+ * because a proxy's page may be its sign-in form.
+ */
+async function loadPage(request, fetched) {
+  if (new URL(request.url).search === "?server") return fetched;
   const tooLate = new Promise((resolve) => setTimeout(resolve, NETWORK_WAIT_MS));
-  const answer = await Promise.race([fetched, tooLate]).catch(() => undefined);
-  const knowsLess = answer?.headers.has(NO_NODE) && (await isThisBuild(answer));
-  if (answer && answer.status < 500 && !knowsLess) return answer;
-  return (await findCopy(PAGE)) ?? fetched;
+  const isBetter = await Promise.race([fetched.then(isBetterThanCopy), tooLate]).catch(() => false);
+  return isBetter ? fetched : ((await findCopy(PAGE)) ?? fetched);
+}
+
+/** Accepts a chat page of any version, a redirect, and a proxy's question for a password. */
+async function isBetterThanCopy(answer) {
+  if (answer.type === "opaqueredirect") return true;
+  if (!answer.ok) return answer.status === 401 && answer.headers.has("www-authenticate");
+  if (answer.headers.has(NO_NODE) && (await isThisBuild(answer))) return false;
+  const html = await answer.clone().text();
+  return html.includes('<div id="app">') && html.includes("<noscript>This page needs JavaScript");
 }
 
 async function loadAsset(request) {

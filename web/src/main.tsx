@@ -1,4 +1,5 @@
 import { render } from "solid-js/web";
+import { watchErrorPages } from "./browser/errorPage";
 import { startChat } from "./browser/runtime";
 import { reloadAfterUpgrades } from "./browser/upgrade";
 import "./styles.css";
@@ -8,5 +9,6 @@ const root = document.getElementById("app");
 if (root) {
   const chat = startChat();
   reloadAfterUpgrades(chat);
+  watchErrorPages(chat);
   render(() => <App chat={chat} />, root);
 }

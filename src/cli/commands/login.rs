@@ -231,7 +231,7 @@ async fn open_session(
                 return Err(failure(format!("cannot connect: {reason}")));
             }
             AnyEvent::Released(ClientEvent::Closed { reason }) => return Err(failure(reason)),
-            AnyEvent::Released(_) => {}
+            AnyEvent::Released(_) | AnyEvent::Token(..) => {}
         }
     }
     Err(failure("the connection was closed"))

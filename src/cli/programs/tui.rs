@@ -66,13 +66,19 @@ pub(crate) async fn run(
     let saved = tui_state::load(&folder, key.as_str(), name, &args.room);
     let keep_chat = names::keeper(&identity, &search.start_nodes, save_as)?;
     search.identity = Some(identity.clone());
-    let mut keeper = identity.clone();
+    let expects_own_chat = identity.is_member_at(&search.cluster_nodes());
+    let (mut keeper, is_monitor) = (identity.clone(), args.monitor);
     let config = chat_tui::Config {
         nodes: search.start_nodes.clone(),
         seek: Some(Box::new(search)),
         token: identity.token.clone(),
         admin: local_nodes::admin_tokens(),
-        keep_session: Box::new(move |session| keeper.store_token(&session.token)),
+        keep_session: Box::new(move |session| {
+            match is_monitor && keeper.would_displace_member(session) {
+                true => Ok(()),
+                false => keeper.store_token(&session.token),
+            }
+        }),
         words: args.highlight.clone(),
         plain: args.plain,
         hides_joins: args.no_joins,
@@ -93,6 +99,7 @@ pub(crate) async fn run(
         confinement: Confinement::None,
         keep_chat: Some(keep_chat),
         keyring: Some(Box::new(identity)),
+        expects_own_chat,
         chat_command: Some(how_to_run::chat_command()),
     };
     chat_tui::run_with(config, options).await.map_err(failure)

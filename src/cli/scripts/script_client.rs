@@ -217,6 +217,7 @@ impl ScriptClient {
         let event = event.ok_or_else(|| failure("the connection was closed"))?;
         match &event {
             AnyEvent::Released(event) => self.note(event)?,
+            AnyEvent::Token(..) => {}
             AnyEvent::Frame(frame) => {
                 if let ExtensionBody::Fitness { state } = frame.body {
                     let before = std::mem::replace(&mut self.fitness, state);
@@ -383,6 +384,7 @@ impl ScriptClient {
                     return Ok(None);
                 }
                 AnyEvent::Released(event) => self.kept.push_back(event),
+                AnyEvent::Token(..) => {}
             }
         }
     }
@@ -447,6 +449,13 @@ impl ScriptClient {
         {
             let line = format!("the name {asked} is taken: you are {}", session.user);
             print_notice(self.program, &line);
+        }
+        if self.identity.would_displace_member(session) {
+            if self.sign_in != SignIn::UnseenAdmin {
+                let line = "this server does not accept your saved sign-in, so this command runs as a guest; `chat login URL` replaces the sign-in";
+                print_notice(self.program, line);
+            }
+            return;
         }
         match self.identity.store_token(&session.token) {
             _ if self.sign_in == SignIn::UnseenAdmin => {}
@@ -523,7 +532,7 @@ impl Ask for ScriptClient {
                     asked = Some(self.client.ask_any(question.clone()).map_err(failure)?);
                     continue;
                 }
-                AnyEvent::Released(_) => continue,
+                AnyEvent::Released(_) | AnyEvent::Token(..) => continue,
             };
             if is_answer(frame.re(), asked) {
                 return Ok(frame);

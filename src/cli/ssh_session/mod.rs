@@ -134,6 +134,7 @@ async fn run_terminal(start: Start, identity: SavedIdentity) -> Result<(), ExitE
     let (tell, notices) = mpsc::channel(KEY_EVENTS_MAX);
     let options = chat_tui::StartOptions {
         opens_own_rooms: true,
+        expects_own_chat: true,
         confinement: Confinement::Ssh { events, notices },
         ..chat_tui::StartOptions::default()
     };

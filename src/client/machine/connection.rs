@@ -16,6 +16,7 @@ use super::{ClientPhase, Machine, RequestPurpose, ServerState};
 use crate::bridge_stream::{NO_NODE, is_bridge};
 use crate::event::{ClientEvent, Effect, Moment};
 use crate::keyring::{Keyring, Server};
+use crate::token_verdict::TokenVerdict;
 
 /// Time limit in milliseconds for opening the socket, and the same limit again for the server's first line.
 pub const DIAL_TIMEOUT_MS: u64 = 3_000;
@@ -188,6 +189,7 @@ impl Machine {
         let is_first_sign_in =
             self.uid.is_none() && self.password.is_none() && self.fallback.is_none();
         if is_first_sign_in
+            && !self.keeps_sign_in()
             && !self.nodes.is_discovered()
             && let Some(token) = keyring.saved_token(server)
         {
@@ -227,7 +229,9 @@ impl Machine {
         if self.is_token_foreign && connect.node.is_empty() {
             return self.connection_lost(NO_NODE.to_owned(), 0);
         }
-        if self.is_token_foreign && self.leave_foreign_node() {
+        if self.is_token_foreign
+            && (self.leave_foreign_node() || self.follow_verdict(TokenVerdict::OtherChat))
+        {
             return;
         }
         if self.is_app() && self.is_token_foreign {
@@ -371,6 +375,13 @@ impl Machine {
 
     pub(super) fn handle_disconnect(&mut self, said: Disconnect) {
         let Disconnect { reason, message } = said;
+        let revokes = matches!(
+            reason,
+            CloseReason::Replaced | CloseReason::Kicked | CloseReason::Banned
+        );
+        if revokes && self.is_online() {
+            self.follow_verdict(TokenVerdict::Revoked);
+        }
         match reason {
             CloseReason::ShuttingDown => self.connection_lost(message, 0),
             CloseReason::Flood | CloseReason::TooManyConnections => {

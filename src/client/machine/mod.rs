@@ -12,6 +12,7 @@ mod discovery;
 mod fitness;
 mod node_addresses;
 mod outbox;
+mod own_chat;
 mod pending_leaves;
 mod rooms;
 mod server_frames;
@@ -52,6 +53,7 @@ pub struct Machine {
     node_key: Option<String>,
     /// True if the current node's cluster is not the one that issued the token. The client then withholds the token.
     is_token_foreign: bool,
+    own_chat: own_chat::OwnChat,
     discovery: DiscoveryState,
     /// Whether the node hides the client's sessions from other users.
     brief: bool,
@@ -153,6 +155,7 @@ impl Machine {
             nodes: NodeAddresses::new(options.nodes.clone()),
             options,
             discovery: DiscoveryState::default(),
+            own_chat: Default::default(),
             unreplicated: Default::default(),
             brief: false,
             has_extensions: false,
@@ -214,7 +217,10 @@ impl Machine {
         let effects = self.update_any(now, input.into()).into_iter();
         let released = effects.filter_map(|effect| match effect {
             AnyEffect::Released(effect) => Some(effect),
-            AnyEffect::Tell(_) | AnyEffect::Scout(_) | AnyEffect::Move => None,
+            AnyEffect::Tell(_)
+            | AnyEffect::TellVerdict(..)
+            | AnyEffect::Scout(_)
+            | AnyEffect::Move => None,
         });
         released.collect()
     }
@@ -233,6 +239,7 @@ impl Machine {
                     self.send_one_time_code();
                 }
             }
+            AnyInput::WaitForOwnChat(user) => self.wait_for_own_chat(user),
             AnyInput::Frame(frame) => self.handle_extension_frame(frame),
             AnyInput::Reached(server) => self.reached(&server),
             AnyInput::Scouted(best) => self.scouted(best),
@@ -295,6 +302,9 @@ impl Machine {
                 self.options.token = former.and_then(|(_, token)| token);
                 if self.phase == ClientPhase::NeedsName {
                     self.dial();
+                } else if self.keeps_sign_in() {
+                    self.hang_up();
+                    self.dial();
                 }
             }
             Command::SignIn { name, password } => {
@@ -329,6 +339,7 @@ impl Machine {
                 frame: ClientFrame::Leave { room },
             } => self.leave_room(room, Some(re)),
             Command::Ask { re, frame } => self.send_user_request(re, frame.into()),
+            Command::Retry if self.keeps_sign_in() => self.return_to_kept_sign_in(),
             Command::Retry => {
                 if matches!(self.phase, ClientPhase::Waiting { .. }) {
                     self.retry_dial();
@@ -343,7 +354,8 @@ impl Machine {
         let present = (self.options.name.clone(), self.options.token.clone());
         let was_online = self.is_online();
         // If a `user_join` with the old name is already on its way, the client must reconnect.
-        let is_signing_in = matches!(self.phase, ClientPhase::OpeningSession { .. });
+        let is_signing_in =
+            matches!(self.phase, ClientPhase::OpeningSession { .. }) && !self.keeps_sign_in();
         // `Command::Name` would use up an earlier fallback, which is still needed if this attempt fails too.
         let earlier = self.fallback.take();
         self.handle_command(Command::Name(name));

@@ -14,6 +14,7 @@ use super::rooms::{PartnerStatus, RETRY_JOIN_MS, RoomRequestKind};
 use super::{ClientPhase, Machine, RequestPurpose};
 use crate::event::{ClientEvent, room_of};
 use crate::extensions::AnyEffect;
+use crate::token_verdict::TokenVerdict;
 
 /// If a name is taken, the node suggests another one, but somebody may take that too before the client joins. After
 /// this number of suggestions in a row, the client asks the user.
@@ -110,8 +111,9 @@ impl Machine {
             (None, frame) => self.handle_live_frame(frame),
             (Some(RequestPurpose::UserRequest), ServerFrame::Session(session)) => {
                 // The user has set a new password, and the response has a new token.
-                self.options.token = Some(session.token.clone());
-                self.emit_frame(ServerFrame::Session(session));
+                if self.accept_session(&session) {
+                    self.emit_frame(ServerFrame::Session(session));
+                }
             }
             (Some(RequestPurpose::UserRequest), frame) => {
                 self.identify_from_history(&frame);
@@ -182,7 +184,9 @@ impl Machine {
             ServerFrame::Topic(t) => self.rooms.take_live(&t.room, &t.origin, t.seq, t.ts),
             // A bridge has moved the session to another node.
             ServerFrame::Session(session) => {
-                self.options.token = Some(session.token.clone());
+                if !self.accept_session(session) {
+                    return;
+                }
                 self.resend_unreplicated(&session.node);
             }
             ServerFrame::Gap(gap) => self.rooms.take_gap(&gap.room, &gap.since),
@@ -210,6 +214,9 @@ impl Machine {
     }
 
     fn handle_session(&mut self, session: Session) {
+        if !self.accept_session(&session) {
+            return;
+        }
         let resumed = self.uid.is_some();
         if self.uid.as_ref().is_some_and(|uid| *uid != session.uid) {
             self.fail_orphaned_writes();
@@ -217,7 +224,6 @@ impl Machine {
         (self.password, self.ticket, self.fallback) = (None, None, None);
         self.uid = Some(session.uid.clone());
         self.resend_unreplicated(&session.node);
-        self.options.token = Some(session.token.clone());
         if let Ok(name) = UserName::parse(&session.user) {
             self.options.name = name;
         }
@@ -287,10 +293,11 @@ impl Machine {
             (self.options.name, self.options.token) = (name, token);
             return self.open_session(node, suggestions_taken);
         }
+        let verdict = TokenVerdict::of_refusal(&error).filter(|_| !self.is_token_foreign);
         match error.code {
             ErrorCode::BadToken if self.is_app() => self.report_name_refused(error),
             ErrorCode::BadToken if self.options.token.is_some() => {
-                if self.leave_foreign_node() {
+                if self.leave_foreign_node() || verdict.is_some_and(|it| self.follow_verdict(it)) {
                     return;
                 }
                 self.options.token = None;
@@ -303,6 +310,9 @@ impl Machine {
             }
             // The token of a removed user works again after a sign-on or the end of a ban, so the same name keeps it.
             ErrorCode::Forbidden if self.options.token.is_some() => {
+                if verdict.is_some_and(|it| self.follow_verdict(it)) {
+                    return;
+                }
                 let present = (self.options.name.clone(), self.options.token.clone());
                 self.fallback.get_or_insert(present);
                 self.report_name_refused(error);

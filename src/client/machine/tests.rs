@@ -5,10 +5,12 @@ use serde_json::{Value, json};
 
 use super::*;
 use crate::event::{Effect, Input, Moment};
+use crate::token_verdict::TokenVerdict;
 
 mod closed_rooms;
 mod conversations;
 mod joining;
+mod own_chat;
 mod removal;
 mod returning;
 mod signing_in_again;
@@ -22,6 +24,7 @@ struct ClientHarness {
     written: Vec<Value>,
     events: Vec<ClientEvent>,
     dialed: Vec<String>,
+    verdicts: Vec<TokenVerdict>,
 }
 
 fn alice(nodes: &[&str]) -> Options {
@@ -50,6 +53,7 @@ impl ClientHarness {
             written: Vec::new(),
             events: Vec::new(),
             dialed: Vec::new(),
+            verdicts: Vec::new(),
         };
         harness.apply(Input::Tick);
         harness
@@ -68,7 +72,13 @@ impl ClientHarness {
     }
 
     fn apply(&mut self, input: Input) {
-        for effect in self.machine.update(self.now, input) {
+        for effect in self.machine.update_any(self.now, input.into()) {
+            if let AnyEffect::TellVerdict(_, verdict) = effect {
+                self.verdicts.push(verdict);
+            }
+            let AnyEffect::Released(effect) = effect else {
+                continue;
+            };
             match effect {
                 Effect::Dial(address) => self.dialed.push(address),
                 Effect::Write(line) => self.written.push(serde_json::from_slice(&line).unwrap()),

@@ -10,6 +10,7 @@ use base64::engine::general_purpose::URL_SAFE_NO_PAD;
 use chat_common::starttls::cluster_fingerprint;
 use chat_common::token_chat;
 use chat_protocol::cluster_secret::Secret;
+use chat_protocol::fact::Rank;
 use chat_protocol::names::UserName;
 use chat_protocol::presence::UserRecord;
 use chat_protocol::{ErrorCode, Refusal, SecretKeys, Ts, Uid};
@@ -73,6 +74,9 @@ struct Payload {
     factor_at: Option<Ts>,
     #[serde(default, skip_serializing_if = "Option::is_none")]
     chat: Option<String>,
+    /// Lets a client notice an open chat that has lost the account, and takes the member for a guest.
+    #[serde(default, skip_serializing_if = "std::ops::Not::not")]
+    member: bool,
 }
 
 impl Tokens {
@@ -114,6 +118,7 @@ impl Tokens {
                 had_one: false,
                 issued_at: now,
             },
+            Rank::Guest,
         )
     }
 
@@ -123,6 +128,7 @@ impl Tokens {
         now: Ts,
         sign_in: DeviceSignIn,
         known: KnownFactor,
+        rank: Rank,
     ) -> String {
         let (factor, factor_at) = match known {
             KnownFactor::Newest { at, is_on } => (is_on, Some(at)),
@@ -139,6 +145,7 @@ impl Tokens {
             factor,
             factor_at,
             chat: self.chat.clone(),
+            member: rank != Rank::Guest,
         };
         let payload = serde_json::to_vec(&payload).expect("plain data always becomes JSON");
         let mac = blake3::keyed_hash(&self.key, &payload);
@@ -171,6 +178,7 @@ impl Tokens {
         last_seen: impl Fn(&Uid) -> Option<Ts>,
     ) -> Result<(TokenUser, KnownFactor), Refusal> {
         let (user, known) = self.verify(token, now).ok_or_else(|| {
+            // Clients recognise this sentence by its first six words, because 0.5.0 says nothing else.
             bad_token("this token belongs to another chat, or is no longer valid: sign in again")
         })?;
         let used_at = last_seen(&user.uid).map_or(user.issued_at, |at| at.max(user.issued_at));
@@ -182,7 +190,8 @@ impl Tokens {
         Ok((user, known))
     }
 
-    fn verify(&self, token: &str, now: Ts) -> Option<(TokenUser, KnownFactor)> {
+    /// Checks the signature, but not the expiry.
+    pub(crate) fn verify(&self, token: &str, now: Ts) -> Option<(TokenUser, KnownFactor)> {
         if token.len() > TOKEN_BYTES_MAX {
             return None;
         }

@@ -456,7 +456,7 @@ impl Drop for NodeSession {
 impl User {
     fn check(&self, accounts: &Accounts) -> Result<(), Denial> {
         accounts.check_session(&self.uid, self.sign_in(), self.known_factor())?;
-        *lock(&self.known_factor) = accounts.second_factors.known(&self.uid);
+        lock(&self.known_factor).learn(accounts.second_factors.known(&self.uid));
         Ok(())
     }
 

@@ -15,6 +15,7 @@ use crate::dialogs::{answers, former_user, password_prompt};
 use crate::model::event::Effect;
 use crate::model::outcome::Outcome;
 use crate::model::state::{PendingRequest, State, by_name};
+use crate::offline::other_server;
 use crate::people::team;
 
 /// Handles `/code` and `/code CODE`. `/code` requests a new code, with which the user can sign in on another device.
@@ -26,6 +27,9 @@ pub(super) fn code(state: &mut State, arguments: &str) -> Outcome {
     }
     let (code, is_same_person) = former_user::split_arguments(arguments);
     let ticket = TicketCode::parse(code).map_err(|refusal| refusal.message)?;
+    if let (Some(_), Some(name)) = (&state.offline.other_server, state.refused_name.clone()) {
+        return Ok(password_prompt::use_code(state, code, name));
+    }
     let name = state
         .me
         .as_ref()
@@ -73,6 +77,10 @@ pub(super) fn nick(state: &mut State, arguments: &str) -> Outcome {
 }
 
 pub(super) fn sign_in(state: &mut State, arguments: &str) -> Outcome {
+    if state.offline.other_server.is_some() {
+        other_server::ask_to_sign_in(state, UserName::parse(arguments).ok());
+        return Ok(Vec::new());
+    }
     let name = UserName::parse(arguments).map_err(|refusal| refusal.message)?;
     if state
         .me

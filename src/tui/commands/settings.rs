@@ -12,6 +12,7 @@ use crate::model::event::Effect;
 use crate::model::offline_copy::Unsaved;
 use crate::model::outcome::Outcome;
 use crate::model::state::{PendingRequest, State};
+use crate::offline::sync;
 use crate::personal::preferences;
 use crate::text::theme::Ground;
 
@@ -67,12 +68,17 @@ pub(super) fn favourite(state: &mut State, arguments: &str) -> Outcome {
 }
 
 pub(super) fn offline(state: &mut State, arguments: &str) -> Outcome {
+    if arguments == "delete" {
+        sync::delete(state);
+        state.show_flash("the offline copy is deleted; /offline off also stops new ones");
+        return Ok(Vec::new());
+    }
     let offline = &mut state.offline;
     offline.is_turned_off = match arguments {
         "" => offline.is_turned_off,
         "on" => false,
         "off" => true,
-        _ => return reject("use /offline on or /offline off"),
+        _ => return reject("use /offline on, off or delete"),
     };
     if !arguments.is_empty() {
         offline.has_unsaved_choice = true;

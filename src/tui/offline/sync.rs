@@ -19,6 +19,7 @@ use crate::model::state::State;
 use crate::model::state::asking::{Failure, Topic};
 use crate::model::state::offline::{CopyChange, CopySync};
 use crate::model::unread::CountSource;
+use crate::reading::refresh;
 
 /// A request waits this many microseconds, so that the screen loads first and several reasons share one request.
 const DELAY_US: i64 = 2_000_000;
@@ -36,9 +37,6 @@ pub(crate) fn observe(state: &mut State, event: &ClientEvent) {
     match event {
         ClientEvent::Connecting { .. } => state.offline.bridge_lacks_node = false,
         ClientEvent::Online { session, .. } => session_started(state, &session.uid),
-        // The network client replaces a revoked token by the bare name, so any refusal can mean a sign-out.
-        ClientEvent::NameRefused { error, .. } if !error.code.is_passing() => forget(state),
-        ClientEvent::Closed { .. } => forget(state),
         ClientEvent::JoinRefused { room, .. } => {
             change(state, CopyChange::RoomLost(room.to_string()))
         }
@@ -165,7 +163,15 @@ fn schedule(state: &mut State, after_us: i64) {
     *due_at = Some(due_at.map_or(at, |earlier| earlier.min(at)));
 }
 
-fn forget(state: &mut State) {
+/// Deletes the copy at the user's request. The next session loads a new one.
+pub(crate) fn delete(state: &mut State) {
+    forget(state);
+    if !state.has_node() {
+        (0..state.rooms.len()).for_each(|at| refresh::reload(state, at));
+    }
+}
+
+pub(super) fn forget(state: &mut State) {
     state.offline.copy.clear();
     state.offline.sync = CopySync::default();
     state.links.quoted.clear();

@@ -262,6 +262,7 @@ impl Simulation {
                     let what = format!("{event:?}");
                     match event {
                         AnyEvent::Released(it) => self.alice.client_event(it),
+                        AnyEvent::Token(..) => unreachable!("nobody is signed out"),
                         AnyEvent::Frame(it) => self.alice.receive_any(AnyFrame::Extension(*it)),
                     }
                     assert_eq!(

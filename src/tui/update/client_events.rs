@@ -19,7 +19,7 @@ use crate::model::event::Effect;
 use crate::model::room::Membership;
 use crate::model::state::{ConnectionState, Me, Overlay, PendingRequest, RoomRequest, State};
 use crate::model::timeline::HistoryEdge;
-use crate::offline::sync;
+use crate::offline::{other_server, sync};
 use crate::people::notify;
 use crate::reading::{navigation, read_marker, refresh, unread};
 use crate::rooms::quotes;
@@ -49,6 +49,9 @@ pub fn handle(state: &mut State, event: ClientEvent) -> Vec<Effect> {
         ClientEvent::NameRefused { name, error } => return name_refused(state, &name, error),
         ClientEvent::Offline { reason, retry_in } => {
             monitor::attempt_failed(state, retry_in);
+            if !retry_in.is_zero() {
+                other_server::round_ended(state);
+            }
             let wait_us = i64::try_from(retry_in.as_micros()).unwrap_or(i64::MAX);
             let retry_at = Ts(state.now.0.saturating_add(wait_us));
             let reason = match &state.link {
@@ -96,7 +99,7 @@ fn connected(state: &mut State, session: Session) -> Vec<Effect> {
     let away = state.me.as_ref().is_some_and(|me| me.away);
     let renamed = state.me.as_ref().is_some_and(|me| me.name != session.user);
     let is_other_user = state.me.as_ref().is_some_and(|me| me.uid != session.uid);
-    if is_other_user {
+    if other_server::session_opened(state, &session.uid) || is_other_user {
         forget_previous_user(state);
     }
     state.me = Some(Me {

@@ -14,13 +14,14 @@ pub(super) mod retention;
 
 pub(super) mod user_activity;
 
+use chat_client::token_verdict::TokenVerdict;
 use chat_client::{ClientEvent, Command};
 use chat_common::private_file::OnDisk;
 use chat_protocol::accounts::TicketCode;
 use chat_protocol::limits::NAME_CHARS_MAX;
 use chat_protocol::requests::ExtensionFrame;
 use chat_protocol::server::ServerFrame;
-use chat_protocol::{ClientFrame, NameProposal, Ts, UserName};
+use chat_protocol::{ClientFrame, NameProposal, Ts, Uid, UserName};
 use crossterm::event::KeyCode;
 use crossterm::event::{KeyEvent, KeyEventKind, KeyModifiers};
 
@@ -40,7 +41,7 @@ use crate::model::files::FileEvent;
 use crate::model::panel::PanelInput;
 use crate::model::state::{ConnectionState, Destination, Overlay, PendingRequest, State, flash};
 use crate::notifications::seen;
-use crate::offline::{showing, sync};
+use crate::offline::{other_server, showing, sync};
 use crate::people::{members, on_demand};
 use crate::reading::replies;
 use crate::reading::{attention, first_unread, on_screen, paging, read_marker, reader, refresh};
@@ -156,6 +157,17 @@ fn is_alt_prefix(state: &State, key: &KeyEvent) -> bool {
 /// Like [`update`], for a frame that came after version 0.2.0.
 pub(crate) fn update_with_extension(state: &mut State, frame: ExtensionFrame) -> Vec<Effect> {
     let mut effects = extensions::handle_frame(state, frame);
+    follow_up(state, false, &mut effects);
+    effects
+}
+
+/// Like [`update`], for what a server has made of this user's token.
+pub(crate) fn update_with_verdict(
+    state: &mut State,
+    uid: &Uid,
+    verdict: TokenVerdict,
+) -> Vec<Effect> {
+    let mut effects = other_server::judged(state, uid, verdict);
     follow_up(state, false, &mut effects);
     effects
 }
@@ -341,6 +353,9 @@ fn press_in_name(state: &mut State, key: &KeyEvent, action: Option<Action>) -> V
     match (action, typed(key)) {
         (Some(Action::Send), _) => return submit_name(state),
         _ if is_taken => return submit_name(state),
+        (Some(Action::Interrupt | Action::Cancel), _) if state.offline.other_server.is_some() => {
+            return other_server::keep_waiting(state);
+        }
         (Some(Action::Interrupt | Action::Quit), _) => return vec![Effect::Quit],
         (Some(action), _) => input.apply_single_line(action),
         // No name contains a slash, so a typed slash clears the input and begins a command.

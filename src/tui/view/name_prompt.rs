@@ -35,7 +35,10 @@ pub fn draw(
     let columns = usize::from(screen.width.min(COLUMNS_MAX).saturating_sub(4));
     let layout = input.layout(columns);
     let typed = layout.rows.first().cloned().unwrap_or_default();
-    let titles = ("your name", "joins", "quits");
+    let titles = match state.offline.other_server {
+        Some(_) => ("your name", "joins", "cancels"),
+        None => ("your name", "joins", "quits"),
+    };
     let style = match is_suggestion {
         true => state.theme.chosen(),
         false => state.theme.plain(),

@@ -199,6 +199,13 @@ fn fit_words(text: &str, cells: usize) -> String {
 /// caller shows the longest text that fits.
 fn connection_text(state: &State) -> (&'static str, Vec<String>, Style) {
     let theme = state.theme;
+    if let Some(banner) = state.other_server_banner() {
+        return (
+            "○",
+            vec![banner, "not connected".to_owned()],
+            theme.warning(),
+        );
+    }
     if let (ConnectionState::Online { .. } | ConnectionState::Connecting { .. }, Some(notice)) =
         (&state.link, state.server_notice)
     {

@@ -84,7 +84,7 @@ pub(crate) fn submit_as(
         return Err(format!("{} is archived and read-only", room.title()));
     }
     let mut own = OutboxEntry {
-        uid: state.me.as_ref().map(|me| me.uid.clone()),
+        uid: state.author(),
         room: room.name.clone(),
         with: room.with.clone(),
         nonce,
@@ -105,7 +105,7 @@ pub(crate) fn submit_change_in(
     change: OutboxChange,
 ) -> Vec<Effect> {
     let mut own = OutboxEntry {
-        uid: state.me.as_ref().map(|me| me.uid.clone()),
+        uid: state.author(),
         with: state.find(&room).and_then(|room| room.with.clone()),
         room,
         nonce: state.nonces.next(state.now),

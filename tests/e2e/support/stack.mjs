@@ -12,13 +12,18 @@ export async function stage(browser, { node_args = [], rate = 0, is_restartable 
   const address = () => (is_restartable ? lasting_address() : "127.0.0.1:0");
   let [listen, web_address] = [await address(), await address()];
   let node, web;
-  /** `meanwhile` runs when the node is up, but no browser can reach it yet. */
-  const start_servers = async (meanwhile) => {
+  /**
+   * `meanwhile` runs when the node is up, but no browser can reach it yet. The second argument starts another server at the
+   * same addresses: with another data folder, secret, team name or peer.
+   */
+  const start_servers = async (meanwhile, { data = "n1", secret = space.secret, team = "", join = "" } = {}) => {
     const args = ["--name", "n1", "--listen", listen, "--peer", "127.0.0.1:0", "--rate", `${rate}`, ...node_args];
-    node = await start("chat-node", [...args, "--data", `${space.folder}/n1`, "--secret-file", space.secret], space);
+    args.push("--data", `${space.folder}/${data}`, "--secret-file", secret, ...(team ? ["--team", team] : []));
+    if (join) args.push("--join", join);
+    node = await start("chat-node", args, space);
     listen = node.ready.nodes[0].listen;
     await meanwhile?.();
-    web = await start("chat-web", ["--listen", web_address, "--node", listen, "--secret-file", space.secret], space);
+    web = await start("chat-web", ["--listen", web_address, "--node", listen, "--secret-file", secret], space);
   };
   const stop_servers = () => web.kill().then(() => node.kill());
   await start_servers();

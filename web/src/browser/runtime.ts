@@ -5,7 +5,7 @@
 import { batch } from "solid-js";
 import { createStore, produce } from "solid-js/store";
 import type { Effect, Action, Run } from "../machine/model/actionTypes";
-import { onCopyLoaded, onCopyStored } from "../machine/offline/storing";
+import { onCopyLoaded, onCopyStored, onPersistenceDecided } from "../machine/offline/storing";
 import { openRoom } from "../machine/rooms/rooms";
 import { findRoom, initialState, type State } from "../machine/model/state";
 import { onCopied, setOverlay } from "../machine/panels/ui";
@@ -18,7 +18,7 @@ import { copyText } from "./clipboard";
 import { connect, connectedBridge, lookForBridge } from "./connect";
 import { saveFilesFromOtherBridges } from "./files/fetchFile";
 import { newNonce } from "./nonce";
-import { loadCopy, storeCopy } from "./offlineStore";
+import { askForPersistence, loadCopy, storeCopy } from "./offlineStore";
 import { loadCode, saveCode } from "./savedCode";
 import * as storage from "./storage";
 import { lockTab, listOpenTabs } from "./openTabs";
@@ -43,6 +43,7 @@ export function startChat(): Chat {
   const connections = new Map<number, ServerConnection>();
   const queue: Action[] = [];
   let isDispatching = false;
+  let persistence: Promise<void> | undefined;
 
   const dispatch: Dispatch = (action) => {
     queue.push(action);
@@ -121,6 +122,7 @@ export function startChat(): Chat {
       case "save_value":
         return storage.saveValue(effect.key, effect.value);
       case "store_copy":
+        if (effect.copy) persistence ??= askForPersistence().then((on) => run(onPersistenceDecided, on));
         return storeCopy(effect.copy, (hasWorked) => run(onCopyStored, hasWorked));
       case "forget_token":
         return storage.forgetToken(effect.token);

@@ -10,7 +10,7 @@ test.each([true, false])(
   async (isMember) => {
     const browser = new TestBrowser();
     browser.node.isMember = isMember;
-    const chat = await browser.open();
+    const chat = await browser.open(isMember ? {} : { member: null });
     saveFormerUser({ name: "guest", token: "former" });
     signOutHere(chat);
     await browser.pass();

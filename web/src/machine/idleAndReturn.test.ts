@@ -1,6 +1,6 @@
 /** Tests that the page asks only when something has changed, and how it comes back after a restart. */
 import { describe, expect, test } from "vitest";
-import type { ClientFrame } from "../protocol/frames";
+import type { ClientFrame, ServerFrame } from "../protocol/frames";
 import { changeDraft } from "./messages/composer";
 import { setOverlay } from "./panels/ui";
 import { entry, newMessageFrame, only, ORIGIN, sessionFrame, wireMessage } from "./testFrames";
@@ -173,7 +173,7 @@ describe("after a restart", () => {
     client.dispatch({ type: "connection_opened", serial: client.state.connection.serial });
     const [signIn] = client.takeSent();
     expect(wait(client, 20)).toEqual([]);
-    client.receive(sessionFrame(signIn?.re));
+    client.receive({ ...sessionFrame(signIn?.re), guest: false } as ServerFrame);
     const [join, count] = client.takeSent();
     client.answer(join ? [join] : []);
     expect(wait(client, 20)).toEqual([]);
@@ -214,7 +214,7 @@ describe("after a restart", () => {
     client.random = 0.5;
     client.node.knowsExtensions = false;
     client.node.override("rooms", () => ({ type: "rooms", rooms: [] }));
-    client.receive(sessionFrame(undefined));
+    client.receive({ ...sessionFrame(undefined), guest: false } as ServerFrame);
     expect(only("unread", [...client.answer(), ...wait(client, 1)])).toEqual([]);
     expect(types(client.answer(wait(client, 1)))).toEqual(expect.arrayContaining(["unread", "rooms"]));
   });

@@ -97,11 +97,11 @@ export class PollingConnection implements ServerConnection {
       const frames =
         this.session === null && batch.at(-1)?.type === "user_join" ? [...batch, WATCH_FITNESS] : batch;
       const answer = await this.request("send", SEND_TIMEOUT_MS, JSON.stringify(frames));
-      if (!answer) {
+      if (!answer || isRefusalOfAddress(answer, batch)) {
         this.fail();
         break;
       }
-      // If the server refuses the sign-in, it answers with a single error that has no request id (`re`). The page
+      // A refused sign-in is answered by a single error, which has no request id (`re`) if it is the bridge's own. The page
       // copies the id from the sign-in frame into the error. A question for a code is a field of that error.
       const refusal = [answer["second_factor_needed"], { ...answer, re: batch.at(-1)?.re }];
       this.receive(answer["type"] === "error" ? refusal : answer["frames"]);
@@ -181,6 +181,11 @@ export class PollingConnection implements ServerConnection {
     }
     return text;
   }
+}
+
+/** A bridge that refuses the page's host or origin uses the code of a ban, but no node has seen the token. */
+function isRefusalOfAddress(answer: Record<string, unknown>, batch: ClientFrame[]): boolean {
+  return answer["code"] === "forbidden" && !("re" in answer) && batch.some((frame) => "token" in frame);
 }
 
 function batchSize(frames: ClientFrame[]): number {

@@ -1,11 +1,13 @@
 //! Decides which server may get a token. The operator of another chat could use it to impersonate the user.
 
 use chat_client::keyring::{Keyring, Server};
+use chat_client::token_verdict::TokenOwner;
 use chat_common::lock::lock;
 use chat_common::token_chat;
+use chat_protocol::server::Session;
 
 use super::token_files::TokenFile;
-use super::{SavedIdentity, Source, token_user};
+use super::{SavedIdentity, Source, decode_payload, token_user};
 use crate::cli::discovery::chats::{KnownChat, KnownChats, TokenEntry};
 
 /// Maximum tokens whose origin a program remembers. It gets a new one with each connection.
@@ -190,6 +192,37 @@ impl SavedIdentity {
             .all(|it| chats.issuer_of(&it).is_some() && !chats.0[at].tokens.contains(&it))
     }
 
+    /// Returns whether the token is that of a member who has signed in at one of these addresses.
+    pub(crate) fn is_member_at(&self, nodes: &[String]) -> bool {
+        let chats = self.chats();
+        let mut last = nodes.iter().filter_map(|it| chats.last_at(it));
+        let file = self
+            .files()
+            .into_iter()
+            .find(|it| Some(&it.token) == self.token.as_ref());
+        file.filter(|it| has_password(&it.token))
+            .is_some_and(|it| last.any(|at| chats.0[at].tokens.contains(&it.entry())))
+    }
+
+    /// Returns whether the program has become a guest where a member's sign-in is saved. The server may be empty or another
+    /// chat's, so only a person may replace that sign-in.
+    pub(crate) fn would_displace_member(&self, session: &Session) -> bool {
+        let saved = self.token.as_deref().filter(|it| has_password(it));
+        let Some(owner) = saved.and_then(TokenOwner::of) else {
+            return false;
+        };
+        let server = lock(&self.held).issuer(&session.token).cloned();
+        let is_its_place = || match server {
+            Some(server) => match self.saved_token(&server) {
+                Some(token) => has_password(&token),
+                None => self.is_member_at(&[server.address]),
+            },
+            None => true,
+        };
+        // A guest's token that goes back to 0.1.0 looks as if it had a password.
+        session.guest && (owner.is_member || owner.uid != session.uid) && is_its_place()
+    }
+
     /// Leaves out a file `NAME@ADDRESS` of an earlier version, if only that other address tells its chat.
     fn is_candidate(&self, file: &TokenFile, chats: &KnownChats) -> bool {
         !file.name.contains('@')
@@ -232,6 +265,10 @@ impl SavedIdentity {
             }
         })
     }
+}
+
+fn has_password(token: &str) -> bool {
+    decode_payload(token).is_some_and(|it| it.password > Some(0))
 }
 
 fn names_chat(token: &str) -> bool {

@@ -33,7 +33,7 @@ impl ClientHarness {
             AnyEffect::Move => Some("move"),
             AnyEffect::Tell(_) => Some("tell"),
             AnyEffect::Released(Effect::HangUp) => Some("hang up"),
-            AnyEffect::Released(_) => None,
+            AnyEffect::Released(_) | AnyEffect::TellVerdict(..) => None,
         };
         effects.filter_map(name).collect()
     }

@@ -68,6 +68,8 @@ pub struct Account {
     pub(super) has_lapsed: bool,
     /// Whether a stored ban removes the user, and not only an end date or a sign-on that has run out.
     pub(super) has_ban: bool,
+    /// The time of the newest stored removal that is in force.
+    pub(crate) removed_at: Option<Ts>,
     /// Whether the user is erased, and was banned before that.
     pub(super) was_banned_when_erased: bool,
     /// When the user's last removal was lifted; 0 if never, and while they are removed.

@@ -146,7 +146,7 @@ fn is_lapse(uid: &Uid, removal: &Decision) -> bool {
     removal.fact.changes.contains(&mark)
 }
 
-fn removals_in_force(all: &[Decision]) -> impl Iterator<Item = &Decision> {
+pub(super) fn removals_in_force(all: &[Decision]) -> impl Iterator<Item = &Decision> {
     let with = |wanted: bool| {
         all.iter().filter(
             move |it| matches!(it.change(), Change::Removed { removed, .. } if *removed == wanted),

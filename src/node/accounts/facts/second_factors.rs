@@ -42,6 +42,18 @@ pub(crate) enum KnownFactor {
     Unnamed { had_one: bool, issued_at: Ts },
 }
 
+impl KnownFactor {
+    /// Takes what a node knows, unless that is less. A node that is empty, restored or cut off may know less than the
+    /// token, and the other nodes would then sign the device out for having skipped the factor.
+    pub(crate) fn learn(&mut self, of_node: KnownFactor) {
+        match (*self, of_node) {
+            (KnownFactor::Newest { at, .. }, KnownFactor::Newest { at: there, .. })
+                if there < at => {}
+            _ => *self = of_node,
+        }
+    }
+}
+
 #[derive(Clone, Debug, PartialEq)]
 pub(crate) struct SecondFactor {
     pub salt: String,

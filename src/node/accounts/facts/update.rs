@@ -16,8 +16,7 @@ use super::erasures::Erasures;
 use super::former_users::FormerUserRecords;
 use super::history::{History, Subject};
 use super::imported_people::{ImportedPeople, undoes_claim};
-use super::lapses::has_ban;
-use super::lapses::{is_only_lapsed, was_banned_when_erased};
+use super::lapses::{has_ban, is_only_lapsed, removals_in_force, was_banned_when_erased};
 use super::personal_settings::{PersonalSettings, push_keys};
 use super::retention::Retention;
 use super::room_access::external_members::External;
@@ -151,6 +150,7 @@ impl Accounts {
             let all = history.counted(&Subject::User(uid.clone()));
             account.has_lapsed = is_only_lapsed(uid, all);
             account.has_ban = has_ban(uid, all);
+            account.removed_at = removals_in_force(all).map(|it| it.fact.ts).max();
             account.was_banned_when_erased = was_banned_when_erased(uid, all);
         }
         let external = External::new(decisions, || void_entry(uid, history));

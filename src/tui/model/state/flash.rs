@@ -105,12 +105,12 @@ pub fn is_timed(state: &State) -> bool {
 }
 
 /// Wraps the text of the bottom line into rows. That line shows the flash or, if there is no flash, the reason why the
-/// connection has closed permanently. Returns `None` if there is no text, or if it fits on one row.
+/// connection has closed permanently or another server answers. Returns `None` if there is no text, or if it fits on one row.
 pub fn rows(state: &State) -> Option<Vec<String>> {
     let text = match (&state.flash, &state.link) {
         (Some(flash), _) => flash.text.clone(),
         (None, ConnectionState::Closed { reason }) => format!("closed: {reason}"),
-        (None, _) => return None,
+        (None, _) => state.other_server_banner()?,
     };
     let (columns, rows) = state.size;
     let cells = usize::from(columns).saturating_sub(SIGN_CELLS + width(&name_before(state)));

@@ -2,8 +2,9 @@
 
 use std::collections::BTreeSet;
 
-use chat_protocol::Ts;
+use chat_client::token_verdict::TokenVerdict;
 use chat_protocol::server::{Message, MessageUpdate};
+use chat_protocol::{Ts, Uid};
 
 use super::{Me, State};
 use crate::model::offline_copy::{OfflineCopy, RoomCopy};
@@ -21,6 +22,10 @@ pub(crate) struct Offline {
     pub has_unsaved_choice: bool,
     /// The copy's user, if the client has started without a server.
     pub reader: Option<Me>,
+    /// The user whose chat the client expects at its start.
+    pub expected_user: Option<Uid>,
+    /// Set from when a server does not know the user's token, until the next session.
+    pub other_server: Option<OtherServer>,
     /// When a node last checked the copy for this client.
     pub synced_at: Option<Ts>,
     /// Whether the client is connected to a bridge that reaches no node.
@@ -30,6 +35,14 @@ pub(crate) struct Offline {
     pub is_shown: bool,
     /// When the client last looked for expired messages and changed rooms.
     pub checked_at: Option<Ts>,
+}
+
+#[derive(Clone, Debug)]
+pub(crate) struct OtherServer {
+    /// `None` once that server no longer answers.
+    pub verdict: Option<TokenVerdict>,
+    /// Whether it has answered in this round through the addresses.
+    pub has_just_answered: bool,
 }
 
 /// The synchronization within one session.
@@ -67,6 +80,24 @@ impl State {
     /// Returns the user whose mentions are highlighted, even without a session.
     pub(crate) fn reader(&self) -> Option<&Me> {
         self.me.as_ref().or(self.offline.reader.as_ref())
+    }
+
+    /// Returns the user in whose name a new message may be sent, if that is known.
+    pub(crate) fn author(&self) -> Option<Uid> {
+        let present = self.me.as_ref().map(|me| me.uid.clone());
+        present.or_else(|| self.offline.expected_user.clone())
+    }
+
+    /// Returns the banner that says which server answers in place of the user's chat, and what the user can do.
+    pub(crate) fn other_server_banner(&self) -> Option<String> {
+        let cause = self.offline.other_server.as_ref()?.verdict?.text();
+        let deleting = match self.offline.copy.stamp {
+            Some(_) => "; /offline delete deletes the offline copy",
+            None => "",
+        };
+        Some(format!(
+            "{cause}. Wait for your chat, or /signin here{deleting}"
+        ))
     }
 
     /// Returns whether requests reach a node.

@@ -1,5 +1,7 @@
 //! Tests the offline copy: how it stays current, and what the screen shows without a server.
 
+use chat_client::token_verdict::TokenVerdict;
+
 use super::*;
 use crate::model::event::TuiEvent;
 use crate::model::offline_copy::DAY_US;
@@ -130,6 +132,79 @@ fn a_lost_room_another_user_or_an_old_node_removes_the_copy() {
         cause(&mut alice);
         assert!(alice.state.offline.copy.rooms.is_empty());
     }
+}
+
+fn hear_verdict(client: &mut TestClient, verdict: TokenVerdict) {
+    let uid = crate::test_support::uid("alice");
+    crate::update::update_with_verdict(&mut client.state, &uid, verdict);
+    client.offline();
+    client.wait(10);
+}
+
+#[test]
+fn another_server_leaves_the_copy_under_a_banner_until_it_is_gone() {
+    let mut alice = restarted(&with_copy(None));
+    hear_verdict(&mut alice, TokenVerdict::UnknownAccount);
+    alice.sees("all is calm");
+    alice.sees("this server does not know your account");
+    alice.sees("/offline delete");
+    alice.offline();
+    alice.sees("all is calm");
+    alice.does_not_see("does not know your account");
+}
+
+#[test]
+fn a_failed_sign_in_at_another_server_leads_back_to_the_copy() {
+    let mut alice = restarted(&with_copy(None));
+    hear_verdict(&mut alice, TokenVerdict::OtherChat);
+    alice.submit("/signin ann");
+    alice.sees("another account deletes your offline");
+    alice.press(KeyCode::Enter);
+    let refusal = chat_protocol::Refusal::new(chat_protocol::ErrorCode::Forbidden, "no");
+    alice.client_event(chat_client::ClientEvent::NameRefused {
+        name: chat_protocol::UserName::parse("ann").unwrap(),
+        error: chat_protocol::server::ErrorFrame::new(None, refusal),
+    });
+    alice.ctrl('c');
+    let retry = Effect::Net(chat_client::Command::Retry);
+    assert_eq!(alice.take_effects().last(), Some(&retry));
+    alice.sees("all is calm");
+}
+
+#[test]
+fn a_revocation_the_command_or_another_account_takes_the_copy_off_the_screen() {
+    let causes: [fn(&mut TestClient); 3] = [
+        |alice| hear_verdict(alice, TokenVerdict::Revoked),
+        |alice| alice.submit("/offline delete"),
+        |alice| alice.online_as("bob", "n1"),
+    ];
+    for cause in causes {
+        let mut alice = restarted(&with_copy(None));
+        hear_verdict(&mut alice, TokenVerdict::OtherChat);
+        cause(&mut alice);
+        assert!(alice.state.offline.copy.rooms.is_empty());
+        alice.does_not_see("all is calm");
+    }
+}
+
+#[test]
+fn another_account_at_another_server_sees_no_message_that_was_loaded_before() {
+    let mut alice = with_copy(None);
+    hear_verdict(&mut alice, TokenVerdict::OtherChat);
+    alice.sees("all is calm");
+    alice.online_as("bob", "n1");
+    alice.does_not_see("all is calm");
+}
+
+#[test]
+fn a_message_written_before_the_first_session_is_not_sent_as_another_account() {
+    let mut alice = restarted(&with_copy(None));
+    alice.state.offline.expected_user = Some(crate::test_support::uid("alice"));
+    hear_verdict(&mut alice, TokenVerdict::OtherChat);
+    alice.submit("db1 is down");
+    alice.online_as("bob", "n1");
+    assert_eq!(alice.sent_writes(), []);
+    assert!(alice.state.unsent[0].failed.is_some());
 }
 
 #[test]

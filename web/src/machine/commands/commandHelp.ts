@@ -57,7 +57,7 @@ export const COMMAND_GROUPS: { title: string; commands: CommandHelp[] }[] = [
       ["delete", "[NAME]", "delete your last message, or a person's"],
       ["save", "", "save the newest message for later, or remove it from Saved"],
       ["remind", "WHEN", "save the newest message with a reminder: 30m, 2h, 3d, tomorrow or 14:00"],
-      ["offline", "[on|off]", "store messages on this device for an outage, or delete them"],
+      ["offline", "[on|off|delete]", "store messages on this device for an outage, or delete them"],
       ["replies", "[fold|show]", "show replies only in their threads, or in the room too"],
       ["forward", "ROOM", "forward the newest message with its files to a room, or to @NAME"],
       ["pin", "", "pin the newest message"],

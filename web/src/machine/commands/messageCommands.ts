@@ -15,7 +15,7 @@ import {
 } from "../model/state";
 import { isSentMessage } from "../model/timeline";
 import type { UpdateContext } from "../model/updateContext";
-import { describeStoring, setCopyWanted } from "../offline/storing";
+import { deleteCopy, describeStoring, setCopyWanted } from "../offline/storing";
 import { markAsUnread } from "../rooms/catchingUp";
 import { openMessageLink } from "../rooms/jump";
 import { isFolded } from "../threads/folding";
@@ -173,7 +173,11 @@ export function openLink(context: UpdateContext, room: Room, argument: string): 
 }
 
 export function offline(context: UpdateContext, _room: Room, argument: string): ComposerNote {
-  if (!["on", "off", ""].includes(argument)) return warningNote("Type /offline on or /offline off.");
+  if (argument === "delete") {
+    deleteCopy(context);
+    return infoNote("The offline copy is deleted. /offline off also stops new ones.");
+  }
+  if (!["on", "off", ""].includes(argument)) return warningNote("Type /offline on, off or delete.");
   if (argument !== "") setCopyWanted(context, argument === "on");
   return infoNote(describeStoring(context.state));
 }

@@ -17,6 +17,12 @@ export type ConnectionState = "online" | "polling" | "cut_off" | "not_saving" | 
  */
 export type ConnectionPhase = "idle" | "opening" | "signing_in" | "up" | "waiting" | "ended";
 
+/** Why the server at the chat's address gives no session, although it has not revoked the token. */
+export type Obstacle =
+  | { kind: "other_chat" | "unknown_account" }
+  | { kind: "not_ready"; message: string }
+  | { kind: "error_page"; status: number };
+
 export interface Connection {
   phase: ConnectionPhase;
   transport: Transport;
@@ -86,6 +92,8 @@ export interface Connection {
   isSecure: boolean;
   /** Whether the chat is closed: people can sign in only with a password or an invitation, and not with just a name. */
   isChatClosed: boolean;
+  /** What the last attempt has met. */
+  obstacle: Obstacle | null;
   /** In the phase `ended`: the reason why the page must not reconnect. */
   endReason: string;
 }
@@ -117,6 +125,7 @@ export function initialConnection(): Connection {
     hasNetwork: true,
     isSecure: false,
     isChatClosed: false,
+    obstacle: null,
     endReason: "",
   };
 }

@@ -34,6 +34,8 @@ export interface Offline {
   isAllowed: boolean;
   /** Whether the browser has failed to store it, because its storage is full or blocked. */
   hasFailed: boolean;
+  /** Whether the browser has declined to keep it when the disk runs short. */
+  isEvictable: boolean;
   /** Whether the page has been without a node for long enough to show the copy. */
   isShown: boolean;
   /** When the copy was last known to be current, in milliseconds; 0 without a copy. */

@@ -249,6 +249,8 @@ export interface State {
    * user's rooms, drafts and unsent messages, which the page must not show to anybody else.
    */
   formerUid: string | null;
+  /** The sign-in that the server does not know, while the user tries another one. The browser's storage still has it. */
+  keptSignIn: Pick<State, "me" | "name" | "token"> | null;
   /**
    * Whether the page must get the user's direct conversations from the server, because this browser has not saved them.
    */
@@ -384,6 +386,7 @@ export function initialState(): State {
     password: null,
     oneTimeCode: null,
     formerUid: null,
+    keptSignIn: null,
     needsConversations: false,
     hasRoomList: false,
     signInForm: newSignInForm(""),
@@ -422,6 +425,7 @@ export function initialState(): State {
       isWanted: true,
       isAllowed: false,
       hasFailed: false,
+      isEvictable: false,
       isShown: false,
       contactAt: 0,
     },

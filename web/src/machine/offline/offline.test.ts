@@ -98,6 +98,7 @@ test("retention applies without a connection", () => {
 test("an older node, which cannot check the copy, ends it", () => {
   const client = restarted(lobby(), 1);
   client.loseConnection();
+  client.node.isMember = true;
   client.node.knowsExtensions = false;
   client.connect("join", "rooms");
   expect([stored(client), client.texts()]).toEqual([null, []]);

@@ -9,9 +9,10 @@ const STORE_CHANGES_EVERY_MS = 5000;
 /** Without changes, only the time of the last contact is stored. */
 const STORE_CONTACT_EVERY_MS = 60_000;
 
-/** Deletes the copy when its user is signed out or banned, whichever way that has happened. */
+/** Deletes the copy when its user is signed out or banned, or another user has signed in. */
 export function followCopyOwner(context: UpdateContext): void {
-  const { offline, token, me, connection } = context.state;
+  const { offline, connection, keptSignIn } = context.state;
+  const { token, me } = keptSignIn ?? context.state;
   const uid = token === null || connection.phase === "ended" ? null : (me?.uid ?? null);
   if (offline.copy.uid === uid) return;
   if (offline.copy.uid !== null) {
@@ -30,6 +31,15 @@ export function discardCopy(context: UpdateContext): void {
   offline.contactAt = 0;
   offline.isAllowed = false;
   for (const room of rooms) if (room.isCopy) unloadRoom(context, room);
+}
+
+/** Deletes the copy at the user's request. The next session loads a new one. */
+export function deleteCopy(context: UpdateContext): void {
+  const { state } = context;
+  // Another tab may have stored it.
+  state.offline.isAllowed = true;
+  discardCopy(context);
+  if (!hasNode(state)) for (const room of state.rooms) unloadRoom(context, room);
 }
 
 export function onCopyLoaded(context: UpdateContext, stored: StoredCopy): void {
@@ -88,6 +98,10 @@ export function onCopyStored({ state }: UpdateContext, hasWorked: boolean): void
   state.offline.hasFailed = !hasWorked;
 }
 
+export function onPersistenceDecided({ state }: UpdateContext, isGranted: boolean): void {
+  state.offline.isEvictable = !isGranted;
+}
+
 export function setCopyWanted(context: UpdateContext, on: boolean): void {
   context.state.offline.isWanted = on;
   context.addEffect({ type: "save_value", key: "offline", value: on ? null : "off" });
@@ -104,5 +118,9 @@ export function describeStoring({ offline, isMember }: State): string {
   if (!offline.isAllowed) return "The owner has turned offline copies off for the team.";
   if (offline.hasFailed)
     return "The offline copy cannot be stored, because the browser's storage is full or blocked.";
-  return "This device stores pinned, saved and recent messages, so that you can read them during an outage.";
+  const stores =
+    "This device stores pinned, saved and recent messages, so that you can read them during an outage.";
+  return offline.isEvictable
+    ? `${stores} The browser may delete them when space is short; installing the web app usually prevents that.`
+    : stores;
 }

@@ -138,6 +138,7 @@ export function onConnectionLost(context: UpdateContext): void {
   const { connection, name, token } = context.state;
   if (connection.phase === "idle" || connection.phase === "ended" || connection.phase === "waiting") return;
   const previousPhase = connection.phase;
+  if (!connection.hasReceived && connection.obstacle?.kind !== "error_page") connection.obstacle = null;
   resetConnection(context);
   if (name === null && token === null) {
     connection.phase = "idle";

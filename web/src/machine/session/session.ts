@@ -8,6 +8,7 @@ import { forgetThreads } from "../messages/threadUpdates";
 import { openMessageLink } from "../rooms/jump";
 import { followRename } from "../rooms/renames";
 import { requestFirstCounts } from "../rooms/unreadCounts";
+import { leaveOtherServer } from "./otherServer";
 import { requestDirectory } from "./directory";
 import { joinCurrentRoom, joinOtherRooms, openRoom } from "../rooms/rooms";
 import { ALL_ROOMS, initialState, newSignInForm, type State } from "../model/state";
@@ -80,6 +81,7 @@ export function onCodeNeeded({ state }: UpdateContext, { setup }: Frame<"second_
 
 export function onSession(context: UpdateContext, frame: Frame<"session">, isSignInResponse: boolean): void {
   const state = context.state;
+  if (leaveOtherServer(context, frame)) return;
   if (isSignInResponse && state.token !== null && state.name !== null && state.name !== frame.user) {
     showNewName(context, state.name, frame.user);
   }
@@ -94,6 +96,8 @@ export function onSession(context: UpdateContext, frame: Frame<"session">, isSig
   state.password = null;
   state.oneTimeCode = null;
   state.formerUid = null;
+  state.keptSignIn = null;
+  state.connection.obstacle = null;
   state.connection.node = frame.node;
   context.addEffect({ type: "save_value", key: "name", value: frame.user });
   context.addEffect({ type: "save_value", key: "uid", value: frame.uid });
@@ -156,9 +160,13 @@ export function onSessionRefused(
   const state = context.state;
   const { signInForm: form, password } = state;
   const name = state.name ?? form.name;
+  // Another tab has saved a new token meanwhile, so this tab signs in with that one.
+  if (error.code === "bad_token" && refusedToken !== null && state.token !== refusedToken)
+    return sendSignIn(context);
+  if (refusedToken !== null && leaveOtherServer(context, error)) return;
+  state.connection.obstacle =
+    error.code === "unavailable" ? { kind: "not_ready", message: error.message } : null;
   if (error.code === "bad_token" && refusedToken !== null) {
-    // Another tab has saved a new token meanwhile, so this tab signs in with that one.
-    if (state.token !== refusedToken) return sendSignIn(context);
     // Deletes the saved token only if the user is a member. A guest's token may become valid again: the server refuses
     // it while the chat is closed to guests, and accepts it once the chat reopens.
     if (state.isMember) context.addEffect({ type: "forget_token", token: refusedToken });
@@ -170,7 +178,7 @@ export function onSessionRefused(
   }
   if (error.code === "forbidden" && refusedToken !== null) return endConnection(context, error.message);
   const passesByItself = ["unavailable", "internal", "too_many_connections"].includes(error.code);
-  if (passesByItself || (error.code === "rate_limited" && password === null)) {
+  if (passesByItself || refusedToken !== null || (error.code === "rate_limited" && password === null)) {
     form.problem = state.me === null ? error.message : null;
     dropConnection(context);
     return;
@@ -235,7 +243,7 @@ function endUser(context: UpdateContext, member: string | null): void {
   state.name = null;
   if (state.overlay.kind !== "code") state.overlay = { kind: "none" };
   state.drawer = "none";
-  context.addEffect({ type: "save_value", key: "member", value: member });
+  if (state.keptSignIn === null) context.addEffect({ type: "save_value", key: "member", value: member });
 }
 
 /** Returns whether the page still holds the rooms and drafts of a user other than `uid`. */
@@ -275,6 +283,7 @@ export function resetUser(state: State): void {
     rank: undefined,
     undoShown: null,
     formerUid: null,
+    keptSignIn: null,
     rooms: [],
     current: "",
     roomStates: initial.roomStates,

@@ -87,7 +87,7 @@ function onSignedIn(
 }
 
 function onSignedOut(context: UpdateContext): void {
-  if (context.state.me === null) return;
+  if (context.state.me === null && context.state.keptSignIn === null) return;
   if (context.state.connection.phase === "up") context.send({ type: "quit" });
   endConnection(context, "");
   resetUser(context.state);

@@ -1,6 +1,7 @@
 /** The sign-in page. It asks for a name. If the name belongs to a member, it also asks for the password. */
 import { createEffect, onMount, Show, type JSX } from "solid-js";
 import { changeName, chooseAnotherName, chooseName, leaveCodeQuestion } from "../../machine/session/session";
+import { returnToKeptSignIn } from "../../machine/session/otherServer";
 import { setOverlay } from "../../machine/panels/ui";
 import { sanitizeText } from "../../text/sanitize";
 import { ConnectionStatus } from "../status/ConnectionStatus";
@@ -29,6 +30,15 @@ export function SignInPage(): JSX.Element {
         <h1 class="remote text-2xl font-semibold tracking-tight">Welcome to {state.teamName ?? "chat"}</h1>
         <Show when={state.overlay.kind === "code"} fallback={<WaysIn />}>
           <CodeForm />
+        </Show>
+        <Show when={state.keptSignIn}>
+          <p class="mt-6 text-sm text-warn">
+            Signing in as another account deletes your offline copy, drafts and unsent messages from this
+            browser.
+          </p>
+          <button type="button" class="mt-1 text-sm underline" onClick={() => run(returnToKeptSignIn)}>
+            Keep waiting for my chat
+          </button>
         </Show>
       </div>
     </main>

@@ -17,7 +17,8 @@ pub(in crate::dispatch) fn issue_token(
     user: &UserRecord,
     sign_in: DeviceSignIn,
 ) -> String {
-    tokens.sign(user, shared.now(), sign_in, known(shared, &user.uid))
+    let rank = shared.accounts.look(|it| it.rank(&user.uid));
+    tokens.sign(user, shared.now(), sign_in, known(shared, &user.uid), rank)
 }
 
 /// Returns the user of a token whose device is still signed in.

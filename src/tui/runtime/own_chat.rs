@@ -1,0 +1,62 @@
+//! Keeps the saved sign-in and the offline copy from a server that answers in place of the user's chat.
+
+use chat_client::extensions::AnyCommand;
+use chat_client::token_verdict::{TokenOwner, TokenVerdict};
+use chat_client::{ClientEvent, HandleExt};
+use chat_protocol::Uid;
+
+use super::confinement::session_of;
+use super::{KeyEvent, Runtime};
+use crate::model::offline_copy::OfflineCopy;
+use crate::update;
+
+impl Runtime {
+    /// Call this after loading the offline copy, and before the network client starts.
+    pub(super) fn wait_for_own_chat(&mut self, is_expected: bool) {
+        // The operator has to see the statistics of an empty node too.
+        if self.config.monitor {
+            return;
+        }
+        let mut user = self.config.token.as_deref().and_then(TokenOwner::of);
+        let stamp = self.state.offline.copy.stamp.as_ref();
+        // Only a member's copy is stored.
+        let has_copy = stamp
+            .zip(user.as_ref())
+            .is_some_and(|(a, b)| a.uid == b.uid);
+        user = user.filter(|_| is_expected || has_copy);
+        if let Some(user) = &mut user {
+            user.is_member |= has_copy;
+            self.state.offline.expected_user = Some(user.uid.clone());
+        }
+        // The command queue of a client that has not started has room.
+        let _ = self.client.command_any(AnyCommand::WaitForOwnChat(user));
+    }
+
+    pub(super) fn handle_verdict(&mut self, uid: &Uid, verdict: TokenVerdict) {
+        if verdict != TokenVerdict::Revoked {
+            let name = &self.config.name;
+            self.state.refused_name.get_or_insert_with(|| name.clone());
+        }
+        let effects = update::update_with_verdict(&mut self.state, uid, verdict);
+        self.run_effects(effects);
+    }
+
+    /// Saves the token of a new session, and says whom the SSH key stands for.
+    pub(super) fn save_sign_in(&mut self, event: &ClientEvent) {
+        if let Some(session) = session_of(event) {
+            let kept = (self.config.keep_session)(session);
+            self.report_save_error("the session's token", kept);
+            let has_copy = self.state.offline.copy.stamp.is_some();
+            if self.config.monitor && session.guest && has_copy {
+                // The monitor watches another server, so the member's file stays as it is.
+                (self.offline_file, self.state.offline.copy) = (None, OfflineCopy::default());
+            }
+        }
+        match KeyEvent::of(event) {
+            // A failed sign-in at another server says nothing about the key's token.
+            Some(KeyEvent::Refused(_)) if self.state.offline.other_server.is_some() => {}
+            Some(event) => self.tell_of_key(event),
+            None => {}
+        }
+    }
+}
