@@ -21,6 +21,7 @@ use std::pin::Pin;
 use std::process::ExitCode;
 
 use chat_client::bridge_stream;
+use chat_common::output;
 use clap::CommandFactory;
 
 use self::admin::{backup, files, import, machine};
@@ -36,7 +37,7 @@ use self::programs::{node, tui, up, web};
 use self::scripts::files::get;
 use self::scripts::{export, send, status, tail};
 use self::settings::bundle::SettingsSource;
-use self::settings::config_layers::ConfigLayers;
+use self::settings::config_layers::{ConfigLayers, with_default_command};
 pub use crate::deprecated_aliases::cli::*;
 
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
@@ -109,14 +110,19 @@ pub fn run(program: Program) -> ExitCode {
     if ssh_session::is_called(&arguments) {
         return ssh_session::run();
     }
-    match trust_encrypted_networks().and_then(|()| run_program(program, arguments)) {
+    let code = match trust_encrypted_networks().and_then(|()| run_program(program, arguments)) {
         Ok(()) => ExitCode::SUCCESS,
         Err(stop) => stop.report(program.name()),
-    }
+    };
+    output::flush();
+    code
 }
 
 fn run_program(program: Program, arguments: Vec<OsString>) -> Result<(), ExitError> {
     let layers = program.layers();
+    if is_server(program, &arguments) {
+        output::never_block();
+    }
     match program {
         Program::Chat => match routing::route(arguments)? {
             Route::Tree(noun, options) => commands::run(*noun, options),
@@ -163,6 +169,15 @@ fn run_program(program: Program, arguments: Vec<OsString>) -> Result<(), ExitErr
                 tui::run(&tui, images, ticket, message, save_as),
             )
         }
+    }
+}
+
+fn is_server(program: Program, arguments: &[OsString]) -> bool {
+    let command = with_default_command(arguments.to_vec()).into_iter().nth(1);
+    match program {
+        Program::Chat => command.is_some_and(|it| it == "up"),
+        Program::Node | Program::Web => true,
+        Program::Tui => false,
     }
 }
 

@@ -11,6 +11,7 @@ pub mod listen;
 pub mod lock;
 pub mod nearest_word;
 pub mod outbound;
+pub mod output;
 pub mod private_file;
 pub mod resolver;
 pub mod socket_path;

@@ -4,9 +4,9 @@ use std::sync::atomic::{AtomicBool, Ordering};
 use std::sync::{Arc, Mutex, OnceLock};
 use std::time::Duration;
 
-use chat_common::crashes;
 use chat_common::host::host_name;
 use chat_common::lock::lock;
+use chat_common::{crashes, output};
 use chat_gateway::Certificate;
 use chat_gateway::switchboard;
 use chat_protocol::bridge::asks::Ask;
@@ -135,6 +135,7 @@ fn report(app: &App) -> Option<BridgeReport> {
     let mut alarms = app.tls.as_ref().map(certificate_alarms).unwrap_or_default();
     alarms.extend(app.signon.as_ref().and_then(|signon| signon.alarm()));
     alarms.extend(crashes::alarm());
+    alarms.extend(output::alarm());
     alarms.extend(app.proxy_warnings.alarm());
     alarms.extend_from_slice(&lock(&app.cluster.lasting_alarms));
     let tls = app.tls.as_ref().filter(|tls| has_certificate(tls));

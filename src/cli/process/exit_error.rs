@@ -2,6 +2,7 @@
 
 use std::process::ExitCode;
 
+use chat_common::output::Stream;
 use chat_protocol::text::clean;
 
 /// The reason why a program ends early.
@@ -64,6 +65,5 @@ pub(crate) fn print_output(text: &str) -> Result<bool, ExitError> {
 /// Prints one line on standard error. Removes control characters, because texts from other people in the line could
 /// otherwise change what the terminal shows. Ignores errors, because standard error may be closed.
 pub fn print_notice(program: &str, line: &str) {
-    use std::io::Write;
-    let _ = writeln!(std::io::stderr(), "{program}: {}", clean(line, false));
+    Stream::Stderr.print(&format!("{program}: {}\n", clean(line, false)));
 }

@@ -2,6 +2,7 @@
 
 use std::io::{self, Write};
 
+use chat_common::output::Stream;
 use chat_protocol::text::clean;
 use tracing_subscriber::EnvFilter;
 
@@ -36,7 +37,7 @@ impl Write for CleanStderr {
     /// would report them on standard error, and would panic if standard error is closed.
     fn write(&mut self, entry: &[u8]) -> io::Result<usize> {
         let text = String::from_utf8_lossy(entry);
-        let _ = writeln!(io::stderr(), "{}", clean(text.trim_end(), false));
+        Stream::Stderr.print(&format!("{}\n", clean(text.trim_end(), false)));
         Ok(entry.len())
     }
 

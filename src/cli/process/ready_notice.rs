@@ -6,6 +6,7 @@ use std::io::{self, Write};
 use std::net::SocketAddr;
 use std::os::fd::FromRawFd;
 
+use chat_common::output::{self, Stream};
 use chat_protocol::bridge::entrances::EntranceKind;
 use nix::fcntl::{FcntlArg, fcntl};
 use serde::Serialize;
@@ -82,14 +83,15 @@ impl ReadyNotifier {
     /// # Errors
     /// When the write fails. A reader that has closed its end is no error.
     pub(crate) fn notify(self, serving: &ServingInfo) -> Result<(), ExitError> {
+        // The parent may expect that all which the start has printed is there.
+        output::flush();
         service_notice::ready(serving);
-        let mut line = serde_json::to_vec(serving).map_err(failure)?;
-        line.push(b'\n');
+        let line = serde_json::to_string(serving).map_err(failure)? + "\n";
         let written = match self {
             ReadyNotifier::Disabled => Ok(()),
-            ReadyNotifier::Stdout => io::stdout().write_all(&line),
-            ReadyNotifier::Stderr => io::stderr().write_all(&line),
-            ReadyNotifier::File(mut file) => file.write_all(&line),
+            ReadyNotifier::Stdout => Stream::Stdout.write(&line),
+            ReadyNotifier::Stderr => Stream::Stderr.write(&line),
+            ReadyNotifier::File(mut file) => file.write_all(line.as_bytes()),
         };
         match written {
             Err(error) if error.kind() != io::ErrorKind::BrokenPipe => Err(usage_error(format!(

@@ -24,6 +24,7 @@ pub(crate) fn stop_signal() -> Result<CancellationToken, ExitError> {
                 _ = terminate.recv() => {}
             }
             if heard.is_cancelled() {
+                chat_common::output::flush();
                 std::process::exit(EXIT_INTERRUPTED);
             }
             service_notice::stopping();

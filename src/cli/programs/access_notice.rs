@@ -1,10 +1,10 @@
 //! What a starting program says about who gets in: a warning if the chat is open to other machines, and the owner's link.
 
-use std::io::Write;
 use std::net::SocketAddr;
 use std::time::Duration;
 
 use chat_client::query::{self, QUERY_TIMEOUT};
+use chat_common::output::Stream;
 use chat_node::accounts::facts::Accounts;
 use chat_node::{AccountsExt, Shared, SharedTeam, dispatch};
 use chat_protocol::accounts::{TicketCode, TicketInfo};
@@ -100,8 +100,7 @@ pub(super) async fn at_node(node: &Shared, team: Option<&str>) {
     };
     let _ = timeout(PUBLIC_URL_WAIT, has_address).await;
     let text = of_team(node, team, None).await;
-    // Ignores errors, because standard output may be closed.
-    let _ = std::io::stdout().write_all(text.as_bytes());
+    Stream::Stdout.print(&text);
 }
 
 /// Warns for a `chat-web` that other machines can reach, once one of its nodes serves.

@@ -13,15 +13,13 @@ pub(super) mod tui_state;
 pub(super) mod up;
 pub(super) mod web;
 
-use std::io::Write;
+use chat_common::output::Stream;
 
 /// Keeps people from judging the chat's speed by `cargo run`, or serving a team with that build.
 fn warn_if_unoptimised() {
     if cfg!(debug_assertions) {
-        // Ignores errors, because standard error may be closed.
-        let _ = writeln!(
-            std::io::stderr(),
-            "This build is unoptimised: fine for a trial, but for a team use ./package or cargo run --release."
+        Stream::Stderr.print(
+            "This build is unoptimised: fine for a trial, but for a team use ./package or cargo run --release.\n",
         );
     }
 }

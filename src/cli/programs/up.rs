@@ -1,7 +1,6 @@
 //! `chat up`: runs nodes and a web bridge in one process, and prints how to connect.
 
-use std::io::Write as _;
-
+use chat_common::output::Stream;
 use chat_node::{Features, SharedTeam};
 
 use super::bridge_setup::{BridgeSetup, entrance_addresses};
@@ -89,8 +88,7 @@ pub(crate) async fn run(
     let access = started.access(newer.up_team.team.as_deref());
     let access = stop.run_until_cancelled(access).await.unwrap_or_default();
     let text = started.connection_guide() + &access + &started.forgotten_https();
-    // Ignores errors, because standard output may be closed.
-    let _ = std::io::stdout().write_all(text.as_bytes());
+    Stream::Stdout.print(&text);
     ready.notify(&ServingInfo {
         program: "chat",
         nodes: node::serving_nodes(&nodes),

@@ -4,9 +4,9 @@ use std::collections::BTreeMap;
 use std::sync::{Arc, LazyLock};
 use std::time::Duration;
 
-use chat_common::crashes;
 use chat_common::host::{clock_id, host_name};
 use chat_common::lock::lock;
+use chat_common::{crashes, output};
 use chat_protocol::Ts;
 use chat_protocol::extra_figures::ExtraFigures;
 use chat_protocol::health::{
@@ -60,6 +60,7 @@ impl Shared {
         alarms.extend(self.notifier.rejected_pages.alarms());
         alarms.extend(self.health.job_alarms());
         alarms.extend(crashes::alarm());
+        alarms.extend(output::alarm());
         if let Some(damage) = self.store.damage_alarm() {
             alarms.push(Alarm::new(AlarmKind::LogDamaged, damage));
         } else {

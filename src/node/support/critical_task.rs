@@ -11,6 +11,7 @@ use futures_util::FutureExt;
 pub async fn run_or_abort(what: &str, work: impl Future<Output = ()>) {
     if AssertUnwindSafe(work).catch_unwind().await.is_err() {
         tracing::error!("{what} has failed: the node stops");
+        chat_common::output::flush();
         process::abort()
     }
 }

@@ -96,6 +96,7 @@ pub enum AlarmKind {
     BusyProcessor,
     Throttling,
     InternalErrors,
+    OutputBlocked,
     SingleBridge,
     NoLandlock,
     /// A kind of a later version, or a sentence of an engine that is not built in.
@@ -242,6 +243,7 @@ impl AlarmKind {
             K::BusyProcessor => "processor busy",
             K::Throttling => "rate limit reached",
             K::InternalErrors => "internal errors",
+            K::OutputBlocked => "log output blocked",
             K::SingleBridge => "only one bridge",
             K::NoLandlock => "SSH sessions not confined",
             K::Other => "other alarm",
@@ -259,6 +261,7 @@ impl AlarmKind {
             | K::PeerBehind
             | K::BusyProcessor
             | K::Throttling
+            | K::OutputBlocked
             | K::InternalErrors => AlarmLevel::Warning,
             _ => AlarmLevel::Alarm,
         }
@@ -294,6 +297,13 @@ impl AlarmKind {
             K::Isolated | K::RetentionPaused => {
                 "chat doctor     # on that machine, finds the cause\n\
                  only if a node is gone for good: chat machine forget NAME"
+            }
+            K::SmallPackets => {
+                "ping -M do -s 1472 HOST     # on that machine, tries a packet of 1,500 bytes\n\
+                 lower the MTU on both machines, or fix the tunnel or the firewall between them"
+            }
+            K::OutputBlocked => {
+                "restart what reads the output, such as journald or the container's log driver"
             }
             K::NodeDown | K::NoLink => "chat doctor     # on that machine, finds the cause",
             K::NatsRefuses | K::NatsUnreachable | K::NoSecondCopy | K::OneEngineOnly => {
