@@ -12,6 +12,7 @@ pub mod lock;
 pub mod nearest_word;
 pub mod outbound;
 pub mod output;
+pub mod packet_size;
 pub mod private_file;
 pub mod resolver;
 pub mod socket_path;

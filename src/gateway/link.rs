@@ -2,13 +2,14 @@
 //! frames of all browsers, and fails over to another node when the linked node is lost or unfit.
 //!
 //! A killed node resets the connection, which the web bridge notices at once. A silent node counts as lost after five
-//! seconds.
+//! seconds. A new connection counts only after a large packet has passed in each direction.
 
 use std::collections::BTreeSet;
 use std::io;
 use std::time::{Duration, Instant};
 
 use chat_common::dial;
+use chat_common::packet_size::probe_bytes;
 use chat_common::starttls::{self, cluster_fingerprint};
 use chat_protocol::BridgeReadyExt;
 use chat_protocol::accounts::Access;
@@ -16,7 +17,7 @@ use chat_protocol::bridge::NO_NODE_FRAME;
 use chat_protocol::bridge::handshake::{ACCESS_MARK, ROOMS_MARK, TLS_MARK};
 use chat_protocol::bridge::{
     Auth, BridgeHello, BridgeReady, Challenge, LINK_LINE_BYTES_MAX, LINK_PING_EVERY_MS,
-    LINK_SILENCE_MAX_MS, LinkNonce,
+    LINK_SILENCE_MAX_MS, LinkNonce, ToNode,
 };
 use chat_protocol::cluster_secret::Secret;
 use chat_protocol::requests::answer_too_long;
@@ -62,6 +63,8 @@ enum OpenError {
     Refused,
     #[error("does not speak this bridge's protocol")]
     NotANode,
+    #[error("answers, but only small packets pass; check the network's MTU")]
+    SmallPackets,
 }
 
 /// The two halves of a connection, with or without TLS.
@@ -77,6 +80,7 @@ struct OpenLink {
     announcements: Announcements,
     /// The questions that the node answers.
     asks: Vec<String>,
+    probe_bytes: usize,
 }
 
 /// Keeps the bridge linked to a node. Never returns.
@@ -198,7 +202,7 @@ async fn node_for_asks(
         let mut others = gateway.nodes.all();
         others.retain(|address| address != linked_address);
         for address in others {
-            let Ok(Ok(open)) = timeout(OPEN_TIMEOUT, open(gateway, &address, secret)).await else {
+            let Ok(open) = open(gateway, &address, secret).await else {
                 continue;
             };
             if open.asks.iter().any(|known| known == ask) {
@@ -226,10 +230,7 @@ async fn first_reachable(
 ) -> Result<(String, OpenLink), OpenError> {
     let mut worst = OpenError::TimedOut;
     for address in addresses {
-        match timeout(OPEN_TIMEOUT, open(gateway, address, secret))
-            .await
-            .unwrap_or(Err(OpenError::TimedOut))
-        {
+        match open(gateway, address, secret).await {
             Ok(open) => return Ok((address.clone(), open)),
             Err(error) => {
                 tracing::debug!(address, "a node {error}");
@@ -266,11 +267,43 @@ fn report_down(switchboard: &Switchboard, error: &OpenError, told: &mut Option<L
 }
 
 async fn open(gateway: &Gateway, address: &str, secret: &Secret) -> Result<OpenLink, OpenError> {
+    let opening = timeout(OPEN_TIMEOUT, shake_hands(gateway, address, secret));
+    let mut link = opening.await.unwrap_or(Err(OpenError::TimedOut))?;
+    let probing = timeout(Duration::from_millis(LINK_SILENCE_MAX_MS), probe(&mut link));
+    let Ok(probed) = probing.await else {
+        tracing::warn!(address, "a node {}", OpenError::SmallPackets);
+        return Err(OpenError::SmallPackets);
+    };
+    probed?;
+    Ok(link)
+}
+
+/// Sends enough pings to fill a packet. A node of any version answers them together, and so fills one too. It sends
+/// nothing else, because the link has no session yet.
+async fn probe(link: &mut OpenLink) -> io::Result<()> {
+    let (mut pings, mut count) = (Vec::new(), 0);
+    while pings.len() < link.probe_bytes {
+        ToNode::Ping { number: u32::MAX }.write(&mut pings);
+        count += 1;
+    }
+    write_all(&mut link.writer, &pings).await?;
+    for _ in 0..count {
+        read_handshake_line(&mut link.reader).await?;
+    }
+    Ok(())
+}
+
+async fn shake_hands(
+    gateway: &Gateway,
+    address: &str,
+    secret: &Secret,
+) -> Result<OpenLink, OpenError> {
     let NodeConnection {
         mut reader,
         mut writer,
         is_private,
         is_closed,
+        probe_bytes,
     } = connect(address, secret).await?;
     let mut random = [0; 16];
     getrandom::fill(&mut random).map_err(io::Error::other)?;
@@ -299,6 +332,7 @@ async fn open(gateway: &Gateway, address: &str, secret: &Secret) -> Result<OpenL
             Vec::new()
         },
         node: ready.node,
+        probe_bytes,
         terms: LinkTerms {
             has_stats: ready.figures,
             accepts_secure: ready.secure && is_private,
@@ -315,13 +349,14 @@ struct NodeConnection {
     is_private: bool,
     /// Whether the chat is closed, so that no new guests can join.
     is_closed: bool,
+    probe_bytes: usize,
 }
 
 /// Connects to a node, and upgrades to TLS if the node offers it and is on another machine.
 async fn connect(address: &str, secret: &Secret) -> Result<NodeConnection, OpenError> {
     let mut stream = dial::connect(address).await?;
     stream.set_nodelay(true)?;
-    let is_local = starttls::is_local(&stream);
+    let (is_local, probe_bytes) = (starttls::is_local(&stream), probe_bytes(&stream));
     let greeting = parse_greeting(&starttls::read_greeting(&mut stream).await?)?;
     if is_local || greeting.tls.is_none() {
         let (reader, writer) = stream.into_split();
@@ -330,6 +365,7 @@ async fn connect(address: &str, secret: &Secret) -> Result<NodeConnection, OpenE
             writer: Box::new(writer),
             is_private: is_local,
             is_closed: greeting.access == Access::Closed,
+            probe_bytes,
         });
     }
     let (stream, shown) = starttls::secure(stream).await?;
@@ -344,6 +380,7 @@ async fn connect(address: &str, secret: &Secret) -> Result<NodeConnection, OpenE
         writer: Box::new(writer),
         is_private: true,
         is_closed: greeting.access == Access::Closed,
+        probe_bytes,
     })
 }
 

@@ -9,6 +9,9 @@ use crate::Ts;
 /// Maximum characters of an alarm's text, which may quote another service.
 const TEXT_CHARS_MAX: usize = 500;
 
+const SMALL_PACKETS_FIX: &str = "ping -M do -s 1472 HOST     # on that machine, tries a packet of 1,500 bytes\n\
+    lower the MTU on both machines, or fix the tunnel or the firewall between them";
+
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 #[cfg_attr(test, derive(ts_rs::TS))]
 pub struct Alarm {
@@ -47,6 +50,7 @@ pub enum AlarmLevel {
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Serialize, Deserialize)]
 #[serde(rename_all = "snake_case")]
 pub enum AlarmKind {
+    SmallPackets,
     Isolated,
     NodeDown,
     BridgeDown,
@@ -201,6 +205,7 @@ impl AlarmKind {
     pub fn title(self) -> &'static str {
         use AlarmKind as K;
         match self {
+            K::SmallPackets => "large packets lost (MTU)",
             K::Isolated => "node cut off",
             K::StoreStalled => "disk stalled",
             K::JobCrashed => "background job crashed",
@@ -298,13 +303,8 @@ impl AlarmKind {
                 "chat doctor     # on that machine, finds the cause\n\
                  only if a node is gone for good: chat machine forget NAME"
             }
-            K::SmallPackets => {
-                "ping -M do -s 1472 HOST     # on that machine, tries a packet of 1,500 bytes\n\
-                 lower the MTU on both machines, or fix the tunnel or the firewall between them"
-            }
-            K::OutputBlocked => {
-                "restart what reads the output, such as journald or the container's log driver"
-            }
+            K::SmallPackets => SMALL_PACKETS_FIX,
+            K::OutputBlocked => "restart what reads the output, such as journald",
             K::NodeDown | K::NoLink => "chat doctor     # on that machine, finds the cause",
             K::NatsRefuses | K::NatsUnreachable | K::NoSecondCopy | K::OneEngineOnly => {
                 "follow \"Watch and repair NATS\" in SCALE.md"

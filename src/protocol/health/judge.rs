@@ -56,6 +56,11 @@ fn down_alarm(member: &Member, all: &[(Member, Presence)], now: Ts) -> Alarm {
         Role::Node => (AlarmKind::NodeDown, "", "chat-node"),
         Role::Bridge => (AlarmKind::BridgeDown, "the bridge is ", "chat-web"),
     };
+    // Nodes have an alarm for a wrong MTU, but a bridge without a link can report nothing.
+    let cause = match member.role {
+        Role::Node => "",
+        Role::Bridge => "; its log tells of a wrong MTU",
+    };
     let how = match member.absence.is_some_and(|absence| absence.is_planned) {
         true => ", since it was shut down",
         false => "",
@@ -74,7 +79,7 @@ fn down_alarm(member: &Member, all: &[(Member, Presence)], now: Ts) -> Alarm {
     let is_with_node = all.iter().any(is_its_node);
     let fix = format!(
         "systemctl restart {service}     # on {machine}, when that machine is back\n\
-         chat doctor     # there, if it runs but is cut off\n\
+         chat doctor     # there, if it runs but is cut off{cause}\n\
          chat machine forget {name}     # on another machine, if it is gone for good"
     );
     let fix = if is_with_node { String::new() } else { fix };

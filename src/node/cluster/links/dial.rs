@@ -275,7 +275,10 @@ async fn dial(shared: Arc<LinksState>, address: String) {
     // After these errors, a node of this cluster may well be there.
     if !matches!(
         vain,
-        LinkError::Timeout | LinkError::Duplicate(_) | LinkError::OriginChanged
+        LinkError::Timeout
+            | LinkError::Probe(_)
+            | LinkError::Duplicate(_)
+            | LinkError::OriginChanged
     ) {
         shared.address_book().set_accepting(&address, false);
     }

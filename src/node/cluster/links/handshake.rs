@@ -1,24 +1,25 @@
-//! Opens a link: first TLS, then the `Hello` frame of each side, then the decision whether to keep the link.
+//! Opens a link: first TLS, then the `Hello` frame of each side, then the probe, then the decision whether to keep the link.
 
 use std::io;
 use std::net::{IpAddr, SocketAddr};
 
+use bytes::Bytes;
 use chat_common::lock::lock;
-use chat_protocol::Origin;
+use chat_common::packet_size::probe_bytes;
 use chat_protocol::peer::{
     Hello, PEER_PROTOCOL, PEER_PROTOCOL_WITH_FACTS, PeerBuffer, PeerFrame, PeerFrameError,
 };
 use chat_protocol::version::{PEER_PROTOCOL_WITH_REQUIREMENT, Version};
 use tokio::io::{AsyncReadExt, AsyncWriteExt};
 use tokio::net::TcpStream;
-use tokio::time::timeout;
+use tokio::time::{Instant, timeout};
 use tokio_rustls::{TlsAcceptor, TlsConnector, TlsStream};
 use tokio_util::sync::CancellationToken;
 
-use super::LinksState;
 use super::dial::PeerIdentity;
 use super::link::READ_BYTES;
 use super::table::LinkInfo;
+use super::{LinksState, probe};
 use crate::cluster::replication::LinkId;
 
 pub(super) type LinkStream = TlsStream<tokio::io::BufReader<TcpStream>>;
@@ -61,6 +62,8 @@ pub enum LinkError {
     Duplicate(String),
     #[error("this node writes under a new origin")]
     OriginChanged,
+    #[error("the connection ended before large packets had passed: {0}")]
+    Probe(io::Error),
     #[error("the link to {0} is cut")]
     Cut(String),
 }
@@ -83,6 +86,7 @@ impl LinkError {
             | LinkError::ThisNode
             | LinkError::Duplicate(_)
             | LinkError::OriginChanged
+            | LinkError::Probe(_)
             | LinkError::Cut(_) => false,
         }
     }
@@ -119,11 +123,14 @@ pub struct OpenedLink {
     pub(super) replaces_link: bool,
     pub(super) hello: Hello,
     pub(super) stream: LinkStream,
+    /// The frames that have arrived during the probe. Those in `buffer` follow them.
+    pub(super) early_frames: Vec<Bytes>,
     pub(super) buffer: PeerBuffer,
     pub(super) stop: CancellationToken,
 }
 
 /// Performs TLS and the exchange of `Hello` frames on a new connection, within the time limit `Timing::handshake`.
+/// The probe follows, and may take as long as bytes arrive.
 ///
 /// # Errors
 /// The other side is not a node of this cluster, or this node already has a link to it and prefers that link.
@@ -132,20 +139,50 @@ pub async fn open(
     socket: TcpStream,
     side: LinkDirection,
 ) -> Result<OpenedLink, LinkError> {
-    timeout(shared.timing.handshake, shake_hands(shared, socket, side))
-        .await
-        .unwrap_or(Err(LinkError::Timeout))
+    let (probe_bytes, mut buffer) = (probe_bytes(&socket), PeerBuffer::default());
+    let greeting = shake_hands(shared, socket, &side, &mut buffer);
+    let greeted = timeout(shared.timing.handshake, greeting).await;
+    let (mut stream, ours, hello) = greeted.unwrap_or(Err(LinkError::Timeout))?;
+    check_peer(shared, &side, &hello)?;
+    let began = Instant::now();
+    let probing = probe::run(shared, &mut stream, &mut buffer, probe_bytes);
+    let probed = shared.stop.run_until_cancelled(probing).await;
+    let early_frames = probed.ok_or(LinkError::Timeout)?.map_err(|error| {
+        // A node that rejects the link closes it at once. After a stall, either side may give up first.
+        let has_stalled = began.elapsed() > shared.timing.silent / 2;
+        if has_stalled && lock(&shared.stalls).add(&hello.node, Instant::now()) {
+            tracing::warn!(
+                node = hello.node,
+                "only small packets pass; check the network's MTU"
+            );
+        }
+        LinkError::Probe(error)
+    })?;
+    lock(&shared.stalls).clear(&hello.node);
+    let again = shared.table().has_run(&hello.origin, hello.incarnation);
+    let (id, stop) = admit_link(shared, &side, &ours, &hello)?;
+    Ok(OpenedLink {
+        id,
+        replaces_link: again,
+        hello,
+        stream,
+        early_frames,
+        buffer,
+        stop,
+    })
 }
 
+/// Returns the stream, this node's `Hello`, and the other side's.
 async fn shake_hands(
     shared: &LinksState,
     socket: TcpStream,
-    side: LinkDirection,
-) -> Result<OpenedLink, LinkError> {
+    side: &LinkDirection,
+    buffer: &mut PeerBuffer,
+) -> Result<(LinkStream, Hello, Hello), LinkError> {
     socket.set_nodelay(true).map_err(LinkError::Connect)?;
     let from = socket.peer_addr().map_err(LinkError::Connect)?;
     let socket = chat_common::starttls::buffered(socket);
-    let mut stream = match &side {
+    let mut stream = match side {
         LinkDirection::Dialed { .. } => {
             let connector = TlsConnector::from(shared.tls.client.clone());
             let connected = connector.connect(shared.tls.name.clone(), socket).await;
@@ -156,25 +193,14 @@ async fn shake_hands(
             TlsStream::from(acceptor.accept(socket).await.map_err(LinkError::Tls)?)
         }
     };
-    let ours = shared.hello(&side);
-    let (dial, said) = (ours.dial, ours.origin.clone());
-    let bytes = PeerFrame::Hello(Box::new(ours)).encode()?;
+    let ours = shared.hello(side);
+    let bytes = PeerFrame::Hello(Box::new(ours.clone())).encode()?;
     stream.write_all(&bytes).await.map_err(LinkError::Closed)?;
     stream.flush().await.map_err(LinkError::Closed)?;
-    let mut buffer = PeerBuffer::default();
-    let mut hello = read_hello(&mut stream, &mut buffer).await?;
+    let mut hello = read_hello(&mut stream, buffer).await?;
     hello.peer_address = with_caller_ip(&hello.peer_address, from.ip());
     hello.client_address = with_caller_ip(&hello.client_address, from.ip());
-    let again = shared.table().has_run(&hello.origin, hello.incarnation);
-    let (id, stop) = admit_link(shared, &side, (dial, &said), &hello)?;
-    Ok(OpenedLink {
-        id,
-        replaces_link: again,
-        hello,
-        stream,
-        buffer,
-        stop,
-    })
+    Ok((stream, ours, hello))
 }
 
 async fn read_hello(stream: &mut LinkStream, buffer: &mut PeerBuffer) -> Result<Hello, LinkError> {
@@ -194,15 +220,12 @@ async fn read_hello(stream: &mut LinkStream, buffer: &mut PeerBuffer) -> Result<
     }
 }
 
-/// Checks the other side's `Hello` and adds the link to the table. This node's own `Hello` contained `dial`, the number
-/// of the connection attempt, and `said`, this node's origin.
-pub(super) fn admit_link(
+/// Checks whether the sender of this `Hello` can be a peer.
+pub(super) fn check_peer(
     shared: &LinksState,
     side: &LinkDirection,
-    (dial, said): (u64, &Origin),
     hello: &Hello,
-) -> Result<(LinkId, CancellationToken), LinkError> {
-    let me = &shared.me;
+) -> Result<(), LinkError> {
     if ![
         PEER_PROTOCOL,
         PEER_PROTOCOL_WITH_FACTS,
@@ -224,7 +247,7 @@ pub(super) fn admit_link(
     if shared.has_facts() && !hello.facts {
         return Err(LinkError::WithoutFacts(hello.node.clone()));
     }
-    if hello.incarnation == me.incarnation {
+    if hello.incarnation == shared.me.incarnation {
         shared.set_identity(side, PeerIdentity::ThisNode);
         return Err(LinkError::ThisNode);
     }
@@ -235,8 +258,20 @@ pub(super) fn admit_link(
         return Err(LinkError::Cut(hello.node.clone()));
     }
     shared.set_identity(side, PeerIdentity::Node(hello.origin.clone()));
+    Ok(())
+}
+
+/// Adds the link to the table. `ours` is the `Hello` that this node has sent.
+fn admit_link(
+    shared: &LinksState,
+    side: &LinkDirection,
+    ours: &Hello,
+    hello: &Hello,
+) -> Result<(LinkId, CancellationToken), LinkError> {
+    // The node may have begun to reject the peer during the probe.
+    check_peer(shared, side, hello)?;
     let (dialler, dial) = match side {
-        LinkDirection::Dialed { .. } => (me.incarnation, dial),
+        LinkDirection::Dialed { .. } => (ours.incarnation, ours.dial),
         LinkDirection::Accepted => (hello.incarnation, hello.dial),
     };
     let info = LinkInfo {
@@ -253,7 +288,7 @@ pub(super) fn admit_link(
         // The origin in this node's `Hello` may be outdated, so check it while the table is locked. `Links::renew`
         // first changes the origin and then ends all links in the table. So a link that announced the old origin is
         // either refused here or ended by `renew`.
-        if *lock(&shared.origin) != *said {
+        if *lock(&shared.origin) != ours.origin {
             return Err(LinkError::OriginChanged);
         }
         if !table.admit(id, info, stop.clone()) {

@@ -31,6 +31,7 @@ pub async fn run(shared: Arc<LinksState>, opened: OpenedLink) {
         replaces_link: again,
         hello,
         stream,
+        early_frames,
         buffer,
         stop,
     } = opened;
@@ -59,6 +60,7 @@ pub async fn run(shared: Arc<LinksState>, opened: OpenedLink) {
             id,
             node: &node,
             incarnation,
+            early_frames,
             buffer,
             out,
             health,
@@ -86,6 +88,7 @@ struct LinkReader<'a> {
     id: LinkId,
     node: &'a str,
     incarnation: Incarnation,
+    early_frames: Vec<Bytes>,
     buffer: PeerBuffer,
     out: LinkOut,
     health: Arc<PingStats>,
@@ -118,6 +121,11 @@ impl LinkReader<'_> {
     }
 
     async fn read_frames(&mut self, mut read: ReadHalf<LinkStream>) -> Result<(), EndReason> {
+        for json in std::mem::take(&mut self.early_frames) {
+            if !self.receive_frame(&json).await {
+                return Ok(());
+            }
+        }
         loop {
             while let Some(json) = self.buffer.next_frame()? {
                 if !self.receive_frame(&json).await {

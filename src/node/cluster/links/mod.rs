@@ -11,6 +11,7 @@ mod link;
 mod listen;
 mod outbox;
 mod ping_stats;
+mod probe;
 mod table;
 #[cfg(test)]
 mod tests;
@@ -24,6 +25,7 @@ use std::time::Duration;
 
 use chat_common::lock::lock;
 use chat_common::spawn::SpawnBoxed;
+use chat_protocol::health::Alarm;
 use chat_protocol::peer::{
     Hello, Incarnation, PEER_PROTOCOL, PEER_PROTOCOL_WITH_FACTS, PeerFrame, PeerFrameError,
 };
@@ -152,6 +154,7 @@ pub(super) struct LinksState {
     table: Mutex<LinkTable>,
     address_book: Mutex<AddressBook>,
     cut_nodes: Mutex<BTreeSet<String>>,
+    stalls: Mutex<probe::Stalls>,
     warnings: Warnings,
     refusals: PeerPortRefusals,
     links: AtomicU64,
@@ -213,6 +216,7 @@ impl Links {
             table: Mutex::default(),
             address_book: Mutex::default(),
             cut_nodes: Mutex::default(),
+            stalls: Mutex::default(),
             warnings: Warnings::default(),
             refusals,
             links: AtomicU64::new(1),
@@ -277,6 +281,11 @@ impl Links {
         let findings = findings.into_iter();
         let open = findings.filter(|(node, _)| !node.as_ref().is_some_and(&is_heard));
         open.fold(start, |all, (_, found)| all.and(found))
+    }
+
+    /// Returns the alarms about nodes to which only small packets pass.
+    pub(crate) fn alarms(&self) -> Vec<Alarm> {
+        lock(&self.shared.stalls).alarms(Instant::now())
     }
 
     /// Adds addresses from the lists that peers send, so that this node dials them too.

@@ -3,9 +3,11 @@
 use std::net::SocketAddr;
 use std::time::Duration;
 
+use chat_common::packet_size::PROBE_BYTES_MAX;
 use chat_protocol::cluster_secret::Secret;
 use tokio::io::{AsyncReadExt, AsyncWriteExt};
 use tokio::net::TcpStream;
+use tokio::net::tcp::{ReadHalf, WriteHalf};
 use tokio::time::timeout;
 
 use super::*;
@@ -311,6 +313,46 @@ async fn a_link_that_falls_silent_is_given_up_by_both_sides() {
     two.shut_down().await;
 }
 
+/// Copies bytes until a read is as large as a probe. From then on they are lost.
+async fn copy_small_packets(mut from: ReadHalf<'_>, mut to: WriteHalf<'_>) -> std::io::Result<u64> {
+    let mut packet = vec![0; PROBE_BYTES_MAX];
+    while let bytes @ 1..PROBE_BYTES_MAX = from.read(&mut packet).await? {
+        to.write_all(&packet[..bytes]).await?;
+    }
+    tokio::io::copy(&mut from, &mut tokio::io::sink()).await
+}
+
+#[tokio::test]
+async fn nodes_with_only_small_packets_in_one_direction_have_no_link_and_both_raise_an_alarm() {
+    let timing = Timing {
+        ping: Duration::from_millis(20),
+        silent: Duration::from_millis(300),
+        ..Timing::default()
+    };
+    let mut one = start_node_with("n1", 'a', vec![], timing).await;
+    let listener = TcpListener::bind("127.0.0.1:0").await.unwrap();
+    let join = vec![listener.local_addr().unwrap().to_string()];
+    let mut two = start_node_with("n2", 'a', join, timing).await;
+    let relayed = async {
+        while one.links.alarms().is_empty() || two.links.alarms().is_empty() {
+            let (mut near, _) = listener.accept().await.unwrap();
+            let mut far = TcpStream::connect(one.address).await.unwrap();
+            let ((from_near, mut to_near), (mut from_far, to_far)) = (near.split(), far.split());
+            tokio::select! {
+                _ = copy_small_packets(from_near, to_far) => {}
+                _ = tokio::io::copy(&mut from_far, &mut to_near) => {}
+            }
+        }
+    };
+    timeout(DEADLINE, relayed).await.expect("no alarm");
+    assert!(one.events.try_recv().is_err() && two.events.try_recv().is_err());
+    assert_eq!(one.links.alarms()[0].subject, "n2");
+    two.links.learn(&[one.address.to_string()]);
+    one.wait_up("n2").await;
+    one.shut_down().await;
+    two.shut_down().await;
+}
+
 #[tokio::test]
 async fn a_node_hangs_up_on_a_caller_that_sends_nothing() {
     let timing = Timing {
@@ -409,8 +451,7 @@ async fn a_node_with_decisions_about_people_refuses_an_older_one_that_cannot_sto
             facts,
             ..two.links.shared.hello(&side)
         };
-        let said = one.links.shared.hello(&side).origin;
-        handshake::admit_link(&one.links.shared, &side, (1, &said), &hello)
+        handshake::check_peer(&one.links.shared, &side, &hello)
     };
     assert!(matches!(
         admit(false),

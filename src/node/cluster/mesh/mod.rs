@@ -187,8 +187,8 @@ impl Mesh {
         )
         .map_err(|reason| MeshError::CannotListen { address, reason })?;
         links.pass_direct_frames_to(node.direct_frames());
-        let alarming = Arc::clone(&nodes);
-        node.report_alarms(move || lock(&alarming).alarms());
+        let (probing, alarming) = (links.clone(), Arc::clone(&nodes));
+        node.report_alarms(move || [probing.alarms(), lock(&alarming).alarms()].concat());
         let (dialed, heard) = (links.clone(), Arc::clone(&nodes));
         node.report_search(move || dialed.search(|other| lock(&heard).has_announced(other)));
         let (inputs, waiting) = input::input_channel();

@@ -1,6 +1,7 @@
 //! The connection to NATS. The library reconnects by itself, to any of the servers that the operator has named.
 
 use std::net::IpAddr;
+use std::sync::atomic::{AtomicBool, Ordering};
 use std::sync::{Arc, Mutex};
 use std::time::{Duration, Instant};
 
@@ -24,6 +25,11 @@ const SEARCH_PAUSE: Duration = Duration::from_secs(1);
 /// Interval at which the node asks again for the subscriptions that the server has refused.
 const RESUBSCRIBE_INTERVAL: Duration = Duration::from_secs(5);
 
+/// Shortest time between two tests of the packet size.
+const PROBE_PAUSE: Duration = Duration::from_secs(2);
+
+const SMALL_PACKETS: &str = "only small packets pass between this node and NATS";
+
 /// The alarm about a message that cannot be decrypted lasts this long.
 const FOREIGN_ALARM_FOR: Duration = Duration::from_secs(60);
 
@@ -44,6 +50,8 @@ pub struct Broker {
     servers: Arc<str>,
     /// When the last message arrived that no node of this cluster has made.
     foreign_at: Arc<Mutex<Option<Instant>>>,
+    /// While this is set, the node counts as not connected.
+    loses_large_packets: Arc<AtomicBool>,
 }
 
 impl Broker {
@@ -66,6 +74,7 @@ impl Broker {
             cipher: Cipher::new(secret),
             servers: urls.join(", ").into(),
             foreign_at: Arc::default(),
+            loses_large_packets: Arc::default(),
         })
     }
 
@@ -82,6 +91,31 @@ impl Broker {
                 self.reconnect().await;
             }
         }
+    }
+
+    /// Tests the network after each stall, and then until large packets pass again.
+    pub async fn watch_packet_size(self) {
+        loop {
+            if !self.loses_large_packets.load(Ordering::Relaxed) {
+                self.log.stalled.notified().await;
+            }
+            let loses = self.connector.passes_only_small_packets().await;
+            match (
+                self.loses_large_packets.swap(loses, Ordering::Relaxed),
+                loses,
+            ) {
+                (false, true) => tracing::warn!("{SMALL_PACKETS}; check the network's MTU"),
+                // TCP may wait for minutes before it repeats a lost packet.
+                (true, false) => self.reconnect().await,
+                _ => {}
+            }
+            sleep(PROBE_PAUSE).await;
+        }
+    }
+
+    /// Call this when another node has fallen silent. The library does not notice if only its own packets are lost.
+    pub fn note_silence(&self) {
+        self.log.stalled.notify_one();
     }
 
     /// Stays as long as no other server accepts the node, because the lame duck still passes messages on.
@@ -116,7 +150,8 @@ impl Broker {
 
     /// A change of servers that the node has asked for is no interruption: the library keeps the messages meanwhile.
     pub fn is_connected(&self) -> bool {
-        self.client.connection_state() == State::Connected || self.log.is_changing()
+        (self.client.connection_state() == State::Connected || self.log.is_changing())
+            && !self.loses_large_packets.load(Ordering::Relaxed)
     }
 
     /// Returns the IP address from which the server sees this node connect.
@@ -191,7 +226,10 @@ impl Broker {
         let mut alarms = Vec::from_iter(unfit.map(|it| Alarm::new(AlarmKind::NatsUnreachable, it)));
         let refused = self.refused_subjects();
         alarms.extend(refused.map(|text| Alarm::new(AlarmKind::NatsRefuses, text)));
-        if !self.is_connected() {
+        if self.loses_large_packets.load(Ordering::Relaxed) {
+            let text = format!("{SMALL_PACKETS} ({})", self.servers);
+            alarms.push(Alarm::new(AlarmKind::SmallPackets, text));
+        } else if !self.is_connected() {
             let text = format!("there is no connection to NATS ({})", self.servers);
             alarms.push(Alarm::new(AlarmKind::NatsUnreachable, text));
         }

@@ -29,6 +29,8 @@ pub struct ConnectionLog {
     pub refusals: Mutex<Refusals>,
     pub lame_duck: Notify,
     pub connected: Notify,
+    /// The connection or a link has failed, as they do if only small packets pass.
+    pub stalled: Notify,
 }
 
 impl ConnectionLog {
@@ -65,6 +67,7 @@ impl ConnectionLog {
             }
             Event::Disconnected if !self.is_changing() => {
                 self.begin_outage();
+                self.stalled.notify_one();
                 tracing::warn!("the connection to NATS is lost; connecting again");
             }
             Event::LameDuckMode => self.lame_duck.notify_one(),

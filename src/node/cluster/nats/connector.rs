@@ -16,6 +16,7 @@ use tokio::time::timeout;
 
 use super::connection_log::ConnectionLog;
 use super::credentials::NatsCredentials;
+use super::packet_probe::passes_large_packets;
 use super::server::NatsServer;
 use super::subjects;
 
@@ -127,6 +128,23 @@ impl Connector {
     /// Chooses a server for the next connection, and returns whether one accepts this node.
     pub async fn has_good_server(&self) -> bool {
         self.choose_server().await.len() < self.addresses.len()
+    }
+
+    /// Returns whether only small packets pass to all servers that answer. If that holds for some of them, chooses
+    /// another one for the next connection.
+    pub async fn passes_only_small_packets(&self) -> bool {
+        let trial = |address: &ServerAddr| {
+            let options = self.options().custom_inbox_prefix(subjects::INBOX);
+            let connecting = options.connect(address.clone());
+            passes_large_packets(async { connecting.await.ok() })
+        };
+        let results = join_all(self.addresses.iter().map(trial)).await;
+        if !results.contains(&Some(false)) {
+            return false;
+        }
+        let good = results.iter().position(|it| *it == Some(true));
+        *lock(&self.next) = good.map(|at| self.addresses[at].clone());
+        good.is_none()
     }
 
     /// Tries all servers, and chooses a good one for the next connection. Returns the failures of the others.

@@ -235,6 +235,7 @@ impl NatsDriver {
         };
         for id in silent.map(|(id, _)| *id).collect::<Vec<_>>() {
             self.link_down(id, reason);
+            self.parts.broker.note_silence();
         }
         self.senders
             .retain(|_, sender| now < sender.heard_at + SENDER_KEPT);

@@ -34,6 +34,7 @@ mod needed_facts;
 mod nkey;
 mod outbox;
 mod packet;
+mod packet_probe;
 mod parts;
 mod publisher;
 mod refusals;
@@ -162,6 +163,7 @@ impl Engine for NatsEngine {
         parts.spawn(run_or_abort("the replication", intake.receive_live(events)));
         parts.spawn(outbox::publish_all(parts.broker.clone(), packets));
         parts.spawn(parts.broker.clone().tend_connection());
+        parts.spawn(parts.broker.clone().watch_packet_size());
         listeners::start(&parts);
         // A mesh beside this engine saves the file itself.
         if parts.node.config().peer.is_none() {
