@@ -79,6 +79,15 @@ pub(super) async fn readable_message(
         .store
         .read(move |reader| reader.message(&asked))
         .await?;
+    visible_message(context, message)
+}
+
+/// Returns the message with its room, if the user may see that.
+pub(super) fn visible_message(
+    context: &RequestContext,
+    message: Option<Message>,
+) -> Result<(RoomKey, Message), RequestError> {
+    let shared = &context.shared;
     let found = message.and_then(|it| Some((RoomKey::try_from(it.room.clone()).ok()?, it)));
     let found = found.filter(|(room, _)| shared.may_see(room, &context.user.uid));
     Ok(found.ok_or_else(no_such_message)?)

@@ -368,7 +368,7 @@ fn read_room(
     let missed = match since {
         Some(since) => reader.since_for_client(stored_rooms, since, limit, logs)?,
         None => {
-            let page = reader.newest(stored_rooms, limit, &logs.held)?;
+            let page = reader.newest_readable(stored_rooms, limit, &logs.held)?;
             SincePage {
                 messages: page.messages,
                 updates: Vec::new(),
@@ -377,19 +377,20 @@ fn read_room(
             }
         }
     };
-    let (read, own) = reader.read_marker_and_own_room(uid, room)?;
+    // Damage in these details must not keep people from writing in the room.
+    let (read, own) = reader.or_empty(reader.read_marker_and_own_room(uid, room))?;
     Ok(LoadedRoom {
-        known: reader.room_exists(room)?,
+        known: reader.unless_damaged(reader.room_exists(room))? != Some(false),
         created: false,
-        removed: reader.room_removed(room)?,
+        removed: reader.or_empty(reader.room_removed(room))?,
         topic: reader
-            .topic(room)?
+            .or_empty(reader.topic(room))?
             .map_or_else(String::new, |topic| topic.topic),
         messages: missed.messages,
         updates: missed.updates,
         more: missed.more,
         since: missed.since,
-        read: reader.marker_to_show(room, read, logs)?,
+        read: reader.or_empty(reader.marker_to_show(room, read, logs))?,
         own,
     })
 }

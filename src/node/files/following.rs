@@ -1,17 +1,19 @@
 //! Finds the messages whose folders need tidying. New events name most of them, and the store lists those that have expired.
 //! A sweep of all folders finds the uploads whose message never came.
 
+use std::collections::BTreeMap;
 use std::io;
 use std::sync::Arc;
 use std::sync::atomic::Ordering::{Relaxed, SeqCst};
 use std::time::{Duration, Instant};
 
+use chat_protocol::files::FileMessage;
 use chat_protocol::{Origin, Seq, VersionVector};
 use tokio::time::sleep;
 
 use super::Files;
 use super::tidying::{SweepRules, WithoutMessage};
-use crate::store::Reader;
+use crate::store::{Reader, StoreError};
 use crate::support::ticks;
 
 /// Time between two looks for new events.
@@ -91,7 +93,7 @@ impl Files {
             let up_to = last.min(after + EVENTS_READ_MAX);
             let read = self
                 .store
-                .read(move |reader| reader.changed_attachments(&log, after, up_to));
+                .read(move |reader| readable_changes(reader, &log, after, up_to));
             for (message, has_expired) in read.await.map_err(io::Error::other)? {
                 let without = match has_expired {
                     true => WithoutMessage::Remove,
@@ -137,7 +139,11 @@ impl Files {
         let (count, without) = (last.removed, last.rules.without_message);
         let read = self
             .store
-            .read(move |log| log.removed_messages(count))
+            .read(move |log| {
+                // The hourly sweep finds what an unreadable list has.
+                let removed = log.unless_damaged(log.removed_messages(count))?;
+                Ok(removed.unwrap_or(Some((Vec::new(), count))))
+            })
             .await;
         let Some((messages, removed)) = read.map_err(io::Error::other)? else {
             return Ok(None);
@@ -154,7 +160,10 @@ impl Files {
 
     async fn sweep_and_pause(self: &Arc<Self>, rules: SweepRules) -> io::Result<LastSweep> {
         let began = Instant::now();
-        let removed = self.store.read(Reader::removed_count).await;
+        let removed = self
+            .store
+            .read(|log| log.or_empty(log.removed_count()))
+            .await;
         let removed = removed.map_err(io::Error::other)?;
         self.sweep(rules.clone()).await?;
         let files = u32::try_from(self.stored_files.load(Relaxed)).unwrap_or(u32::MAX);
@@ -179,4 +188,25 @@ impl Files {
         self.wanted.has_earlier.store(true, SeqCst);
         outcome
     }
+}
+
+/// Like [`Reader::changed_attachments`], but leaves out the events that are unreadable.
+fn readable_changes(
+    reader: &Reader,
+    log: &Origin,
+    after: Seq,
+    up_to: Seq,
+) -> Result<BTreeMap<FileMessage, bool>, StoreError> {
+    if let Some(all) = reader.unless_damaged(reader.changed_attachments(log, after, up_to))? {
+        return Ok(all);
+    }
+    let mut found = BTreeMap::new();
+    for seq in after..up_to {
+        for (message, has_expired) in
+            reader.or_empty(reader.changed_attachments(log, seq, seq + 1))?
+        {
+            *found.entry(message).or_default() |= has_expired;
+        }
+    }
+    Ok(found)
 }

@@ -121,8 +121,14 @@ impl Files {
 
     fn tidy(&self, message: &FileMessage, without: WithoutMessage) -> io::Result<Vec<FileId>> {
         let listing = self.folder.list(message)?;
-        let attachments = self.store.read_blocking(|log| log.attachments(message));
-        let (linked, ts) = match attachments.map_err(io::Error::other)? {
+        let attachments = self
+            .store
+            .read_blocking(|log| log.unless_damaged(log.attachments(message)));
+        // The files of an unreadable message stay.
+        let Some(attachments) = attachments.map_err(io::Error::other)? else {
+            return Ok(listing.files);
+        };
+        let (linked, ts) = match attachments {
             Attachments::Current { links, ts, .. } => {
                 (links.iter().map(|link| link.key.file).collect(), ts)
             }

@@ -6,6 +6,7 @@
 //! and a partition may double it. A job that has no end belongs to the node that [leads](Rota::leads).
 //!
 //! A node that cannot store does not learn what the others have done, so it has no turn while any of them can.
+//! A node with a damaged database may miss something, so it has the last turn.
 
 #[cfg(test)]
 mod tests;
@@ -29,6 +30,8 @@ pub(crate) struct Candidate {
     pub stores: bool,
     /// Nodes up to version 0.4.0 give every node a turn, whether it stores or not.
     pub ignores_fitness: bool,
+    /// `None` for nodes up to version 0.5.0, which leave a damaged node in its place.
+    pub is_damaged: Option<bool>,
 }
 
 /// Version 0.4.0 has the same order for each job, so a job cannot change its order.
@@ -67,6 +70,7 @@ impl Candidate {
     pub(crate) const FIT: Candidate = Candidate {
         stores: true,
         ignores_fitness: false,
+        is_damaged: Some(false),
     };
 }
 
@@ -171,6 +175,9 @@ impl Rota {
                     *blake3::hash(format!("{name} {uid}").as_bytes()).as_bytes()
                 });
             }
+        }
+        if line.iter().all(|(_, it)| it.is_damaged.is_some()) {
+            line.sort_by_key(|(_, it)| it.is_damaged);
         }
         line
     }

@@ -12,6 +12,11 @@ const FULL: Candidate = Candidate {
 };
 const OLDER: Candidate = Candidate {
     ignores_fitness: true,
+    is_damaged: None,
+    ..FIT
+};
+const DAMAGED: Candidate = Candidate {
+    is_damaged: Some(true),
     ..FIT
 };
 
@@ -51,10 +56,18 @@ fn beside_an_older_node_each_keeps_the_turn_that_the_older_one_expects() {
 }
 
 #[test]
+fn a_damaged_node_has_the_last_turn_unless_an_older_node_expects_it_in_its_place() {
+    assert_eq!(delays([DAMAGED, FIT, FIT]), [Some(20), Some(0), Some(10)]);
+    assert_eq!(delays([DAMAGED, FULL, FULL]), [Some(0), None, None]);
+    assert_eq!(delays([DAMAGED, OLDER, FIT]), [Some(0), Some(10), Some(20)]);
+}
+
+#[test]
 fn the_first_node_that_can_and_will_do_a_job_leads() {
     let leaders = |nodes| rotas(nodes).map(|rota| rota.leads(Order::Preferring("b")));
     assert_eq!(leaders([FIT, OLDER, FIT]), [false, true, false]);
     assert_eq!(leaders([FIT, FULL, FIT]), [true, false, false]);
+    assert_eq!(leaders([FIT, DAMAGED, FIT]), [true, false, false]);
     assert_eq!(leaders([OLDER, FULL, FIT]), [false, false, true]);
     assert_eq!(leaders([OLDER, FULL, OLDER]), [false, true, false]);
 }

@@ -18,7 +18,7 @@ impl Shared {
     /// Includes the nodes that only other nodes reach, so that one broken connection does not give two nodes one turn.
     pub(crate) fn candidates(&self) -> Candidates {
         let linked = self.replicator().nodes().into_iter().filter(|it| it.up);
-        let mut nodes = Candidates::from_iter(linked.map(|it| (it.name, candidate(None))));
+        let mut nodes = Candidates::from_iter(linked.map(|it| (it.name, candidate(None, None))));
         let mut all = Candidates::new();
         self.health.peers.pick(|report| {
             if let Some(node) = nodes.get_mut(&report.node.name) {
@@ -27,29 +27,30 @@ impl Shared {
                     report
                         .peers
                         .iter()
-                        .map(|(name, it)| (name.clone(), candidate(it.fitness))),
+                        .map(|(name, it)| (name.clone(), candidate(it.fitness, it.is_damaged))),
                 );
             }
         });
         all.append(&mut nodes);
         all.insert(
             self.config.name.clone(),
-            candidate(Some(self.health.fitness())),
+            candidate(Some(self.health.fitness()), Some(self.store.is_damaged())),
         );
         all
     }
 }
 
-fn candidate(fitness: Option<Fitness>) -> Candidate {
+fn candidate(fitness: Option<Fitness>, is_damaged: Option<bool>) -> Candidate {
     Candidate {
         stores: fitness.is_none_or(Fitness::stores),
         ignores_fitness: fitness.is_none(),
+        is_damaged,
     }
 }
 
 /// Version 0.4.0 tells of a full disk only by its alarm.
 fn reporting_candidate(report: &NodeReport) -> Candidate {
-    let mut node = candidate(report.fitness);
+    let mut node = candidate(report.fitness, report.is_damaged);
     node.stores &= report
         .alarms
         .iter()

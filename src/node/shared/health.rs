@@ -130,6 +130,7 @@ impl Shared {
             alarms,
             fitness: Some(self.health.fitness()),
             backlog: self.backlog(),
+            is_damaged: Some(self.store.is_damaged()),
             peers: BTreeMap::from_iter(summaries),
             linked: linked.map(|node| node.name).collect(),
             bridges: self.metrics.bridges.reports(),

@@ -6,7 +6,6 @@ use chat_common::lock::lock;
 use chat_markup::excerpt;
 use chat_protocol::Uid;
 use chat_protocol::requests::{ACKNOWLEDGED, Urgency, UrgentAlert, UrgentMessage};
-use chat_protocol::server::Message;
 
 use super::Shared;
 use crate::accounts::facts::Urgent;
@@ -15,13 +14,19 @@ use crate::store::{Reader, StoreError};
 
 pub(crate) const DAY_US: i64 = 86_400_000_000;
 
+/// An unreadable message pages with this text, because its fact says who is needed, and where.
+const UNREADABLE: &str = "(This server cannot read the message, because its database is damaged.)";
+
 #[derive(Clone)]
 pub(crate) struct UrgentState {
     pub urgent: Urgent,
-    pub message: Message,
+    pub author: String,
+    pub text: String,
     pub state: Urgency,
     pub round: u32,
     pub acknowledged_by: Option<Uid>,
+    /// False if the reactions are unreadable. An acknowledgement among them then does not count.
+    pub knows_reactions: bool,
 }
 
 impl Shared {
@@ -54,13 +59,17 @@ impl Shared {
         mut urgent: Urgent,
     ) -> Result<Option<UrgentState>, StoreError> {
         urgent.since = self.clock.beginning_of(&urgent.id, urgent.since);
-        let Some(message) = reader.message(&urgent.id)? else {
-            return Ok(None);
+        let (author, text) = match reader.unless_damaged(reader.readable_message(&urgent.id))? {
+            Some(Some(message)) => (message.from, message.text),
+            Some(None) => return Ok(None),
+            None => (
+                self.named_user(&urgent.id.uid()).name,
+                Some(UNREADABLE.to_owned()),
+            ),
         };
-        let mut acknowledged = reader
-            .reacted_by(&urgent.id, ACKNOWLEDGED)?
-            .into_iter()
-            .map(|(uid, _)| uid);
+        let reactions = reader.unless_damaged(reader.reacted_by(&urgent.id, ACKNOWLEDGED))?;
+        let knows_reactions = reactions.is_some();
+        let mut acknowledged = reactions.into_iter().flatten().map(|(uid, _)| uid);
         let stored = acknowledged.find(|uid| urgent.people.contains(uid));
         let heard = lock(&self.notifier.pager).news(&urgent.id);
         if stored.is_some() {
@@ -68,19 +77,22 @@ impl Shared {
         }
         let acknowledged_by = stored.or(heard.acknowledged_by);
         let round = round_at(urgent.since, self.notifier.options().waits, self.now());
+        let is_deleted = text.is_none();
         let state = match round {
             _ if acknowledged_by.is_some() => Urgency::Acknowledged,
-            _ if urgent.is_resolved || heard.is_resolved || message.deleted => Urgency::Resolved,
+            _ if urgent.is_resolved || heard.is_resolved || is_deleted => Urgency::Resolved,
             Some(_) => Urgency::Open,
             None => Urgency::Unanswered,
         };
         let round = round.filter(|_| state == Urgency::Open).unwrap_or_default();
         Ok(Some(UrgentState {
             urgent,
-            message,
+            author,
+            text: text.unwrap_or_default(),
             state,
             round,
             acknowledged_by,
+            knows_reactions,
         }))
     }
 
@@ -89,8 +101,8 @@ impl Shared {
         self.may_see(&it.urgent.room, uid).then(|| UrgentMessage {
             room: self.room_label(&it.urgent.room, uid),
             id: it.urgent.id.clone(),
-            from: it.message.from.clone(),
-            text: excerpt(it.message.text.as_deref().unwrap_or_default()),
+            from: it.author.clone(),
+            text: excerpt(&it.text),
             people: it
                 .urgent
                 .people
@@ -118,7 +130,7 @@ impl Shared {
             .ignore
             .iter()
             .flatten()
-            .any(|ignored| ignored.uid == it.message.uid)
+            .any(|ignored| ignored.uid == it.urgent.id.uid())
         {
             UrgentAlert::None
         } else if settings.forbids_urgent_when_quiet && self.undisturbed_until(uid).is_some() {

@@ -66,7 +66,7 @@ use std::time::Instant;
 use chat_common::lock::lock;
 use chat_protocol::fact::Fact;
 pub use chat_protocol::soft::{SoftPage, SoftRow};
-use chat_protocol::{Event, Origin, RoomKey, Seq, Ts, VersionVector};
+use chat_protocol::{ErrorCode, Event, Origin, Refusal, RoomKey, Seq, Ts, VersionVector};
 use disk::data_folder;
 use disk::high_water_mark::HighWaterMark;
 pub use disk::high_water_mark::MARKS;
@@ -199,7 +199,7 @@ impl Store {
         };
         let store = Store {
             requests,
-            pool: Arc::new(ReaderPool::new(&path)),
+            pool: Arc::new(ReaderPool::new(&path, Arc::clone(&shown.counters.damage))),
             shared: shown,
             search: None,
         };
@@ -479,8 +479,16 @@ impl Store {
 
     /// Returns an alarm if a read or a write has met damage in the log.
     pub(crate) fn damage_alarm(&self) -> Option<String> {
-        let met_by_writer = || self.shared.counters.damage.alarm();
-        self.pool.damage.alarm().or_else(met_by_writer)
+        self.shared.counters.damage.alarm()
+    }
+
+    pub(crate) fn is_damaged(&self) -> bool {
+        self.damage_alarm().is_some()
+    }
+
+    /// Returns whether the refusal comes from damage, so that another attempt would fail too.
+    pub(crate) fn is_damage(&self, refusal: &Refusal) -> bool {
+        refusal.code == ErrorCode::Internal && self.is_damaged()
     }
 
     pub fn figures(&self) -> Figures {

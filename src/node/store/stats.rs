@@ -1,6 +1,7 @@
 //! Statistics of the store, which the node reports to its administrators.
 
 use std::path::{Path, PathBuf};
+use std::sync::Arc;
 use std::sync::Mutex;
 use std::time::Instant;
 
@@ -40,8 +41,8 @@ pub struct Figures {
 pub(super) struct Counters {
     path: PathBuf,
     state: Mutex<CounterState>,
-    /// The damage that a transaction or the search's indexer has met.
-    pub(super) damage: Damage,
+    /// The damage that a read, a transaction or the search's indexer has met.
+    pub(super) damage: Arc<Damage>,
 }
 
 #[derive(Debug, Default)]
@@ -55,7 +56,7 @@ impl Counters {
         Counters {
             path: log.to_owned(),
             state: Mutex::default(),
-            damage: Damage::default(),
+            damage: Arc::default(),
         }
     }
 

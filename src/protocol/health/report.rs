@@ -21,6 +21,8 @@ pub struct NodeReport {
     pub fitness: Option<Fitness>,
     /// Nodes up to version 0.5.0 do not tell it.
     pub backlog: Option<Backlog>,
+    /// Whether it has met damage in its database. Nodes up to version 0.5.0 do not tell it.
+    pub is_damaged: Option<bool>,
     /// The nodes to which it has a link.
     pub linked: Vec<String>,
     /// A summary of their reports, for a node that reaches them only through this one.
@@ -45,6 +47,7 @@ pub struct NodeReport {
 #[serde(default)]
 pub struct PeerSummary {
     pub fitness: Option<Fitness>,
+    pub is_damaged: Option<bool>,
     /// The names of its bridges.
     pub bridges: Vec<String>,
 }
@@ -179,6 +182,7 @@ impl NodeReport {
         let running = self.bridges.iter().filter(|it| !it.is_stopping);
         PeerSummary {
             fitness: self.fitness,
+            is_damaged: self.is_damaged,
             bridges: running.map(|it| it.bridge.name.clone()).collect(),
         }
     }

@@ -46,6 +46,7 @@ pub enum MarkKind {
 }
 
 /// The parts of such a register's dummy user.
+#[derive(Clone, PartialEq, Eq)]
 pub struct MarkName {
     pub kind: MarkKind,
     pub user: Uid,

@@ -16,7 +16,7 @@ use chat_protocol::{Body, ErrorCode, MessageId, Refusal, RoomKey, Ts, Uid, UserN
 use crate::accounts::facts::{Accounts, Urgent};
 use crate::clock::NodeClock;
 use crate::dispatch::accounts::wait_for_confirmations;
-use crate::dispatch::message_links::readable_message;
+use crate::dispatch::message_links::visible_message;
 use crate::dispatch::writes::new_nonce;
 use crate::dispatch::{RequestContext, RequestError};
 use crate::shared::Shared;
@@ -43,7 +43,9 @@ pub(in crate::dispatch) async fn change(
     if id.uid() != context.user.uid {
         return Err(forbidden("only its author can make a message urgent, or resolve it").into());
     }
-    let (room, message) = readable_message(context, &id).await?;
+    let asked = id.clone();
+    let message = shared.store.read(move |it| it.readable_message(&asked));
+    let (room, message) = visible_message(context, message.await?)?;
     let raise_alarm = |refusal: &Refusal| {
         if on && shared.accounts.look(|it| it.is_app(&message.uid)) {
             // The reason may name the room.
@@ -82,7 +84,12 @@ pub(in crate::dispatch) async fn change(
             .inspect_err(raise_alarm)?;
         drop(alone);
         wait_for_confirmations(shared).await;
-        react(shared, &context.user.uid, &room, &id, URGENT_SIGN, on).await?;
+        // The fact alone pages, so a damaged database may lack the sign.
+        let marked = react(shared, &context.user.uid, &room, &id, URGENT_SIGN, on).await;
+        marked.or_else(|refusal| match shared.store.is_damage(&refusal) {
+            true => Ok(()),
+            false => Err(refusal),
+        })?;
     }
     shared.notifier.rejected_pages.remove(&id);
     let urgent = shared.accounts.urgent(&id).await?;
@@ -223,6 +230,10 @@ async fn store_acknowledgement(
     );
     let mut refusal = match react(&shared, &uid, &urgent.room, &urgent.id, ACKNOWLEDGED, true).await
     {
+        // The repeats have stopped. A damaged store may never take the reaction, or find the message.
+        Err(refusal) if shared.store.is_damaged() && refusal.code != ErrorCode::Unavailable => {
+            return Ok(());
+        }
         Err(refusal) if refusal.code.is_passing() => refusal,
         result => {
             lock(&shared.notifier.pager).acknowledgement_is_stored(&urgent.id);

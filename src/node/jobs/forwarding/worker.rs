@@ -20,7 +20,7 @@ use crate::rooms::{ChannelKey, Subscriptions};
 use crate::rota::Order;
 use crate::shared::Shared;
 use crate::shared::catching_up::Need;
-use crate::store::{Outcome, Replay, StoreError};
+use crate::store::{Outcome, Reader, Replay, StoreError};
 
 const BACKOFF: Backoff = Backoff::new(Duration::from_secs(1)).obeying(RETRY_AFTER_MAX);
 
@@ -48,6 +48,8 @@ pub struct Worker {
     done: VersionVector,
     /// The part of `done` that this task has stored, or that the webhook began with.
     saved: VersionVector,
+    /// The events that the node had when this task began.
+    earlier: VersionVector,
     /// When this task first skipped a message that the saved progress does not cover yet.
     skipped_at: Option<Instant>,
     /// When another node last had the webhook, or may have had it.
@@ -65,6 +67,7 @@ impl Worker {
         Worker {
             done: webhook.since.clone(),
             saved: webhook.since.clone(),
+            earlier: shared.store.held(),
             skipped_at: None,
             left_to_others_at: shared.started,
             backoff: BACKOFF,
@@ -148,11 +151,20 @@ impl Worker {
         let published = Arc::clone(&entry.cursor.held);
         let mut subscriptions = Subscriptions::default();
         subscriptions.enter(entry);
+        let (replay, skipped) = self.read_next(published).await?;
+        if skipped > 0 {
+            // This node may have met its first damage just now, and a node without any skips nothing.
+            if !self.is_my_turn(destination) {
+                return Ok(());
+            }
+            tracing::warn!(webhook = %self.name, skipped, "the database is damaged; events that may be for the webhook are skipped");
+            self.skipped_at.get_or_insert_with(Instant::now);
+        }
         let Replay {
             mut items,
             since,
             more,
-        } = self.read_next(published).await?;
+        } = replay;
         let Some(next) = items.pop() else {
             self.done = since;
             if !more {
@@ -212,15 +224,27 @@ impl Worker {
         })
     }
 
-    /// Reads the first event that neither this node nor another one has handled.
-    async fn read_next(&self, up_to: Arc<VersionVector>) -> Result<Replay, StoreError> {
+    /// Reads the first event that neither this node nor another one has handled. Also returns how many events it has
+    /// skipped because of damage.
+    async fn read_next(&self, up_to: Arc<VersionVector>) -> Result<(Replay, u64), StoreError> {
         let progress = self.progress();
-        let mut done = self.done.clone();
-        let read = self.shared.store.read(move |reader| {
-            done.merge(&reader.register(&progress)?);
-            reader.replay(&progress.room, &done, 1, &up_to)
-        });
-        read.await
+        let (mut done, earlier) = (self.done.clone(), self.earlier.clone());
+        let read = move |reader: &Reader| {
+            let stored = reader.unless_damaged(reader.register(&progress))?;
+            // Without its progress, the webhook would post all messages since its creation again.
+            let unknown = earlier.iter().filter(|_| stored.is_none());
+            let unknown: u64 = unknown
+                .map(|(log, last)| last.saturating_sub(done.get(log)))
+                .sum();
+            done.merge(&stored.unwrap_or(earlier));
+            let replay = reader.unless_damaged(reader.replay(&progress.room, &done, 1, &up_to))?;
+            let (replay, unreadable) = match replay {
+                Some(replay) => (replay, 0),
+                None => reader.replay_readable(&progress.room, &done, &up_to)?,
+            };
+            Ok((replay, unknown + unreadable))
+        };
+        self.shared.store.read(read).await
     }
 
     /// Returns whether the message is to be posted. Messages of an app with the webhook's name are not, so that a
@@ -248,7 +272,11 @@ impl Worker {
 
     async fn save_progress(&mut self) -> Result<(), StoreError> {
         let rows = self.progress().rows(&self.saved, &self.done);
-        self.shared.store_rows(rows).await?;
+        match self.shared.store_rows(rows).await {
+            // Another attempt would fail too, and this task remembers the progress.
+            Ok(_) | Err(StoreError::Damaged(_)) => {}
+            Err(error) => return Err(error),
+        }
         self.saved.clone_from(&self.done);
         self.skipped_at = None;
         Ok(())

@@ -1,5 +1,5 @@
 //! Tells the owners of alarms, by ordinary messages that the app `alarms` sends. They notify as any others do. If no
-//! node can store such a message, it goes straight to the owners' devices.
+//! node can store such a message and read it back, it goes straight to the owners' devices.
 
 use std::sync::Arc;
 use std::time::{Duration, Instant};
@@ -121,10 +121,11 @@ async fn post(
     }
     let unavailable = |message| Refusal::new(ErrorCode::Unavailable, message);
     if shared.health.fitness().is_ready() {
-        let stored = timeout(POST_WAIT_MAX, store(shared, &owners, text, nonce)).await;
-        return stored
-            .map_err(|_| unavailable("the disk does not answer"))?
-            .map(|()| true);
+        let stored = timeout(POST_WAIT_MAX, store(shared, &owners, text.clone(), &nonce)).await;
+        let stored = stored.map_err(|_| unavailable("the disk does not answer"))?;
+        if stored.is_ok() || !shared.store.is_damaged() {
+            return stored.map(|()| true);
+        }
     }
     let mut pushes = Vec::new();
     for (uid, _) in &owners {
@@ -192,7 +193,13 @@ async fn store(
     }
     for room in rooms {
         let nonce = nonce(&room)?;
+        let id = MessageId::new(&ALARMS_APP, &nonce);
         shared.post_own_message(room, nonce, &text).await?;
+        // In a damaged database, a stored message may be unreadable, and would notify nobody.
+        shared
+            .store
+            .read(move |it| it.readable_message(&id))
+            .await?;
     }
     Ok(())
 }

@@ -120,7 +120,7 @@ impl Follower {
                     let log = Origin::clone(origin);
                     let read = move |reader: &Reader| {
                         let after = last_before(reader, &log, after..last, oldest)?;
-                        reader.events_after(&log, after, PAGE_EVENTS_MAX, PAGE_BYTES_MAX)
+                        reader.readable_events(&log, after..last, PAGE_EVENTS_MAX, PAGE_BYTES_MAX)
                     };
                     page.extend(shared.store.read(read).await?);
                 }
@@ -156,10 +156,8 @@ fn last_before(
     let (mut low, mut high) = (range.start, range.end);
     while low < high {
         let middle = low + (high - low).div_ceil(2);
-        match reader
-            .event(log, middle)?
-            .is_some_and(|event| event.ts < time)
-        {
+        let next = reader.readable_events(log, middle - 1..high, 1, PAGE_BYTES_MAX)?;
+        match next.first().is_some_and(|event| event.ts < time) {
             true => low = middle,
             false => high = middle - 1,
         }

@@ -131,7 +131,10 @@ impl Noting {
 
     async fn present_text(&self, event: &Event) -> Option<String> {
         let id = event.message_id()?;
-        let message = self.shared.store.read(move |reader| reader.message(&id));
+        let message = self
+            .shared
+            .store
+            .read(move |reader| reader.readable_message(&id));
         message.await.ok()??.text
     }
 

@@ -14,37 +14,45 @@ use crate::store::Reader;
 
 /// Never returns.
 pub(super) async fn run(shared: Arc<Shared>) {
+    let mut given_up = Vec::new();
     loop {
         sleep(shared.notifier.options().waits.reminders).await;
-        if let Err(error) = look(&shared).await {
+        if let Err(error) = look(&shared, &mut given_up).await {
             tracing::debug!(%error, "cannot send the reminders yet");
         }
     }
 }
 
-async fn look(shared: &Shared) -> Result<(), Refusal> {
+/// `given_up` has the due reminders that have met damage in the database.
+async fn look(shared: &Shared, given_up: &mut Vec<(MarkName, RoomKey)>) -> Result<(), Refusal> {
     let now = shared.now();
-    for (name, room) in shared
-        .store
-        .read(move |reader| reader.due_reminders(now))
-        .await?
-    {
-        remind(shared, name, room).await?;
+    let due = shared.store.read(move |reader| reader.due_reminders(now));
+    let due = due.await?;
+    given_up.retain(|it| due.contains(it));
+    for reminder in due {
+        if given_up.contains(&reminder) {
+            continue;
+        }
+        match remind(shared, reminder.clone()).await {
+            Err(error) if shared.store.is_damage(&error) => {
+                tracing::warn!(%error, "cannot send a reminder, or record that it is sent");
+                given_up.push(reminder);
+            }
+            result => result?,
+        }
     }
     Ok(())
 }
 
-async fn remind(shared: &Shared, name: MarkName, room: RoomKey) -> Result<(), Refusal> {
+async fn remind(shared: &Shared, (name, room): (MarkName, RoomKey)) -> Result<(), Refusal> {
     shared.up_to_date(Need::CaughtUp).await;
     let (uid, key) = (name.user, name.key);
     let register = Register::saved(&uid, room.clone(), &key);
     let (read_register, read_key) = (register.clone(), key.clone());
     let read = move |reader: &Reader| {
         let marks = reader.register(&read_register)?;
-        Ok((
-            reader.message_with_key(&read_register.room, marks.at, &read_key)?,
-            marks,
-        ))
+        let id = reader.message_with_key(&read_register.room, marks.at, &read_key);
+        Ok((reader.unless_damaged(id)?, marks))
     };
     let (id, marks) = shared.store.read(read).await?;
     let turn = shared.notifier.options().waits.turn;
@@ -57,7 +65,7 @@ async fn remind(shared: &Shared, name: MarkName, room: RoomKey) -> Result<(), Re
     if !shared.accounts.look(|it| it.is_banned(&uid)) {
         // Push services may read these messages, so a private room is not named. No text is copied, as it may be deleted.
         let text = match id {
-            Some(id) if is_open(shared, &room) && shared.may_see(&room, &uid) => {
+            Some(Some(id)) if is_open(shared, &room) && shared.may_see(&room, &uid) => {
                 let (author, room) = (
                     shared.named_user(&id.uid()).name,
                     shared.room_label(&room, &uid),
@@ -67,11 +75,12 @@ async fn remind(shared: &Shared, name: MarkName, room: RoomKey) -> Result<(), Re
                     shared.link_to(&id)
                 )
             }
-            Some(id) => format!(
+            Some(Some(id)) => format!(
                 "Reminder of a message that you have saved: {}",
                 shared.link_to(&id)
             ),
-            None => {
+            None => "Reminder of a message that you have saved. This server cannot read it, because its database is damaged.".to_owned(),
+            Some(None) => {
                 "Reminder of a message that you have saved. It has expired meanwhile.".to_owned()
             }
         };

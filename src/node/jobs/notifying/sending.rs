@@ -165,9 +165,9 @@ async fn send(
         let excerpts = check(&node, reader, &audience, &mut checked, now)?;
         let counts = has_icon && has_time && !excerpts.is_empty();
         let unread = counts
-            .then(|| count_calls(&node, reader, &checked.key.uid))
+            .then(|| reader.unless_damaged(count_calls(&node, reader, &checked.key.uid)))
             .transpose()?;
-        Ok((checked, excerpts, unread))
+        Ok((checked, excerpts, unread.flatten()))
     };
     let (checked, excerpts, unread) = shared.store.read(read).await?;
     drop(reading);
@@ -201,7 +201,8 @@ async fn send(
     })
 }
 
-/// Drops the notes that have ended, and returns the messages to send now.
+/// Drops the notes that have ended, and returns the messages to send now. An unreadable marker counts as none, because
+/// a notification too many is better than a lost one.
 fn check(
     shared: &Shared,
     reader: &Reader,
@@ -229,7 +230,10 @@ fn check(
         else {
             return Ok(false);
         };
-        let message = reader.message(&note.id)?;
+        let Some(message) = reader.unless_damaged(reader.readable_message(&note.id))? else {
+            shared.notifier.health.dropped.fetch_add(1, Relaxed);
+            return Ok(false);
+        };
         let Some(message) = message.filter(|message| !message.deleted && !is_ignored(message))
         else {
             return Ok(false);
@@ -240,7 +244,9 @@ fn check(
                 .get(&note.id)
                 .is_some_and(|it| it.people.contains(&uid))
         };
-        if shared.accounts.look(is_paged) || is_read_apart(reader, &uid, &note.room, &message)? {
+        if shared.accounts.look(is_paged)
+            || reader.or_empty(is_read_apart(reader, &uid, &note.room, &message))?
+        {
             return Ok(false);
         }
         // If two nodes have accepted the message, it stands at the earlier of its two positions.
@@ -250,7 +256,7 @@ fn check(
             is_paused_at(shared, &uid, note.ts) && !shared.passes_quiet_hours(&note.id, &uid);
         Ok(position.lacks(note, now) && !is_paused)
     };
-    let checked = attempt.check(now, |register| reader.register(register), is_wanted)?;
+    let checked = attempt.check(now, |it| reader.or_empty(reader.register(it)), is_wanted)?;
     shared
         .notifier
         .health
@@ -286,6 +292,20 @@ fn position(
     {
         return Ok(None);
     }
+    let stored = reader.unless_damaged(stored_position(shared, reader, uid, room))?;
+    Ok(Some(stored.unwrap_or_else(|| Position {
+        seen: VersionVector::new(),
+        member_since: Some(Ts(0)),
+        dismissed: Ts(0),
+    })))
+}
+
+fn stored_position(
+    shared: &Shared,
+    reader: &Reader,
+    uid: &Uid,
+    room: &RoomKey,
+) -> Result<Position, StoreError> {
     let (mut seen, own) = reader.read_marker_and_own_room(uid, room)?;
     let marks = reader.register(&Register::unread_marks(uid, room.clone()))?;
     let member_since = match room {
@@ -298,11 +318,11 @@ fn position(
         RoomKey::Room(_) | RoomKey::Direct(..) => Some(Ts(0)),
     };
     seen.merge(&reader.register(&Register::notify_seen(uid, room.clone()))?);
-    Ok(Some(Position {
+    Ok(Position {
         seen,
         member_since,
         dismissed: marks.dismissed,
-    }))
+    })
 }
 
 impl Position {

@@ -29,6 +29,22 @@ pub(crate) fn message_at(
     names: &Interner,
     place: StoredPosition,
 ) -> Result<Message, StoreError> {
+    read_at(conn, place, |row| read_message(conn, names, row))
+}
+
+pub(super) fn message_without_reactions(
+    conn: &Connection,
+    names: &Interner,
+    place: StoredPosition,
+) -> Result<Message, StoreError> {
+    read_at(conn, place, |row| read_without_reactions(conn, names, row))
+}
+
+fn read_at(
+    conn: &Connection,
+    place: StoredPosition,
+    read: impl FnOnce(&Row<'_>) -> Result<Message, StoreError>,
+) -> Result<Message, StoreError> {
     let mut select = conn.prepare_cached(&format!(
         "SELECT {MESSAGE_COLUMNS} FROM events e
          LEFT JOIN timeline t ON t.rid = e.rid AND t.ts = e.ts AND t.oid = e.oid AND t.seq = e.seq
@@ -36,13 +52,26 @@ pub(crate) fn message_at(
     ))?;
     let mut rows = select.query((place.oid, place.seq))?;
     match rows.next()? {
-        Some(row) => read_message(conn, names, row),
+        Some(row) => read(row),
         None => Err(StoreError::Damaged(format!("no event at {place:?}"))),
     }
 }
 
 /// Converts a row of [`MESSAGE_COLUMNS`] to a message.
 pub(crate) fn read_message(
+    conn: &Connection,
+    names: &Interner,
+    row: &Row<'_>,
+) -> Result<Message, StoreError> {
+    let mut message = read_without_reactions(conn, names, row)?;
+    // Only a message with a row in `changed` can have reactions.
+    if row.get::<_, Option<bool>>(10)? == Some(false) {
+        message.reactions = reactions(conn, names, message.uid.as_str(), message.nonce.as_str())?;
+    }
+    Ok(message)
+}
+
+fn read_without_reactions(
     conn: &Connection,
     names: &Interner,
     row: &Row<'_>,
@@ -81,9 +110,6 @@ pub(crate) fn read_message(
     if !message.deleted {
         message.text = Some(shown_text(column(if edited.is_some() { 12 } else { 7 })?));
         message.edited = edited.map(Ts);
-    }
-    if deleted == Some(false) {
-        message.reactions = reactions(conn, names, message.uid.as_str(), message.nonce.as_str())?;
     }
     Ok(message)
 }

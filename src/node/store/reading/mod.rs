@@ -3,6 +3,7 @@
 pub(super) mod attachments;
 mod by_time;
 pub(super) mod current_message;
+mod despite_damage;
 pub(super) mod dump;
 mod last_messages;
 pub(super) mod message_scan;

@@ -31,6 +31,8 @@ pub struct Reader {
     interner: Interner,
     message_positions: MessagePositions,
     pub(super) room_logs: RefCell<RoomLogs>,
+    /// The last damage that the present read has passed over.
+    pub(super) passed_damage: RefCell<Option<StoreError>>,
 }
 
 /// A room or a direct conversation, as it appears in a list.
@@ -62,6 +64,7 @@ impl Reader {
             interner: Interner::default(),
             message_positions: MessagePositions::default(),
             room_logs: RefCell::default(),
+            passed_damage: RefCell::default(),
         }
     }
 
@@ -73,7 +76,8 @@ impl Reader {
         self.conn.prepare_cached("BEGIN")?.execute([])?;
         self.message_positions.begin_read();
         let done = work(self);
-        self.conn.prepare_cached("COMMIT")?.execute([])?;
+        // SQLite refuses to commit a transaction that has met damage, even if it has only read.
+        self.conn.prepare_cached("ROLLBACK")?.execute([])?;
         done
     }
 

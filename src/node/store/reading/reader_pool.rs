@@ -23,16 +23,16 @@ pub(crate) struct ReaderPool {
     path: PathBuf,
     permits: Arc<Semaphore>,
     idle: Mutex<Vec<Reader>>,
-    pub(in crate::store) damage: Damage,
+    damage: Arc<Damage>,
 }
 
 impl ReaderPool {
-    pub(in crate::store) fn new(path: &Path) -> ReaderPool {
+    pub(in crate::store) fn new(path: &Path, damage: Arc<Damage>) -> ReaderPool {
         ReaderPool {
             path: path.to_owned(),
             permits: Arc::new(Semaphore::new(READERS_MAX)),
             idle: Mutex::new(Vec::new()),
-            damage: Damage::default(),
+            damage,
         }
     }
 
@@ -80,6 +80,7 @@ impl ReaderPool {
             None => Reader::new(schema::open_reader(&self.path).inspect_err(note)?),
         };
         let done = reader.in_snapshot(work).inspect_err(note);
+        reader.passed_damage.take().inspect(note);
         // A reader that failed may be in any state, so the next read opens a new one.
         if done.is_ok() && !self.permits.is_closed() {
             lock(&self.idle).push(reader);

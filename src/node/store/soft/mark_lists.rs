@@ -45,13 +45,19 @@ impl Reader {
         )
     }
 
-    /// Returns everybody's reminders that are due and not sent yet.
+    /// Returns everybody's reminders that are due and not sent yet, except for unreadable ones.
     pub(crate) fn due_reminders(&self, now: Ts) -> Result<Vec<(MarkName, RoomKey)>, StoreError> {
         let mut select = self.conn().prepare_cached(
             "SELECT owner || key, rid FROM marks INDEXED BY reminders WHERE due <= ?1",
         )?;
         let due = select.query_and_then([now.0], |row| self.read_mark(row))?;
-        due.collect()
+        if let Some(due) = self.unless_damaged(due.collect())? {
+            return Ok(due);
+        }
+        // The table has the same rows as its index. The plus keeps SQLite from using that.
+        let select = "SELECT owner || key, rid FROM marks WHERE +due <= ?1";
+        let mut select = self.conn().prepare_cached(select)?;
+        self.until_damage(select.query_and_then([now.0], |row| self.read_mark(row))?)
     }
 
     /// Returns the time of the newest message that the user has read alone; 0 if there is none.

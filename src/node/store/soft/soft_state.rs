@@ -174,20 +174,22 @@ impl Reader {
         let mut select = self.conn().prepare(
             "SELECT uid, name, claimed_at, last_seen FROM soft_users WHERE rev > 0 ORDER BY rev",
         )?;
-        let users = select.query_and_then([], read_user)?;
-        users.collect()
+        self.until_damage(select.query_and_then([], read_user)?)
     }
 
-    /// Returns everybody's preferences.
+    /// Returns everybody's preferences. A damaged page hides some, but the node can start.
     pub(crate) fn preferences(&self) -> Result<Vec<(Uid, Preference)>, StoreError> {
         let mut select = self.conn().prepare(
             "SELECT uid, rid, oid, seq FROM soft_reads WHERE uid > ?1 AND uid < ?1 || '~'",
         )?;
         let mut found = Vec::new();
         for prefix in Preference::PREFIXES {
-            for row in select.query_and_then([prefix], |row| self.read_marker_row(row))? {
-                found.extend(Preference::in_row(&row?));
-            }
+            let rows = select.query_and_then([prefix], |row| self.read_marker_row(row))?;
+            found.extend(
+                self.until_damage(rows)?
+                    .iter()
+                    .filter_map(Preference::in_row),
+            );
         }
         Ok(found)
     }

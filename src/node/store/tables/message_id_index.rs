@@ -68,6 +68,9 @@ struct PositionCache {
     /// Number of events that the open transaction has appended so far.
     added: usize,
     flush: Option<Flush>,
+    /// Set if `recent` lacks messages that are unreadable. Nothing is flushed then, because the table would
+    /// pass them off as unknown.
+    damage: Option<StoreError>,
 }
 
 /// A flush in progress. It writes the cached positions that the version vector `up_to` covers to the table `identity`,
@@ -143,7 +146,9 @@ impl MessagePositions {
         // Enlarges the batch if the backlog is large. A backlog builds up after failed transactions, because each
         // failure restarts the flush.
         let slice = slice.max(state.unflushed / FLUSH_BATCHES_MAX);
-        if state.flush.is_some() || state.unflushed >= self.flush_at.get() {
+        if state.damage.is_none()
+            && (state.flush.is_some() || state.unflushed >= self.flush_at.get())
+        {
             state.flush_batch(conn, slice)?;
         }
         Ok(())
@@ -158,7 +163,7 @@ impl MessagePositions {
     /// Returns false if there was nothing to write.
     pub(crate) fn flush_rest(&self, conn: &Connection) -> Result<bool, StoreError> {
         let mut state = self.state.borrow_mut();
-        let is_behind = state.unflushed > 0;
+        let is_behind = state.unflushed > 0 && state.damage.is_none();
         if is_behind {
             state.flush_batch(conn, IDLE_FLUSH_BATCH)?;
         }
@@ -191,7 +196,10 @@ impl MessagePositions {
             state.catch_up(conn)?;
             self.is_current.set(true);
         }
-        unless_expired(conn, state.recent.get(&key).copied())
+        match unless_expired(conn, state.recent.get(&key).copied())? {
+            None => state.damage.clone().map_or(Ok(None), Err),
+            found => Ok(found),
+        }
     }
 
     /// For tests: sets the number of events at which a flush to the table begins, and makes its batches as small as
@@ -226,6 +234,27 @@ impl PositionCache {
                 ..PositionCache::default()
             };
         }
+        for oid in Vec::from_iter(self.seen.keys().copied()) {
+            while let Err(error) = self.add_new_events(conn, oid) {
+                let StoreError::Damaged(_) = error else {
+                    return Err(error);
+                };
+                // One bad page must not hide the messages behind it.
+                let last: Option<i64> = conn
+                    .prepare_cached("SELECT max(seq) FROM events WHERE oid = ?1")?
+                    .query_row([oid], |row| row.get(0))?;
+                let seen = self.seen.entry(oid).or_default();
+                if Some(*seen) >= last {
+                    return Err(error);
+                }
+                *seen += 1;
+                self.damage = Some(error);
+            }
+        }
+        Ok(())
+    }
+
+    fn add_new_events(&mut self, conn: &Connection, oid: Oid) -> Result<(), StoreError> {
         // `t.rid` is null unless the event is the copy of a message that the table `timeline` lists. The cache skips
         // the events with a null `t.rid`, such as edits and duplicates.
         let mut select = conn.prepare_cached(
@@ -233,25 +262,17 @@ impl PositionCache {
              LEFT JOIN timeline t ON t.rid = e.rid AND t.ts = e.ts AND t.oid = e.oid AND t.seq = e.seq
              WHERE e.oid = ?1 AND e.seq > ?2 ORDER BY e.seq",
         )?;
-        for (oid, seen) in &mut self.seen {
-            let mut rows = select.query((oid, *seen))?;
-            while let Some(row) = rows.next()? {
-                let place = StoredPosition::read(row, 3)?;
-                *seen = place.seq;
-                self.unflushed += 1;
-                if row.get::<_, Option<Rid>>(6)?.is_some() {
-                    let column = |at| row.get_ref(at)?.as_str().map_err(rusqlite::Error::from);
-                    let id = message_key(column(0)?, column(1)?);
-                    let rid = row.get(2)?;
-                    self.recent.insert(
-                        id,
-                        MessagePosition {
-                            rid,
-                            position: place,
-                        },
-                    );
-                }
+        let seen = self.seen.entry(oid).or_default();
+        let mut rows = select.query((oid, *seen))?;
+        while let Some(row) = rows.next()? {
+            let position = StoredPosition::read(row, 3)?;
+            if row.get::<_, Option<Rid>>(6)?.is_some() {
+                let column = |at| row.get_ref(at)?.as_str().map_err(rusqlite::Error::from);
+                let (id, rid) = (message_key(column(0)?, column(1)?), row.get(2)?);
+                self.recent.insert(id, MessagePosition { rid, position });
             }
+            *seen = position.seq;
+            self.unflushed += 1;
         }
         Ok(())
     }

@@ -1,6 +1,7 @@
 //! Tests of the store, and the functions that they share.
 
 mod current_message;
+mod damage;
 mod data_folder;
 mod disk_limits;
 mod erasing;

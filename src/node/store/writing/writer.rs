@@ -186,7 +186,9 @@ impl Writer {
         };
         let mut weight = first.event_count();
         self.execute(first, &mut batch);
-        while weight < BATCH_EVENTS_MAX && batch.close.is_none() {
+        // A request that meets damage fails its whole transaction, so in a damaged store each gets its own.
+        let is_intact = self.shared.counters.damage.alarm().is_none();
+        while is_intact && weight < BATCH_EVENTS_MAX && batch.close.is_none() {
             let Ok(request) = self.requests.try_recv() else {
                 break;
             };

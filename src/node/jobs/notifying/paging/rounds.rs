@@ -118,7 +118,10 @@ async fn stored_progress(
         }
         Ok(news)
     };
-    shared.store.read(read).await
+    // The nodes also remember the progress, so unreadable registers cost one page too many at most.
+    let unknown = PagingNews::about(&it.urgent.id);
+    let read = move |reader: &Reader| reader.unless_damaged(read(reader));
+    Ok(shared.store.read(read).await?.unwrap_or(unknown))
 }
 
 async fn send(shared: Arc<Shared>, excerpt: Excerpt, to: Recipient, round: u32) {
@@ -147,7 +150,7 @@ async fn send(shared: Arc<Shared>, excerpt: Excerpt, to: Recipient, round: u32) 
 
 /// Administrators read alarms, so it names nothing of a private room.
 fn alarm(shared: &Shared, it: &UrgentState, has_devices: bool) -> Alarm {
-    let (room, author) = (&it.urgent.room, &it.message.from);
+    let (room, author) = (&it.urgent.room, &it.author);
     let names = it
         .urgent
         .people
@@ -156,7 +159,7 @@ fn alarm(shared: &Shared, it: &UrgentState, has_devices: bool) -> Alarm {
     let which = match is_open(shared, room) {
         true => format!(
             "of {author} in {} for {}",
-            shared.room_label(room, &it.message.uid),
+            shared.room_label(room, &it.urgent.id.uid()),
             Vec::from_iter(names).join(", ")
         ),
         false => "for people in a private room or conversation".to_owned(),
@@ -169,14 +172,14 @@ fn alarm(shared: &Shared, it: &UrgentState, has_devices: bool) -> Alarm {
 }
 
 fn excerpt(shared: &Shared, it: &UrgentState, uid: &Uid) -> Excerpt {
-    let (message, room) = (it.message.clone(), &it.urgent.room);
+    let (id, room) = (&it.urgent.id, &it.urgent.room);
     Excerpt {
-        id: message.id,
-        author: message.from,
-        author_uid: message.uid,
+        id: id.clone(),
+        author: it.author.clone(),
+        author_uid: id.uid(),
         label: shared.room_label(room, uid),
         is_in_open_room: is_open(shared, room),
         room: room.clone(),
-        text: message.text.unwrap_or_default(),
+        text: it.text.clone(),
     }
 }
