@@ -85,8 +85,15 @@ describe("a session", () => {
 
   test("that is refused gets the error as the answer to its sign-in", async () => {
     const { browser, events } = signIn();
-    browser.routes["/send"] = () => Response.json(FRAME, { status: 401 });
+    browser.routes["/send"] = () => Response.json({ ...FRAME, re: 1 }, { status: 403 });
     await browser.pass();
     expect(events.frame.mock.calls).toEqual([[{ ...FRAME, re: 1 }]]);
+  });
+
+  test("whose address the bridge refuses counts as a failed connection, and not as a ban", async () => {
+    const { browser, events } = signIn();
+    browser.routes["/send"] = () => Response.json(FRAME, { status: 403 });
+    await browser.pass();
+    expect([events.frame.mock.calls, events.closed.mock.calls]).toEqual([[], [[]]]);
   });
 });
