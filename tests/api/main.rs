@@ -75,7 +75,7 @@ fn rustdoc_json() -> Result<Value> {
         // Cargo does not run rustdoc while the HTML pages are up to date.
         let _ = fs::remove_file(folder.join(name).join("index.html"));
     }
-    let status = Command::new(env!("CARGO"))
+    let status = cargo()
         .args(["doc", "--quiet", "--locked", "--lib", "--no-deps"])
         .env("RUSTDOC", fs::canonicalize("tests/api/rustdoc")?)
         .status()?;
@@ -117,9 +117,25 @@ fn compile(source: &str) -> Result<()> {
     Ok(())
 }
 
+/// Returns cargo without the variables that describe this test's package. Build scripts such as ring's watch them, so
+/// the next build would compile those libraries again.
+fn cargo() -> Command {
+    let mut cargo = Command::new(env!("CARGO"));
+    for (name, _) in env::vars_os() {
+        let text = name.to_string_lossy();
+        if text.starts_with("CARGO_PKG_")
+            || text.starts_with("CARGO_MANIFEST_")
+            || text == "OUT_DIR"
+        {
+            cargo.env_remove(name);
+        }
+    }
+    cargo
+}
+
 /// Runs cargo, and returns the lines of JSON that it prints.
 fn cargo_json(arguments: &[&str]) -> Result<Vec<Value>> {
-    let output = Command::new(env!("CARGO"))
+    let output = cargo()
         .args(arguments)
         .args(["--quiet", "--locked"])
         .stderr(Stdio::inherit())
