@@ -15,6 +15,8 @@ services:
       # The chat gets a certificate for this name from Let's Encrypt, whose terms this accepts.
       CHAT_HTTPS: chat.example.org
       CHAT_BACKUP_DIR: /data/backups
+      # Set this after the first start. If the volume is ever empty, the chat then waits for a restore instead of beginning anew.
+      #CHAT_EXPECT_DATA: "true"
     ports:
       - "443:8080"
     volumes:

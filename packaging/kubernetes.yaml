@@ -90,6 +90,8 @@ spec:
             - { name: CHAT_NODE_NAME, valueFrom: { fieldRef: { fieldPath: metadata.name } } }
             - { name: CHAT_NODE_DATA, value: /data/node }
             - { name: CHAT_NODE_BACKUP_DIR, value: /data/backups }
+            # Set this after the first start. Pods with empty volumes then wait for a pod with data, or for a restore.
+            #- { name: CHAT_NODE_EXPECT_DATA, value: "true" }
             - &secret { name: CHAT_SECRET_KEY, valueFrom: { secretKeyRef: { name: chat, key: secret } } }
           # An upgrade may have to migrate a large database first.
           startupProbe: { tcpSocket: { port: 9001 }, periodSeconds: 2, failureThreshold: 1800 }
@@ -111,7 +113,8 @@ spec:
             - { name: CHAT_WEB_TRUSTED_PROXY, value: 10.244.0.0/16 } # yours: the addresses of the ingress controller
             - *secret
           livenessProbe: { tcpSocket: { port: 8080 } }
-          readinessProbe: { httpGet: { port: 8080, path: /ready }, periodSeconds: 2, timeoutSeconds: 2 }
+          # All volumes fill at the same time, and people should still be able to read then.
+          readinessProbe: { httpGet: { port: 8080, path: "/ready?for=reading" }, periodSeconds: 2, timeoutSeconds: 2 }
           # The ingress controller needs a moment to stop sending requests here.
           lifecycle:
             preStop: { sleep: { seconds: 5 } }

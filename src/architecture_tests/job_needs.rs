@@ -23,6 +23,7 @@ const GATED: &[(&str, &str, &str)] = &[
     ("outgoing webhooks", "jobs/forwarding/worker.rs", CAUGHT_UP),
     ("paging", "jobs/notifying/paging/mod.rs", CAUGHT_UP),
     ("reminders", "jobs/notifying/reminding.rs", CAUGHT_UP),
+    ("restore record", "jobs/restore_record.rs", "up_to_date(Need::ReachableFacts)"),
     ("retention", "jobs/retention.rs", MAJORITY_FACTS),
     ("retention", "shared/retention.rs", TRUSTED_TIME),
     ("spent hashes", "shared/account_changes/stored_facts.rs", ALL_FACTS),

@@ -7,8 +7,11 @@ use base64::engine::general_purpose::URL_SAFE_NO_PAD;
 use chat_protocol::server::ErrorFrame;
 use chat_protocol::{ErrorCode, Uid};
 
-/// How nodes of all versions begin to refuse a token that their secret has not signed.
-const OTHER_SECRET: &str = "this token belongs to another chat";
+/// How nodes begin to refuse a token that their secret has not signed: since 0.5.0, and before.
+const OTHER_SECRET: [&str; 2] = [
+    "this token belongs to another chat",
+    "the token does not belong to this cluster",
+];
 
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum TokenVerdict {
@@ -32,7 +35,7 @@ impl TokenVerdict {
     /// Judges the refusal of a `user_join` with a token. Returns `None` if it says nothing about the token.
     pub fn of_refusal(error: &ErrorFrame) -> Option<TokenVerdict> {
         match error.code {
-            ErrorCode::BadToken if error.message.starts_with(OTHER_SECRET) => {
+            ErrorCode::BadToken if OTHER_SECRET.iter().any(|it| error.message.starts_with(it)) => {
                 Some(TokenVerdict::OtherChat)
             }
             ErrorCode::BadToken | ErrorCode::Forbidden => Some(match error.retry_after_ms {

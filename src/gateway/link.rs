@@ -269,28 +269,33 @@ fn report_down(switchboard: &Switchboard, error: &OpenError, told: &mut Option<L
 async fn open(gateway: &Gateway, address: &str, secret: &Secret) -> Result<OpenLink, OpenError> {
     let opening = timeout(OPEN_TIMEOUT, shake_hands(gateway, address, secret));
     let mut link = opening.await.unwrap_or(Err(OpenError::TimedOut))?;
-    let probing = timeout(Duration::from_millis(LINK_SILENCE_MAX_MS), probe(&mut link));
-    let Ok(probed) = probing.await else {
+    if !probe(&mut link).await? {
         tracing::warn!(address, "a node {}", OpenError::SmallPackets);
         return Err(OpenError::SmallPackets);
-    };
-    probed?;
+    }
     Ok(link)
 }
 
 /// Sends enough pings to fill a packet. A node of any version answers them together, and so fills one too. It sends
-/// nothing else, because the link has no session yet.
-async fn probe(link: &mut OpenLink) -> io::Result<()> {
+/// nothing else, because the link has no session yet. Returns false if the answers stop; a slow link passes.
+async fn probe(link: &mut OpenLink) -> io::Result<bool> {
     let (mut pings, mut count) = (Vec::new(), 0);
     while pings.len() < link.probe_bytes {
         ToNode::Ping { number: u32::MAX }.write(&mut pings);
         count += 1;
     }
-    write_all(&mut link.writer, &pings).await?;
-    for _ in 0..count {
-        read_handshake_line(&mut link.reader).await?;
+    let silence_max = Duration::from_millis(LINK_SILENCE_MAX_MS);
+    match timeout(silence_max, write_all(&mut link.writer, &pings)).await {
+        Ok(written) => written?,
+        Err(_) => return Ok(false),
     }
-    Ok(())
+    for _ in 0..count {
+        match timeout(silence_max, read_handshake_line(&mut link.reader)).await {
+            Ok(line) => drop(line?),
+            Err(_) => return Ok(false),
+        }
+    }
+    Ok(true)
 }
 
 async fn shake_hands(

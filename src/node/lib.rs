@@ -64,6 +64,7 @@ pub use self::monitoring::{busy_rooms, metrics};
 pub use self::online::{names, people, presence};
 use self::replicator::engine::Engine;
 use self::shared::catching_up::ALL_NODES;
+pub use self::shared::catching_up::EarlierChat;
 use self::shared::replicator_trait::Alone;
 pub use self::shared::{Shared, SharedCatchUp, SharedTeam, Tuning};
 pub use self::start::Features;

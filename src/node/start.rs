@@ -27,7 +27,7 @@ use super::health::HealthOptions;
 use super::jobs::supervision::start_job;
 use super::jobs::{
     calls, erasing, external_members, files, forwarding, health, housekeeping, notifying, publish,
-    retention, room_changes, unused_rooms,
+    restore_record, retention, room_changes, unused_rooms,
 };
 use super::notify::NotifyOptions;
 use super::online::names::Names;
@@ -36,11 +36,11 @@ use super::online::presence::Presence;
 use super::replicator::engine::{Engine, EngineError};
 use super::replicator::node_handle::NodeHandle;
 use super::rooms::Hub;
-use super::shared::catching_up::content_of;
+use super::shared::catching_up::{EarlierChat, content_of};
 use super::shared::{Parts, Shared, Tuning};
 use super::store::damage::WAY_OUT;
 use super::store::provenance::{FolderRecord, Provenance};
-use super::store::{Clock, Commits, Store, StoreError};
+use super::store::{Clock, Commits, Store, StoreError, replacement};
 use super::support::critical_task;
 use super::transport::{accept, control_socket};
 use crate::jobs::standing;
@@ -82,6 +82,7 @@ pub struct Features {
     /// The value of `--team`.
     pub team: Option<String>,
     pub password_min: Option<u8>,
+    pub earlier_chat: Option<EarlierChat>,
     pub timers: Timers,
 }
 
@@ -120,6 +121,9 @@ pub(super) async fn start(
         shared.files.forget_sent().await;
     }
     shared.catch_up.begin(opened.record);
+    if let Some(chat) = &features.earlier_chat {
+        shared.catch_up.expect(chat, &shared.config.data);
+    }
     shared.prepare_team(features.team);
     shared.passwords.prepare(features.password_min);
     shared.files.prepare(features.files).await;
@@ -174,6 +178,7 @@ fn start_upkeep(shared: &Arc<Shared>) {
     start_job(shared, "housekeeping", housekeeping::run);
     start_job(shared, "unused rooms", unused_rooms::run);
     start_job(shared, "room changes", room_changes::run);
+    start_job(shared, "restore record", restore_record::run);
     start_job(shared, "external members", external_members::run);
     start_job(shared, "standing", standing::run);
     start_job(shared, "retention", retention::run);
@@ -279,6 +284,7 @@ fn open_blocking(
     };
     let now = clock.now();
     let joins = config.peer.is_some() && !config.join.is_empty();
+    replacement::finish_pending(&config.data).map_err(StoreError::not_writable(&config.data))?;
     let mut record = FolderRecord::load(&config.data, joins).map_err(in_folder)?;
     let (mut store, commits) =
         Store::open(&config.data, &config.marks, &config.name, clock).map_err(in_folder)?;

@@ -68,6 +68,7 @@ pub const COMMANDS: &[SlashCommand] = &[
     command(&["save"], "", "save the newest message for later, or unsave it", later::save),
     command(&["remind"], "WHEN", "be reminded of the newest message: 30m, 2h, 3d, tomorrow or 14:00", later::remind),
     command(&["saved"], "", "your saved messages and reminders", later::list),
+    command(&["lost"], "[resend|dismiss]", "the messages that a restore from a backup has lost; send yours again", crate::offline::lost_messages::command),
     command(&["link"], "", "copy a link to the newest message", reading::link),
     command(&["open"], "[LINK]", "go to the message that a link leads to", reading::open),
     command(&["resend"], "", "send failed messages again", messages::resend),

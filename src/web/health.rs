@@ -5,7 +5,7 @@ use std::sync::{Arc, Mutex};
 use std::time::Duration;
 
 use axum::body::Body;
-use axum::extract::State;
+use axum::extract::{RawQuery, State};
 use axum::http::{Response, StatusCode};
 use chat_common::dial;
 use chat_common::lock::lock;
@@ -50,6 +50,9 @@ pub struct NodeHealth {
     /// False while the node cannot write to its disk. `None` if the node has not said whether it can.
     #[serde(skip_serializing_if = "Option::is_none")]
     stores: Option<bool>,
+    /// True while the node lets nobody in. Its fitness is then the same as with a full disk.
+    #[serde(skip)]
+    is_waiting: bool,
 }
 
 impl NodeHealth {
@@ -61,7 +64,11 @@ impl NodeHealth {
             rtt_us: None,
             down_s: None,
         };
-        NodeHealth { node, stores: None }
+        NodeHealth {
+            node,
+            stores: None,
+            is_waiting: false,
+        }
     }
 
     fn is_healthy(&self) -> bool {
@@ -93,6 +100,7 @@ struct Probe {
     connected_at: Instant,
     /// `None` if the node is too old to tell.
     fitness: Option<Fitness>,
+    is_waiting: bool,
 }
 
 impl Health {
@@ -115,6 +123,13 @@ impl Health {
         named.map(|node| (node.name, node.address)).collect()
     }
 
+    fn of(&self, address: &str) -> Option<NodeHealth> {
+        lock(&self.0)
+            .iter()
+            .find(|seen| seen.node.address == address)
+            .cloned()
+    }
+
     fn record(&self, address: &str, answer: Option<&ProbeResult>) {
         let mut all = lock(&self.0);
         let at = match all.iter().position(|seen| seen.node.address == address) {
@@ -133,6 +148,7 @@ impl Health {
         let us = |rtt: Duration| u64::try_from(rtt.as_micros()).unwrap_or(u64::MAX);
         seen.node.rtt_us = answer.map(|answer| us(answer.rtt));
         seen.stores = answer.and_then(|answer| answer.stores);
+        seen.is_waiting = answer.is_some_and(|answer| answer.is_waiting);
     }
 
     fn forget_all_but(&self, addresses: &[String]) {
@@ -146,6 +162,7 @@ struct ProbeResult {
     rtt: Duration,
     fitness: Fitness,
     stores: Option<bool>,
+    is_waiting: bool,
 }
 
 /// Handles `GET /health`.
@@ -182,13 +199,24 @@ pub async fn health(
 }
 
 /// Handles `GET /ready`. A node that is cut off or slow still stores, and may be the best one that is left.
-pub async fn ready(State(app): State<Arc<App>>) -> Response<Body> {
+/// With `?for=reading`, it is enough that the bridge's node lets people in: the disks of all nodes fill together.
+pub async fn ready(State(app): State<Arc<App>>, RawQuery(query): RawQuery) -> Response<Body> {
     let fitness = app.gateway.switchboard.lock().fitness();
-    let status = match fitness.is_ready() {
+    let is_for_reading = query.is_some_and(|it| it.split('&').any(|it| it == "for=reading"));
+    let own_node = match &*app.gateway.switchboard.link.borrow() {
+        LinkState::Up { address, .. } => app.health.of(address),
+        LinkState::Down | LinkState::Refused => None,
+    };
+    let is_ready = match own_node {
+        Some(seen) if seen.is_waiting => false,
+        Some(seen) if seen.node.up && is_for_reading => true,
+        _ => fitness.is_ready(),
+    };
+    let status = match is_ready {
         true => StatusCode::OK,
         false => StatusCode::SERVICE_UNAVAILABLE,
     };
-    let body = serde_json::json!({ "ready": fitness.is_ready(), "fitness": fitness });
+    let body = serde_json::json!({ "ready": is_ready, "fitness": fitness });
     json_response(status, body.to_string())
 }
 
@@ -242,6 +270,7 @@ impl Probe {
             node: String::new(),
             connected_at: Instant::now(),
             fitness: None,
+            is_waiting: false,
         };
         match ServerFrame::decode(&probe.line().await?) {
             Ok(ServerFrame::Connect(connect)) => probe.node = connect.node,
@@ -249,7 +278,7 @@ impl Probe {
         }
         probe
             .stream
-            .write_all(b"{\"type\":\"fitness\"}\n")
+            .write_all(b"{\"type\":\"fitness\"}\n{\"type\":\"node_state\"}\n")
             .await
             .ok()?;
         Some(probe)
@@ -257,16 +286,21 @@ impl Probe {
 
     async fn round_trip(&mut self) -> Option<ProbeResult> {
         let began = Instant::now();
-        self.stream.write_all(b"{\"type\":\"ping\"}\n").await.ok()?;
+        // Once a node lets people in, it does so until it stops.
+        let requests: &[u8] = match self.is_waiting {
+            true => b"{\"type\":\"node_state\"}\n{\"type\":\"ping\"}\n",
+            false => b"{\"type\":\"ping\"}\n",
+        };
+        self.stream.write_all(requests).await.ok()?;
         let stores = loop {
             match AnyFrame::decode(&self.line().await?) {
                 Ok(AnyFrame::Released(ServerFrame::Pong(pong))) => break pong.stores,
-                Ok(AnyFrame::Extension(frame)) => {
-                    if let ExtensionBody::Fitness { state } = frame.body {
-                        self.fitness = Some(state);
-                    }
-                }
-                // An older node rejects `fitness`.
+                Ok(AnyFrame::Extension(frame)) => match frame.body {
+                    ExtensionBody::Fitness { state } => self.fitness = Some(state),
+                    ExtensionBody::NodeState { serves, .. } => self.is_waiting = !serves,
+                    _ => {}
+                },
+                // An older node rejects these requests.
                 _ => {}
             }
         };
@@ -278,6 +312,7 @@ impl Probe {
                 _ => Fitness::Fit,
             }),
             stores,
+            is_waiting: self.is_waiting,
         })
     }
 

@@ -229,8 +229,13 @@ async fn a_node_with_a_damaged_page_says_so_and_is_not_backed_up() {
     reader
         .user_join(json!({"name": "olga", "admin": node.admin_token()}))
         .await;
-    let answer = reader
+    let newest = reader
         .request(json!({"type": "join", "room": "ops", "limit": 200}))
+        .await;
+    assert_eq!(newest["more"], true, "{newest}");
+    let before = &newest["messages"][0]["ts"];
+    let answer = reader
+        .request(json!({"type": "history", "room": "ops", "before": before, "limit": 200}))
         .await;
     assert!(
         answer.to_string().contains("the log is damaged"),

@@ -429,9 +429,11 @@ async fn health_says_which_nodes_are_up() {
     assert_eq!((&seen["name"], &seen["up"]), (&json!("n1"), &json!(true)));
     assert_eq!(seen["address"], node.node.listen.to_string());
     assert!(seen["rtt_us"].as_u64().unwrap() > 0);
-    let metrics = get(bridge.address, "/metrics").await;
-    let text = String::from_utf8(metrics.body).unwrap();
-    assert!(text.contains("chat_web_link_up 1"), "{text}");
+    crate::cluster::wait_until("the link is up", async || {
+        let metrics = get(bridge.address, "/metrics").await;
+        String::from_utf8_lossy(&metrics.body).contains("chat_web_link_up 1")
+    })
+    .await;
     bridge.stop().await;
 
     let nobody = "127.0.0.1:1".parse().unwrap();

@@ -37,6 +37,17 @@ rejects_strangers chat || fail "a stranger gets in"
 become_owner chat
 install -m 644 "$work/trial.volume/team.zip" "$work/team.volume/"
 in_container chat chat import slack /data/team.zip | grep "messages: 1 new" >/dev/null || fail "the import fails"
-in_container chat chat backup /data/backup >/dev/null
+in_container chat chat backup --stdout >"$work/backup"
 stop_container chat
 echo "  with the Compose file's settings and any user id, it is invite-only, gets an owner, imports and backs up"
+
+start_container chat emptied "" '{"Env": ["CHAT_TEAM=Acme", "CHAT_EXPECT_DATA=true"]}'
+says_data_is_missing() { { in_container chat chat doctor || true; } | grep "is empty, but expect-data" >/dev/null; }
+wait_until says_data_is_missing || fail "an empty volume begins a new chat"
+in_container chat chat restore --stdin --replace <"$work/backup" >/dev/null
+stop_container chat
+serve emptied '{"Env": ["CHAT_TEAM=Acme", "CHAT_EXPECT_DATA=true"]}'
+in_container chat chat user list | grep "ann.*owner" >/dev/null || fail "the restored chat does not know its owner"
+stop_container chat
+! grep "different secret" "$work/chat.log" || fail "the restored chat has another secret"
+echo "  with an empty volume it waits, and a backup on standard input restores it"

@@ -130,6 +130,24 @@ check_replacement() {
   echo "  all were replaced with new addresses, one without its disk; each has all $(wc -l <"$work/sent") messages written meanwhile"
 }
 
+# Follows the recipe in docs/CONTAINERS.md. All pods have lost their volumes.
+check_restore() {
+  local number
+  in_container chat-0-node chat backup --stdout >"$work/backup"
+  for number in 0 1 2; do stop_pod $number; done
+  rm -r "$work"/*.volume
+  pod=$(jq '(.containers[] | select(.name == "node") | .env) += [{name: "CHAT_NODE_EXPECT_DATA", value: "true"}]' <<<"$pod")
+  for number in 0 1 2; do start_pod $number; done
+  sleep 3
+  if is_ready 0; then fail "empty pods begin a new chat"; fi
+  in_container chat-0-node chat restore --stdin --replace <"$work/backup" >/dev/null
+  stop_pod 0
+  start_pod 0
+  check_one_chat
+  for number in 0 1 2; do wait_until has_all_messages $number || fail "chat-$number lacks messages after the restore"; done
+  echo "  pods with empty volumes wait, and a restore into one of them fills all"
+}
+
 trap 'touch "$work/enough"; kill_containers; pkill --pidfile "$work/dns.pid"' EXIT
 build_image
 start_network
@@ -144,6 +162,7 @@ become_owner chat-0-node
 check_one_chat
 echo "  so are pods that start together"
 check_replacement
+check_restore
 stop_pod 1
 stop_pod 2
 is_alive 0 || fail "liveness depends on the other pods"

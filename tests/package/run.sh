@@ -176,7 +176,7 @@ check_restore() {
   expect 1 "/var/lib/chat/elsewhere" chat restore /root/backup
   [ "$(on 1 cat /etc/chat/secret)" = "$secret" ] || fail "the secret is not restored"
   on 1 systemctl --quiet enable --now chat-node chat-web || fail "the restored machine does not start"
-  expect 1 "already has data" sh -c 'chat restore /root/backup || true'
+  expect 1 "node is running" sh -c 'chat restore /root/backup || true'
   expect 1 "written to the node" chat tail --name restorer --room lobby
   add_machine 2
 }

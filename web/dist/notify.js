@@ -2,7 +2,7 @@
 // their rooms, and replaces a subscription that the browser has lost. It stores no messages.
 
 /** The build replaces this line: see `listFilesInWorker` in vite.config.ts. */
-const BUILD = {"hash":"b8d5c2dd97922716","script":"assets/index-B0nhUYsI.js","assets":["assets/ClosedLinks-CUDiFkYQ.js","assets/CodeForm-DC5KhNX1.js","assets/Dialogs-DFchLHcH.js","assets/EmojiPicker-j93ggMbz.js","assets/ListPanels-C-1SlWfH.js","assets/NewPersonForm-BFgtQbgj.js","assets/SearchPanel-CqXvtt3O.js","assets/SetupSteps-QQ038JPG.js","assets/ShortcutsHelp-DwDGuRD-.js","assets/Switcher-DLd55hQD.js","assets/TrialGuide-CMbsPKi1.js","assets/codeHighlight-DIQW8qjk.js","assets/commandHelp-BErP4Anv.js","assets/emoji-Ck3_QEFw.js","assets/index-B0nhUYsI.js","assets/index-FUsNentQ.css","assets/qrCode-uTFMRd6U.js","assets/rolldown-runtime-XKyaHtl9.js"]};
+const BUILD = {"hash":"02894f2f03080f94","script":"assets/index-Chaw7pfZ.js","assets":["assets/ClosedLinks-BcYBYTlh.js","assets/CodeForm-Cyx8nv45.js","assets/Dialogs-6Qj43VPi.js","assets/EmojiPicker-DX9-I4IL.js","assets/ListPanels-DI2bdo_w.js","assets/NewPersonForm-DH9R4ctf.js","assets/SearchPanel-BvnKARLX.js","assets/SetupSteps-BAZnuDxB.js","assets/ShortcutsHelp-D0-0sP0L.js","assets/Switcher-CyLMyCx3.js","assets/TrialGuide-xpnd1aZ4.js","assets/codeHighlight-DIQW8qjk.js","assets/commandHelp-BSPauZs9.js","assets/emoji-BXyHXB9Y.js","assets/index-B1rUDn2P.css","assets/index-Chaw7pfZ.js","assets/qrCode-uTFMRd6U.js","assets/rolldown-runtime-XKyaHtl9.js"]};
 
 /** The page's address. A proxy may serve the chat below a path, beside other chats that share the browser's caches. */
 const PAGE = new URL("./", location.href);

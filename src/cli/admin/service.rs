@@ -67,10 +67,7 @@ impl Service {
         secret::write_new(&draft, secret)?;
         give_to_service(&draft)?;
         if fs::read(file).is_ok_and(|former| former.trim_ascii() != secret) {
-            let kept = file.with_extension(format!(
-                "before-restore-{}",
-                jiff::Timestamp::now().as_second()
-            ));
+            let kept = secret::before_restore(file);
             fs::hard_link(file, &kept).map_err(about(&kept))?;
         }
         fs::rename(&draft, file).map_err(about(file))
@@ -89,17 +86,14 @@ pub(super) fn write_setting(path: &Path, content: &str) -> Result<(), ExitError>
         .map_err(about(path))
 }
 
-/// A folder comes after its content, so that the service cannot change what root is still working through.
-pub(super) fn give_all_to_service(path: &Path) -> Result<(), ExitError> {
-    let Ok(metadata) = path.symlink_metadata() else {
-        return Ok(());
-    };
-    if metadata.is_dir() {
+/// A folder comes after its content, so that the new owner cannot change what root is still working through.
+pub(super) fn give_all(path: &Path, owner: &fs::Metadata) -> Result<(), ExitError> {
+    if path.symlink_metadata().map_err(about(path))?.is_dir() {
         for entry in fs::read_dir(path).map_err(about(path))? {
-            give_all_to_service(&entry.map_err(about(path))?.path())?;
+            give_all(&entry.map_err(about(path))?.path(), owner)?;
         }
     }
-    give_to_service(path)
+    lchown(path, Some(owner.uid()), Some(owner.gid())).map_err(about(path))
 }
 
 pub(super) fn give_to_service(path: &Path) -> Result<(), ExitError> {

@@ -64,13 +64,6 @@ pub(crate) struct SendFiles {
 }
 
 #[derive(Debug, Default, Args)]
-pub(crate) struct BackupFiles {
-    /// Leave the files of messages out of the backup
-    #[arg(long)]
-    pub without_files: bool,
-}
-
-#[derive(Debug, Default, Args)]
 pub(crate) struct ExportFiles {
     /// As the operator: write the whole chat into this ZIP file, in Slack's export format, with people, private rooms,
     /// direct messages and files. The audit log shows it
@@ -145,7 +138,7 @@ pub(crate) struct FileOptions {
     /// For `chat up`.
     pub source: SettingsSource,
     pub send: SendFiles,
-    pub backup: BackupFiles,
+    pub backup: super::BackupOptions,
     pub restore: super::RestoreOptions,
     pub export: ExportFiles,
     pub import: ImportFiles,

@@ -25,6 +25,9 @@ pub(crate) struct HealthArgs {
     /// How many of these backups to keep [default: 7]
     #[arg(long, value_name = "COUNT", value_parser = clap::value_parser!(u16).range(1..))]
     backup_keep: Option<u16>,
+    /// With an empty data folder, wait for another node or a restore instead of beginning a new chat
+    #[arg(long)]
+    pub expect_data: bool,
     /// Date new messages by the clock, even if that sorts them before messages that a wrong clock has dated in the future
     #[arg(long)]
     trust_clock: bool,

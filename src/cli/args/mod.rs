@@ -38,12 +38,12 @@ use clap::{Args, Parser, Subcommand};
 
 pub(crate) use self::access::{EndAccessArgs, SecondFactorArgs, TestMailArgs};
 pub(crate) use self::acme::AcmeArgs;
-pub(crate) use self::backup::RestoreOptions;
 pub use self::backup::{Backup, Restore};
+pub(crate) use self::backup::{BackupOptions, RestoreOptions};
 pub(crate) use self::doctor::DoctorArgs;
 pub(crate) use self::erase::EraseArgs;
 pub(crate) use self::files::{
-    BackupFiles, ExportFiles, FileLimits, FileOptions, FilesArgs, GetArgs, ImportFiles, SendFiles,
+    ExportFiles, FileLimits, FileOptions, FilesArgs, GetArgs, ImportFiles, SendFiles,
 };
 pub(crate) use self::former_secret::FormerSecretArgs;
 pub(crate) use self::group::{GroupAction, GroupArgs};
@@ -101,8 +101,8 @@ const AFTER_HELP: &str =
 #[command(mut_subcommand("export", ExportFiles::augment_args))]
 #[command(mut_subcommand("import", ImportFiles::augment_args))]
 #[command(mut_subcommand("claim", ClaimOptions::augment_args))]
-#[command(mut_subcommand("backup", BackupFiles::augment_args))]
-#[command(mut_subcommand("restore", RestoreOptions::augment_args))]
+#[command(mut_subcommand("backup", backup::with_backup_options))]
+#[command(mut_subcommand("restore", backup::with_restore_options))]
 pub(crate) struct AnyChat {
     // It comes first, because reading the command consumes its options.
     #[command(flatten)]

@@ -86,8 +86,8 @@ const EXAMPLES: &[(&str, &str)] = &[
     ("tail", "chat tail ops -f"),
     ("status", "chat status --wait"),
     ("doctor", "chat doctor --mail ann@example.org"),
-    ("backup", "chat backup chat.backup"),
-    ("restore", "chat restore chat.backup --data /srv/chat"),
+    ("backup", "chat backup chat.backup\n  chat backup --stdout > today.backup"),
+    ("restore", "chat restore chat.backup --data /srv/chat\n  gzip -dc chat.backup.gz | chat restore --stdin --replace"),
     ("export", "chat export --room ops --format html >ops.html"),
 ];
 

@@ -36,8 +36,11 @@ fn finding(alarm: &Alarm) -> Option<Finding> {
         AlarmKind::NodeDown | AlarmKind::NoLink => return None,
         AlarmKind::Clock => Topic::Clocks,
         AlarmKind::OtherSecret => Topic::Secret,
-        AlarmKind::CannotStore | AlarmKind::StoreStalled | AlarmKind::DiskLow => Topic::Disk,
-        AlarmKind::BackupFailed => Topic::Backup,
+        AlarmKind::CannotStore
+        | AlarmKind::StoreStalled
+        | AlarmKind::DiskLow
+        | AlarmKind::DataMissing => Topic::Disk,
+        AlarmKind::BackupFailed | AlarmKind::BackupsRemoved => Topic::Backup,
         AlarmKind::NoLandlock => Topic::Ssh,
         AlarmKind::BridgeDown | AlarmKind::SingleBridge => Topic::Address,
         AlarmKind::CertificateExpired

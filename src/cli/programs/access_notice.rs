@@ -40,11 +40,9 @@ pub(super) fn open_warning() -> String {
 pub(super) async fn of_team(node: &Shared, wanted: &str, page: Option<&PublicUrl>) -> String {
     let (is_open, kept, has_owner) = node.accounts.look(|accounts| {
         let kept = accounts.kept().filter(|uid| accounts.is_guest(uid));
-        let members = accounts.users();
-        let members = members.filter(|(_, account)| account.password.is_some() && !account.removed);
         (
             accounts.access().is_open(),
-            kept.count() + members.count(),
+            kept.count() + accounts.member_count(),
             accounts.has_owner(),
         )
     });

@@ -2,7 +2,7 @@
 
 pub(super) mod access_notice;
 mod bridge_setup;
-
+mod earlier_chat;
 mod entrances;
 pub(super) mod monitor_output;
 pub(super) mod node;

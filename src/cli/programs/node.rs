@@ -16,7 +16,7 @@ use chat_protocol::cluster_secret::Secret;
 use chat_protocol::text::clean;
 use chat_web::Bridge;
 
-use super::{access_notice, tls};
+use super::{access_notice, earlier_chat, tls};
 use crate::cli::admin::backup::nightly;
 use crate::cli::args::{AnyNodeArgs, HealthArgs, NodeArgs};
 use crate::cli::discovery::local_nodes;
@@ -79,6 +79,7 @@ pub(crate) async fn run(
         health: all.health.options(),
         team: all.team.team.clone(),
         password_min: all.team.password_min,
+        earlier_chat: earlier_chat::find(&all.health, &configs),
         ..Features::default()
     };
     let nodes = start_nodes(configs, &nats, features, source).await?;
@@ -100,7 +101,7 @@ pub(crate) async fn run(
     })?;
     super::warn_if_unoptimised();
     let notices = futures_util::future::join3(
-        back_up_nightly(&all.health, &nodes),
+        protect_data(&all.health, &nodes),
         warn_join_port(&args.join, &nodes),
         access_notice::at_node(nodes[0].shared(), all.team.team.as_deref()),
     );
@@ -113,11 +114,15 @@ pub(crate) async fn run(
     Ok(())
 }
 
-/// Makes the backups of `--backup-dir`. The nodes of one process have the same data, so the first stands for all.
-pub(super) async fn back_up_nightly(args: &HealthArgs, nodes: &[Node]) {
-    if let (Some(schedule), Some(node)) = (args.backups(), nodes.first()) {
-        nightly::run(schedule, node).await;
-    }
+/// Leaves the service's marker, and makes the backups of `--backup-dir`. The nodes of one process have the same data,
+/// so the first stands for all.
+pub(super) async fn protect_data(args: &HealthArgs, nodes: &[Node]) {
+    let backups = async {
+        if let (Some(schedule), Some(node)) = (args.backups(), nodes.first()) {
+            nightly::run(schedule, node).await;
+        }
+    };
+    tokio::join!(earlier_chat::leave_marker(nodes), backups);
 }
 
 /// Returns the NATS servers, with the login from `--nats-credentials`.
@@ -343,13 +348,13 @@ pub(crate) async fn start_nodes(
 ) -> Result<Vec<Node>, ExitError> {
     let mut nodes: Vec<Node> = Vec::new();
     for mut config in configs {
-        secret::warn_if_restored_with_another(&config.data, &config.secret);
         let others = nodes.iter().filter_map(|node| node.peer);
         config.join.extend(others.map(|peer| peer.to_string()));
         let (data, secret) = (config.data.clone(), config.secret.clone());
         let nats = (!nats.is_empty()).then_some(nats);
         match Node::start_built_in(config, Tuning::default(), nats, features.clone()).await {
             Ok(node) => {
+                secret::warn_if_restored_with_another(&data, &secret);
                 source.save(&data);
                 // Commands without --data must keep finding the real node.
                 if !practice::is_marked(&data) {

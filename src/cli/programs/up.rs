@@ -1,11 +1,11 @@
 //! `chat up`: runs nodes and a web bridge in one process, and prints how to connect.
 
 use chat_common::output::Stream;
-use chat_node::{Features, SharedTeam};
+use chat_node::{Config, Features, SharedTeam};
 
 use super::bridge_setup::{BridgeSetup, entrance_addresses};
 use super::start_text::Started;
-use super::{node, tls};
+use super::{earlier_chat, node, tls};
 use crate::cli::args::{FileOptions, Up};
 use crate::cli::process::exit_error::ExitError;
 use crate::cli::process::how_to_run::chat_command;
@@ -14,13 +14,14 @@ use crate::cli::process::ready_notice::{ReadyNotifier, ServingInfo};
 use crate::cli::process::stop_signal;
 use crate::cli::settings::secret;
 
-fn features(options: &FileOptions) -> Features {
+fn features(options: &FileOptions, configs: &[Config]) -> Features {
     Features {
         files: options.up.settings(None),
         notify: options.up_notify.options(),
         health: options.up_health.options(),
         team: options.up_team.team.clone(),
         password_min: options.up_team.password_min,
+        earlier_chat: earlier_chat::find(&options.up_health, configs),
         ..Features::default()
     }
 }
@@ -58,7 +59,8 @@ pub(crate) async fn run(
     let stop = stop_signal::stop_signal()?;
     tls::reload_on_hangup(setup.tls.as_ref(), &stop)?;
 
-    let nodes = node::start_nodes(configs, &[], features(newer), &newer.source).await?;
+    let features = features(newer, &configs);
+    let nodes = node::start_nodes(configs, &[], features, &newer.source).await?;
     let addresses = nodes.iter().map(|node| node.listen.to_string()).collect();
     let is_public = has_bridge && setup.is_public();
     for node in &nodes {
@@ -97,7 +99,7 @@ pub(crate) async fn run(
         entrances: bridge.iter().flat_map(entrance_addresses).collect(),
     })?;
     super::warn_if_unoptimised();
-    stop.run_until_cancelled(node::back_up_nightly(&newer.up_health, &nodes))
+    stop.run_until_cancelled(node::protect_data(&newer.up_health, &nodes))
         .await;
     stop.cancelled().await;
     if let Some(bridge) = bridge {

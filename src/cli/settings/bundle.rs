@@ -172,16 +172,33 @@ impl SettingsBundle {
     /// Returns the settings for use on this machine, and the files that must be created for them. A file that is not here
     /// goes into `folder`, whatever its path was, so a bundle writes nowhere else.
     pub(crate) fn unpack(&self, folder: &Path) -> Result<(Settings, Vec<NewFile<'_>>), String> {
+        self.unpack_beside(folder, &Path::exists)
+    }
+
+    /// The same for a folder whose present files are about to be replaced.
+    pub(crate) fn unpack_anew(
+        &self,
+        folder: &Path,
+    ) -> Result<(Settings, Vec<NewFile<'_>>), String> {
+        self.unpack_beside(folder, &|path| path.exists() && !path.starts_with(folder))
+    }
+
+    fn unpack_beside(
+        &self,
+        folder: &Path,
+        stays: &dyn Fn(&Path) -> bool,
+    ) -> Result<(Settings, Vec<NewFile<'_>>), String> {
         let mut settings = Settings::parse(&self.config)?;
         let mut files: Vec<NewFile<'_>> = Vec::new();
         for (table, key, written) in settings.named_files() {
             let path = Path::new(&written);
-            let has_content =
-                |path: &Path, content: &str| text_file::read(path).is_ok_and(|it| it == content);
+            let has_content = |path: &Path, content: &str| {
+                stays(path) && text_file::read(path).is_ok_and(|it| it == content)
+            };
             let Some(content) = self.files.get(&written).filter(|it| !has_content(path, it)) else {
                 continue;
             };
-            let is_usable = |path: &PathBuf| !path.exists() || has_content(path, content);
+            let is_usable = |path: &PathBuf| !stays(path) || has_content(path, content);
             let as_before = path
                 .file_name()
                 .map(|name| folder.join(name))
@@ -193,7 +210,7 @@ impl SettingsBundle {
                 .find(is_usable)
                 .unwrap_or_default();
             settings.set(table, key, path.to_string_lossy().as_ref());
-            if !path.exists() && files.iter().all(|(other, _)| *other != path) {
+            if !stays(&path) && files.iter().all(|(other, _)| *other != path) {
                 files.push((path, content));
             }
         }

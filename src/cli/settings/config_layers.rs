@@ -32,7 +32,7 @@ use crate::cli::process::exit_error::{ExitError, print_notice, usage_error};
 const HIDDEN_IN_HELP: [&str; 6] = ["images", "keys", "plain", "no_joins", "chats", "save_as"];
 
 /// Options that count only on the command line. A script that has its own `$CHAT_FILE` must not upload that file.
-pub(super) const ONLY_TYPED: [&str; 12] = [
+pub(super) const ONLY_TYPED: [&str; 15] = [
     "chats",
     "save-as",
     "download",
@@ -45,6 +45,9 @@ pub(super) const ONLY_TYPED: [&str; 12] = [
     "forward",
     "output",
     "practice",
+    "replace",
+    "stdin",
+    "stdout",
 ];
 
 const CONNECTION_OPTIONS: [&str; 6] = ["node", "ca", "name", "token_file", "config", "log"];

@@ -13,7 +13,7 @@ const GROUPS: &[(&str, &[&str])] = &[
     ("SSH and IRC", &["ssh", "irc"]),
     ("Files", &["file-max", "file-cache", "files-per-day", "keep-free"]),
     ("Notifications", &["no-push", "push-", "smtp", "mail-"]),
-    ("Alarms and backups", &["alarm-", "backup-"]),
+    ("Alarms and backups", &["alarm-", "backup-", "expect-data"]),
     (COMMON, &["check-config", "ready-fd", "config", "log"]),
 ];
 

@@ -76,6 +76,14 @@ pub(crate) fn warn_if_restored_with_another(data: &Path, used: &Secret) {
     }
 }
 
+/// Returns the name under which a restore keeps the secret that it replaces.
+pub(crate) fn before_restore(file: &Path) -> std::path::PathBuf {
+    file.with_extension(format!(
+        "before-restore-{}",
+        jiff::Timestamp::now().as_second()
+    ))
+}
+
 /// Writes a secret into a new file, which only its owner may read.
 pub(crate) fn write_new(path: &Path, secret: &[u8]) -> Result<(), ExitError> {
     let written = std::fs::OpenOptions::new()

@@ -65,7 +65,7 @@ impl NodeClock {
                 "the newest message is dated {date}, so a clock was ahead or is now behind: until that time, new \
                  messages get the same date, which keeps them in order"
             );
-            let fix = format!("{CHECK_CLOCK}\nif it is right, wait, or follow \"Correct a wrong clock\" in reference/REPAIR.md");
+            let fix = format!("{CHECK_CLOCK}\nif it is right, wait, or follow \"Correct a wrong clock\" in BACKUP.md");
             Alarm::new(AlarmKind::Clock, text).with_fix(fix)
         })
     }

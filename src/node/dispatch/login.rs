@@ -1,5 +1,7 @@
 //! `user_join`: identifies the session's user.
 
+mod token_refusals;
+
 use std::future::Future;
 use std::net::IpAddr;
 use std::sync::Arc;
@@ -7,12 +9,12 @@ use std::sync::atomic::{AtomicU8, Ordering};
 
 use chat_protocol::accounts::{Access, AccountAnswer, TicketCode};
 use chat_protocol::fact::{Author, Rank};
-use chat_protocol::health::AlarmKind;
 use chat_protocol::password::Password;
 use chat_protocol::presence::UserRecord;
 use chat_protocol::server::{self, CloseReason, Role};
 use chat_protocol::{Claim, ErrorCode, Re, Refusal, ServerFrame, Ts, Uid, UserName};
 
+use self::token_refusals::unless_revoked;
 use super::accounts::{
     WRONG_TICKET_PAUSE, app_of_token, check_secure, look_up, make_room_for_device, random_uid,
     redeem, return_to_guest, returning_guest, second_factor, undo_until, when_queue_has_room,
@@ -20,7 +22,7 @@ use super::accounts::{
 use crate::accounts::facts::Denial;
 use crate::accounts::facts::KnownFactor;
 use crate::accounts::facts::{Accounts, DeviceSignIn, SignedOut};
-use crate::accounts::tokens::{TOKEN_VALID_US, TokenUser};
+use crate::accounts::tokens::TokenUser;
 use crate::online::names::{Stay, UID_CHARS};
 use crate::rooms::ChannelKey;
 use crate::session::{
@@ -32,11 +34,6 @@ use crate::{SharedCatchUp, SharedTeam};
 
 /// After this many wrong tickets, the session ends.
 const WRONG_TICKETS_MAX: u8 = 3;
-
-/// A client whose token this node cannot judge may try again after this many milliseconds.
-const UNJUDGED_TOKEN_RETRY_MS: u64 = 1000;
-
-const UNKNOWN_ACCOUNT: &str = "this server does not know your account: it may have started with an empty data folder, or from an old backup";
 
 pub(super) fn user_join(
     session: &mut NodeSession,
@@ -366,46 +363,6 @@ fn open(session: &mut NodeSession, request: SignIn) -> Result<Answer, Refusal> {
         true => answer,
         false => answer.and(Effect::Enter(personal)),
     })
-}
-
-/// Adds `retry_after_ms` to the refusal of a token, unless this chat has revoked the token or it has expired. Clients then
-/// keep the token and their offline copy. `user` is `None` if another secret has signed the token.
-fn unless_revoked(shared: &Shared, user: Option<&TokenUser>, refusal: Refusal) -> Refusal {
-    let unjudged = |refusal| Refusal {
-        retry_after_ms: Some(UNJUDGED_TOKEN_RETRY_MS),
-        ..refusal
-    };
-    let Some(user) = user else {
-        return unjudged(refusal);
-    };
-    let (has_no_account, removed_at) = shared.accounts.look(|it| {
-        let verdict = it.check_device(&user.uid, user.sign_in);
-        (
-            it.is_guest(&user.uid) && matches!(verdict, Ok(()) | Err(SignedOut::Closed)),
-            it.get(&user.uid).and_then(|account| account.removed_at),
-        )
-    });
-    let serves_backup = || {
-        let alarm = shared.catch_up.alarm();
-        alarm.is_some_and(|it| it.kind == AlarmKind::ServesBackup)
-    };
-    let is_unseen_guest = || {
-        shared.people().names.last_seen(&user.uid).is_none()
-            && shared.now().0.saturating_sub(user.issued_at.0) <= TOKEN_VALID_US
-    };
-    match refusal.code {
-        ErrorCode::BadToken if has_no_account && user.sign_in.password_at > Ts(0) => {
-            unjudged(Refusal::new(ErrorCode::BadToken, UNKNOWN_ACCOUNT))
-        }
-        ErrorCode::BadToken if has_no_account && is_unseen_guest() => unjudged(refusal),
-        // The token is younger than the ban, so the ban was lifted after the backup.
-        ErrorCode::Forbidden
-            if removed_at.is_some_and(|at| at < user.issued_at) && serves_backup() =>
-        {
-            unjudged(refusal)
-        }
-        _ => refusal,
-    }
 }
 
 /// If the identity is an app's token, returns the app's user. Returns any other identity unchanged. Refuses an app's

@@ -12,6 +12,7 @@ pub(super) mod housekeeping;
 pub(super) mod import;
 pub(super) mod notifying;
 pub(crate) mod publish;
+pub(super) mod restore_record;
 pub(super) mod retention;
 pub(super) mod room_changes;
 pub(crate) mod standing;

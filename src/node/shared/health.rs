@@ -50,6 +50,7 @@ impl Shared {
         }
         alarms.extend(self.clock.alarms(self.store.last_written()));
         alarms.extend(self.catch_up.alarm());
+        alarms.extend(self.catch_up.data_missing());
         alarms.extend(self.files.alarm(disk.free_bytes));
         let too_old = self.accounts.gate.alarms();
         // A node that is too old ends its handshakes as one with another secret does.

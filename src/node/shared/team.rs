@@ -155,7 +155,7 @@ impl Shared {
                 change
                     if matches!(
                         change.extension(),
-                        Some(ExtensionChange::OfflineCopies { .. })
+                        Some(ExtensionChange::OfflineCopies { .. } | ExtensionChange::Restored(_))
                     ) =>
                 {
                     self.tell_watchers(&self.watchers.all(), ExtensionBody::OfflineCopyChanged {});

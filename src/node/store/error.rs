@@ -62,7 +62,7 @@ pub enum StoreError {
 
 impl StoreError {
     /// For `map_err`: turns an I/O error on a path in the data folder into `NotWritable`.
-    pub(super) fn not_writable(path: &Path) -> impl Fn(std::io::Error) -> StoreError {
+    pub(crate) fn not_writable(path: &Path) -> impl Fn(std::io::Error) -> StoreError {
         let path = path.to_owned();
         move |error| StoreError::NotWritable {
             path: path.clone(),

@@ -104,7 +104,7 @@ use writing::log::Log;
 use writing::writer::{self, COMMITS_WAITING_MAX, QUEUE_MAX, SharedState, WriteRequest, Writer};
 
 pub(crate) use self::disk::damage;
-pub use self::disk::{backup, file_folder, provenance};
+pub use self::disk::{backup, file_folder, provenance, replacement};
 pub(crate) use self::erasing::has_page_access;
 pub use self::writing::{by_hand, clock};
 pub use crate::deprecated_aliases::node::store::*;

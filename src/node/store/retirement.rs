@@ -142,7 +142,7 @@ impl Retirement {
     }
 
     /// Returns the entries of `held` that cover an event of this day or a later one, and those of imports.
-    pub(super) fn logs_since(&self, held: &VersionVector, day: EpochDay) -> VersionVector {
+    pub(crate) fn logs_since(&self, held: &VersionVector, day: EpochDay) -> VersionVector {
         let index = lock(&self.index);
         let is_recent = |(origin, seq): &(&Origin, Seq)| {
             index

@@ -7,6 +7,7 @@ use super::imports::{ImportedProfile, ImportedRoom};
 use super::targets::{PushKey, Target, TargetId};
 use super::{Change, Fact, TicketId};
 use crate::bridge::ssh_session::KeyFingerprint;
+use crate::requests::restore::Restore;
 use crate::version::Requirement;
 use crate::{MessageId, Origin, RoomKey, RoomName, Ts, Uid, UserName};
 
@@ -83,6 +84,8 @@ pub enum ExtensionChange {
     ImportedRoom(Box<ImportedRoom>),
     /// Records for the audit log that the operator has begun `chat export --all`.
     TeamExported {},
+    /// A node was restored from a backup, and has since fetched all that the other nodes had.
+    Restored(Restore),
     /// Records for the audit log that a run has stored messages.
     ImportFinished {
         log: Origin,

@@ -59,6 +59,9 @@ pub enum AlarmKind {
     JobCrashed,
     LogDamaged,
     DecisionDamaged,
+    /// The data folder is empty, although the machine has had a chat. The node also raises `WaitsAsNew`, by which older
+    /// nodes know that it waits.
+    DataMissing,
     /// The node lets nobody in. This kind and the next two say which data it has started with.
     WaitsAsNew,
     WaitsAsRestored,
@@ -93,6 +96,7 @@ pub enum AlarmKind {
     LinkUsedTwice,
     IssuerChanged,
     CertificateExpires,
+    BackupsRemoved,
     SlowCommits,
     SlowDeliveries,
     LongQueue,
@@ -216,6 +220,7 @@ impl AlarmKind {
             K::CannotStore => "node cannot store",
             K::LogDamaged | K::DecisionDamaged => "database damaged",
             K::WaitsAsNew | K::WaitsAsRestored | K::WaitsAfterRestart => "node lets nobody in",
+            K::DataMissing => "data folder is empty",
             K::ServesBackup => "node serves a backup",
             K::RetentionPaused => "retention paused",
             K::NoLink => "no connection between nodes",
@@ -232,6 +237,7 @@ impl AlarmKind {
             K::StoreBehind | K::LongQueue | K::SlowCommits => "slow disk",
             K::DiskLow => "disk nearly full",
             K::BackupFailed => "backup failed",
+            K::BackupsRemoved => "too little space for backups",
             K::CertificateExpired => "certificate expired",
             K::CertificateNotRenewed => "certificate not renewed",
             K::CertificateExpires => "certificate expires soon",
@@ -260,6 +266,7 @@ impl AlarmKind {
         match self {
             K::SingleBridge | K::NoLandlock => AlarmLevel::Advice,
             K::CertificateExpires
+            | K::BackupsRemoved
             | K::SlowCommits
             | K::SlowDeliveries
             | K::LongQueue
@@ -273,6 +280,7 @@ impl AlarmKind {
     }
 
     /// Returns the usual advice. An alarm that knows better has its own.
+    #[expect(clippy::too_many_lines, reason = "a table with a row for each kind")]
     fn fix(self) -> &'static str {
         use AlarmKind as K;
         match self {
@@ -281,7 +289,13 @@ impl AlarmKind {
                  enlarge the disk, or delete old messages: see chat room retention --help"
             }
             K::LogDamaged | K::DecisionDamaged | K::LogsDiffer => {
-                "follow \"Repair a damaged node\" in reference/REPAIR.md"
+                "follow \"A disk is damaged\" in BACKUP.md"
+            }
+            K::BackupsRemoved => "on that machine, enlarge the disk, or lower backup-keep",
+            K::DataMissing => {
+                "mount the missing volume and restart the node, or start another node of the chat\n\
+                 chat restore FILE     # on that machine, if the data is lost\n\
+                 chat machine forget all     # on that machine, begins a new, empty chat"
             }
             K::WaitsAsNew | K::WaitsAsRestored | K::WaitsAfterRestart | K::ServesBackup => {
                 "start the other nodes\n\

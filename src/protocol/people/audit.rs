@@ -121,6 +121,10 @@ pub enum Decision {
         run: String,
     },
     TeamExported,
+    /// With the backup's date.
+    Restored {
+        backup: String,
+    },
     SignOnLinked {
         issuer: String,
     },
@@ -253,6 +257,7 @@ impl Decision {
             Decision::TeamExported => {
                 "exported the whole chat, with private rooms and direct messages".to_owned()
             }
+            Decision::Restored { backup } => format!("restored the backup of {backup}"),
             Decision::ImportFinished { run } => format!("imported history, as the run {run}"),
             // These phrases are good sentences.
             _ => self.released_phrase(user),
@@ -368,6 +373,7 @@ impl Decision {
             Decision::ClaimUndone { person, owner } => {
                 format!("set {owner} to no longer own the imported {person}")
             }
+            Decision::Restored { backup } => format!("set up a node from the backup of {backup}"),
             Decision::ImportFinished { run } => format!("set up the history of the import {run}"),
             Decision::AppRoomSet { room, on: true } => {
                 format!("set the app {user} to be in {room}")

@@ -344,8 +344,11 @@ extension_frames! {
     OfflineCopy(super::offline_copy::CopyPage),
     /// The owner has turned offline copies on or off.
     OfflineCopyChanged {},
-    /// An import has added messages, or was undone. No live frames tell of those, so clients load their messages again.
+    /// An import has added messages or was undone, or the chat was restored. No live frames tell of those, so clients
+    /// load their messages again.
     HistoryChanged {},
+    /// Comes before `history_changed`, while clients still have the messages that the restore has lost.
+    Restored(super::restore::Restore),
     Located {
         room: String,
         id: MessageId,

@@ -12,7 +12,7 @@
 //! - `second_factor` and `ways_in` have the frames about two-factor authentication, and about all that acts as a person.
 //! - `calls` has followed threads, groups and urgent messages, and `personal` preferences and saved messages.
 //! - `rooms` has renamed and archived rooms, and external members.
-//! - `offline_copy` has the messages that clients keep for an outage.
+//! - `offline_copy` has the messages that clients keep for an outage, and `restore` which of them a restore has lost.
 //! - `apps` has an app's rooms and events.
 //! - `team` has the team's settings and its invitation.
 //! - `fields` parses the fields of an extension request.
@@ -29,6 +29,7 @@ mod lists;
 pub mod offline_copy;
 pub mod on_demand;
 mod personal;
+pub mod restore;
 mod rooms;
 mod second_factor;
 #[macro_use]

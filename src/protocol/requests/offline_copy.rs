@@ -6,6 +6,7 @@
 use serde::{Deserialize, Serialize};
 
 use super::Page;
+use super::restore::Restore;
 use crate::server::Message;
 use crate::{MessageId, Ts, VersionVector};
 
@@ -31,6 +32,10 @@ pub struct CopyPage {
     pub since: VersionVector,
     #[serde(skip_serializing_if = "Option::is_none", default)]
     pub next: Option<String>,
+    /// On the first page, if the client's keys are from before this restore. The page then replaces the rooms, so the
+    /// client has to look for lost messages first.
+    #[serde(skip_serializing_if = "Option::is_none", default)]
+    pub restore: Option<Restore>,
 }
 
 #[derive(Clone, Debug, PartialEq, Serialize, Deserialize)]
@@ -75,6 +80,7 @@ impl Page for CopyPage {
         if let Some(earlier) = earlier {
             self.rooms.splice(..0, earlier.rooms);
             self.since = earlier.since;
+            self.restore = earlier.restore;
         }
         self
     }

@@ -1,4 +1,4 @@
-//! The panel that lists the user's mentions and replies or saved messages, or the pins or files of the shown room.
+//! The panel that lists the user's mentions and replies, saved or lost messages, or the pins or files of the shown room.
 
 use chat_protocol::requests::{Page, Paged};
 use chat_protocol::server::{Message, MessageUpdate};
@@ -46,8 +46,12 @@ pub fn open_saved(state: &mut State) -> Outcome {
     open(state, ListKind::Saved)
 }
 
+pub fn open_lost(state: &mut State) -> Outcome {
+    open(state, ListKind::Lost)
+}
+
 fn open(state: &mut State, kind: ListKind) -> Outcome {
-    let copy = copied(state, &kind).filter(|_| !state.has_node());
+    let copy = copied(state, &kind).filter(|_| !state.has_node() || kind == ListKind::Lost);
     if copy.is_none() {
         request(state, kind.clone(), None)?;
     }
@@ -69,10 +73,12 @@ fn open(state: &mut State, kind: ListKind) -> Outcome {
 
 /// Returns the list as the offline copy has it.
 fn copied(state: &State, kind: &ListKind) -> Option<Vec<Message>> {
-    state.offline.copy.stamp.as_ref()?;
+    let copy = &state.offline.copy;
     match kind {
+        ListKind::Lost => Some(copy.lost.messages.clone()),
+        _ if copy.stamp.is_none() => None,
         ListKind::Pins(_) => Some(state.copy_of(state.room()?)?.pins().cloned().collect()),
-        ListKind::Saved => Some(state.offline.copy.saved()),
+        ListKind::Saved => Some(copy.saved()),
         ListKind::Mentions | ListKind::Files(_) => None,
     }
 }
@@ -87,7 +93,7 @@ pub fn refresh_copied(state: &mut State) {
     };
     let (messages, is_current) = (
         copied(state, &kind).unwrap_or_default(),
-        state.has_node() && state.offline.sync.is_current,
+        state.has_node() && state.offline.sync.is_current && kind != ListKind::Lost,
     );
     let Some(list) = shown(state) else { return };
     let at = list.list.chosen().and_then(|chosen| {
@@ -136,6 +142,7 @@ fn request(state: &mut State, kind: ListKind, before: Option<Ts>) -> Outcome {
         ListKind::Pins(room) => load(state, page, request::Pins { room, before }, |_, it| {
             it.messages
         }),
+        ListKind::Lost => Ok(Vec::new()),
     }
 }
 
@@ -212,7 +219,7 @@ pub fn message_changed(state: &mut State, update: &MessageUpdate) {
             message.apply(update);
         }
         let belongs = match list.kind {
-            ListKind::Mentions | ListKind::Saved => true,
+            ListKind::Mentions | ListKind::Saved | ListKind::Lost => true,
             ListKind::Pins(_) => pins::is_pinned(message),
             ListKind::Files(_) => !reading::files_of(message).is_empty(),
         };

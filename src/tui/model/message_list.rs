@@ -1,4 +1,4 @@
-//! A panel that lists messages: the user's mentions and replies or saved messages, or the pins or files of a room.
+//! A panel that lists messages: the user's mentions and replies, saved or lost messages, or the pins or files of a room.
 
 use std::collections::{HashMap, HashSet};
 
@@ -32,4 +32,6 @@ pub(crate) enum ListKind {
     Pins(RoomRef),
     Files(RoomRef),
     Saved,
+    /// Only this device has these messages, after a restore from a backup.
+    Lost,
 }

@@ -11,7 +11,7 @@ use chat_protocol::requests::offline_copy::{CopyPage, ROOMS_MAX};
 use chat_protocol::requests::{ExtensionBody, PIN};
 use chat_protocol::{ServerFrame, Ts, Uid, request};
 
-use super::showing;
+use super::{lost_messages, showing};
 use crate::dialogs::message_list;
 use crate::model::offline_copy::{DAY_US, RoomHeading, Stamp, Unsaved};
 use crate::model::room::{JoinPlan, TuiRoom};
@@ -75,6 +75,7 @@ pub(crate) fn observe_notice(state: &mut State, body: &ExtensionBody) {
                 before: *before,
             },
         ),
+        ExtensionBody::Restored(restore) => lost_messages::on_restore(state, restore),
         ExtensionBody::SavedChanged {}
         | ExtensionBody::OfflineCopyChanged {}
         | ExtensionBody::HistoryChanged {} => schedule(state, DELAY_US),
@@ -272,6 +273,9 @@ fn failed(state: &mut State, failure: &Failure) {
 }
 
 fn apply(state: &mut State, answer: CopyPage) {
+    if let Some(restore) = &answer.restore {
+        lost_messages::on_restore(state, restore);
+    }
     let (Some(overlapped), Some(me)) = (state.offline.sync.overlapped.take(), &state.me) else {
         return schedule(state, DELAY_US);
     };

@@ -1,4 +1,4 @@
-//! Lays out a list of messages. Among pinned and saved messages, the selected one is shown whole.
+//! Lays out a list of messages. Among pinned, saved and lost messages, the selected one is shown whole.
 
 use ratatui::text::{Line, Span};
 
@@ -30,10 +30,12 @@ pub(crate) fn lay_out(state: &State, shown: &MessageList) -> ListRows {
 }
 
 fn whole_text(state: &State, shown: &MessageList) -> Option<Vec<Line<'static>>> {
-    let message = shown
-        .list
-        .chosen()
-        .filter(|_| matches!(shown.kind, ListKind::Pins(_) | ListKind::Saved))?;
+    let message = shown.list.chosen().filter(|_| {
+        matches!(
+            shown.kind,
+            ListKind::Pins(_) | ListKind::Saved | ListKind::Lost
+        )
+    })?;
     let (theme, area) = (state.theme, layout::search(state.size).list);
     let renderer = TextRenderer {
         calls_me: &|_| false,

@@ -8,6 +8,7 @@ mod following;
 mod for_later;
 mod groups;
 mod idle;
+mod lost_messages;
 mod notifications;
 mod offline;
 mod people;

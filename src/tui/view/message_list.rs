@@ -35,6 +35,7 @@ pub fn draw(state: &State, shown: &MessageList, buffer: &mut Buffer) {
         ListKind::Pins(_) => "pinned messages",
         ListKind::Files(_) => "files",
         ListKind::Saved => "saved messages",
+        ListKind::Lost => "lost messages",
     };
     let pin_key = state
         .keys
@@ -48,7 +49,7 @@ pub fn draw(state: &State, shown: &MessageList, buffer: &mut Buffer) {
             format!(" · {save} saves · {view} shows")
         }
         ListKind::Saved => format!(" · {} unsaves", key_of(state, FeatureAction::SaveForLater)),
-        ListKind::Mentions | ListKind::Pins(_) => String::new(),
+        ListKind::Mentions | ListKind::Pins(_) | ListKind::Lost => String::new(),
     };
     let goes = key_hint(
         state,
@@ -75,7 +76,7 @@ pub fn draw(state: &State, shown: &MessageList, buffer: &mut Buffer) {
     let summary = super::files::saving(state).unwrap_or_else(|| summary(state, shown));
     let age = state
         .copy_label()
-        .filter(|_| shown.is_copy)
+        .filter(|_| shown.is_copy && shown.kind != ListKind::Lost)
         .map_or(String::new(), |label| label + " · ");
     let summary = truncate(&format!("  {age}{summary}"), cells);
     draw_lines(
@@ -138,6 +139,10 @@ fn summary(state: &State, shown: &MessageList) -> String {
             "nothing is saved: /save and /remind keep a message for later".to_owned()
         }
         (None, count, ListKind::Saved) => format!("{count}{more} saved"),
+        (None, count, ListKind::Lost) => {
+            let backup = state.format_time(state.offline.copy.lost.backup_at, "%-d %b %H:%M");
+            format!("{count} not in the backup of {backup} · /lost resend · /lost dismiss")
+        }
         (None, count, ListKind::Pins(_)) => format!("{count}{more} pinned"),
     }
 }

@@ -121,6 +121,13 @@ fn lines(state: &State, area: Rect) -> Vec<Line<'static>> {
     if failed > 0 {
         news.push(Span::styled(format!("{failed} failed"), theme.wrong()));
     }
+    let lost = state.offline.copy.lost.messages.len();
+    if lost > 0 {
+        news.push(Span::styled(
+            format!("{lost} lost in a restore: /lost"),
+            theme.warning(),
+        ));
+    }
     let word = word.map(|flash| Span::styled(sanitize_text(&flash.text, false), theme.strong()));
     let words = words.into_iter();
     let words = words.map(|words| Span::styled(sanitize_text(&words, false), style));

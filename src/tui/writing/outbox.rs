@@ -104,7 +104,7 @@ pub(crate) fn submit_change_in(
     room: String,
     change: OutboxChange,
 ) -> Vec<Effect> {
-    let mut own = OutboxEntry {
+    let own = OutboxEntry {
         uid: state.author(),
         with: state.find(&room).and_then(|room| room.with.clone()),
         room,
@@ -113,10 +113,20 @@ pub(crate) fn submit_change_in(
         failed: None,
         what: OutboxContent::Change { change },
     };
-    let write = own.send_effect(&mut state.files, state.now);
-    state.unsent.push(own);
+    submit_in_their_rooms(state, vec![own])
+}
+
+/// Submits entries, and joins their rooms if necessary.
+pub(crate) fn submit_in_their_rooms(
+    state: &mut State,
+    mut entries: Vec<OutboxEntry>,
+) -> Vec<Effect> {
+    let writes = entries.iter_mut();
+    let writes =
+        Vec::from_iter(writes.filter_map(|own| own.send_effect(&mut state.files, state.now)));
+    state.unsent.extend(entries);
     let mut effects = membership::open_outbox_rooms(state);
-    effects.extend(write.into_iter().chain([state.save_outbox()]));
+    effects.extend(writes.into_iter().chain([state.save_outbox()]));
     hold_until_first_session(state, effects)
 }
 

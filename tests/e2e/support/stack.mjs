@@ -34,6 +34,7 @@ export async function stage(browser, { node_args = [], rate = 0, is_restartable 
     url: `http://${web.ready.web}/`,
     listen,
     env: space.env,
+    folder: space.folder,
     writer: (name, room, claim = { name }) => writer(listen, claim, room),
     /** Runs one of `chat`'s user management subcommands against the node's data folder, and returns its JSON output. */
     people: (...command) => JSON.parse(run_chat([...command, "--json", "--data", `${space.folder}/n1`], space.env())),

@@ -1,5 +1,7 @@
 //! Tests of alarms, with real programs. Their minute is shortened to two seconds.
 
+mod blocked_output;
+mod damage;
 mod end_dates;
 mod fitness;
 mod nightly_backups;
@@ -8,6 +10,7 @@ mod paging;
 mod rights;
 mod services;
 mod silence;
+mod small_packets;
 
 use std::time::Duration;
 

@@ -5,7 +5,7 @@ use std::path::{Path, PathBuf};
 
 use serde_json::{Value, json};
 
-use super::{health_where, node, person, wait_for_alarms};
+use super::{health_where, node, person, same_person, wait_for_alarms};
 use crate::cluster::wait_until;
 use crate::programs::{RunningProgram, Workspace, path_str};
 
@@ -110,6 +110,27 @@ async fn a_folder_that_cannot_be_written_is_an_alarm_until_a_backup_is_made() {
     let has_backup = |health: &Value| health["nodes"][0]["last_backup"].is_i64();
     health_where(&mut olga, "a backup", has_backup).await;
     assert_eq!(backups(&folder).len(), 1);
+}
+
+#[tokio::test(flavor = "multi_thread")]
+async fn a_folder_that_has_disappeared_is_an_alarm_and_is_not_created_again() {
+    let space = Workspace::new();
+    let folder = space.path("disk/backups");
+    let options = ["--backup-dir", path_str(&folder)];
+    let n1 = node(&space, "n1", &options);
+    let olga = person(&space, &n1, "olga", "owner").await;
+    wait_until("the first backup is made", async || {
+        backups(&folder).len() == 1
+    })
+    .await;
+    n1.stop();
+    let_a_day_pass(&space).await;
+    fs::rename(&folder, space.path("unmounted")).unwrap();
+
+    let n1 = node(&space, "n1", &options);
+    let mut olga = same_person(&n1, &olga).await;
+    wait_for_alarms(&mut olga, &["backup_failed"]).await;
+    assert!(!folder.exists());
 }
 
 #[tokio::test(flavor = "multi_thread")]

@@ -232,15 +232,14 @@ async fn an_end_date_ends_access_during_the_pause_and_the_corrected_clock_gives_
     machine
         .shell(json!({"type": "set_external", "user": "vera", "on": true, "until": until}))
         .await;
-    let facts = machine.node.shared().accounts.held();
     set_clocks(&[&machine], 2 * DAY_US).await;
     wait_until("her access ends", async || {
         token_answer(&machine, &vera).await["code"] == "forbidden"
     })
     .await;
-    // The job that would revoke her keys and tokens runs each second.
+    // The job that would revoke her keys and tokens runs each second. If it had, her token would not work again.
     tokio::time::sleep(Duration::from_millis(2500)).await;
-    assert_eq!(machine.node.shared().accounts.held(), facts);
+    assert!(token_answer(&machine, &vera).await["retry_after_ms"].is_u64());
     set_clocks(&[&machine], 0).await;
     wait_until("she is back", async || {
         token_answer(&machine, &vera).await["type"] == "session"

@@ -23,6 +23,23 @@ const isHead = check.objectOf({
   uid: check.text,
   since: check.recordOf(check.number),
   contactAt: check.number,
+  lost: check.optional(
+    check.objectOf({
+      backupAt: check.number,
+      restoredAt: check.number,
+      messages: check.arrayOf(
+        check.objectOf({
+          room: check.text,
+          id: check.text,
+          nonce: check.text,
+          from: check.text,
+          uid: check.text,
+          ts: check.number,
+          text: check.text,
+        }),
+      ),
+    }),
+  ),
 });
 
 /** A tab whose copy is this much older than the stored one was frozen, and would bring deleted texts back. */

@@ -428,7 +428,12 @@ rooms: Array<CopiedRoom>,
 /**
  * That of the first page goes into the next request for changes.
  */
-since: VersionVector, next?: string, };
+since: VersionVector, next?: string, 
+/**
+ * On the first page, if the client's keys are from before this restore. The page then replaces the rooms, so the
+ * client has to look for lost messages first.
+ */
+restore?: Restore, };
 
 /**
  * Says which messages of a room belong into the copy.
@@ -674,7 +679,7 @@ setup?: FactorSetup, } | { "type": "users", people: Array<Person>, apps: Array<N
 /**
  * Older events are left out.
  */
-after: Ts, since: VersionVector, more: boolean, } | { "type": "app_turn", state: TurnState, } | { "type": "app_conversations", users: Array<Uid>, next?: string, } | { "type": "roles", administrators: Array<Uid>, owners: Array<Uid>, } | { "type": "bots", names: Array<string>, } | { "type": "linked_message", message: Message, } | { "type": "offline_copy" } & CopyPage | { "type": "offline_copy_changed", } | { "type": "history_changed", } | { "type": "located", room: string, id: MessageId, 
+after: Ts, since: VersionVector, more: boolean, } | { "type": "app_turn", state: TurnState, } | { "type": "app_conversations", users: Array<Uid>, next?: string, } | { "type": "roles", administrators: Array<Uid>, owners: Array<Uid>, } | { "type": "bots", names: Array<string>, } | { "type": "linked_message", message: Message, } | { "type": "offline_copy" } & CopyPage | { "type": "offline_copy_changed", } | { "type": "history_changed", } | { "type": "restored" } & Restore | { "type": "located", room: string, id: MessageId, 
 /**
  * The link to the message; absent if no bridge has told the nodes the page's address.
  */
@@ -1287,6 +1292,24 @@ export type Re = number | string;
 export type ReadMoved = { room: string, since: VersionVector, };
 
 export type Renamed = { uid: Uid, from: string, to: string, };
+
+export type Restore = { backup_at: Ts, 
+/**
+ * When it was clear that no node could supply more.
+ */
+restored_at: Ts, 
+/**
+ * True if another node still had the chat, so that probably nothing is lost.
+ */
+had_survivor: boolean, 
+/**
+ * `kept` says nothing about older messages, because it leaves out old logs.
+ */
+from: Ts, 
+/**
+ * The events that the backup or some node still had.
+ */
+kept: VersionVector, };
 
 export type Results = { re?: Re, 
 /**
@@ -2039,6 +2062,7 @@ const isAppEvent = check.objectOf({ id: check.text, kind: check.text, ts: check.
 const isSavedMark = check.objectOf({ id: check.text, saved_at: check.number });
 const isCopyScope = check.objectOf({ key: check.text, from: check.number, saved: check.arrayOf(isSavedMark), retention: check.optional(check.number) });
 const isCopiedRoom = check.objectOf({ room: check.text, reset: check.optional(isCopyScope), messages: check.arrayOf(isMessage) });
+const isRestore = check.objectOf({ backup_at: check.number, restored_at: check.number, had_survivor: check.boolean, from: check.number, kept: isVersionVector });
 
 /** The check of each frame from a node, by its type. */
 export const FRAME_CHECKS = {
@@ -2148,8 +2172,9 @@ export const FRAME_CHECKS = {
   roles: check.objectOf({ administrators: check.arrayOf(check.text), owners: check.arrayOf(check.text), re: check.optional(isRe) }),
   bots: check.objectOf({ names: check.arrayOf(check.text), re: check.optional(isRe) }),
   linked_message: check.objectOf({ message: isMessage, re: check.optional(isRe) }),
-  offline_copy: check.objectOf({ persist: check.boolean, rooms: check.arrayOf(isCopiedRoom), since: isVersionVector, next: check.optional(check.text), re: check.optional(isRe) }),
+  offline_copy: check.objectOf({ persist: check.boolean, rooms: check.arrayOf(isCopiedRoom), since: isVersionVector, next: check.optional(check.text), restore: check.optional(isRestore), re: check.optional(isRe) }),
   offline_copy_changed: check.objectOf({ re: check.optional(isRe) }),
   history_changed: check.objectOf({ re: check.optional(isRe) }),
+  restored: check.objectOf({ backup_at: check.number, restored_at: check.number, had_survivor: check.boolean, from: check.number, kept: isVersionVector, re: check.optional(isRe) }),
   located: check.objectOf({ room: check.text, id: check.text, url: check.optional(check.text), re: check.optional(isRe) }),
 };

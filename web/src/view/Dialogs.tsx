@@ -26,6 +26,7 @@ import { TeamDialog } from "./team/TeamDialog";
 import { PictureDialog } from "./account/PictureDialog";
 import { GroupsDialog } from "./calls/GroupsDialog";
 import { PersonCard } from "./people/PersonCard";
+import { LostMessagesDialog } from "./status/LostMessagesDialog";
 import { RemindDialog } from "./saved/RemindDialog";
 import { ArchivedRoomsDialog, ArchiveRoomDialog, RenameRoomDialog } from "./rooms/roomStateDialogs";
 
@@ -57,6 +58,8 @@ function dialogFor(overlay: Overlay): JSX.Element {
       return <PictureDialog />;
     case "groups":
       return <GroupsDialog />;
+    case "lost":
+      return <LostMessagesDialog />;
     case "remind":
       return <RemindDialog id={overlay.id} />;
     case "commands":

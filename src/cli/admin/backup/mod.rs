@@ -2,8 +2,11 @@
 //! `restore` creates a node's data folder from such a file.
 
 pub(crate) mod nightly;
+mod pipes;
 mod practice;
+mod pruning;
 pub(crate) mod restore;
+mod target;
 
 use std::io::{IsTerminal, Write};
 use std::path::Path;
@@ -11,15 +14,19 @@ use std::path::Path;
 use chat_node::cluster::common::seen_nodes::SeenNodes;
 use chat_node::cluster::mesh::saved_peers::SavedPeers;
 use chat_node::store::backup::{self, Contents, OtherNodes, Progress, SavedFiles};
+use chat_node::store::provenance;
 use chat_protocol::cluster_secret::Secret;
 use chat_protocol::{SecretKeys, Ts};
 
+use self::pipes::PipedBackup;
 use super::catch_up::warn_if_incomplete;
-use crate::cli::args::{Backup, BackupFiles};
+use crate::cli::args::{Backup, BackupOptions};
 use crate::cli::discovery::local_nodes;
 use crate::cli::process::exit_error::{ExitError, failure, print_notice, usage_error};
 use crate::cli::settings::bundle::SettingsSource;
 use crate::cli::settings::{dirs, secret};
+
+const PROGRAM: &str = "chat backup";
 
 struct Saved {
     node: String,
@@ -32,25 +39,36 @@ struct Saved {
 const NEEDS_SAME_SECRET: &str = "this backup does not contain the chat's secret. Under another secret, everybody has to sign \
     in again, and authenticator apps, SSH keys, invitations and webhooks stop working";
 
-pub(crate) async fn save(args: &Backup, options: &BackupFiles) -> Result<(), ExitError> {
+pub(crate) async fn save(args: &Backup, options: &BackupOptions) -> Result<(), ExitError> {
+    let piped = options.stdout.then(PipedBackup::for_stdout).transpose()?;
     let data = local_nodes::node_data(args.data.as_ref())?;
     let secret = match args.without_secret {
         true => {
-            print_notice("chat backup", NEEDS_SAME_SECRET);
+            print_notice(PROGRAM, NEEDS_SAME_SECRET);
             None
         }
         false => Some(find_secret(&data, args.secret_file.as_deref())?),
     };
-    warn_if_incomplete("chat backup", "the backup", &data).await;
+    // A script that keeps the newest backups would otherwise replace the real ones with empty ones.
+    if provenance::is_new(&data) && backup::inventory(&data).is_ok_and(|it| it.messages == 0) {
+        let data = data.display();
+        return Err(failure(format!(
+            "no backup was made: {data} is empty, and its node waits for the chat's data"
+        )));
+    }
+    warn_if_incomplete(PROGRAM, "the backup", &data).await;
     let shows_progress = std::io::stderr().is_terminal();
     let mut progress = |part: f64| {
         if shows_progress {
             let _ = write!(std::io::stderr(), "\r{:3.0} %", part * 100.0);
         }
     };
+    let file = piped
+        .as_ref()
+        .map_or_else(|| args.file.clone(), PipedBackup::file);
     let saved = make(
         &data,
-        &args.file,
+        &file,
         secret.as_ref(),
         !options.without_files,
         &mut progress,
@@ -58,31 +76,41 @@ pub(crate) async fn save(args: &Backup, options: &BackupFiles) -> Result<(), Exi
     if shows_progress {
         let _ = write!(std::io::stderr(), "\r     \r");
     }
-    let (
-        Saved {
-            node,
-            files,
-            notices,
-            ..
-        },
-        file,
-    ) = (saved.map_err(failure)?, args.file.display());
-    match secret {
-        Some(_) => {
-            println!("{node} is saved in {file}, with the cluster's secret: keep it private")
-        }
-        None => println!("{node} is saved in {file}, without the cluster's secret"),
-    }
+    let Saved {
+        node,
+        files,
+        notices,
+        ..
+    } = saved.map_err(failure)?;
+    piped.iter().try_for_each(PipedBackup::write_to_stdout)?;
+    let (place, say): (_, fn(&str)) = match piped {
+        Some(_) => ("on standard output".to_owned(), |line| {
+            print_notice(PROGRAM, line)
+        }),
+        None => (format!("in {}", file.display()), |line| println!("{line}")),
+    };
+    say(&match secret {
+        Some(_) => format!("{node} is saved {place}, with the cluster's secret: keep it private"),
+        None => format!("{node} is saved {place}, without the cluster's secret"),
+    });
     if files.count > 0 {
-        println!(
+        say(&format!(
             "it has {}",
             chat_protocol::files::count(files.count, files.bytes)
-        );
+        ));
     }
-    for notice in notices {
-        print_notice("chat backup", &notice);
+    for notice in notices.into_iter().chain(record_time(&data)) {
+        print_notice(PROGRAM, &notice);
     }
     Ok(())
+}
+
+/// Notes that the node has a new backup. Returns a notice if that fails.
+fn record_time(data: &Path) -> Option<String> {
+    let error = backup::record_time(data).err()?;
+    Some(format!(
+        "`chat doctor` will not know of this backup: {error}"
+    ))
 }
 
 /// Writes and verifies a backup. Without the secret, the settings have no passwords either.
@@ -117,11 +145,6 @@ fn make(
     notices.extend(
         lacking.map(|it| format!("the backup lacks the file {it}: this node has no intact copy")),
     );
-    if let Err(error) = backup::record_time(data) {
-        notices.push(format!(
-            "`chat doctor` will not know of this backup: {error}"
-        ));
-    }
     Ok(Saved {
         node,
         files,

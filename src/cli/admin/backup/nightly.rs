@@ -1,5 +1,6 @@
 //! `--backup-dir`: a running node makes a verified backup each night, and removes its own oldest ones.
 
+use std::os::unix::fs::MetadataExt;
 use std::path::{Path, PathBuf};
 use std::sync::{Arc, Mutex};
 use std::time::Duration;
@@ -13,8 +14,9 @@ use chat_protocol::files::ByteSize;
 use chat_protocol::health::{Alarm, AlarmKind};
 use jiff::civil::Time;
 use jiff::{Timestamp, ToSpan, Zoned};
-use serde::{Deserialize, Serialize};
 use tokio::time::sleep;
+
+use super::pruning::{self, Made};
 
 /// The file in the data folder that lists the nightly backups. No other file is ever removed.
 const LIST_FILE: &str = "nightly-backups.json";
@@ -35,19 +37,6 @@ pub(crate) struct Schedule {
     pub minute: Duration,
 }
 
-#[derive(Clone, Serialize, Deserialize)]
-struct Made {
-    file: PathBuf,
-    /// In seconds since the epoch.
-    at: i64,
-    /// Says what the backup lacks, if anything.
-    #[serde(default)]
-    lacks: Option<String>,
-    /// True if other nodes may have had more. The chat has an alarm about those nodes, so the backup raises none.
-    #[serde(default)]
-    was_behind: bool,
-}
-
 #[derive(Clone)]
 struct Job {
     schedule: Schedule,
@@ -57,8 +46,7 @@ struct Job {
 }
 
 struct Failure {
-    text: String,
-    fix: String,
+    alarm: Alarm,
     wait_minutes: u32,
 }
 
@@ -90,11 +78,10 @@ pub(crate) async fn run(schedule: Schedule, node: &Node) {
         let failure = outcome
             .unwrap_or_else(|panic| Err(Failure::of(panic)))
             .err();
-        let new = failure
-            .as_ref()
-            .map(|it| Alarm::new(AlarmKind::BackupFailed, &it.text).with_fix(&it.fix));
+        let new = failure.as_ref().map(|it| it.alarm.clone());
         let before = std::mem::replace(&mut *lock(&alarm), new.clone());
-        if let (None, Some(new)) = (before, new) {
+        let is_failure = |it: &Alarm| it.kind == AlarmKind::BackupFailed;
+        if let (None, Some(new)) = (before.filter(is_failure), new.filter(is_failure)) {
             tracing::error!("{}", new.text);
         }
         sleep(minute * failure.map_or(1, |failure| failure.wait_minutes)).await;
@@ -126,7 +113,7 @@ impl Job {
             .filter(in_folder)
             .any(|it| is_recent(it) && !draft_of(&it.file).exists())
         {
-            return check_complete(&made);
+            return check_newest(&made);
         }
         for unfinished in made.iter().map(|it| draft_of(&it.file)) {
             let _ = fs::remove_file(unfinished);
@@ -140,7 +127,8 @@ impl Job {
         };
         made.retain(|it| it.file.exists() || !is_reachable(it));
         self.write_list(&made)?;
-        self.check_folder(space)?;
+        self.check_folder(&made)?;
+        let has_displaced = self.make_room(space, &mut made)?;
         let name = format!(
             "chat-{}-{}.backup",
             self.node,
@@ -150,6 +138,8 @@ impl Job {
             file: self.schedule.folder.join(name),
             at: now_s,
             was_behind: behind.is_some(),
+            has_displaced,
+            mount_depth: mount_depth(&self.schedule.folder),
             lacks: Some("its last check, because the node was stopped".to_owned()),
         };
         // A draft marks the entry as unfinished, should the node be stopped now.
@@ -160,7 +150,11 @@ impl Job {
             let _ = (fs::remove_file(draft_of(&new.file)), self.write_list(&made));
             Failure::of(error)
         })?;
-        for notice in &saved.notices {
+        for notice in saved
+            .notices
+            .into_iter()
+            .chain(super::record_time(&self.data))
+        {
             tracing::warn!("{notice}");
         }
         let file = saved
@@ -177,52 +171,89 @@ impl Job {
             Some(why) => tracing::warn!(%file, "the nightly backup may be incomplete: {why}"),
         }
         made.push(new);
-        self.prune(made)
+        let old = pruning::beyond(&self.present(&made), self.schedule.keep);
+        self.remove(old.into_iter().cloned().collect(), &mut made)?;
+        check_newest(&made)
     }
 
-    /// Refuses a backup that would fill its disk, or take the room that the node keeps for messages.
-    fn check_folder(&self, space: chat_node::Space) -> Result<(), Failure> {
+    /// Creates the folder for the first backup. Later, the node writes no backup in place of a disk that is not mounted.
+    fn check_folder(&self, made: &[Made]) -> Result<(), Failure> {
         let folder = &self.schedule.folder;
-        let disk = fs::create_dir_all(folder).and_then(|()| Ok(rustix::fs::statvfs(folder)?));
-        let disk = disk.map_err(|error| self.unwritable(&error))?;
-        let free = disk.f_bavail.saturating_mul(disk.f_frsize);
-        let device = |path: &Path| {
-            fs::metadata(path)
-                .map(|it| std::os::unix::fs::MetadataExt::dev(&it))
-                .ok()
+        let last = made.iter().rfind(|it| it.file.parent() == Some(folder));
+        let is_gone = |last: &Made| {
+            !folder.exists() || (!last.file.exists() && last.mount_depth > mount_depth(folder))
         };
+        if !last.is_some_and(is_gone) {
+            return fs::create_dir_all(folder).map_err(|error| self.unwritable(&error));
+        }
+        let folder = folder.display();
+        Err(Failure {
+            alarm: failed(format!(
+                "{folder} or its disk has disappeared with the earlier backups"
+            ))
+            .with_fix(format!(
+                "on that machine, mount the disk of {folder}, or set backup-dir to another folder"
+            )),
+            wait_minutes: RECHECK_MINUTES,
+        })
+    }
+
+    /// A backup must not fill its disk, or take the room that the node keeps for messages. Returns whether that has
+    /// cost backups which would otherwise have stayed.
+    fn make_room(&self, space: chat_node::Space, made: &mut Vec<Made>) -> Result<bool, Failure> {
+        let folder = &self.schedule.folder;
+        let free = || {
+            let disk =
+                rustix::fs::statvfs(folder).map_err(|error| self.unwritable(&error.into()))?;
+            Ok::<_, Failure>(disk.f_bavail.saturating_mul(disk.f_frsize))
+        };
+        let device = |path: &Path| fs::metadata(path).map(|it| it.dev()).ok();
         let reserved = if device(folder) == device(&self.data) {
             space.reserved_bytes
         } else {
             0
         };
         let needed = (space.used_bytes + space.used_bytes / 10).saturating_add(reserved);
-        if free >= needed {
-            return Ok(());
+        let missing = needed.saturating_sub(free()?);
+        if missing == 0 {
+            return Ok(false);
         }
-        let (free, needed) = (ByteSize(free), ByteSize(needed));
+        // Removing a file that has a second link frees nothing.
+        let size_of = |it: &Made| {
+            fs::metadata(&it.file)
+                .ok()
+                .filter(|it| it.nlink() == 1)
+                .map_or(0, |it| it.len())
+        };
+        let here = self.present(made);
+        let old = pruning::to_free(&here, missing, size_of).unwrap_or_default();
+        let is_below_keep = here.len() - old.len() + 1 < self.schedule.keep;
+        for it in &old {
+            tracing::warn!(file = %it.file.display(), "an old backup is removed to make room for the new one");
+        }
+        self.remove(old.into_iter().cloned().collect(), made)?;
+        let free = free()?;
+        if free >= needed {
+            return Ok(is_below_keep);
+        }
+        let (folder, free, needed) = (folder.display(), ByteSize(free), ByteSize(needed));
         Err(Failure {
-            text: not_made(format!(
-                "{} has {free} free, and needs {needed}",
-                folder.display()
-            )),
-            fix: "on that machine, remove old backups and lower backup-keep, or enlarge the disk"
-                .to_owned(),
+            alarm: failed(format!("{folder} has {free} free, and needs {needed}")).with_fix(
+                format!("on that machine, enlarge the disk, or remove files from {folder}"),
+            ),
             wait_minutes: RECHECK_MINUTES,
         })
     }
 
-    /// Keeps the newest complete backup, whatever its age.
-    fn prune(&self, mut made: Vec<Made>) -> Result<(), Failure> {
+    /// Returns the backups that are in the folder.
+    fn present<'a>(&self, made: &'a [Made]) -> Vec<&'a Made> {
         let is_here =
             |it: &&Made| it.file.parent() == Some(&self.schedule.folder) && it.file.exists();
-        let newest_first = Vec::from_iter(made.iter().rev().filter(is_here).cloned());
-        let whole = newest_first.iter().filter(|it| it.lacks.is_none());
-        let complete = whole.min_by_key(|it| it.was_behind);
-        for old in newest_first.iter().skip(self.schedule.keep) {
-            if complete.is_some_and(|complete| complete.file == old.file) {
-                continue;
-            }
+        made.iter().filter(is_here).collect()
+    }
+
+    fn remove(&self, old: Vec<Made>, made: &mut Vec<Made>) -> Result<(), Failure> {
+        for old in old {
             match fs::remove_file(&old.file) {
                 Ok(()) => made.retain(|it| it.file != old.file),
                 Err(error) => {
@@ -230,8 +261,7 @@ impl Job {
                 }
             }
         }
-        self.write_list(&made)?;
-        check_complete(&made)
+        self.write_list(made)
     }
 
     fn read_list(&self) -> Vec<Made> {
@@ -253,11 +283,10 @@ impl Job {
     fn unwritable(&self, error: &io::Error) -> Failure {
         let folder = self.schedule.folder.display();
         Failure {
-            text: not_made(format!("{folder} cannot be written: {error}")),
-            fix: format!(
+            alarm: failed(format!("{folder} cannot be written: {error}")).with_fix(format!(
                 "install -d -o chat -m 700 {folder}     # on that machine\n\
                  systemctl edit chat-node     # outside /var/backups/chat, add ReadWritePaths={folder}"
-            ),
+            )),
             wait_minutes: RECHECK_MINUTES,
         }
     }
@@ -266,33 +295,54 @@ impl Job {
 impl Failure {
     fn of(reason: impl std::fmt::Display) -> Failure {
         Failure {
-            text: not_made(reason),
-            fix: "chat backup FILE     # on that machine, shows whether it still fails".to_owned(),
+            alarm: failed(reason)
+                .with_fix("chat backup FILE     # on that machine, shows whether it still fails"),
             wait_minutes: RETRY_MINUTES,
         }
     }
 }
 
 /// One incomplete backup after a complete one is no alarm, because a file may have been on its way from another node.
-fn check_complete(made: &[Made]) -> Result<(), Failure> {
+fn check_newest(made: &[Made]) -> Result<(), Failure> {
     let Some(newest) = made.last() else {
         return Ok(());
     };
     let is_recent = |it: &Made| it.lacks.is_none() && newest.at - it.at < TWO_NIGHTS_S;
-    match &newest.lacks {
-        Some(lacks) if !made.iter().any(is_recent) => Err(Failure {
-            text: format!("the nightly backup lacks {lacks}"),
-            fix: "chat backup FILE     # on that machine, names all that is missing\n\
-                  fix that, or delete the message of a lost file; the last complete backup is kept"
-                .to_owned(),
-            wait_minutes: RECHECK_MINUTES,
-        }),
-        _ => Ok(()),
-    }
+    let alarm = match &newest.lacks {
+        Some(lacks) if !made.iter().any(is_recent) => Alarm::new(
+            AlarmKind::BackupFailed,
+            format!("the nightly backup lacks {lacks}"),
+        )
+        .with_fix(
+            "chat backup FILE     # on that machine, names all that is missing\n\
+                 fix that, or delete the message of a lost file; the last complete backup is kept",
+        ),
+        _ if newest.has_displaced => Alarm::new(
+            AlarmKind::BackupsRemoved,
+            "the disk is too small for all nightly backups, so the oldest were removed early",
+        ),
+        _ => return Ok(()),
+    };
+    Err(Failure {
+        alarm,
+        wait_minutes: RECHECK_MINUTES,
+    })
 }
 
-fn not_made(reason: impl std::fmt::Display) -> String {
-    format!("the nightly backup has failed: {reason}")
+fn failed(reason: impl std::fmt::Display) -> Alarm {
+    Alarm::new(
+        AlarmKind::BackupFailed,
+        format!("the nightly backup has failed: {reason}"),
+    )
+}
+
+/// Returns how deep in the tree the folder's file system is mounted: 1 for `/`. Unmounting it lowers that.
+fn mount_depth(folder: &Path) -> usize {
+    let device = |path: &Path| fs::metadata(path).map(|it| it.dev()).ok();
+    let on_disk = folder
+        .ancestors()
+        .take_while(|it| device(it) == device(folder));
+    on_disk.last().map_or(0, |it| it.components().count())
 }
 
 /// Returns the name under which a backup is written until it is verified.

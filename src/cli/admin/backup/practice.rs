@@ -4,13 +4,13 @@
 use std::path::Path;
 
 use chat_node::practice;
-use chat_node::store::backup::{self, Label};
+use chat_node::store::backup;
 
 use super::restore::write_settings;
-use crate::cli::args::Restore;
+use super::target::Source;
 use crate::cli::process::exit_error::{ExitError, failure};
 use crate::cli::process::how_to_run::shell_word;
-use crate::cli::settings::bundle::{Settings, SettingsBundle};
+use crate::cli::settings::bundle::Settings;
 use crate::cli::settings::secret;
 
 const DEFAULT_FOLDER: &str = "chat-practice";
@@ -19,20 +19,18 @@ const DEFAULT_FOLDER: &str = "chat-practice";
 const NODE_ADDRESS: &str = "127.0.0.1:9180";
 const WEB_ADDRESS: &str = "127.0.0.1:8180";
 
-pub(super) fn restore(
-    args: &Restore,
-    label: &Label,
-    bundle: Option<&SettingsBundle>,
-) -> Result<(), ExitError> {
-    let folder = args.data.as_deref().unwrap_or(Path::new(DEFAULT_FOLDER));
+pub(super) fn restore(source: &Source<'_>, data: Option<&Path>) -> Result<(), ExitError> {
+    let (label, bundle) = (source.label, source.settings);
+    let folder = data.unwrap_or(Path::new(DEFAULT_FOLDER));
     let folder = std::path::absolute(folder).map_err(failure)?;
-    backup::restore(&args.file, &folder).map_err(failure)?;
+    backup::restore(source.file, &folder).map_err(failure)?;
     let place = folder.display();
     practice::mark(&folder).map_err(|error| {
         failure(format!(
             "cannot mark {place} as a practice copy, so delete it: {error}"
         ))
     })?;
+    source.describe(&folder)?;
     let mut settings = Settings::default();
     settings.set("node", "name", &label.info.node);
     settings.set("node", "data", place.to_string());
@@ -46,7 +44,9 @@ pub(super) fn restore(
             settings.set(table, "secret-file", file.display().to_string());
         }
     }
-    let real_settings = bundle.map(|it| write_settings(it, &folder)).transpose()?;
+    let real_settings = bundle
+        .map(|it| write_settings(it, &folder, &folder))
+        .transpose()?;
     let config = folder.join("practice.toml");
     secret::write_new(&config, settings.text().as_bytes())?;
     let config = config.to_string_lossy();

@@ -3,25 +3,40 @@
 
 use std::path::{Path, PathBuf};
 
-use chat_node::store::backup::{self, BackupError, LOG_FILE, Label};
-use chat_node::store::file_folder::FileFolder;
-use chat_node::store::provenance::PROVENANCE_FILE;
+use chat_node::store::replacement::Replaced;
+use chat_node::store::{backup, provenance};
+use chat_protocol::cluster_secret::Secret;
 use chat_protocol::text::clean;
 
-use crate::cli::admin::service::{self, Service, give_all_to_service, give_to_service};
+use super::pipes::PipedBackup;
+use super::target::{Source, Target};
+use crate::cli::admin::service::{self, Service, give_to_service};
 use crate::cli::args::{Restore, RestoreOptions};
+use crate::cli::discovery::local_nodes;
 use crate::cli::process::exit_error::{ExitError, failure, print_notice};
 use crate::cli::process::how_to_run::shell_word;
 use crate::cli::settings::bundle::SettingsBundle;
 use crate::cli::settings::{dirs, secret};
 
-const PROGRAM: &str = "chat restore";
+pub(super) const PROGRAM: &str = "chat restore";
 
 const NO_CHECKSUM: &str = "this backup is of an earlier version and has no checksum, so only its structure was checked. \
     If the chat has other nodes, add --join or --nats";
 
 pub(crate) fn run(args: &Restore, options: &RestoreOptions) -> Result<(), ExitError> {
-    let label = backup::read_label(&args.file).map_err(failure)?;
+    let piped = options.stdin.then(PipedBackup::from_stdin).transpose()?;
+    let file = piped
+        .as_ref()
+        .map_or_else(|| args.file.clone(), PipedBackup::file);
+    reject_folder(&file)?;
+    let label = backup::read_label(&file).map_err(|error| match piped {
+        Some(_) => failure(
+            error
+                .to_string()
+                .replace(&*file.to_string_lossy(), "standard input"),
+        ),
+        None => failure(error),
+    })?;
     let settings = label
         .settings
         .as_deref()
@@ -32,12 +47,15 @@ pub(crate) fn run(args: &Restore, options: &RestoreOptions) -> Result<(), ExitEr
         ))
     };
     let settings = settings.transpose().map_err(unread)?;
+    let source = Source {
+        file: &file,
+        label: &label,
+        settings: settings.as_ref(),
+    };
     match &args.data {
-        _ if options.practice => super::practice::restore(args, &label, settings.as_ref())?,
-        None if service::is_root_with_package() => {
-            for_service(&args.file, &label, settings.as_ref())?
-        }
-        Some(_) | None => for_user(args, &label, settings.as_ref())?,
+        data if options.practice => super::practice::restore(&source, data.as_deref())?,
+        None if service::is_root_with_package() => for_service(&source, options.replace)?,
+        data => for_user(&source, data.as_ref(), options.replace)?,
     }
     if settings
         .as_ref()
@@ -66,7 +84,7 @@ pub(crate) fn run(args: &Restore, options: &RestoreOptions) -> Result<(), ExitEr
                 None => "give the node the --listen, --peer or --nats that it had. It",
             };
             let notice = format!(
-                "{options} takes newer decisions from {names}; if they are gone for good, type `chat machine forget all` once it runs"
+                "{options} takes newer data from {names}; if they are gone for good, run `chat machine forget all` once it runs"
             );
             print_notice(PROGRAM, &clean(&notice, false));
         }
@@ -74,24 +92,39 @@ pub(crate) fn run(args: &Restore, options: &RestoreOptions) -> Result<(), ExitEr
     Ok(())
 }
 
-fn for_service(
-    file: &Path,
-    label: &Label,
-    bundle: Option<&SettingsBundle>,
-) -> Result<(), ExitError> {
-    let service = Service::read()?;
+/// An operator of a container has no `ls`, so the error for a folder names its backups.
+fn reject_folder(path: &Path) -> Result<(), ExitError> {
+    if !path.is_dir() {
+        return Ok(());
+    }
+    let backups = backup::list(path);
+    let names = Vec::from_iter(
+        backups
+            .iter()
+            .filter_map(|(file, _)| file.file_name()?.to_str()),
+    );
+    Err(failure(match names.is_empty() {
+        true => format!("{} is a folder, and has no backup", path.display()),
+        false => format!(
+            "{} is a folder; name one of its backups: {}",
+            path.display(),
+            names.join(", ")
+        ),
+    }))
+}
+
+fn for_service(source: &Source<'_>, may_replace: bool) -> Result<(), ExitError> {
+    let (service, label, bundle) = (Service::read()?, source.label, source.settings);
     let folder = &service.data;
-    backup::restore(file, folder).map_err(|error| match error {
-        BackupError::FolderInUse(_) => failure(format!(
-            "this machine's node already has data: run `systemctl stop chat-web chat-node`, and move {} away",
-            folder.display()
-        )),
-        error => failure(error),
-    })?;
-    give_to_service(&folder.join(LOG_FILE))?;
-    give_to_service(&folder.join(PROVENANCE_FILE))?;
-    give_all_to_service(FileFolder::in_data(folder).root())?;
+    // The restore also changes the secret and the settings, which the bridge reads too.
+    if local_nodes::is_running(folder) {
+        return Err(failure(
+            "this machine's node is running: run `systemctl stop chat-web chat-node` first",
+        ));
+    }
+    let target = Target::prepare(source, folder, may_replace)?;
     give_to_service(folder)?;
+    target.finish()?;
     match &label.info.secret {
         Some(secret) => service.replace_secret(secret)?,
         None => println!(
@@ -137,42 +170,64 @@ fn install_settings(service: &Service, bundle: &SettingsBundle) -> Result<(), Ex
 }
 
 fn for_user(
-    args: &Restore,
-    label: &Label,
-    bundle: Option<&SettingsBundle>,
+    source: &Source<'_>,
+    data: Option<&PathBuf>,
+    may_replace: bool,
 ) -> Result<(), ExitError> {
-    let info = &label.info;
-    let folder = match &args.data {
-        Some(data) => data.clone(),
+    let (info, named) = (&source.label.info, source.named_folder(data)?);
+    let folder = match &named {
+        Some(folder) => folder.clone(),
         None => dirs::node_dir(None, &info.node)?,
     };
-    backup::restore(&args.file, &folder).map_err(failure)?;
+    let (secret_file, earlier_chat) = (folder.join("secret"), local_nodes::saved_cluster(&folder));
+    let fingerprint = info
+        .secret
+        .as_deref()
+        .and_then(Secret::new)
+        .map(|it| it.fingerprint());
+    let has_other_secret = fingerprint.is_some() && fingerprint != earlier_chat;
+    if may_replace
+        && has_other_secret
+        && local_nodes::is_running(&folder)
+        && !provenance::is_new(&folder)
+    {
+        return Err(failure(
+            "the running node has another secret than the backup, so stop it first",
+        ));
+    }
+    let target = Target::prepare(source, &folder, may_replace)?;
     let mut options = vec![("--name", info.node.clone())];
     let text = |path: &Path| path.to_string_lossy().into_owned();
-    options.extend(args.data.as_ref().map(|data| ("--data", text(data))));
-    let mut is_for_chat_up = args.data.is_none() && bundle.is_some_and(|it| it.is_of_chat_up);
-    if let Some(secret) = &info.secret {
-        let file = folder.join("secret");
-        secret::write_new(&file, secret)?;
-        options.push(("--secret-file", text(&file)));
-        // A secret that the user's other nodes share stays as it is: they may belong to another cluster.
-        let shared = dirs::data_dir()
-            .map(|data| data.join("secret"))
-            .unwrap_or_default();
-        if args.data.is_none() && !shared.exists() {
-            secret::write_new(&shared, secret)?;
-        }
-        is_for_chat_up &=
-            secret::fingerprint_of_file(&shared) == secret::fingerprint_of_file(&file);
+    options.extend(named.as_ref().map(|data| ("--data", text(data))));
+    // The node may read its secret from the file of an earlier restore.
+    if let Some(secret) = info
+        .secret
+        .clone()
+        .or_else(|| std::fs::read(&secret_file).ok())
+    {
+        secret::write_new(&target.draft().join("secret"), &secret)?;
+        options.push(("--secret-file", text(&secret_file)));
     }
-    let addresses = label.others.iter().flat_map(|others| &others.addresses);
+    let addresses = source
+        .label
+        .others
+        .iter()
+        .flat_map(|others| &others.addresses);
     options.extend(addresses.map(|address| ("--join", address.clone())));
+    let config = source
+        .settings
+        .map(|it| write_settings(it, &folder, &target.draft()));
+    let config = config.transpose()?;
+    let replaced = target.finish()?;
+    let mut is_for_chat_up = named.is_none() && source.is_of_chat_up();
+    if let Some(secret) = &info.secret {
+        is_for_chat_up &= share_secret(&folder, secret, earlier_chat)?;
+        warn_of_other_secret(&secret_file, fingerprint);
+    }
     if is_for_chat_up {
         options.clear();
     }
-    if let Some(bundle) = bundle {
-        options.push(("--config", text(&write_settings(bundle, &folder)?)));
-    }
+    options.extend(config.map(|file| ("--config", text(&file))));
     let program = if is_for_chat_up {
         "chat up"
     } else {
@@ -181,29 +236,92 @@ fn for_user(
     let options = options
         .iter()
         .map(|(option, value)| format!(" {option} {}", shell_word(value)));
-    let (node, options) = (&info.node, String::from_iter(options));
-    println!(
-        "{node} is in {} again; start it with: {program}{options}",
-        folder.display()
-    );
+    let (node, options, folder) = (&info.node, String::from_iter(options), folder.display());
+    match replaced {
+        Replaced::Now(_) => {
+            println!("{node} is in {folder} again; start it with: {program}{options}")
+        }
+        Replaced::AtNextStart => println!(
+            "the backup is ready in {folder}, where a node runs; restart that node within an hour, and it sets its data aside and uses the backup"
+        ),
+    }
     Ok(())
 }
 
-/// Puts the settings into the data folder, where they affect none of the user's other programs. Returns their file.
-pub(super) fn write_settings(bundle: &SettingsBundle, folder: &Path) -> Result<PathBuf, ExitError> {
-    let folder = std::path::absolute(folder).map_err(failure)?;
-    let (mut settings, files) = bundle.unpack(&folder).map_err(failure)?;
-    for (path, content) in files {
-        secret::write_new(&path, content.as_bytes())?;
+/// Makes the backup's secret the one that the nodes in the XDG data folder share, which `chat up` reads. Returns false if
+/// another node may need the present one. `earlier_chat` is the fingerprint of the replaced node's secret.
+fn share_secret(
+    folder: &Path,
+    secret: &[u8],
+    earlier_chat: Option<String>,
+) -> Result<bool, ExitError> {
+    let Some(parent) = dirs::data_dir()
+        .ok()
+        .filter(|it| folder.parent() == Some(it))
+    else {
+        return Ok(false);
+    };
+    let file = parent.join("secret");
+    let present = secret::fingerprint_of_file(&file);
+    if present.is_some() && present == Secret::new(secret).map(|it| it.fingerprint()) {
+        return Ok(true);
     }
-    let secret_file = folder.join("secret");
+    // A start with an empty volume generates a secret, which only the replaced node has used.
+    let others = std::fs::read_dir(&parent)
+        .map_err(failure)?
+        .flatten()
+        .map(|it| it.path());
+    let mut others = others.filter(|it| it.is_dir() && it != folder);
+    let is_of_replaced_node = present.is_some() && present == earlier_chat;
+    if file.exists() {
+        if !is_of_replaced_node || !others.all(|it| provenance::is_new(&it)) {
+            return Ok(false);
+        }
+        std::fs::rename(&file, secret::before_restore(&file)).map_err(failure)?;
+    }
+    secret::write_new(&file, secret)?;
+    Ok(true)
+}
+
+/// A pod gets its secret from the environment, which a restore cannot change.
+fn warn_of_other_secret(file: &Path, fingerprint: Option<String>) {
+    let used =
+        std::env::var_os(secret::SECRET_VARIABLE).and_then(|_| secret::find_existing(None).ok()?);
+    if used.is_some_and(|it| Some(it.fingerprint()) != fingerprint) {
+        let text = format!(
+            "${} is not the backup's secret, which is in {}. With another secret, everybody has to sign in again, and webhooks stop working",
+            secret::SECRET_VARIABLE,
+            file.display()
+        );
+        print_notice(PROGRAM, &text);
+    }
+}
+
+/// Puts the settings into the data folder, where they affect none of the user's other programs. Until the restore is
+/// finished, that folder's content is in `draft`. Returns the settings' file.
+pub(super) fn write_settings(
+    bundle: &SettingsBundle,
+    folder: &Path,
+    draft: &Path,
+) -> Result<PathBuf, ExitError> {
+    let folder = std::path::absolute(folder).map_err(failure)?;
+    let (mut settings, files) = bundle.unpack_anew(&folder).map_err(failure)?;
+    for (path, content) in files {
+        secret::write_new(
+            &draft.join(path.file_name().unwrap_or_default()),
+            content.as_bytes(),
+        )?;
+    }
     for table in ["node", "web", "chat"] {
         settings.remove(table, "data");
-        if secret_file.exists() && settings.get(table, "secret-file").is_some() {
-            settings.set(table, "secret-file", secret_file.to_string_lossy().as_ref());
+        if draft.join("secret").exists() && settings.get(table, "secret-file").is_some() {
+            settings.set(
+                table,
+                "secret-file",
+                folder.join("secret").to_string_lossy().as_ref(),
+            );
         }
     }
-    let file = folder.join("config.toml");
-    secret::write_new(&file, settings.text().as_bytes())?;
-    Ok(file)
+    secret::write_new(&draft.join("config.toml"), settings.text().as_bytes())?;
+    Ok(folder.join("config.toml"))
 }

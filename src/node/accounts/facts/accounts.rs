@@ -68,7 +68,7 @@ pub struct Account {
     pub(super) has_lapsed: bool,
     /// Whether a stored ban removes the user, and not only an end date or a sign-on that has run out.
     pub(super) has_ban: bool,
-    /// The time of the newest stored removal that is in force.
+    /// The time of the newest stored removal that is in force, or else the end date that has passed.
     pub(crate) removed_at: Option<Ts>,
     /// Whether the user is erased, and was banned before that.
     pub(super) was_banned_when_erased: bool,

@@ -230,6 +230,7 @@ fn subject_of_extension(change: ExtensionChange) -> Option<Subject> {
         E::TeamStarted { .. }
         | E::Team { .. }
         | E::OfflineCopies { .. }
+        | E::Restored(_)
         | E::TeamInvitation { .. }
         | E::RoomCreated { .. } => Subject::Team,
         E::Group { name, .. } => Subject::Group(fold_name(&name)),

@@ -1,9 +1,10 @@
-//! The team: its name, the rooms in which new members land, its invitation, and whether it has had an owner.
+//! The team: its name, the rooms in which new members land, its invitation, its restores, and whether it has had an owner.
 
 use std::sync::Arc;
 
 use chat_protocol::fact::extensions::ExtensionChange;
 use chat_protocol::fact::{Change, Fact, Rank, TicketId};
+use chat_protocol::requests::restore::Restore;
 use chat_protocol::{ChangeExt, Origin, RoomName, Seq};
 
 use super::accounts::Accounts;
@@ -20,6 +21,8 @@ pub(crate) struct Team {
     /// Whether an owner has finished setting the team up.
     pub is_welcomed: bool,
     pub forbids_offline_copies: bool,
+    /// The oldest comes first.
+    pub restores: Vec<Restore>,
     /// The ticket and the salt of each invitation for the whole team, the oldest first.
     pub invitations: Vec<(TicketId, String)>,
     /// Whether anybody has ever opened or closed the chat.
@@ -60,6 +63,7 @@ impl Team {
                 (_, Some(ExtensionChange::OfflineCopies { on })) => {
                     team.forbids_offline_copies = !on
                 }
+                (_, Some(ExtensionChange::Restored(restore))) => team.restores.push(restore),
                 (_, Some(ExtensionChange::RoomCreated { room })) => {
                     _ = team.created_rooms.insert(room)
                 }
@@ -102,9 +106,19 @@ impl Accounts {
 /// Methods of [`Accounts`] that are not in the public API.
 pub trait AccountsExt {
     fn has_owner(&self) -> bool;
+
+    /// Counts the people with a password or single sign-on who are not banned.
+    fn member_count(&self) -> usize;
 }
 
 impl AccountsExt for Accounts {
+    fn member_count(&self) -> usize {
+        let accounts = self.users.values();
+        accounts
+            .filter(|it| it.password.is_some() && !it.removed)
+            .count()
+    }
+
     fn has_owner(&self) -> bool {
         let mut accounts = self.users.values();
         accounts.any(|account| account.rank == Rank::Owner && !account.removed)

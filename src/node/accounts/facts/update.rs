@@ -158,6 +158,7 @@ impl Accounts {
             external.is_removal_stored = account.removed && !account.has_lapsed;
             if external.has_expired(self.time) {
                 (account.removed, account.has_lapsed) = (true, false);
+                account.removed_at = account.removed_at.or(external.until);
             }
             account.rank = account.rank.min(Rank::Member);
             self.externals.insert(uid.clone(), external);

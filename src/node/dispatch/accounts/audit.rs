@@ -432,6 +432,7 @@ fn describe_extension(
             Some((Decision::ImportUndone { run }, None))
         }
         ExtensionChange::TeamExported {} => Some((Decision::TeamExported, None)),
+        ExtensionChange::Restored(it) => Some((restored(it.backup_at), None)),
         ExtensionChange::ImportFinished { log } => {
             let run = log.import_id()?.to_owned();
             Some((Decision::ImportFinished { run }, None))
@@ -502,4 +503,9 @@ fn describe_extension(
         | ExtensionChange::SignOnBarred { .. }
         | ExtensionChange::PushKey(_) => None,
     }
+}
+
+fn restored(backup_at: Ts) -> Decision {
+    let backup = backup_at.format(&TimeZone::UTC, "%Y-%m-%d %H:%M UTC");
+    Decision::Restored { backup }
 }

@@ -231,7 +231,11 @@ async fn store_acknowledgement(
     let mut refusal = match react(&shared, &uid, &urgent.room, &urgent.id, ACKNOWLEDGED, true).await
     {
         // The repeats have stopped. A damaged store may never take the reaction, or find the message.
-        Err(refusal) if shared.store.is_damaged() && refusal.code != ErrorCode::Unavailable => {
+        Err(refusal)
+            if shared.store.is_damaged()
+                && matches!(refusal.code, ErrorCode::Internal | ErrorCode::NoSuchMessage) =>
+        {
+            tracing::warn!(error = %refusal, "the damaged database cannot store an acknowledgement, so it lasts only until a restart");
             return Ok(());
         }
         Err(refusal) if refusal.code.is_passing() => refusal,

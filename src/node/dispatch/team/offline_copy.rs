@@ -5,21 +5,25 @@
 
 use std::collections::BTreeMap;
 
-use chat_protocol::requests::SavedMessage;
 use chat_protocol::requests::offline_copy::{
     CopiedRoom, CopyPage, CopyScope, NEWEST_MAX, PINS_MAX, ROOMS_MAX, SAVED_MAX, SavedMark,
 };
+use chat_protocol::requests::restore::Restore;
+use chat_protocol::requests::{ExtensionBody, SavedMessage};
+use chat_protocol::retired::EpochDay;
 use chat_protocol::server::Message;
-use chat_protocol::{Refusal, RoomKey, RoomRef, Ts, VersionVector, request};
+use chat_protocol::{ErrorCode, Refusal, RoomKey, RoomRef, Ts, VersionVector, request};
 
 use super::saved;
 use crate::dispatch::{RequestContext, RequestError};
+use crate::shared::Shared;
 use crate::store::{Reader, StoreError, imported_events, message_bytes};
 
 /// A page is full at this size, which takes 4 s at 64 kbit/s. Live messages wait behind it.
 const PAGE_BYTES: usize = 32 * 1024;
 
-/// A key lasts a week at most. That also removes messages which the chat has lost, for example by a restore.
+/// A key lasts a week at most. That also removes messages which the chat has lost without noticing, as when its disk
+/// was set back to a snapshot.
 const KEY_LIFE_US: i64 = 7 * 86_400_000_000;
 
 struct WantedRoom {
@@ -40,6 +44,8 @@ struct Snapshot<'a> {
     held: &'a VersionVector,
     /// The numbers of imported events and of undone ones.
     imports: (u64, i64),
+    /// Ends each key, and names the chat's last restore.
+    key_suffix: String,
 }
 
 pub(in crate::dispatch) async fn page(
@@ -51,8 +57,28 @@ pub(in crate::dispatch) async fn page(
     }
     let (shared, uid) = (&context.shared, &context.user.uid);
     shared.watchers.add(uid);
+    let has_copy = asked.have.as_ref().is_some_and(|keys| !keys.is_empty());
+    if has_copy
+        && shared
+            .unrecorded_restore()
+            .is_some_and(|it| !it.had_survivor)
+    {
+        // The answer would replace messages that the device cannot yet recognise as lost.
+        let why = "this node was restored, and does not know yet which messages are lost";
+        return Err(Refusal::new(ErrorCode::Unavailable, why).into());
+    }
     let (own, held) = (context.clone(), shared.store.held());
     let since = shared.retirement().shorten(&held);
+    let restore = shared.accounts.look(|it| it.team.restores.last().cloned());
+    let key_suffix = String::from_iter(restore.iter().map(|it| format!("-{}", it.restored_at.0)));
+    let has_older_key = asked
+        .have
+        .iter()
+        .flatten()
+        .any(|key| !key.ends_with(&key_suffix));
+    let restore = restore
+        .filter(|_| has_older_key && asked.after.is_none())
+        .map(|it| with_later_arrivals(shared, it, &held));
     let read = move |reader: &Reader| {
         let imports = (imported_events(&held), reader.undone_events()?);
         Snapshot {
@@ -60,11 +86,17 @@ pub(in crate::dispatch) async fn page(
             reader,
             held: &held,
             imports,
+            key_suffix,
         }
         .read_page(asked)
     };
     let (mut rooms, next) = shared.store.read(read).await?;
     rooms.retain(|(room, _)| shared.may_see(room, uid));
+    if let Some(restore) = &restore {
+        // Clients of 0.5.0 understand only the second notice.
+        shared.tell_watchers([uid], ExtensionBody::Restored(restore.clone()));
+        shared.tell_watchers([uid], ExtensionBody::HistoryChanged {});
+    }
     Ok(CopyPage {
         persist: shared
             .accounts
@@ -72,7 +104,17 @@ pub(in crate::dispatch) async fn page(
         rooms: rooms.into_iter().map(|(_, copied)| copied).collect(),
         since,
         next: next.map(Cursor::encode),
+        restore,
     })
+}
+
+/// A machine that was forgotten may have come back with the lost messages.
+fn with_later_arrivals(shared: &Shared, mut restore: Restore, held: &VersionVector) -> Restore {
+    let from = EpochDay::of(restore.from);
+    restore
+        .kept
+        .merge(&shared.retirement().logs_since(held, from));
+    restore
 }
 
 type RoomsRead = (Vec<(RoomKey, CopiedRoom)>, Option<Cursor>);
@@ -212,7 +254,7 @@ impl Snapshot<'_> {
         let week =
             (shared.now().0 + KEY_LIFE_US / 256 * i64::from(state.as_bytes()[0])) / KEY_LIFE_US;
         CopyScope {
-            key: format!("{}{week}", &state.to_hex()[..12]),
+            key: format!("{}{week}{}", &state.to_hex()[..12], self.key_suffix),
             from: Ts(0),
             saved,
             retention,

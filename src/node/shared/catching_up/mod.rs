@@ -4,11 +4,13 @@
 //! its peers. This file gathers what the first needs, tells people why the node waits, and keeps the data folder's
 //! record. `needs` does the gathering for the second.
 
+mod earlier_chat;
 mod needs;
 mod progress;
 pub(crate) mod readiness;
 
 use std::collections::BTreeSet;
+use std::path::Path;
 use std::sync::Mutex;
 use std::sync::atomic::{AtomicBool, Ordering};
 use std::time::{Duration, Instant};
@@ -19,6 +21,7 @@ use chat_protocol::{ErrorCode, OriginExt, Refusal, VersionVector, answer};
 use tokio::sync::{Notify, watch};
 use tokio::time::{sleep, timeout};
 
+pub use self::earlier_chat::EarlierChat;
 pub(crate) use self::needs::Need;
 pub(crate) use self::progress::{Announcement, PeerLink};
 use self::readiness::{
@@ -30,7 +33,7 @@ use super::Shared;
 use super::replicator_trait::Replicator;
 use crate::accounts::account_store::{AccountStore, DAMAGED_FACTS};
 use crate::store::Store;
-use crate::store::provenance::{Content, FolderRecord, Provenance};
+use crate::store::provenance::{Content, FolderRecord, Provenance, RestoredFrom};
 
 /// How often a starting node checks whether it has caught up with the other nodes' facts.
 const CATCH_UP_POLL: Duration = Duration::from_millis(10);
@@ -64,6 +67,8 @@ pub(crate) struct CatchUp {
     /// The record as it is on the disk; `None` if the node keeps none. The lock is held during a write.
     saved: tokio::sync::Mutex<Option<FolderRecord>>,
     searches: Mutex<Vec<SearchReport>>,
+    /// Set while an empty node waits for the chat that its machine has had.
+    data_missing: Mutex<Option<Alarm>>,
     /// True once the operator has said that no other node will answer.
     is_alone: AtomicBool,
     /// Wakes the task that catches up after the operator has forgotten a node.
@@ -96,6 +101,17 @@ impl CatchUp {
         }
         lock(&self.progress).lacks_soft_rows = record.provenance != Provenance::Own;
         *lock(&self.record) = record;
+    }
+
+    /// Makes a node with a new data folder wait until it has data. Call this after [`CatchUp::begin`].
+    pub(crate) fn expect(&self, chat: &EarlierChat, folder: &Path) {
+        if lock(&self.record).provenance == Provenance::New {
+            *lock(&self.data_missing) = Some(chat.alarm(folder));
+        }
+    }
+
+    pub(crate) fn data_missing(&self) -> Option<Alarm> {
+        lock(&self.data_missing).clone()
     }
 
     /// Registers a function that reports what an engine has found so far.
@@ -152,12 +168,32 @@ impl Shared {
         }
     }
 
+    /// Returns the restore of this data folder, until the chat has a fact about it.
+    pub(crate) fn unrecorded_restore(&self) -> Option<RestoredFrom> {
+        let own = lock(&self.catch_up.record).restore?;
+        let is_recorded = self.accounts.look(|accounts| {
+            let mut known = accounts.team.restores.iter();
+            known.any(|it| it.backup_at == own.backup_at && it.restored_at >= own.restored_at)
+        });
+        (!is_recorded).then_some(own)
+    }
+
+    /// Returns whether the node has the events that the linked nodes have announced.
+    pub(crate) fn has_events_of_peers(&self) -> bool {
+        !self.catch_up.has_built_in_engine()
+            || self
+                .compared_progress()
+                .up_to_date_as_of(self.started.elapsed())
+                .is_some()
+    }
+
     /// Returns the answer to `node_state`.
     pub(crate) fn node_state(&self) -> answer::NodeState {
         let peers = self.replicator().peers().into_iter();
         let behind = peers.filter(|peer| peer.up && peer.lag_events > BEHIND_EVENTS);
         let mut alarms = self.engine_alarms();
         alarms.retain(|alarm| alarm.kind == AlarmKind::NatsRefuses);
+        alarms.extend(self.catch_up.data_missing());
         alarms.extend(self.catch_up.alarm());
         let notes: Vec<String> = alarms.into_iter().map(|alarm| alarm.text).collect();
         answer::NodeState {
@@ -236,6 +272,11 @@ impl Shared {
             let pause = match verdict {
                 Verdict::Ready => {
                     let is_own_log = readiness.provenance == Provenance::Own;
+                    if let (false, Some(it)) =
+                        (is_own_log, &mut lock(&self.catch_up.record).restore)
+                    {
+                        it.had_survivor = around.has_survivor();
+                    }
                     let Err(refusal) = self.start_team(is_own_log).await else {
                         break;
                     };
@@ -248,8 +289,9 @@ impl Shared {
                 }
                 Verdict::Wait(reason) if !self.accounts.is_current() => {
                     let is_late = started.elapsed() >= ALONE_WAIT;
-                    let is_stuck = is_late && matches!(reason, Reason::Unreached(_));
-                    let needs_help = is_stuck || is_late && matches!(reason, Reason::Silent(_));
+                    let needs_help =
+                        is_late && !matches!(reason, Reason::Looking | Reason::Fetching);
+                    let is_stuck = needs_help && !matches!(reason, Reason::Silent(_));
                     self.show_status(readiness.waiting_alarm(&reason), is_stuck, needs_help);
                     match peer_states.is_empty() && !is_late {
                         true => CATCH_UP_POLL,
@@ -278,6 +320,7 @@ impl Shared {
             record.others.clear();
             record.forgotten.clear();
         }
+        lock(&self.catch_up.data_missing).take();
         self.save_record().await;
         if self.replicator().nodes().is_empty() {
             // The chat begins or goes on with this node's data.
@@ -306,7 +349,9 @@ impl Shared {
             is_logged,
         };
         if self.catch_up.status.send_replace(new.clone()) != new && is_logged {
-            tracing::warn!("{}", alarm.text);
+            for alarm in self.catch_up.data_missing().iter().chain([&alarm]) {
+                tracing::warn!("{}", alarm.text);
+            }
         }
     }
 
@@ -340,8 +385,13 @@ impl Shared {
             forgotten: record.forgotten,
         };
         let surveyed = survey(self.replicator(), &facts, peer_states, &nodes);
+        // Another empty node may have begun a new chat, which has facts too.
+        if !events.is_empty() || self.accounts.look(|it| it.team.has_had_owner()) {
+            lock(&self.catch_up.data_missing).take();
+        }
         Surroundings {
             search,
+            misses_data: self.catch_up.data_missing().is_some(),
             knows_others: surveyed.knows_others || record.has_lost_log,
             has_events: !events.is_empty() || record.has_lost_log,
             ..surveyed
@@ -448,6 +498,7 @@ pub(crate) fn survey(
         absent: absent.into_iter().collect(),
         has_events: false,
         has_facts: !facts.is_empty(),
+        misses_data: false,
     }
 }
 

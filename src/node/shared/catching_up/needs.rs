@@ -207,7 +207,7 @@ impl Shared {
         progress
     }
 
-    fn compared_progress(&self) -> MutexGuard<'_, Progress> {
+    pub(super) fn compared_progress(&self) -> MutexGuard<'_, Progress> {
         let linked = self.replicator().nodes().into_iter().filter(|it| it.up);
         let roster = lock(&self.health.record).roster.nodes_of_other_processes();
         let own = OwnState {

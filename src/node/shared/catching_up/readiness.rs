@@ -36,6 +36,8 @@ pub(crate) enum PeerState {
     /// The node has not answered.
     Unknown,
     New,
+    /// The node is new too, but knows that there was a chat.
+    Emptied,
     Restored,
     /// The node has its own log, and still waits for others.
     Restarted,
@@ -57,6 +59,8 @@ pub(crate) struct Surroundings {
     /// True if the log has events, or had some before it was lost.
     pub(crate) has_events: bool,
     pub(crate) has_facts: bool,
+    /// True if the machine has had a chat, and the node has neither a message nor an owner of it.
+    pub(crate) misses_data: bool,
 }
 
 #[derive(Clone, Debug, PartialEq, Eq)]
@@ -72,6 +76,8 @@ pub(crate) enum Verdict {
 pub(crate) enum Reason {
     Looking,
     Fetching,
+    DataMissing,
+    DataMissingAtPeer,
     Silent(Vec<String>),
     Unreached(Vec<String>),
 }
@@ -83,6 +89,15 @@ pub(crate) struct Readiness {
     found_at: Option<Duration>,
     /// The uptime at which the first link was seen.
     linked_since: Option<Duration>,
+}
+
+impl Surroundings {
+    /// Returns whether a linked node is neither restored nor new.
+    pub(crate) fn has_survivor(&self) -> bool {
+        self.linked
+            .iter()
+            .any(|it| matches!(it, PeerState::Ready | PeerState::Restarted))
+    }
 }
 
 impl PeerSearch {
@@ -100,6 +115,9 @@ impl PeerSearch {
 impl PeerState {
     /// Reads a node's state from its alarms. Nodes up to version 0.2.0 have no such alarms, and count as ready.
     pub(crate) fn from_alarms(alarms: &[Alarm]) -> PeerState {
+        if alarms.iter().any(|it| it.kind == AlarmKind::DataMissing) {
+            return PeerState::Emptied;
+        }
         let state = alarms.iter().find_map(|alarm| match alarm.kind {
             AlarmKind::WaitsAsNew => Some(PeerState::New),
             AlarmKind::WaitsAsRestored | AlarmKind::ServesBackup => Some(PeerState::Restored),
@@ -120,7 +138,7 @@ impl Readiness {
 
     /// Applies the first of these rules that fits:
     ///
-    /// 1. A linked node has facts that this one lacks: wait.
+    /// 1. A linked node has facts that this one lacks, or the machine's earlier chat is missing: wait.
     /// 2. A linked node is ready: so is this one.
     /// 3. All nodes that the log names have answered, and no place that was named is silent: ready.
     /// 4. There is no sign of other nodes: ready.
@@ -132,6 +150,9 @@ impl Readiness {
         if around.has_their_facts == Some(false) {
             self.found_at = Some(uptime);
             return Verdict::Wait(Reason::Fetching);
+        }
+        if around.misses_data {
+            return Verdict::Wait(Reason::DataMissing);
         }
         if let (None, Some(since)) = (&around.search, self.linked_since) {
             // Another engine need not say which facts its peers have, nor fetch their alarms.
@@ -213,6 +234,9 @@ impl Readiness {
                 }
                 when(has_waited, Verdict::Unconfirmed)
             }
+            Provenance::New if around.linked.contains(&PeerState::Emptied) => {
+                Verdict::Wait(Reason::DataMissingAtPeer)
+            }
             Provenance::New => {
                 let is_empty = !around.has_events && !around.has_facts && around.absent.is_empty();
                 if is_empty && (is_linked || search.unreached.is_empty()) {
@@ -230,6 +254,9 @@ impl Readiness {
         let why = match reason {
             Reason::Looking => "it is looking for the other nodes".to_owned(),
             Reason::Fetching => "it is fetching the other nodes' account changes. If that does not finish, check whether one of them reports damage".to_owned(),
+            Reason::DataMissing => "the chat's data is missing. Mount its volume, start another node, or restore a backup. \
+                 To begin a new, empty chat, run `chat machine forget all` on its machine".to_owned(),
+            Reason::DataMissingAtPeer => "the node that it has joined has lost the chat's data, and waits for it".to_owned(),
             Reason::Silent(places) => format!(
                 "it waits for the other nodes' account changes, and has a connection but no answer at {}. \
                  If no node will answer there, run `chat machine forget all` on this node's machine; \
@@ -415,6 +442,25 @@ mod tests {
             HOUR,
             &linked(PeerState::New, with_log())
         ));
+    }
+
+    #[test]
+    fn with_evidence_of_an_earlier_chat_only_a_peer_with_data_ends_the_wait() {
+        let emptied = Surroundings {
+            misses_data: true,
+            ..Surroundings::default()
+        };
+        assert!(waits(Provenance::New, HOUR, &emptied));
+        let mut around = linked(PeerState::Ready, emptied);
+        assert!(waits(Provenance::New, HOUR, &around));
+        around.misses_data = false;
+        assert_eq!(judge(Provenance::New, HOUR, &around), Verdict::Ready);
+    }
+
+    #[test]
+    fn a_new_node_begins_no_chat_beside_a_node_that_misses_its_data() {
+        let around = linked(PeerState::Emptied, unreached());
+        assert!(waits(Provenance::New, HOUR, &around));
     }
 
     #[test]

@@ -10,10 +10,12 @@ use std::io::{self, Read};
 use std::os::unix::ffi::OsStrExt;
 use std::os::unix::fs::OpenOptionsExt;
 use std::path::{Path, PathBuf};
+use std::sync::Arc;
 use std::sync::mpsc::{self, RecvTimeoutError};
 use std::time::Duration;
 
 use chat_common::private_file;
+use chat_protocol::fact::Fact;
 use chat_protocol::{Origin, Ts};
 use rusqlite::{Connection, OpenFlags};
 use serde::{Deserialize, Serialize};
@@ -23,18 +25,15 @@ use super::backup_files::{self, FilesError};
 use super::checksum::{self, BLOCK_BYTES, Checksum};
 use super::damage::WAY_OUT;
 pub use super::data_folder::LOG_FILE;
-use super::data_folder::{self, HEADER_BYTES, database_size};
+use super::data_folder::{self, HEADER_BYTES, LOST_AND_FOUND, database_size};
 use super::file_folder::FileFolder;
-use super::provenance::FolderRecord;
+use super::provenance::{FolderRecord, RestoredFrom};
 use crate::store::error::StoreError;
 use crate::store::reading::reader::Reader;
 use crate::store::tables::schema;
 
 /// Time between two reports of the progress.
 const PROGRESS_INTERVAL: Duration = Duration::from_millis(200);
-
-/// A new file system has this folder, and still counts as empty.
-const LOST_AND_FOUND: &str = "lost+found";
 
 /// The file in a node's data folder that has the time of its last backup.
 const LAST_BACKUP: &str = "last-backup";
@@ -67,6 +66,15 @@ pub struct Label {
     pub others: Option<OtherNodes>,
     /// As the command line has encoded them; `None` in a backup up to version 0.3.0.
     pub settings: Option<String>,
+    /// Backups up to version 0.5.0 have no date, so this is the time of their newest event.
+    pub created: Ts,
+}
+
+/// What a restored data folder contains.
+pub struct Inventory {
+    pub messages: u64,
+    pub files: usize,
+    pub facts: Vec<Arc<Fact>>,
 }
 
 /// What a new backup gets beside the log.
@@ -180,8 +188,9 @@ pub fn save_contents(
     let source = schema::open_reader(&log).map_err(not_read)?;
     let node = node_name(&source).map_err(not_read)?;
     let draft = PrivateDraft::create(file)?;
+    let created = now();
     copy_log(source, &draft.path, progress).map_err(not_written)?;
-    add_label(&draft.path, &node, contents).map_err(not_written)?;
+    add_label(&draft.path, &node, created, contents).map_err(not_written)?;
     // This check also compares the tables with their indexes. With the checksum, a restore need not repeat it.
     if let Some(what) = find_fault(&draft.path, "integrity_check").map_err(not_written)? {
         return Err(damaged(what));
@@ -202,6 +211,10 @@ pub fn save_contents(
     read_label(&draft.path).map_err(BackupError::not_writable(file))?;
     draft.finish(file)?;
     Ok((node, files))
+}
+
+fn now() -> Ts {
+    Ts(jiff::Timestamp::now().as_microsecond())
 }
 
 /// Records that the node with this data folder has just been saved.
@@ -264,16 +277,21 @@ fn copy_log(source: Connection, draft: &Path, progress: Progress<'_>) -> rusqlit
 }
 
 /// Adds the table that makes a copied log a backup.
-fn add_label(copy: &Path, node: &str, contents: &Contents<'_>) -> rusqlite::Result<()> {
+fn add_label(
+    copy: &Path,
+    node: &str,
+    created: Ts,
+    contents: &Contents<'_>,
+) -> rusqlite::Result<()> {
     let copy = Connection::open_with_flags(copy, OpenFlags::SQLITE_OPEN_READ_WRITE)?;
     // Turns off the write-ahead log, so that the backup is a single file.
     copy.pragma_update(None, "journal_mode", "DELETE")?;
     copy.execute_batch(
-        "CREATE TABLE backup (node TEXT NOT NULL, secret BLOB, others TEXT, settings TEXT)",
+        "CREATE TABLE backup (node TEXT NOT NULL, secret BLOB, others TEXT, settings TEXT, created INTEGER)",
     )?;
     let others = serde_json::json!(contents.others).to_string();
-    let insert = "INSERT INTO backup (node, secret, others, settings) VALUES (?1, ?2, ?3, ?4)";
-    copy.execute(insert, (node, contents.secret, others, &contents.settings))?;
+    let row = (node, contents.secret, others, &contents.settings, created.0);
+    copy.execute("INSERT INTO backup VALUES (?1, ?2, ?3, ?4, ?5)", row)?;
     copy.close().map_err(|(_, error)| error)
 }
 
@@ -358,12 +376,53 @@ fn select_label(file: &Path) -> rusqlite::Result<Label> {
     conn.query_row("SELECT * FROM backup", [], |row| {
         let (node, secret) = (row.get("node")?, row.get("secret")?);
         let others = row.get::<_, String>("others").ok();
+        let newest = "SELECT coalesce(max(ts), 0) FROM events";
+        let created = row
+            .get("created")
+            .or_else(|_| conn.query_row(newest, [], |row| row.get(0)))?;
         Ok(Label {
+            created: Ts(created),
             info: BackupInfo { node, secret },
             others: others.map(|json| serde_json::from_str(&json).unwrap_or_default()),
             settings: row.get("settings").ok(),
         })
     })
+}
+
+/// Returns the backups in a folder, each with the name of its node, in the order of their file names. Does not verify them.
+pub fn list(folder: &Path) -> Vec<(PathBuf, String)> {
+    let node_of = |file: &Path| {
+        let conn = Connection::open_with_flags(file, OpenFlags::SQLITE_OPEN_READ_ONLY)?;
+        conn.query_row("SELECT node FROM backup", [], |row| row.get(0))
+    };
+    let files = fs::read_dir(folder)
+        .into_iter()
+        .flatten()
+        .flatten()
+        .map(|it| it.path());
+    let files = BTreeSet::from_iter(files.filter(|it| it.is_file())).into_iter();
+    files
+        .filter_map(|file| node_of(&file).ok().map(|node| (file, node)))
+        .collect()
+}
+
+/// Counts what [`restore`] has put into this folder.
+///
+/// # Errors
+/// `NotReadable`.
+pub fn inventory(folder: &Path) -> Result<Inventory, BackupError> {
+    let files = FileFolder::in_data(folder).list_all();
+    let files = files.map_err(BackupError::not_readable(folder))?.0.len();
+    let read = || -> Result<Inventory, StoreError> {
+        let log = schema::open_reader(&folder.join(LOG_FILE))?;
+        let messages: i64 = log.query_row("SELECT count(*) FROM timeline", [], |row| row.get(0))?;
+        Ok(Inventory {
+            messages: messages as u64,
+            files,
+            facts: Reader::new(log).facts()?,
+        })
+    };
+    read().map_err(BackupError::not_readable(folder))
 }
 
 /// Creates the data folder `folder` with the log and the files from a backup, and records there that the log is restored.
@@ -398,9 +457,13 @@ pub fn restore(file: &Path, folder: &Path) -> Result<(), BackupError> {
     }
     let mut others = label.others.unwrap_or_default().names;
     others.remove(&label.info.node);
-    FolderRecord::restored(others)
-        .save(folder)
-        .map_err(&not_writable)?;
+    let mut record = FolderRecord::restored(others);
+    record.restore = Some(RestoredFrom {
+        backup_at: label.created,
+        restored_at: now(),
+        had_survivor: false,
+    });
+    record.save(folder).map_err(&not_writable)?;
     draft.finish(&log)
 }
 

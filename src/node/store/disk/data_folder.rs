@@ -14,7 +14,9 @@ use crate::store::tables::schema;
 /// The name of the log's file in the data folder.
 pub const LOG_FILE: &str = "log.sqlite3";
 /// The file whose lock shows that a process uses the folder.
-const LOCK_FILE: &str = "lock";
+pub(super) const LOCK_FILE: &str = "lock";
+/// A new file system has this folder, and still counts as empty.
+pub(super) const LOST_AND_FOUND: &str = "lost+found";
 /// Holds disk space while the store is closed. SQLite deletes its write-ahead log on closing, and cannot even read
 /// without room for a new one.
 const RESERVE_FILE: &str = "reserve";

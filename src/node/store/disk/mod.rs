@@ -9,4 +9,5 @@ pub mod file_folder;
 pub(super) mod high_water_mark;
 pub(super) mod origin;
 pub mod provenance;
+pub mod replacement;
 pub(super) mod wal;

@@ -8,6 +8,7 @@ use std::os::unix::fs::{MetadataExt, OpenOptionsExt};
 use std::path::Path;
 use std::time::UNIX_EPOCH;
 
+use chat_protocol::Ts;
 use serde::{Deserialize, Serialize};
 
 use super::data_folder::LOG_FILE;
@@ -44,6 +45,14 @@ pub(crate) enum Content {
     Facts,
 }
 
+#[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize)]
+pub(crate) struct RestoredFrom {
+    pub(crate) backup_at: Ts,
+    pub(crate) restored_at: Ts,
+    /// True if the node has caught up with one that was neither restored nor new.
+    pub(crate) had_survivor: bool,
+}
+
 #[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
 pub(crate) struct FolderRecord {
     pub(crate) provenance: Provenance,
@@ -57,8 +66,16 @@ pub(crate) struct FolderRecord {
     pub(crate) others: BTreeSet<String>,
     /// The nodes of which the operator has said, since the restore, that they are gone.
     pub(crate) forgotten: BTreeSet<String>,
+    /// Set if `chat restore` has created the folder.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub(crate) restore: Option<RestoredFrom>,
     /// The inode and the creation time of the log's file; `None` until a node has opened it.
     log_file: Option<String>,
+}
+
+/// Returns whether a node with this data folder has neither begun a chat nor finished joining one.
+pub fn is_new(folder: &Path) -> bool {
+    FolderRecord::load(folder, true).is_ok_and(|it| it.provenance == Provenance::New)
 }
 
 impl FolderRecord {

@@ -1,5 +1,7 @@
 //! The offline copy: the pinned, saved and newest messages of the user's rooms, for reading without a server.
 
+mod lost;
+
 use std::cmp::Reverse;
 use std::collections::BTreeMap;
 use std::sync::Arc;
@@ -13,6 +15,7 @@ use chat_protocol::server::{Message, MessageUpdate};
 use chat_protocol::{MessageId, Ts, Uid, VersionVector};
 use serde::{Deserialize, Serialize};
 
+use self::lost::LostMessages;
 use super::timeline::position_of;
 
 pub(crate) const DAY_US: i64 = 86_400_000_000;
@@ -29,6 +32,11 @@ pub(crate) struct OfflineCopy {
     #[serde(default)]
     pub groups: Vec<Group>,
     pub rooms: BTreeMap<String, Arc<RoomCopy>>,
+    #[serde(default)]
+    pub lost: LostMessages,
+    /// The rooms that were dropped since the last answer, which may reveal that a restore has lost them.
+    #[serde(skip)]
+    pub dropped: Vec<Arc<RoomCopy>>,
     #[serde(skip)]
     pub unsaved: Unsaved,
 }
@@ -89,7 +97,10 @@ impl OfflineCopy {
     pub fn apply(&mut self, answer: CopyPage) {
         self.rooms
             .retain(|name, _| answer.rooms.iter().any(|entry| entry.room == *name));
+        self.dropped.clear();
         for entry in answer.rooms {
+            self.lost
+                .remove(|lost| entry.messages.iter().any(|it| it.id == lost.id));
             if let Some(scope) = entry.reset {
                 let heading = self
                     .rooms
@@ -119,6 +130,7 @@ impl OfflineCopy {
 
     /// Adds a live message. If the copy has it already, that version may have later edits, and stays.
     pub fn add(&mut self, message: &Message) {
+        self.drop_lost(|it| it.id == message.id);
         if let Some(room) = self
             .rooms
             .get_mut(&message.room)
@@ -179,7 +191,15 @@ impl OfflineCopy {
     }
 
     pub fn drop_room(&mut self, name: &str) {
-        if self.rooms.remove(name).is_some() {
+        if let Some(room) = self.rooms.remove(name) {
+            self.dropped.push(room);
+            self.drop_lost(|it| it.room == name);
+            self.mark(Unsaved::Urgent);
+        }
+    }
+
+    pub fn drop_lost(&mut self, is_gone: impl Fn(&Message) -> bool) {
+        if self.lost.remove(is_gone) {
             self.mark(Unsaved::Urgent);
         }
     }
@@ -189,6 +209,12 @@ impl OfflineCopy {
         let mut has_dropped = false;
         for (name, room) in &mut self.rooms {
             let limit = limit(name, room);
+            if self
+                .lost
+                .remove(|it| it.room == *name && Some(it.ts) < limit)
+            {
+                self.unsaved = Unsaved::Urgent;
+            }
             let count = room
                 .messages
                 .partition_point(|message| Some(message.ts) < limit);
@@ -210,6 +236,8 @@ impl OfflineCopy {
             self.clear();
             return true;
         }
+        let have_expired = self.lost.have_expired(now);
+        self.drop_lost(|_| have_expired);
         self.drop_before(|_, room| {
             let days = room.scope.retention.filter(|days| *days > 0)?;
             Some(Ts(now.0.saturating_sub(DAY_US.saturating_mul(days.into()))))

@@ -38,6 +38,7 @@ export const COMMAND_GROUPS: { title: string; commands: CommandHelp[] }[] = [
       ["mentions", "", "mentions and replies in all rooms"],
       ["threads", "", "the threads that you follow"],
       ["saved", "", "your saved messages and reminders"],
+      ["lost", "[resend|dismiss]", "the messages that a restore from a backup has lost"],
       ["search", "[WORDS]", "search all that you may read"],
       ["next", "", "go to the next unread room, mentions first"],
       ["read", "[ROOM]", "mark a room as read"],

@@ -42,6 +42,7 @@ import {
 } from "./basicCommands";
 import { acknowledge, group, resolve, urgent } from "./callCommands";
 import type { RunCommand } from "./commandParts";
+import { lost } from "./lostCommand";
 import {
   deleteMessages,
   edit,
@@ -114,6 +115,7 @@ export const COMMANDS = [
     ["saved"],
     does((context) => setPanel(context, "saved")),
   ),
+  command(["lost"], lost),
   command(["search", "find", "s", "lastlog"], search),
   command(["next"], does(openNextUnread)),
   command(["read"], read),

@@ -98,7 +98,7 @@ function mergeKnown(room: Room, known: Message, message: Message, isComplete: bo
     return "known";
   }
   remove(room, known);
-  Object.assign(updated, { id: message.id, ts: message.ts, origin: message.origin });
+  Object.assign(updated, { id: message.id, ts: message.ts, origin: message.origin, seq: message.seq });
   updated.status = "sent";
   updated.problem = null;
   if (confirmed && message.text !== "" && updated.edited === null && !updated.deleted)

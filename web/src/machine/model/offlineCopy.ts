@@ -2,6 +2,7 @@
 import type { Frame, Vector, WireMessage } from "../../protocol/frames";
 import type { CopiedRoom, SavedMessage } from "../../protocol/generated";
 import { Directory } from "./directory";
+import type { LostMessage, LostMessages } from "./lostMessages";
 import { applyChange } from "./mergeMessages";
 import { PIN } from "./reactionSigns";
 import { comparePositions } from "./timeline";
@@ -24,10 +25,13 @@ export interface StoredCopy {
   /** Without these, the page could show neither full names nor who is external. */
   directory: Directory;
   rooms: RoomCopy[];
+  lost?: LostMessages;
 }
 
 export interface Offline {
   copy: OfflineCopy;
+  /** These are stored and deleted with the copy. */
+  lost: LostMessages;
   /** Whether the user lets this device store the copy. */
   isWanted: boolean;
   /** Whether the node lets it. */
@@ -45,6 +49,8 @@ export interface Offline {
 /** This is a class, so that Solid's store makes no proxies of its messages. */
 export class OfflineCopy {
   readonly rooms = new Map<string, RoomCopy>();
+  /** The rooms that the node has not known since its last answer. The next one may say that a restore has lost them. */
+  dropped: RoomCopy[] = [];
   since: Vector = {};
   directory = Directory.empty();
   /** The number of the session in which a node has last confirmed the copy. */
@@ -142,6 +148,19 @@ export class OfflineCopy {
     this.rooms.set(room, { room, reset: { ...copied.reset, from }, messages });
     if (this.unstored === "nothing") this.unstored = "addition";
   }
+}
+
+export function dropLost({ lost, copy }: Offline, isGone: (message: LostMessage) => boolean): void {
+  if (!lost.messages.some(isGone)) return;
+  lost.messages = lost.messages.filter((message) => !isGone(message));
+  copy.unstored = "removal";
+}
+
+/** No node can delete lost messages, so they leave with their room's retention, and with the copy's own limit. */
+export function expireLost(offline: Offline, now: number): void {
+  const isOverdue = now - offline.lost.restoredAt > COPY_LIMITS.expiryMs * 1000;
+  const retention = (room: string) => offline.copy.rooms.get(room)?.reset.retention ?? Infinity;
+  dropLost(offline, ({ room, ts }) => isOverdue || ts < now - retention(room) * DAY_US);
 }
 
 function isPinned({ reactions }: Pick<WireMessage, "reactions">): boolean {

@@ -28,6 +28,8 @@ export interface Message {
   /** The time of the message, in microseconds since the epoch. The page sorts messages by this time. */
   ts: number;
   origin: string;
+  /** The message's number in the log `origin`; absent while it is unsent. */
+  seq?: number | undefined;
   text: string;
   replyTo: string | null;
   edited: number | null;

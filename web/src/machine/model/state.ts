@@ -12,6 +12,7 @@ import { initialCalls, type Calls } from "./calls";
 import type { CodeQuestion } from "./codeQuestion";
 import { initialConnection, type Connection, type PendingRequest } from "./connection";
 import { Directory } from "./directory";
+import { noLostMessages } from "./lostMessages";
 import { type Offline, OfflineCopy } from "./offlineCopy";
 import type { OutboxEntry, UnreplicatedMessage } from "./outboxEntry";
 import { isConversation, isGroup, mentionCount, newRoom, signedName, titleOf, type Room } from "./room";
@@ -97,6 +98,8 @@ export type Overlay =
   | { kind: "picture"; back?: Overlay }
   /** Lists the groups, such as `@oncall`. */
   | { kind: "groups" }
+  /** Lists the messages that a restore from a backup has lost. */
+  | { kind: "lost" }
   /** Asks when to remind the user of a message. */
   | { kind: "remind"; id: string }
   /** Asks where to forward a message. `to` is what the user has typed already. */
@@ -422,6 +425,7 @@ export function initialState(): State {
     foldsReplies: true,
     offline: {
       copy: new OfflineCopy(null),
+      lost: noLostMessages(),
       isWanted: true,
       isAllowed: false,
       hasFailed: false,

@@ -12,6 +12,7 @@ export function fromWire(wireMessage: WireMessage): Message {
     uid: wireMessage.uid,
     ts: wireMessage.ts,
     origin: wireMessage.origin,
+    seq: wireMessage.seq,
     text: wireMessage.deleted ? "" : (wireMessage.text ?? ""),
     replyTo: wireMessage.reply_to ?? null,
     edited: wireMessage.edited ?? null,

@@ -1,6 +1,7 @@
 /** Decides when the browser stores the offline copy, and when it deletes it. */
 import { unloadRoom } from "../messages/history";
-import { COPY_LIMITS, OfflineCopy, type StoredCopy } from "../model/offlineCopy";
+import { noLostMessages } from "../model/lostMessages";
+import { COPY_LIMITS, expireLost, OfflineCopy, type StoredCopy } from "../model/offlineCopy";
 import { hasNode, isActiveTab, nodeTime, type State } from "../model/state";
 import { UpdateContext } from "../model/updateContext";
 import { onExpired } from "../rooms/expiry";
@@ -27,6 +28,8 @@ export function discardCopy(context: UpdateContext): void {
   const { offline, rooms } = context.state;
   if (offline.isAllowed) context.addEffect({ type: "store_copy", copy: null });
   offline.copy.rooms.clear();
+  offline.copy.dropped = [];
+  offline.lost = noLostMessages();
   offline.copy.syncedIn = -1;
   offline.contactAt = 0;
   offline.isAllowed = false;
@@ -50,6 +53,7 @@ export function onCopyLoaded(context: UpdateContext, stored: StoredCopy): void {
     return context.addEffect({ type: "store_copy", copy: null });
   if (offline.contactAt > 0) return;
   for (const room of stored.rooms) copy.rooms.set(room.room, room);
+  offline.lost = stored.lost ?? offline.lost;
   copy.since = stored.since;
   copy.directory = stored.directory;
   copy.expire(now * 1000);
@@ -65,6 +69,7 @@ export function tickStoring(context: UpdateContext): void {
   const isCurrent = hasNode(state) && copy.syncedIn === state.sessionCount;
   if (isCurrent) offline.contactAt = Math.max(offline.contactAt, state.connection.receivedAt);
   if (now - offline.contactAt > COPY_LIMITS.expiryMs) return discardCopy(context);
+  expireLost(offline, nodeTime(state));
   const expired = copy.expire(nodeTime(state));
   // With a connection, the node says when messages have expired.
   for (const notice of hasNode(state) ? [] : expired) {
@@ -82,7 +87,7 @@ export function tickStoring(context: UpdateContext): void {
 }
 
 function storeCopy(context: UpdateContext): void {
-  const { copy, contactAt, isWanted, isAllowed } = context.state.offline;
+  const { copy, lost, contactAt, isWanted, isAllowed } = context.state.offline;
   if (context.state.directory.size > 0) copy.directory = context.state.directory;
   const { uid, since, directory } = copy;
   copy.unstored = "nothing";
@@ -90,7 +95,14 @@ function storeCopy(context: UpdateContext): void {
   if (isWanted && isAllowed && uid !== null)
     context.addEffect({
       type: "store_copy",
-      copy: { uid, since, directory, contactAt, rooms: [...copy.rooms.values()] },
+      copy: {
+        uid,
+        since,
+        directory,
+        contactAt,
+        rooms: [...copy.rooms.values()],
+        lost: { ...lost, messages: lost.messages.map((message) => ({ ...message })) },
+      },
     });
 }
 

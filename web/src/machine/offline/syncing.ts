@@ -2,10 +2,11 @@
 import type { ClientFrame, ServerFrame, Vector } from "../../protocol/frames";
 import type { CopiedRoom, CopyPage } from "../../protocol/generated";
 import { SPREAD_MS } from "../../protocol/limits";
-import { COPY_LIMITS } from "../model/offlineCopy";
+import { COPY_LIMITS, dropLost } from "../model/offlineCopy";
 import { TRANSIENT_ERRORS } from "../model/outboxEntry";
 import { isConversation, type Room, type State } from "../model/state";
 import { UpdateContext } from "../model/updateContext";
+import { onRestore } from "./lostMessages";
 import { discardCopy } from "./storing";
 
 /** A request waits so long, so that the first screen comes first, and a burst of changes causes one request. */
@@ -35,7 +36,9 @@ export function noteForCopy(context: UpdateContext, frame: ServerFrame): void {
       if ((copy.overtaking?.length ?? 0) < OVERTAKING_MAX) copy.overtaking?.push(frame);
       else syncSoon(context);
       if (!copy.applyLive(frame)) syncSoon(context);
-      return;
+      return dropLost(context.state.offline, ({ id }) => id === frame.id);
+    case "restored":
+      return onRestore(context, frame);
     case "session":
     case "history_changed":
     case "offline_copy_changed":
@@ -94,6 +97,7 @@ function requestPage(context: UpdateContext, request: CopyRequest, earlier?: Pro
       if (page?.type === "error" && !TRANSIENT_ERRORS.has(page.code)) return discardCopy(context);
       return syncSoon(context, RETRY_AFTER_MS);
     }
+    if (page.restore) onRestore(context, page.restore);
     const progress = earlier ?? { since: page.since, listed: new Set<string>(), unfinished: [] };
     applyPage(context, page, progress);
     if (page.next === undefined || page.next === request.after) finishSync(context, request, progress);
@@ -106,6 +110,7 @@ function applyPage(context: UpdateContext, { rooms, next, persist }: CopyPage, p
   const { offline } = context.state;
   const [entries, last] = [[...progress.unfinished, ...rooms], next && rooms.at(-1)?.room];
   for (const { room } of rooms) progress.listed.add(room);
+  dropLost(offline, ({ id }) => rooms.some(({ messages }) => messages.some((message) => message.id === id)));
   progress.unfinished = entries.filter(({ room }) => room === last);
   offline.copy.applyAnswer(entries.filter(({ room }) => room !== last));
   for (const change of offline.copy.overtaking ?? []) if (!offline.copy.applyLive(change)) syncSoon(context);
@@ -121,6 +126,7 @@ function finishSync(context: UpdateContext, request: CopyRequest, { since, liste
     if (!listed.has(room)) copy.drop(room);
     else if (!request.rooms.includes(room)) syncSoon(context, SYNC_UNJOINED_EVERY_MS);
   copy.overtaking = null;
+  copy.dropped = [];
   copy.since = since;
   copy.syncedIn = sessionCount;
   copy.storedAt = 0;

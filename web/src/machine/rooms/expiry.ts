@@ -1,12 +1,14 @@
 /** Drops the messages that the server has deleted because of their age. */
 import type { Frame } from "../../protocol/frames";
 import { forgetThreads, threadOf } from "../messages/threadUpdates";
+import { dropLost } from "../model/offlineCopy";
 import { recount, type Room } from "../model/state";
 import { isSentMessage } from "../model/timeline";
 import type { UpdateContext } from "../model/updateContext";
 
 export function onExpired(context: UpdateContext, { room: name, before }: Frame<"expired">): void {
   const rooms = context.state.rooms.filter((room) => name === undefined || room.name === name);
+  dropLost(context.state.offline, ({ room, ts }) => (name === undefined || room === name) && ts < before);
   for (const room of rooms) {
     const thread = threadOf(context.state, room);
     if (thread) dropBefore(context, thread, before);

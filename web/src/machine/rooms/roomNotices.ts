@@ -17,6 +17,7 @@ import {
   signedName,
   type Room,
 } from "../model/state";
+import { dropLost } from "../model/offlineCopy";
 import { dropRequests, type UpdateContext } from "../model/updateContext";
 import { saveRooms } from "../model/savedRooms";
 import { forgetCallsIn } from "../model/calls";
@@ -87,6 +88,9 @@ export function followRoom(context: UpdateContext, from: string, to: string): vo
 
 /** Handles the refusal of a `join`. The page asks for the lobby by itself, so an external member hears nothing of that. */
 export function onNoSuchRoom(context: UpdateContext, name: string): void {
+  const { copy } = context.state.offline;
+  const copied = copy.rooms.get(name);
+  if (copied) copy.dropped.push(copied);
   const { state } = context;
   const wasShown = name === state.current;
   const room = findRoom(state, name);
@@ -121,6 +125,7 @@ export function loseRoom(context: UpdateContext, name: string, why: string, isQu
   state.lossCount++;
   state.linked = {};
   state.offline.copy.drop(name);
+  dropLost(state.offline, ({ room }) => room === name);
   for (const key of draftKeys) saveDraft(context, key, "");
   // No other room opens by itself, because the text that the user is typing would go to that room.
   if (state.current === name) state.current = "";

@@ -9,8 +9,8 @@ import { dropConnection, endConnection, reconnect } from "./connection";
 
 type TokenVerdict = "revoked" | "other_chat" | "unknown_account";
 
-/** How nodes of all versions begin to refuse a token that their secret has not signed. */
-const OTHER_SECRET = /^this token belongs to another chat/i;
+/** How nodes begin to refuse a token that their secret has not signed: since 0.5.0, and before. */
+const OTHER_SECRET = /^(this token belongs to another chat|the token does not belong to this cluster)/i;
 
 /** Judges the answer to a sign-in with the token. Returns null if the answer says nothing against the token. */
 function judgeToken(state: State, answer: Frame<"error" | "session">): TokenVerdict | null {

@@ -79,6 +79,8 @@ function onSignedIn(
     return;
   }
   if (isOtherUser(state, uid)) resetUser(state);
+  // The session tells it. If a guest counted as a member, the page would take the server for an empty one.
+  if (uid !== state.formerUid) state.isMember = false;
   state.name = name;
   state.token = token;
   state.me = { name, uid };

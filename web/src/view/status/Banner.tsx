@@ -5,6 +5,7 @@ import { NotifyOffer } from "../notifications/NotifyOffer";
 import { SignOnBar } from "../signOn/SignOnBar";
 import { OpenChatBar } from "../team/OpenChatBar";
 import { OfflineBar } from "./OfflineBar";
+import { RestoredBar } from "./RestoredBar";
 import { UnfitServerBar } from "./UnfitServerBar";
 
 export function Banner(): JSX.Element {
@@ -14,6 +15,7 @@ export function Banner(): JSX.Element {
       <OfflineBar />
       <UnfitServerBar />
       <SignOnBar />
+      <RestoredBar />
       <OpenChatBar />
       <NotifyOffer />
     </div>

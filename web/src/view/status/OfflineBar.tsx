@@ -55,6 +55,9 @@ export function OfflineBar(): JSX.Element {
             <button class="font-semibold underline" onClick={() => run(retryNow)}>
               Try now
             </button>
+            <Show when={obstacle() && state.offline.contactAt > 0}>
+              <DeleteButton />
+            </Show>
           </Match>
         </Switch>
       </div>

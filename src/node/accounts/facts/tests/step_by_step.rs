@@ -131,6 +131,15 @@ fn change_of_access() -> impl Strategy<Value = Change> {
         }),
         user().prop_map(|uid| ExtensionChange::SecondFactorRemoved { uid }),
         any::<bool>().prop_map(|on| ExtensionChange::OfflineCopies { on }),
+        (0..3i64).prop_map(|at| ExtensionChange::Restored(
+            chat_protocol::requests::restore::Restore {
+                backup_at: Ts(0),
+                restored_at: Ts(at),
+                had_survivor: false,
+                from: Ts(0),
+                kept: Default::default(),
+            }
+        )),
         any::<bool>().prop_map(|on| ExtensionChange::SecondFactorRequired { on }),
         user().prop_map(|uid| ExtensionChange::SignOnLimitKept { uid }),
         user().prop_map(|uid| ExtensionChange::FormerNameKept { uid }),

@@ -145,6 +145,6 @@ fn kind(decision: &Decision) -> &'static str {
         D::RoleSet { .. } | D::RoomClosed { .. } | D::RoomRenamed { .. } | D::RoomArchived { .. }
         | D::ExternalRoomSet { .. } => "room",
         D::AccessSet { .. } | D::SecondFactorRequired { .. } | D::VersionRequired { .. } | D::EverybodySignedOut
-        | D::OfflineCopies { .. } | D::TeamExported | D::TeamStarted { .. } | D::TeamSet { .. } | D::Other => "team",
+        | D::OfflineCopies { .. } | D::TeamExported | D::Restored { .. } | D::TeamStarted { .. } | D::TeamSet { .. } | D::Other => "team",
     }
 }

@@ -1,0 +1,89 @@
+//! Chooses the nightly backups that the node removes. It gets only the backups of its own list, so those of an earlier
+//! data folder, and the operator's, always stay.
+
+use std::path::PathBuf;
+
+use serde::{Deserialize, Serialize};
+
+/// So many of the newest backups never make room.
+const KEPT_WHEN_SHORT: usize = 2;
+
+/// An entry in the list of nightly backups.
+#[derive(Clone, Default, Serialize, Deserialize)]
+pub(super) struct Made {
+    pub file: PathBuf,
+    /// In seconds since the epoch.
+    pub at: i64,
+    /// Says what the backup lacks, if anything.
+    #[serde(default)]
+    pub lacks: Option<String>,
+    /// True if other nodes may have had more. The chat has an alarm about those nodes, so the backup raises none.
+    #[serde(default)]
+    pub was_behind: bool,
+    /// True if older backups had to make room, so that fewer are left than `--backup-keep` asks for.
+    #[serde(default)]
+    pub has_displaced: bool,
+    /// See `mount_depth` in `nightly`.
+    #[serde(default)]
+    pub mount_depth: usize,
+}
+
+/// Returns all but the newest `keep` backups and the newest complete one. Both lists begin with the oldest.
+pub(super) fn beyond<'a>(made: &[&'a Made], keep: usize) -> Vec<&'a Made> {
+    let whole = made.iter().rev().filter(|it| it.lacks.is_none());
+    let complete = whole.min_by_key(|it| it.was_behind).map(|it| &it.file);
+    let old = made[..made.len().saturating_sub(keep)].iter().copied();
+    old.filter(|it| Some(&it.file) != complete).collect()
+}
+
+/// Returns the oldest backups that together free `missing_bytes`, or `None` if all that may go would not be enough.
+pub(super) fn to_free<'a>(
+    made: &[&'a Made],
+    missing_bytes: u64,
+    size_of: impl Fn(&Made) -> u64,
+) -> Option<Vec<&'a Made>> {
+    let (mut old, mut freed) = (beyond(made, KEPT_WHEN_SHORT), 0);
+    old.retain(|it| size_of(it) > 0);
+    let last = old.iter().position(|it| {
+        freed += size_of(it);
+        freed >= missing_bytes
+    })?;
+    old.truncate(last + 1);
+    Some(old)
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    /// Each backup has 10 bytes. Returns the nights of those that make room.
+    fn displaced(is_complete: &[bool], missing_bytes: u64) -> Option<Vec<i64>> {
+        let made = Vec::from_iter(is_complete.iter().zip(1..).map(|(is_complete, at)| Made {
+            file: format!("night {at}").into(),
+            at,
+            lacks: (!is_complete).then(|| "a file".to_owned()),
+            ..Made::default()
+        }));
+        let old = to_free(&Vec::from_iter(&made), missing_bytes, |_| 10)?;
+        Some(old.iter().map(|it| it.at).collect())
+    }
+
+    #[test]
+    fn only_as_many_of_the_oldest_backups_make_room_as_are_needed() {
+        assert_eq!(displaced(&[true; 7], 11), Some(vec![1, 2]));
+    }
+
+    #[test]
+    fn no_backup_makes_room_if_that_would_take_one_of_the_newest_two() {
+        assert_eq!(displaced(&[true; 4], 20), Some(vec![1, 2]));
+        assert_eq!(displaced(&[true; 4], 21), None);
+    }
+
+    #[test]
+    fn the_newest_complete_backup_never_makes_room() {
+        assert_eq!(
+            displaced(&[true, true, false, false, false], 20),
+            Some(vec![1, 3])
+        );
+    }
+}

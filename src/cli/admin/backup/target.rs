@@ -1,0 +1,135 @@
+//! The data folder into which `chat restore` writes: which one it is, and whether its content may be replaced.
+
+use std::path::{Path, PathBuf};
+
+use chat_node::AccountsExt;
+use chat_node::accounts::facts::Facts;
+use chat_node::store::backup::{self, Label};
+use chat_node::store::replacement::{Occupant, Replaced, Replacement};
+use chat_protocol::text::clean;
+
+use super::restore::PROGRAM;
+use crate::cli::admin::printing::local_time;
+use crate::cli::admin::service::give_all;
+use crate::cli::process::exit_error::{ExitError, failure, print_notice};
+use crate::cli::settings::bundle::{Settings, SettingsBundle};
+use crate::cli::settings::{dirs, path_expansion};
+
+/// A checked backup.
+pub(super) struct Source<'a> {
+    pub file: &'a Path,
+    pub label: &'a Label,
+    pub settings: Option<&'a SettingsBundle>,
+}
+
+/// A restored backup that has not yet taken the place of the folder's content.
+pub(super) struct Target {
+    folder: PathBuf,
+    replacement: Replacement,
+}
+
+impl Source<'_> {
+    pub fn is_of_chat_up(&self) -> bool {
+        self.settings.is_some_and(|it| it.is_of_chat_up)
+    }
+
+    /// Returns the folder that `--data` or the node's settings name.
+    pub fn named_folder(&self, option: Option<&PathBuf>) -> Result<Option<PathBuf>, ExitError> {
+        if let Some(folder) = option {
+            // The `--data` of `chat up` has a folder for each node.
+            let inner = folder.join(&self.label.info.node);
+            let has_log = |it: &Path| it.join(backup::LOG_FILE).exists();
+            return Ok(Some(if has_log(&inner) && !has_log(folder) {
+                inner
+            } else {
+                folder.clone()
+            }));
+        }
+        let variable = std::env::var_os("CHAT_NODE_DATA").filter(|it| !it.is_empty());
+        let written = variable.or_else(|| {
+            let settings =
+                Settings::read(&dirs::config_file().filter(|_| !self.is_of_chat_up())?).ok()?;
+            settings.get("node", "data").map(Into::into)
+        });
+        let expanded = written.map(|it| path_expansion::expand(&it)).transpose();
+        let expanded =
+            expanded.map_err(|why| failure(format!("the node's setting `data`: {why}")))?;
+        Ok(expanded.map(|it| it.path))
+    }
+
+    /// Says what the backup has. `folder` is its restored copy.
+    pub fn describe(&self, folder: &Path) -> Result<(), ExitError> {
+        let inventory = backup::inventory(folder).map_err(failure)?;
+        let mut facts = Facts::default();
+        facts.add(inventory.facts);
+        let counted =
+            |count: u64, noun: &str| format!("{count} {noun}{}", if count == 1 { "" } else { "s" });
+        let text = format!(
+            "this backup of {} is from {}, and has {}, {} and {}",
+            self.label.info.node,
+            local_time(self.label.created),
+            counted(facts.accounts().member_count() as u64, "member"),
+            counted(inventory.messages, "message"),
+            counted(inventory.files as u64, "file"),
+        );
+        print_notice(PROGRAM, &clean(&text, false));
+        Ok(())
+    }
+}
+
+impl Target {
+    /// Restores the backup beside the folder's content, so that a bad backup or a full disk costs nothing.
+    pub fn prepare(
+        source: &Source<'_>,
+        folder: &Path,
+        may_replace: bool,
+    ) -> Result<Target, ExitError> {
+        let place = folder.display();
+        match Occupant::of(folder).map_err(unwritable(folder))? {
+            Occupant::Node if !may_replace => {
+                return Err(failure(format!(
+                    "{place} is not empty: add --replace to set its node's data aside, or name another folder with --data"
+                )));
+            }
+            Occupant::OtherFiles => {
+                return Err(failure(backup::BackupError::FolderInUse(folder.to_owned())));
+            }
+            Occupant::Node | Occupant::Nothing => {}
+        }
+        let replacement = Replacement::begin(folder).map_err(unwritable(folder))?;
+        backup::restore(source.file, &replacement.draft()).map_err(failure)?;
+        source.describe(&replacement.draft())?;
+        Ok(Target {
+            folder: folder.to_owned(),
+            replacement,
+        })
+    }
+
+    /// Returns where the folder's new content is until [`Target::finish`].
+    pub fn draft(&self) -> PathBuf {
+        self.replacement.draft()
+    }
+
+    pub fn finish(self) -> Result<Replaced, ExitError> {
+        if nix::unistd::geteuid().is_root() {
+            let owner = self.folder.metadata().map_err(unwritable(&self.folder))?;
+            give_all(&self.draft(), &owner)?;
+        }
+        let replaced = self
+            .replacement
+            .finish()
+            .map_err(unwritable(&self.folder))?;
+        if let Replaced::Now(Some(old)) = &replaced {
+            let text = format!(
+                "the folder's earlier content is in {}; delete it when the chat is complete again",
+                old.display()
+            );
+            print_notice(PROGRAM, &text);
+        }
+        Ok(replaced)
+    }
+}
+
+fn unwritable(folder: &Path) -> impl Fn(std::io::Error) -> ExitError {
+    move |error| failure(format!("{} cannot be written: {error}", folder.display()))
+}

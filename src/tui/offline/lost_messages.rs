@@ -1,0 +1,101 @@
+//! Finds the messages that a restore has lost before the client reloads its rooms, and sends the user's own again.
+
+use chat_protocol::requests::restore::Restore;
+use chat_protocol::{Text, Ts};
+
+use crate::dialogs::message_list;
+use crate::model::event::{OutboxContent, OutboxEntry};
+use crate::model::offline_copy::{OfflineCopy, Unsaved};
+use crate::model::outcome::Outcome;
+use crate::model::state::State;
+use crate::text::file_lines;
+use crate::writing::outbox;
+
+/// The notice and the answer to `offline_copy` both tell of a restore, in either order.
+pub(super) fn on_restore(state: &mut State, restore: &Restore) {
+    let OfflineCopy {
+        lost,
+        rooms,
+        dropped,
+        ..
+    } = &mut state.offline.copy;
+    let is_news = lost.restored_at != restore.restored_at;
+    let shown = state
+        .rooms
+        .iter()
+        .chain(state.thread.as_ref().map(|pane| &pane.room));
+    let shown = shown.flat_map(|room| room.timeline.messages_newest_first());
+    let copied = rooms
+        .values()
+        .chain(&*dropped)
+        .flat_map(|room| &room.messages);
+    lost.collect(restore, shown.chain(copied));
+    state.offline.copy.mark(Unsaved::Urgent);
+    let rest = match state.offline.copy.lost.messages.is_empty() {
+        false if is_news => "/lost shows the messages that it has lost",
+        true if is_news && !restore.had_survivor => "later changes may be missing",
+        _ => return,
+    };
+    let backup = state.format_time(restore.backup_at, "%-d %b %H:%M");
+    state.flash_news(format!(
+        "the chat was restored from a backup of {backup}; {rest}"
+    ));
+}
+
+/// `/lost`
+pub(crate) fn command(state: &mut State, arguments: &str) -> Outcome {
+    if state.offline.copy.lost.messages.is_empty() {
+        return Err("this device has no messages that a restore has lost".into());
+    }
+    match arguments {
+        "" => message_list::open_lost(state),
+        "resend" => resend_own(state),
+        "dismiss" => {
+            state.offline.copy.drop_lost(|_| true);
+            state.show_flash("the lost messages are deleted from this device");
+            Ok(Vec::new())
+        }
+        _ => Err("use /lost, /lost resend or /lost dismiss".into()),
+    }
+}
+
+/// The messages keep their nonces, so the chat has each once, even if another device or a returning node has it too.
+/// Only open rooms get any, because the name of another one may stand for something else since the restore.
+fn resend_own(state: &mut State) -> Outcome {
+    let me = state
+        .me
+        .as_ref()
+        .ok_or("you are not connected")?
+        .uid
+        .clone();
+    let lost = &state.offline.copy.lost.messages;
+    let own = Vec::from_iter(lost.iter().filter(|it| it.uid == me));
+    let stays_lost = |id: &_| lost.iter().any(|it| it.id == *id && it.uid != me);
+    let entries = own.iter().zip(0..).filter_map(|(message, nth)| {
+        Some(OutboxEntry {
+            uid: Some(me.clone()),
+            room: message.room.clone(),
+            with: state.rooms[state.index_of(&message.room)?].with.clone(),
+            nonce: message.nonce.clone(),
+            ts: Ts(state.now.0 + nth),
+            failed: None,
+            what: OutboxContent::Message {
+                // The files are lost too.
+                text: Text::parse(&file_lines::with_names(message)?).ok()?,
+                reply_to: message.reply_to.clone().filter(|id| !stays_lost(id)),
+            },
+        })
+    });
+    let entries = Vec::from_iter(entries);
+    let text = match (entries.len(), own.len() - entries.len()) {
+        (0, 0) => return Err("none of the lost messages is yours".into()),
+        (sent, 0) => format!("sending {sent} again, without files"),
+        (sent, left) => {
+            format!("sending {sent} again; for the other {left}, open their rooms first")
+        }
+    };
+    state.show_flash(text);
+    let copy = &mut state.offline.copy;
+    copy.drop_lost(|it| it.uid == me && entries.iter().any(|own| own.nonce == it.nonce));
+    Ok(outbox::submit_in_their_rooms(state, entries))
+}

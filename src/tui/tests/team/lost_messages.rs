@@ -1,0 +1,93 @@
+//! Tests what the client does when the chat was restored from a backup.
+
+use chat_protocol::Ts;
+
+use super::*;
+use crate::model::offline_copy::DAY_US;
+
+fn kept() -> Message {
+    message(1, "bob", "promote db1")
+}
+
+fn frozen() -> Message {
+    message(2, "bob", "deploys are frozen")
+}
+
+fn own() -> Message {
+    reply(&frozen(), message(3, "alice", "until Monday"))
+}
+
+fn restore() -> Value {
+    json!({"backup_at": kept().ts, "restored_at": own().ts.0 + 1, "had_survivor": false, "from": 0, "kept": {kept().origin.as_str(): kept().seq}})
+}
+
+fn send_copy(alice: &mut TestClient, rooms: &[&[Message]], restore: Value) {
+    let room = |messages| json!({"room": "lobby", "reset": {"key": "k", "from": 0, "saved": []}, "messages": messages});
+    let rooms = Vec::from_iter(rooms.iter().map(room));
+    alice.wait(2);
+    alice.answer("offline_copy", json!({"type": "offline_copy", "persist": true, "rooms": rooms, "since": {}, "restore": restore}));
+}
+
+fn lost_texts(alice: &TestClient) -> Vec<&str> {
+    let lost = alice.state.offline.copy.lost.messages.iter();
+    lost.filter_map(|it| it.text.as_deref()).collect()
+}
+
+/// Returns a client that had all three messages on its screen, and has heard of the restore.
+fn after_restore() -> TestClient {
+    let mut alice = with_calls(vec![kept(), frozen(), own()]).holding(&["offline_copy", "history"]);
+    let mut notice = restore();
+    notice["type"] = json!("restored");
+    alice.hear(notice);
+    alice.hear(json!({"type": "history_changed"}));
+    alice
+}
+
+#[test]
+fn lost_messages_leave_the_room_and_stay_readable_in_their_list() {
+    let mut alice = after_restore();
+    alice.sees("the chat was restored from a backup of");
+    alice.does_not_see("deploys are frozen");
+    alice.submit("/lost");
+    insta::assert_snapshot!(alice.screen());
+}
+
+#[test]
+fn a_client_that_was_closed_finds_them_in_its_copy_even_if_their_room_is_lost_too() {
+    let mut alice = with_calls(Vec::new()).holding(&["offline_copy"]);
+    send_copy(&mut alice, &[&[kept(), frozen()]], Value::Null);
+    alice.state.offline.copy.drop_room("lobby");
+    alice.hear(json!({"type": "offline_copy_changed"}));
+    send_copy(&mut alice, &[], restore());
+    assert_eq!(lost_texts(&alice), ["deploys are frozen"]);
+}
+
+#[test]
+fn only_ones_own_are_sent_again_with_their_ids_and_not_as_replies_to_lost_ones() {
+    let mut alice = after_restore().holding(&["offline_copy", "history", "send"]);
+    alice.submit("/lost resend");
+    let sent = Vec::from_iter(
+        alice
+            .state
+            .unsent
+            .iter()
+            .map(|it| (&it.nonce, json!(it.what))),
+    );
+    assert_eq!(sent.len(), 1);
+    assert_eq!(
+        (sent[0].0, &sent[0].1["text"], &sent[0].1["reply_to"]),
+        (&own().nonce, &json!("until Monday"), &Value::Null)
+    );
+    assert_eq!(lost_texts(&alice), ["deploys are frozen"]);
+}
+
+#[test]
+fn a_message_is_no_longer_lost_when_it_comes_back_and_none_stays_for_good() {
+    let mut alice = after_restore();
+    send_copy(&mut alice, &[&[kept(), frozen()]], Value::Null);
+    assert_eq!(lost_texts(&alice), ["until Monday"]);
+    let later = Ts(own().ts.0 + 31 * DAY_US);
+    alice.state.offline.copy.stamp.as_mut().unwrap().contact = later;
+    alice.state.offline.copy.expire(later);
+    assert_eq!(lost_texts(&alice), [""; 0]);
+}

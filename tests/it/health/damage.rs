@@ -1,0 +1,264 @@
+//! A node whose database has a bad page.
+
+use std::os::unix::fs::FileExt;
+use std::path::{Path, PathBuf};
+
+use serde_json::{Value, json};
+
+use super::{node, person, same_person};
+use crate::notify::cluster::wait_up;
+use crate::notify::service::Service;
+use crate::people_support::accepted;
+use crate::programs::{RunningProgram, Workspace, path_str};
+use crate::support::Client;
+
+const PUSHING: [&str; 4] = [
+    "--push-allow",
+    "127.0.0.0/8",
+    "--notify-waits",
+    "idle=0,active=0,settle=0,room=0,turn=5000,request=30000,reminders=100",
+];
+
+/// The node n1, whose owner olga has a phone. Bob's urgent message to her is in the middle of `ops`.
+struct Chat {
+    space: Workspace,
+    service: Service,
+    olga: Client,
+    bob: Client,
+    urgent: Value,
+}
+
+impl Chat {
+    async fn start() -> (Chat, RunningProgram) {
+        let (space, service) = (Workspace::new(), Service::start().await);
+        let n1 = node(&space, "n1", &PUSHING);
+        let mut olga = person(&space, &n1, "olga", "owner").await;
+        let mut bob = person(&space, &n1, "bob", "member").await;
+        olga.join("ops").await;
+        bob.join("ops").await;
+        fill_pages(&mut bob).await;
+        let urgent = page(&mut bob, "@olga the first incident").await;
+        fill_pages(&mut bob).await;
+        let phone = json!({"type": "notify_target", "kind": "ntfy", "url": service.url("olga")});
+        accepted(&mut olga, phone).await;
+        let chat = Chat {
+            space,
+            service,
+            olga,
+            bob,
+            urgent,
+        };
+        (chat, n1)
+    }
+
+    async fn acknowledge(&mut self) {
+        accepted(&mut self.olga, json!({"type": "acknowledge"})).await;
+    }
+
+    fn add_webhook(&self) {
+        let (data, url) = (self.space.path("n1"), self.service.url("hook"));
+        let place = ["forward", "bot", "--room", "ops", "--data", path_str(&data)];
+        let receiver = ["--to", &url, "--allow", "127.0.0.1"];
+        self.space
+            .run("chat", &[&place[..], &receiver].concat())
+            .assert_success();
+    }
+
+    fn database(&self) -> PathBuf {
+        self.space.path("n1").join("log.sqlite3")
+    }
+
+    async fn start_again(&mut self) -> RunningProgram {
+        let n1 = node(&self.space, "n1", &PUSHING);
+        self.bob = same_person(&n1, &self.bob).await;
+        n1
+    }
+
+    /// Accepts requests until each of these has come. Each is a path, and a part of the body.
+    async fn expect(&self, wanted: &[(&str, &str)]) {
+        let mut wanted = wanted.to_vec();
+        while !wanted.is_empty() {
+            println!("waiting for {wanted:?}");
+            let push = self.service.take().await;
+            wanted.retain(|(topic, text)| push.topic() != *topic || !push.text.contains(text));
+        }
+    }
+
+    async fn can_store(&mut self) -> bool {
+        self.bob
+            .request(json!({"type": "join", "room": "ops", "limit": 0}))
+            .await;
+        let answer = self
+            .bob
+            .request(json!({"type": "send", "room": "ops", "text": "@olga anybody?"}))
+            .await;
+        assert!(
+            answer["type"] == "sent" || answer["code"] == "internal",
+            "{answer}"
+        );
+        answer["type"] == "sent"
+    }
+
+    async fn assert_pages_notifies_and_posts(&mut self) {
+        self.bob.say("ops", "@olga a mention").await;
+        page(&mut self.bob, "@olga the second incident").await;
+        let (mention, incident) = ("a mention", "second incident");
+        self.expect(&[("olga", mention), ("olga", incident), ("hook", incident)])
+            .await;
+    }
+}
+
+async fn fill_pages(client: &mut Client) {
+    for _ in 0..12 {
+        client.say("ops", &"filler ".repeat(110)).await;
+    }
+}
+
+/// Returns the id of the urgent message.
+async fn page(client: &mut Client, text: &str) -> Value {
+    let id = client.say("ops", text).await["id"].clone();
+    accepted(client, json!({"type": "urgent", "id": id})).await;
+    id
+}
+
+/// Zeroes the first leaf of a table or an index that has this text.
+fn damage(database: &Path, tree: &str, text: &str) {
+    let root: u32 = {
+        let conn = rusqlite::Connection::open(database).unwrap();
+        let select = "SELECT rootpage FROM sqlite_schema WHERE name = ?1";
+        conn.query_row(select, [tree], |row| row.get(0)).unwrap()
+    };
+    let bytes = std::fs::read(database).unwrap();
+    let size = usize::from(u16::from_be_bytes([bytes[16], bytes[17]]));
+    let has_text = |at: &usize| String::from_utf8_lossy(&bytes[*at..][..size]).contains(text);
+    let at = leaves(&bytes, size, root).into_iter().find(has_text);
+    let file = std::fs::File::options().write(true).open(database).unwrap();
+    file.write_all_at(&vec![0; size], at.expect("a page has the text") as u64)
+        .unwrap();
+}
+
+/// Returns the offsets of the leaves below a page of a b-tree, by SQLite's file format. The build leaves `dbstat` out.
+fn leaves(file: &[u8], page_size: usize, page: u32) -> Vec<usize> {
+    const INTERIOR_KINDS: [u8; 2] = [2, 5];
+    let start = (page as usize - 1) * page_size;
+    if !INTERIOR_KINDS.contains(&file[start]) {
+        return vec![start];
+    }
+    let short =
+        |at: usize| usize::from(u16::from_be_bytes([file[start + at], file[start + at + 1]]));
+    // Each cell begins with the number of its child. The header has that of the last child.
+    let cells = (0..short(3)).map(|nth| short(12 + 2 * nth));
+    let children = cells
+        .chain([8])
+        .map(|at| u32::from_be_bytes(file[start + at..][..4].try_into().unwrap()));
+    children
+        .flat_map(|child| leaves(file, page_size, child))
+        .collect()
+}
+
+#[tokio::test(flavor = "multi_thread")]
+async fn after_a_crash_a_bad_page_of_messages_stops_no_later_one_and_the_owner_is_told() {
+    let (mut chat, n1) = Chat::start().await;
+    // An insertion also reads the pages beside its own, so the damaged one must be further away.
+    fill_pages(&mut chat.bob).await;
+    chat.acknowledge().await;
+    chat.add_webhook();
+    n1.kill();
+    damage(&chat.database(), "events", "first incident");
+    let n1 = chat.start_again().await;
+    chat.expect(&[("olga", "database damaged")]).await;
+    // The command waits until the node has looked for the files of all messages.
+    let wait = ["status", "--wait", "--node", &n1.address()];
+    chat.space.run("chat", &wait).assert_success();
+    assert!(chat.can_store().await);
+    chat.assert_pages_notifies_and_posts().await;
+    let listed = accepted(&mut chat.bob, json!({"type": "urgent_messages"})).await;
+    assert!(listed.to_string().contains("second incident"), "{listed}");
+}
+
+#[tokio::test(flavor = "multi_thread")]
+async fn an_unreadable_message_still_pages_and_reminds() {
+    let (mut chat, n1) = Chat::start().await;
+    let soon = jiff::Timestamp::now().as_microsecond() + 3_000_000;
+    let save = json!({"type": "save", "id": chat.urgent, "remind_at": soon});
+    accepted(&mut chat.olga, save).await;
+    n1.stop();
+    damage(&chat.database(), "events", "first incident");
+    chat.service = Service::start().await;
+    let n1 = chat.start_again().await;
+    let phone = json!({"type": "notify_target", "kind": "ntfy", "url": chat.service.url("olga")});
+    accepted(&mut same_person(&n1, &chat.olga).await, phone).await;
+    chat.expect(&[("olga", "cannot read the message")]).await;
+    let mut olga = same_person(&n1, &chat.olga).await;
+    accepted(&mut olga, json!({"type": "acknowledge"})).await;
+    crate::cluster::wait_until("the reminder", async || {
+        let history = olga
+            .request(json!({"type": "history", "room": "@alarms"}))
+            .await;
+        history.to_string().contains("Reminder")
+    })
+    .await;
+}
+
+#[tokio::test(flavor = "multi_thread")]
+async fn an_acknowledgement_counts_although_no_reaction_can_be_stored() {
+    let (mut chat, n1) = Chat::start().await;
+    n1.stop();
+    damage(&chat.database(), "reactions", "");
+    let n1 = chat.start_again().await;
+    chat.olga = same_person(&n1, &chat.olga).await;
+    chat.acknowledge().await;
+    let listed = accepted(&mut chat.bob, json!({"type": "urgent_messages"})).await;
+    assert_eq!(listed["messages"][0]["state"], "acknowledged");
+}
+
+#[tokio::test(flavor = "multi_thread")]
+async fn a_webhook_passes_over_the_unreadable_messages_of_its_backlog() {
+    let (mut chat, n1) = Chat::start().await;
+    chat.acknowledge().await;
+    chat.add_webhook();
+    for text in ["the lost one", "the last one"] {
+        fill_pages(&mut chat.bob).await;
+        chat.bob.say("ops", text).await;
+    }
+    n1.stop();
+    damage(&chat.database(), "events", "the lost one");
+    let _n1 = chat.start_again().await;
+    chat.expect(&[("hook", "the last one")]).await;
+}
+
+#[tokio::test(flavor = "multi_thread")]
+async fn a_damaged_node_leaves_the_page_to_one_that_can_read_the_message() {
+    let (mut chat, n1) = Chat::start().await;
+    let n2 = node(
+        &chat.space,
+        "n2",
+        &[&PUSHING[..], &["--join", &n1.peer_address()]].concat(),
+    );
+    chat.space
+        .run("chat", &["status", "--wait", "--node", &n2.address()])
+        .assert_success();
+    n1.stop();
+    damage(&chat.database(), "events", "first incident");
+    let n1 = node(
+        &chat.space,
+        "n1",
+        &[&PUSHING[..], &["--join", &n2.peer_address()]].concat(),
+    );
+    wait_up(&[&n1, &n2]).await;
+    let mut olga = same_person(&n2, &chat.olga).await;
+    super::health_where(&mut olga, "the damage", |it| {
+        it.to_string().contains("log_damaged")
+    })
+    .await;
+    chat.service = Service::start().await;
+    let phone = json!({"type": "notify_target", "kind": "ntfy", "url": chat.service.url("olga")});
+    accepted(&mut olga, phone).await;
+    let first_page = loop {
+        let push = chat.service.take().await;
+        if push.query("priority").as_deref() == Some("5") && !push.text.contains("Alarm") {
+            break push.text;
+        }
+    };
+    assert_eq!(first_page, "@olga the first incident");
+}
