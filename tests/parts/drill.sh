@@ -23,7 +23,7 @@ prepare "${drill_programs[@]}" firefox-esr
 ran=() failed=() faults=()
 sick=(hung-disk slow-disk read-only-disk frozen-bridge isolated lost-dns all-slow)
 case $* in
-  "") previous_program; scenarios deaths renewal calm; scenarios "${sick[@]}"; scenarios upgrade busy ;;
+  "") previous_program; scenarios deaths renewal calm; scenarios "${sick[@]}"; scenarios upgrade busy; scenarios repair replacing ;;
   sick) scenarios "${sick[@]}" ;;
   *) scenarios "$@" ;;
 esac

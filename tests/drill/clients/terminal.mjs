@@ -147,6 +147,11 @@ export async function watched_terminal(talk, machines) {
       terminal.close();
       terminal = await open_chat_tui(talk);
     },
+    /** Does not wait for a session. */
+    restart_offline() {
+      terminal.close();
+      terminal = start_chat_tui(talk);
+    },
     close: () => terminal.close(),
   };
 }
@@ -159,9 +164,12 @@ export async function watched_script(talk, machines) {
   return { write };
 }
 
+const start_chat_tui = ({ room }) =>
+  open_terminal("tim", [CHAT, "tui", URL, "--name", "tim", "--room", room]);
+
 async function open_chat_tui(talk) {
   const is_new = !existsSync("/run/drill/tim");
-  const terminal = open_terminal("tim", [CHAT, "tui", URL, "--name", "tim", "--room", talk.room]);
+  const terminal = start_chat_tui(talk);
   if (is_new) {
     await terminal.shows(PROMPT);
     terminal.say(PASSWORD);

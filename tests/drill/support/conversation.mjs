@@ -30,7 +30,8 @@ export class Conversation {
     return conversation;
   }
 
-  async reconnect(team) {
+  async reconnect(team, survivor = this.#survivor) {
+    this.#survivor = survivor;
     this.#pat?.close();
     this.#pat = await team.connect("pat", this.#survivor);
     await this.#pat.join(this.room);

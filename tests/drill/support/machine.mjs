@@ -25,8 +25,7 @@ export class Machine {
 
   /** Powers the machine on. It gets a new network namespace, which knows none of the former connections. */
   async boot() {
-    await attempt(["ip", "-n", "switch", "link", "delete", this.name]);
-    await attempt(["ip", "netns", "delete", this.name]);
+    await this.unplug();
     await ip(null, `netns add ${this.name}`);
     await plug_in(this.name, this.name, this.address);
     const namespaces = ["unshare", "--mount", "--uts", "--pid", "--kill-child", "--mount-proc"];
@@ -34,6 +33,19 @@ export class Machine {
     const init = start(`${this.name}-boot`, command, { DRILL_LOGS: LOGS });
     await until(`${this.name} has booted`, () => init.output().includes("booted"));
     this.#init = init;
+  }
+
+  /** Frees the machine's address for another one. */
+  async unplug() {
+    await attempt(["ip", "-n", "switch", "link", "delete", this.name]);
+    await attempt(["ip", "netns", "delete", this.name]);
+  }
+
+  /** Limits what the machine receives, for example to `2mbit`. */
+  slow_down(rate) {
+    return run(
+      `tc -n switch qdisc add dev ${this.name} root tbf rate ${rate} burst 16kb latency 200ms`.split(" "),
+    );
   }
 
   /** Cuts the power. The machine still answers ARP, so that nobody learns "no route to host", as behind a router. */

@@ -21,7 +21,7 @@ async function installed_machines({ version = "current", certificate_s = 90 * 86
   return { dns, machines };
 }
 
-async function install(machine, version, dns) {
+export async function install(machine, version, dns) {
   await machine.boot();
   await machine.type(`/srv/machine/install ${version}`);
   await dns.set(machine.own_name, [machine.address]);
@@ -79,9 +79,12 @@ export async function add_fourth_machine({ dns, machines }) {
 }
 
 /** The shared name leads only to other machines until this one has its certificate, so they must pass the check on. */
-async function add(machine, first) {
+export async function add(machine, first) {
   const input = await first.type("chat machine export");
-  const advice = await machine.type(`chat machine add --own-name ${machine.own_name} - 2>&1`, { input });
+  const advice = await machine.type(`chat machine add --own-name ${machine.own_name} - 2>&1`, {
+    input,
+    deadline_ms: 300_000,
+  });
   for (const word of [SHARED_NAME, machine.address, "443"])
     assert.ok(advice.includes(word), `${word}:\n${advice}`);
   await until(`${machine.name} has a certificate`, () => machine.certificate());
