@@ -11,5 +11,4 @@ pub mod relay;
 mod replication;
 mod secrecy;
 pub mod servers;
-mod small_packets;
 mod startup;
