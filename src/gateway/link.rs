@@ -492,8 +492,12 @@ fn refusal_for_long_answer(line: &[u8]) -> Option<Vec<u8>> {
 /// once for all lines.
 fn deliver_lines(switchboard: &Switchboard, lines: &[u8]) -> io::Result<()> {
     let text = std::str::from_utf8(lines).map_err(io::Error::other)?;
-    if switchboard.lock().receive_lines(text).is_err() {
+    let mut core = switchboard.lock();
+    if core.receive_lines(text).is_err() {
         tracing::warn!("the node sent a frame that this bridge does not know");
+    }
+    if core.has_output() {
+        switchboard.output_ready.notify_one();
     }
     Ok(())
 }

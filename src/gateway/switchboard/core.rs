@@ -256,13 +256,13 @@ impl Core {
             started_at: now,
             reply,
         });
-        if matches!(self.link, NodeLink::Up) {
+        if !matches!(self.link, NodeLink::Up) {
+            self.answer_offline(id, &asks);
+        } else if !session.holds_requests() {
             self.write_line(&ToNode::Frame {
                 id,
                 json: &marked.json,
             });
-        } else {
-            self.answer_offline(id, &asks);
         }
         Ok(())
     }
@@ -379,6 +379,10 @@ impl Core {
     pub fn take_output(&mut self) -> Vec<u8> {
         self.asks.write_new(&mut self.output);
         std::mem::take(&mut self.output)
+    }
+
+    pub fn has_output(&self) -> bool {
+        !self.output.is_empty()
     }
 
     pub fn is_linked(&self) -> bool {
@@ -505,8 +509,8 @@ impl Core {
     }
 
     /// Restores the session's state on the node, and repeats its unanswered requests.
-    fn resend_requests(&mut self, id: SessionId) {
-        let Some(session) = self.sessions.get(&id) else {
+    pub(super) fn resend_requests(&mut self, id: SessionId) {
+        let Some(session) = self.sessions.get(&id).filter(|it| !it.holds_requests()) else {
             return;
         };
         let mut say = |json: &str| ToNode::Frame { id, json }.write(&mut self.output);

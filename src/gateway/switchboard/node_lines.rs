@@ -291,7 +291,10 @@ impl Core {
         let Some(session) = self.sessions.get_mut(&id) else {
             return;
         };
-        if let Ok(ServerFrame::Session(told)) = ServerFrame::decode(frame) {
+        let was_member = session.user.as_ref().is_some_and(|user| user.is_member);
+        if let Ok(ServerFrame::Session(told)) = ServerFrame::decode(frame)
+            && !(was_member && told.guest)
+        {
             // The client watches again if this node can do that too.
             session.watches_people = false;
             let before = session.user.take();
@@ -299,6 +302,7 @@ impl Core {
                 uid: told.uid.clone(),
                 name: told.user.as_str().into(),
                 token: told.token.as_str().into(),
+                is_member: !told.guest,
                 brief: before.as_ref().is_some_and(|before| before.brief),
             };
             session.user = Some(user.clone());
@@ -311,6 +315,9 @@ impl Core {
             let moved = ServerFrame::Session(server::Session { re: None, ..told });
             self.counts.frames += 1;
             session.outbox.push_required(encode_frame(&moved));
+            if was_member {
+                self.resend_requests(id);
+            }
             return;
         }
         tracing::warn!(session = id, "a session could not be moved to another node");
@@ -384,13 +391,18 @@ fn record_answer(
     match (&asked.kind, head.kind) {
         (Relay::UserJoin { brief }, "session") => {
             if let Ok(ServerFrame::Session(server::Session {
-                uid, user, token, ..
+                uid,
+                user,
+                token,
+                guest,
+                ..
             })) = ServerFrame::decode(frame)
             {
                 session.user = Some(BrowserUser {
                     uid,
                     name: user.into(),
                     token: token.into(),
+                    is_member: !guest,
                     brief: *brief,
                 });
             }

@@ -66,6 +66,7 @@ pub struct BrowserUser {
     pub uid: Uid,
     pub name: Box<str>,
     pub token: Box<str>,
+    pub is_member: bool,
     /// Whether the user is hidden from user lists and does not reserve the name. A script that sends a single message
     /// is such a user.
     pub brief: bool,
@@ -134,6 +135,14 @@ impl RelayedSession {
         self.in_flight.len() < IN_FLIGHT_MAX
             && bytes < IN_FLIGHT_BYTES_MAX
             && !self.outbox.is_congested()
+    }
+
+    /// Returns whether a new node has yet to show that it knows this member. An open chat that has started empty would
+    /// take the member for a guest, and confirm messages that the real chat never gets.
+    pub fn holds_requests(&self) -> bool {
+        let is_reopening = |asked: &ForwardedRequest| asked.kind == Relay::Reopen;
+        self.user.as_ref().is_some_and(|user| user.is_member)
+            && self.in_flight.front().is_some_and(is_reopening)
     }
 
     /// Records a request until it is answered. If the number of recorded requests has reached half of

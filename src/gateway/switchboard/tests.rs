@@ -1,6 +1,8 @@
 //! Tests the switchboard without sockets: passes it frames from browsers and lines from the node, and checks its
 //! output.
 
+mod members;
+
 use std::sync::Arc;
 use std::time::{Duration, Instant};
 
