@@ -1,6 +1,6 @@
 //! Calculates the node's time from the clocks of its machine and of the other nodes. It reads no clock itself.
 
-use std::collections::BTreeMap;
+use std::collections::{BTreeMap, BTreeSet};
 use std::time::Duration;
 
 use super::steps::{HOUR_US, Steps};
@@ -213,7 +213,10 @@ impl Discipline {
     /// Returns whether the time is certain enough for what cannot be undone.
     pub(crate) fn is_trusted(&self) -> bool {
         let is_disputed = matches!(self.vote, Vote::Disputed { .. });
-        !is_disputed && self.pending_step.is_none() && self.steps.sum_us <= 0
+        // Until the nodes of a majority have said where they run, they may share one wrong clock.
+        let machines = self.agreeing().filter_map(|it| it.machine.as_ref());
+        let may_be_misled = self.correction > 0 && BTreeSet::from_iter(machines).len() < 2;
+        !is_disputed && !may_be_misled && self.pending_step.is_none() && self.steps.sum_us <= 0
     }
 
     /// Returns how far a clock that may be the right one is ahead of the node's time.

@@ -142,6 +142,16 @@ fn two_nodes_on_one_machine_have_one_vote() {
 }
 
 #[test]
+fn a_later_time_is_trusted_only_when_its_majority_is_known_to_be_of_several_machines() {
+    for machines in [[None, None], [Some("alder"), None]] {
+        let mut scene = Scene::on(machines);
+        assert_eq!(scene.run(1, 0, &[3, 3]), (3, PAUSED));
+        scene.machines = None;
+        assert_eq!(scene.run(1, 0, &[3, 3]), (3, TRUSTED));
+    }
+}
+
+#[test]
 fn steps_of_up_to_an_hour_pause_nothing() {
     let mut scene = Scene::default();
     scene.time.follow(scene.now, HOUR_US);

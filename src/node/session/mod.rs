@@ -26,6 +26,7 @@ use chat_protocol::accounts::AccountAnswer;
 use chat_protocol::health::Fitness;
 use chat_protocol::limits::SESSION_ROOMS_MAX;
 use chat_protocol::presence::LeaveReason;
+use chat_protocol::server::CloseReason;
 use chat_protocol::soft::DeviceRecord;
 use chat_protocol::{ErrorCode, Refusal, RoomName, ServerFrame, Ts, Uid};
 pub use limits::{FLOOD_REFUSALS, FLOOD_WINDOW, Kind, SessionLimits, Verdict};
@@ -312,10 +313,17 @@ impl NodeSession {
     /// Returns the last frame for this session, whose device was signed out.
     pub(crate) fn signed_out_answer(&self, why: SignedOut) -> Answer {
         let advice = |accounts: &Accounts| self.user()?.check(accounts).err()?.message;
-        match self.shared.accounts.look(advice) {
-            Some(advice) => Answer::close(response::close_reason(why), &advice),
-            None => signed_out_answer(why),
-        }
+        let advice = self.shared.accounts.look(advice);
+        let reason = match self.uid() {
+            // After this reason, a client keeps its token and its offline copy, and connects again.
+            Some(uid)
+                if why == SignedOut::Removed && self.shared.has_expired_by_doubtful_time(uid) =>
+            {
+                CloseReason::ShuttingDown
+            }
+            _ => response::close_reason(why),
+        };
+        Answer::close(reason, advice.as_deref().unwrap_or(signed_out_message(why)))
     }
 
     /// Checks a queued response that would subscribe the session to a room. Returns an error response instead if the

@@ -2,7 +2,7 @@
 
 use chat_common::lock::lock;
 use chat_protocol::health::NodeFrame;
-use chat_protocol::{ErrorCode, Refusal, Ts};
+use chat_protocol::{ErrorCode, Refusal, Ts, Uid};
 
 use super::Shared;
 
@@ -20,6 +20,11 @@ impl Shared {
         self.clock.keep();
         self.store.set_peer_lead(self.clock.peer_lead_us());
         self.health.note_clock(self.clock.record());
+    }
+
+    /// Returns whether the user's access has ended by a clock that may be wrong. Their devices must then keep their data.
+    pub(crate) fn has_expired_by_doubtful_time(&self, uid: &Uid) -> bool {
+        self.expiry_time().is_none() && self.accounts.look(|it| it.has_only_expired(uid))
     }
 
     /// Ends the pause after a step of the clock, on all nodes in reach whose time is about `time`.

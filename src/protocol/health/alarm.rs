@@ -339,7 +339,8 @@ impl AlarmKind {
             K::TooManyOrigins => "keep /dev/shm between the starts of the nodes",
             K::Clock => {
                 "date -u     # on each machine, shows which clock is wrong\n\
-                 timedatectl set-ntp true     # on that machine; its node follows within a minute"
+                 timedatectl set-ntp true     # on that machine; its node follows within a minute\n\
+                 systemctl restart chat-node     # if its clock is right, and the other machines are down"
             }
             K::CertificateExpired | K::CertificateNotRenewed | K::CertificateExpires => {
                 "with --https, see why renewing fails: journalctl -u chat-web\n\

@@ -224,7 +224,7 @@ async fn an_end_date_ends_access_during_the_pause_and_the_corrected_clock_gives_
     machine
         .shell(json!({"type": "rank", "user": "olga", "rank": "owner"}))
         .await;
-    let vera = machine.member("vera").await;
+    let mut vera = machine.member("vera").await;
     let until = machine.node.shared().now().0 + DAY_US;
     machine
         .shell(json!({"type": "access", "access": "closed"}))
@@ -237,6 +237,7 @@ async fn an_end_date_ends_access_during_the_pause_and_the_corrected_clock_gives_
         token_answer(&machine, &vera).await["code"] == "forbidden"
     })
     .await;
+    assert_eq!(vera.next("disconnect").await["reason"], "shutting_down");
     // The job that would revoke her keys and tokens runs each second. If it had, her token would not work again.
     tokio::time::sleep(Duration::from_millis(2500)).await;
     assert!(token_answer(&machine, &vera).await["retry_after_ms"].is_u64());

@@ -158,7 +158,11 @@ impl Accounts {
             external.is_removal_stored = account.removed && !account.has_lapsed;
             if external.has_expired(self.time) {
                 (account.removed, account.has_lapsed) = (true, false);
-                account.removed_at = account.removed_at.or(external.until);
+                // A restored node stores the removal long after the date.
+                account.removed_at = account
+                    .removed_at
+                    .filter(|_| account.has_ban)
+                    .or(external.until);
             }
             account.rank = account.rank.min(Rank::Member);
             self.externals.insert(uid.clone(), external);

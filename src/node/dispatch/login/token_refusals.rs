@@ -1,6 +1,5 @@
 //! Tells a device whether its token is revoked, or whether this node merely cannot judge it.
 
-use chat_protocol::health::AlarmKind;
 use chat_protocol::requests::restore::Restore;
 use chat_protocol::{ErrorCode, Refusal, Ts};
 
@@ -35,16 +34,12 @@ pub(super) fn unless_revoked(
         )
     });
     let is_lost_in_restore = || {
-        let alarm = shared.catch_up.alarm();
         let has_lost_it = |it: &Restore| (it.backup_at..it.restored_at).contains(&user.issued_at);
-        alarm.is_some_and(|it| it.kind == AlarmKind::ServesBackup)
+        shared.serves_backup()
             || shared.unrecorded_restore().is_some()
             || shared
                 .accounts
                 .look(|it| it.team.restores.iter().any(has_lost_it))
-    };
-    let has_ended_by_doubtful_time = || {
-        shared.expiry_time().is_none() && shared.accounts.look(|it| it.has_only_expired(&user.uid))
     };
     let is_unseen_guest = || {
         shared.people().names.last_seen(&user.uid).is_none()
@@ -61,7 +56,7 @@ pub(super) fn unless_revoked(
         {
             unjudged(refusal)
         }
-        ErrorCode::Forbidden if has_ended_by_doubtful_time() => unjudged(refusal),
+        ErrorCode::Forbidden if shared.has_expired_by_doubtful_time(&user.uid) => unjudged(refusal),
         _ => refusal,
     }
 }

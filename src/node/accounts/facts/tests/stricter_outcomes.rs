@@ -209,6 +209,20 @@ fn an_end_date_revokes_the_invitation_and_can_be_lifted_until_a_ban_follows() {
 }
 
 #[test]
+fn access_has_ended_at_the_end_date_however_late_a_node_stores_that() {
+    let (mut cluster, lee) = (Cluster::with_people(1), uid("lee"));
+    cluster.by(0, "owner", closed(&[]));
+    cluster.by(0, "anna", invitation("shared"));
+    cluster.own(0, "lee", redeeming("shared", "lee"));
+    let end = Ts(cluster.now + HOUR_US);
+    cluster.by(0, "anna", external("lee", Some(end)));
+    cluster.now = end.0 + 48 * HOUR_US;
+    cluster.nodes[0].facts.set_time(Ts(cluster.now));
+    assert_eq!(cluster.store_outcomes(), [StricterCause::EndDate]);
+    assert_eq!(cluster.accounts(0).get(&lee).unwrap().removed_at, Some(end));
+}
+
+#[test]
 fn an_invitation_that_a_closing_has_ended_is_revoked_when_the_chat_opens_again() {
     let mut cluster = Cluster::with_people(1);
     cluster.by(0, "anna", invitation("earlier"));
