@@ -486,6 +486,10 @@ impl Store {
         self.damage_alarm().is_some()
     }
 
+    pub(crate) fn has_damage_failed_write(&self) -> bool {
+        self.shared.counters.damage.has_failed_write()
+    }
+
     /// Returns whether the refusal comes from damage, so that another attempt would fail too.
     pub(crate) fn is_damage(&self, refusal: &Refusal) -> bool {
         refusal.code == ErrorCode::Internal && self.is_damaged()

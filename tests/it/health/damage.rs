@@ -2,6 +2,7 @@
 
 use std::os::unix::fs::FileExt;
 use std::path::{Path, PathBuf};
+use std::time::Duration;
 
 use serde_json::{Value, json};
 
@@ -90,7 +91,7 @@ impl Chat {
             .await;
         let answer = self
             .bob
-            .request(json!({"type": "send", "room": "ops", "text": "@olga anybody?"}))
+            .request(json!({"type": "send", "room": "ops", "text": "@carol anybody?"}))
             .await;
         assert!(
             answer["type"] == "sent" || answer["code"] == "internal",
@@ -101,10 +102,11 @@ impl Chat {
 
     async fn assert_pages_notifies_and_posts(&mut self) {
         self.bob.say("ops", "@olga a mention").await;
-        page(&mut self.bob, "@olga the second incident").await;
-        let (mention, incident) = ("a mention", "second incident");
-        self.expect(&[("olga", mention), ("olga", incident), ("hook", incident)])
-            .await;
+        // One push would stand for both messages, and have only the text of the second.
+        self.expect(&[("olga", "a mention")]).await;
+        let incident = "@olga the second incident";
+        page(&mut self.bob, incident).await;
+        self.expect(&[("olga", incident), ("hook", incident)]).await;
     }
 }
 
@@ -261,4 +263,85 @@ async fn a_damaged_node_leaves_the_page_to_one_that_can_read_the_message() {
         }
     };
     assert_eq!(first_page, "@olga the first incident");
+}
+
+/// In a database this small, each of these has only the page that a starting node reads.
+const READ_AT_START: [&str; 9] = [
+    "facts",
+    "mentions_by_time",
+    "meta",
+    "origins",
+    "sqlite_autoindex_origins_1",
+    "sqlite_autoindex_soft_devices_1",
+    "sqlite_autoindex_soft_reads_1",
+    "sqlite_autoindex_soft_rooms_1",
+    "sqlite_autoindex_soft_users_2",
+];
+
+/// The same for the page that a new message needs.
+const NEEDED_TO_STORE: [&str; 7] = [
+    "changed",
+    "events_by_room",
+    "identity",
+    "mentions",
+    "replies",
+    "sqlite_autoindex_rooms_1",
+    "timeline",
+];
+
+fn tables_and_indexes(database: &Path) -> Vec<String> {
+    let conn = rusqlite::Connection::open(database).unwrap();
+    let mut select = conn
+        .prepare("SELECT name FROM sqlite_schema WHERE rootpage > 0")
+        .unwrap();
+    let names = select.query_map([], |row| row.get(0)).unwrap();
+    names.map(Result::unwrap).collect()
+}
+
+#[tokio::test(flavor = "multi_thread")]
+async fn with_a_bad_page_in_any_table_a_running_node_pages_or_tells_the_owner_that_it_cannot() {
+    let (chat, n1) = Chat::start().await;
+    n1.stop();
+    let mut trees = tables_and_indexes(&chat.database());
+    trees.retain(|it| !READ_AT_START.contains(&it.as_str()));
+    for tree in trees {
+        println!("a bad page of {tree}");
+        let (mut chat, n1) = Chat::start().await;
+        chat.acknowledge().await;
+        chat.add_webhook();
+        n1.stop();
+        damage(&chat.database(), &tree, "");
+        let _n1 = chat.start_again().await;
+        if chat.can_store().await {
+            chat.assert_pages_notifies_and_posts().await;
+        } else {
+            assert!(NEEDED_TO_STORE.contains(&tree.as_str()));
+            chat.expect(&[("olga", "database damaged")]).await;
+        }
+    }
+}
+
+#[tokio::test(flavor = "multi_thread")]
+async fn a_node_whose_write_has_met_damage_sends_people_away_only_while_a_sound_node_runs() {
+    let (mut chat, n1) = Chat::start().await;
+    chat.acknowledge().await;
+    let n2 = super::joining(&chat.space, "n2", &n1);
+    let wait = ["status", "--wait", "--node", &n2.address()];
+    chat.space.run("chat", &wait).assert_success();
+    n1.stop();
+    damage(&chat.database(), "thread_turns", "");
+    let n1 = super::joining(&chat.space, "n1", &n2);
+    let mut bob = same_person(&n1, &chat.bob).await;
+    bob.join("ops").await;
+    let reply = json!({"type": "send", "room": "ops", "text": "on it", "reply_to": chat.urgent});
+    assert_eq!(bob.request(reply).await["code"], "internal");
+    // After any other failed write, a node is fit again by this time.
+    tokio::time::sleep(Duration::from_secs(6)).await;
+    let mut fitness = async || bob.request(json!({"type": "fitness"})).await["state"].clone();
+    assert_eq!(fitness().await, "cannot_store");
+    n2.stop();
+    crate::cluster::wait_until("n1 serves again", async || {
+        fitness().await != "cannot_store"
+    })
+    .await;
 }

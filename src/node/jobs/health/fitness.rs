@@ -5,7 +5,7 @@ use std::sync::Arc;
 use std::time::{Duration, Instant};
 
 use chat_common::lock::lock;
-use chat_protocol::health::{Fitness, NodeFrame, Presence};
+use chat_protocol::health::{Fitness, NodeFrame, NodeReport, Presence};
 use tokio::time::timeout;
 
 use crate::shared::Shared;
@@ -30,6 +30,10 @@ pub(super) async fn judge(shared: Arc<Shared>) {
             shared.health.peers.send_to_all(&NodeFrame::ProbeDisk {});
         }
         let mut fitness = match disk {
+            // The probe of the disk passes, but the next message may need the bad page again.
+            _ if shared.store.has_damage_failed_write() && has_sound_peer(&shared) => {
+                Fitness::CannotStore
+            }
             DiskState::Well | DiskState::Waiting => Fitness::Fit,
             DiskState::Stalled => Fitness::Stalled,
             DiskState::Hung | DiskState::Failing => Fitness::CannotStore,
@@ -51,6 +55,12 @@ pub(super) async fn judge(shared: Arc<Shared>) {
         }
         ticks::pause(JUDGE_EVERY).await;
     }
+}
+
+fn has_sound_peer(shared: &Shared) -> bool {
+    let is_sound =
+        |it: &NodeReport| it.is_damaged == Some(false) && it.fitness.is_some_and(Fitness::stores);
+    shared.health.peers.pick(is_sound).contains(&true)
 }
 
 /// A node that was shut down normally serves nobody, so it is not missed while it has time to come back.

@@ -213,7 +213,7 @@ impl Writer {
                 }
                 self.log.roll_back();
                 self.shared.counters.record_failure();
-                self.shared.counters.damage.note(error);
+                self.shared.counters.damage.note_failed_write(error);
             }
         }
         for answer in batch.callbacks {
