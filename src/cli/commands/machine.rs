@@ -62,7 +62,11 @@ pub(super) async fn run(it: &Context, arguments: Arguments) -> Result<(), ExitEr
         Verb::Setup(command) => machine::run(&MachineArgs { command }).await,
         Verb::Forget { name } => {
             let shell = it.operator()?;
-            it.confirm(&[format!("The chat will stop waiting for {name}, and continue without the messages and bans that only it has.")], &format!("Forget {name}"), false).await?;
+            let (whom, have) = match name.as_str() {
+                "all" => ("all machines that are down", "they have"),
+                name => (name, "it has"),
+            };
+            it.confirm(&[format!("The chat will stop waiting for {whom}, and continue without the messages and bans that only {have}.")], &format!("Forget {name}"), false).await?;
             let mut node = ControlClient::connect(shell.data.as_ref()).await?;
             let before = node.checkup().await?;
             node.ask(request::Forget { node: name.clone() })

@@ -18,7 +18,7 @@ use std::time::Duration;
 
 use chat_common::timers::Timer;
 use chat_protocol::checkup::Checkup;
-use chat_protocol::health::{Alarm, RecentLoad, released};
+use chat_protocol::health::{Alarm, AlarmKind, RecentLoad, released};
 use chat_protocol::public_url::PublicUrl;
 use chat_protocol::{PublicUrlExt, Ts};
 use tokio::time::timeout;
@@ -106,13 +106,20 @@ async fn check_node(
             "dmesg | tail     # shows errors of the disk",
         )]
     };
-    [
+    let mut findings = [
         ports,
         cluster::check(checkup, url, now),
         files.unwrap_or_else(hangs),
         entrances,
     ]
-    .concat()
+    .concat();
+    let is_empty_here =
+        |it: &Alarm| it.kind == AlarmKind::DataMissing && it.node == checkup.stats.node;
+    if alarms(checkup).iter().any(is_empty_here) {
+        // These would describe the empty folder, and not the chat.
+        findings.retain(|it| !matches!(it.topic, Topic::Access | Topic::Backup));
+    }
+    findings
 }
 
 /// Returns `None` if the disk hangs. The reading thread then stays behind until the program exits.

@@ -203,3 +203,28 @@ fn one_file_brings_back_the_settings_and_the_files_that_they_name() {
     );
     space.node("restored", &["--config", path_str(&config)]);
 }
+
+#[tokio::test(flavor = "multi_thread")]
+async fn an_unmounted_disk_is_an_alarm_even_if_its_mount_point_has_files() {
+    let space = Workspace::new();
+    let folder = space.path("backups");
+    let options = ["--backup-dir", path_str(&folder)];
+    let n1 = node(&space, "n1", &options);
+    let olga = person(&space, &n1, "olga", "owner").await;
+    wait_until("the first backup is made", async || {
+        backups(&folder).len() == 1
+    })
+    .await;
+    n1.stop();
+    let_a_day_pass(&space).await;
+    // Mounting needs root, so the list only says that the folder was a mount point.
+    let list = space.path("n1/nightly-backups.json");
+    let mut made: Value = serde_json::from_slice(&fs::read(&list).unwrap()).unwrap();
+    made[0]["mount_depth"] = json!(folder.components().count());
+    fs::write(list, made.to_string()).unwrap();
+    fs::rename(&backups(&folder)[0], folder.join("from-before-the-disk")).unwrap();
+
+    let n1 = node(&space, "n1", &options);
+    wait_for_alarms(&mut same_person(&n1, &olga).await, &["backup_failed"]).await;
+    assert!(backups(&folder).is_empty());
+}

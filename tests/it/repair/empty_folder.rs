@@ -34,6 +34,11 @@ async fn a_backup_of_the_node_makes_it_wait_until_that_is_restored() {
 
     let n1 = space.node("n1", &options);
     assert_waits(&n1, path_str(&file)).await;
+    let doctor = shell(&space, "n1", &["doctor"]).out;
+    assert!(
+        doctor.contains("is empty") && !doctor.contains("open to everybody"),
+        "{doctor}"
+    );
     let link = shell(&space, "n1", &["invitation", "create", "--owner"]);
     assert_eq!((link.code, &link.out[..]), (Some(1), ""));
     let another = backups.join("another");

@@ -168,3 +168,22 @@ async fn a_restore_replaces_the_secret_that_a_start_with_an_empty_volume_has_gen
         .await;
     assert_eq!(again["uid"], ann["uid"], "{again}");
 }
+
+#[tokio::test]
+async fn replacing_one_of_the_two_nodes_of_chat_up_is_refused_until_the_other_is_moved_away() {
+    let space = Workspace::new();
+    let chat = space.start("chat", &["up", "--ports", "0,0", "--no-web"]);
+    let [first, second] = [0, 1].map(|at| {
+        let name = chat.ready["nodes"][at]["name"].as_str().unwrap();
+        format!(".local/share/chat/{name}")
+    });
+    let wait = ["status", "--wait", "--node", &chat.address()];
+    space.run("chat", &wait).assert_success();
+    chat.stop();
+    let file = back_up(&space, &first, "backup");
+    let restore = || space.run("chat", &["restore", "--replace", path_str(&file)]);
+    restore().assert_error(1, &[&second]);
+    assert!(set_aside(&space.path(&first)).is_empty());
+    fs::rename(space.path(&second), space.path("moved")).unwrap();
+    restore().assert_success();
+}

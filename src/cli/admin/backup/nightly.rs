@@ -118,10 +118,11 @@ impl Job {
         for unfinished in made.iter().map(|it| draft_of(&it.file)) {
             let _ = fs::remove_file(unfinished);
         }
-        // An empty folder may be that of a disk that is not mounted.
+        // The list keeps the backups on a disk that is not mounted. Any empty folder may be such a mount point.
         let is_reachable = |it: &Made| {
             it.file
                 .parent()
+                .filter(|folder| mount_depth(folder) >= it.mount_depth)
                 .and_then(|it| fs::read_dir(it).ok()?.next())
                 .is_some()
         };

@@ -57,6 +57,26 @@ impl Source<'_> {
         Ok(expanded.map(|it| it.path))
     }
 
+    /// `chat up` starts the nodes beside the restored one too, and they would add their data to the backup's.
+    fn check_nodes_beside(&self, folder: &Path) -> Result<(), ExitError> {
+        let others = self.label.others.iter().filter(|_| self.is_of_chat_up());
+        let beside = others
+            .flat_map(|it| &it.names)
+            .map(|name| folder.with_file_name(name));
+        let used =
+            beside.filter(|it| it != folder && matches!(Occupant::of(it), Ok(Occupant::Node)));
+        let used = Vec::from_iter(used.map(|it| it.display().to_string())).join(" and ");
+        if used.is_empty() {
+            return Ok(());
+        }
+        let text = format!(
+            "`chat up` would merge the backup with the data in {used}. To go back to the backup, stop the chat, move that to another parent folder, and restore again. \
+             If that data is sound, you need no backup: move only {} away",
+            folder.display()
+        );
+        Err(failure(clean(&text, false)))
+    }
+
     /// Says what the backup has. `folder` is its restored copy.
     pub fn describe(&self, folder: &Path) -> Result<(), ExitError> {
         let inventory = backup::inventory(folder).map_err(failure)?;
@@ -95,6 +115,9 @@ impl Target {
                 return Err(failure(backup::BackupError::FolderInUse(folder.to_owned())));
             }
             Occupant::Node | Occupant::Nothing => {}
+        }
+        if may_replace {
+            source.check_nodes_beside(folder)?;
         }
         let replacement = Replacement::begin(folder).map_err(unwritable(folder))?;
         backup::restore(source.file, &replacement.draft()).map_err(failure)?;
