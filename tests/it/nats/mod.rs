@@ -11,4 +11,5 @@ pub mod relay;
 mod replication;
 mod secrecy;
 pub mod servers;
+mod small_packets;
 mod startup;
