@@ -7,6 +7,7 @@ use std::time::Duration;
 
 use chat_client::extensions::{AnyCommand, AnyEvent};
 use chat_client::keyring::Keyring;
+use chat_client::token_verdict::TokenOwner;
 use chat_client::{Client, ClientExt, Command, Handle, HandleExt, Options};
 use chat_protocol::accounts::TicketCode;
 use chat_protocol::{MessageId, Ts};
@@ -204,6 +205,8 @@ struct Runtime {
     drawn_at: Instant,
     /// Whether others do not see the user, who has started with the monitoring pane and has not gone to the chat yet.
     is_hidden: bool,
+    /// The user whose chat a hidden client expects once it appears.
+    monitor_user: Option<TokenOwner>,
     needs_draw: bool,
     quit: bool,
 }
@@ -259,6 +262,7 @@ impl Runtime {
         let _ = client.command(Command::StayAfterRemoval);
         let mut runtime = Runtime {
             is_hidden: config.monitor,
+            monitor_user: None,
             config,
             confinement,
             screen,
@@ -427,7 +431,7 @@ impl Runtime {
 
     fn run_effects(&mut self, effects: Vec<Effect>) {
         if !self.state.monitor.open && std::mem::take(&mut self.is_hidden) {
-            self.commands.push_back(AnyCommand::Appear);
+            self.enter_chat();
         }
         // A message in the saved outbox must not lack its files.
         self.save_attachments();

@@ -27,7 +27,7 @@ async function two_devices(browser, on_end, query = "") {
   const ann = await team.member("ann", "lobby");
   await ann.send(RUNBOOK);
   const page = await team.sign_in("ann", undefined, team.url + query);
-  const open_terminal = () => tmux.open([program("chat-tui"), team.url, "--name", "ann"]);
+  const open_terminal = (...options) => tmux.open([program("chat-tui"), team.url, "--name", "ann", ...options]);
   const terminal = open_terminal();
   await terminal.shows("password");
   terminal.say(PASSWORD);
@@ -78,6 +78,20 @@ test("empty and foreign servers cost no copy and no sign-in, and get no message"
 
   team.people("user", "ban", "ann", "--yes");
   await have_copies(false);
+});
+
+test("a monitor whose user has gone to the chat keeps their messages from an empty server", async ({ browser, on_end }) => {
+  const { terminal, open_terminal, replace_servers, page } = await two_devices(browser, on_end);
+  await quit(terminal);
+  const monitor = open_terminal("--monitor");
+  await monitor.shows("F2");
+  monitor.press("F2");
+  await monitor.shows("● ann");
+  await replace_servers({ data: "open" });
+  await monitor.shows(UNKNOWN_ACCOUNT);
+  monitor.say("for our own chat");
+  await replace_servers();
+  await article(page, "for our own chat").waitFor();
 });
 
 test("another account at a foreign server sees no copy, and sends no waiting message", async ({ browser, on_end }) => {

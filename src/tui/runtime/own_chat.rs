@@ -13,10 +13,6 @@ use crate::update;
 impl Runtime {
     /// Call this after loading the offline copy, and before the network client starts.
     pub(super) fn wait_for_own_chat(&mut self, is_expected: bool) {
-        // The operator has to see the statistics of an empty node too.
-        if self.config.monitor {
-            return;
-        }
         let mut user = self.config.token.as_deref().and_then(TokenOwner::of);
         let stamp = self.state.offline.copy.stamp.as_ref();
         // Only a member's copy is stored.
@@ -26,10 +22,26 @@ impl Runtime {
         user = user.filter(|_| is_expected || has_copy);
         if let Some(user) = &mut user {
             user.is_member |= has_copy;
-            self.state.offline.expected_user = Some(user.uid.clone());
         }
+        // The operator has to see the statistics of an empty node too.
+        if self.config.monitor {
+            self.monitor_user = user;
+            return;
+        }
+        self.state.offline.expected_user = user.as_ref().map(|it| it.uid.clone());
         // The command queue of a client that has not started has room.
         let _ = self.client.command_any(AnyCommand::WaitForOwnChat(user));
+    }
+
+    /// Call this when the user of `--monitor` first goes to the chat, where they can write.
+    pub(super) fn enter_chat(&mut self) {
+        let present = self.state.me.as_ref().map(|me| TokenOwner {
+            uid: me.uid.clone(),
+            is_member: me.member,
+        });
+        let user = self.monitor_user.take().or(present);
+        self.commands
+            .extend([AnyCommand::WaitForOwnChat(user), AnyCommand::Appear]);
     }
 
     pub(super) fn handle_verdict(&mut self, uid: &Uid, verdict: TokenVerdict) {
