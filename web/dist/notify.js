@@ -2,7 +2,7 @@
 // their rooms, and replaces a subscription that the browser has lost. It stores no messages.
 
 /** The build replaces this line: see `listFilesInWorker` in vite.config.ts. */
-const BUILD = {"hash":"02894f2f03080f94","script":"assets/index-Chaw7pfZ.js","assets":["assets/ClosedLinks-BcYBYTlh.js","assets/CodeForm-Cyx8nv45.js","assets/Dialogs-6Qj43VPi.js","assets/EmojiPicker-DX9-I4IL.js","assets/ListPanels-DI2bdo_w.js","assets/NewPersonForm-DH9R4ctf.js","assets/SearchPanel-BvnKARLX.js","assets/SetupSteps-BAZnuDxB.js","assets/ShortcutsHelp-D0-0sP0L.js","assets/Switcher-CyLMyCx3.js","assets/TrialGuide-xpnd1aZ4.js","assets/codeHighlight-DIQW8qjk.js","assets/commandHelp-BSPauZs9.js","assets/emoji-BXyHXB9Y.js","assets/index-B1rUDn2P.css","assets/index-Chaw7pfZ.js","assets/qrCode-uTFMRd6U.js","assets/rolldown-runtime-XKyaHtl9.js"]};
+const BUILD = {"hash":"44ee4fd7c886ff6f","script":"assets/index-zilNFxLt.js","assets":["assets/ClosedLinks-Br8Nc2va.js","assets/CodeForm-H-BXR8gm.js","assets/Dialogs-tfkq68y8.js","assets/EmojiPicker-a8Wob1vA.js","assets/ListPanels-BhtO9ETn.js","assets/NewPersonForm-BtG0yXsC.js","assets/SearchPanel-lJP6t2PS.js","assets/SetupSteps-B08FR2Jq.js","assets/ShortcutsHelp-B8gvanUb.js","assets/Switcher-DmFUUAJk.js","assets/TrialGuide-PNo98oCU.js","assets/codeHighlight-DIQW8qjk.js","assets/commandHelp-BSPauZs9.js","assets/emoji-fH8PLoXp.js","assets/index-B1rUDn2P.css","assets/index-zilNFxLt.js","assets/qrCode-uTFMRd6U.js","assets/rolldown-runtime-XKyaHtl9.js"]};
 
 /** The page's address. A proxy may serve the chat below a path, beside other chats that share the browser's caches. */
 const PAGE = new URL("./", location.href);

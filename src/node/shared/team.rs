@@ -8,7 +8,9 @@ use chat_protocol::accounts::Access;
 use chat_protocol::fact::extensions::ExtensionChange;
 use chat_protocol::fact::{Author, Change, Fact, Rank};
 use chat_protocol::requests::{ExtensionBody, TeamInfo, Trial};
-use chat_protocol::{AccessExt, ChangeExt, ErrorCode, PublicUrlExt, Refusal, RoomName, Uid};
+use chat_protocol::{
+    AccessExt, ChangeErasure, ChangeExt, ErrorCode, PublicUrlExt, Refusal, RoomName, Uid,
+};
 use tokio::time::timeout;
 
 use super::catching_up::readiness::ALONE_WAIT;
@@ -139,6 +141,15 @@ impl Shared {
             || (self.replicator().nodes().iter()).any(|node| is_far(&node.address))
     }
 
+    /// After a restore, devices may have messages of an erased person for which no deletion will come.
+    fn changes_offline_copies(&self, change: &Change) -> bool {
+        let was_restored = || self.accounts.look(|it| !it.team.restores.is_empty());
+        matches!(
+            change.extension(),
+            Some(ExtensionChange::OfflineCopies { .. } | ExtensionChange::Restored(_))
+        ) || (change.erased_user().is_some() && was_restored())
+    }
+
     /// Tells the watchers how these facts change what they know about the team.
     pub(super) fn announce_team(&self, facts: &[Arc<Fact>]) {
         let has_news_of_ranks =
@@ -152,12 +163,7 @@ impl Shared {
                     let is_listed = |accounts: &Accounts| accounts.team.rooms.contains(room);
                     concerns_all |= self.accounts.look(is_listed);
                 }
-                change
-                    if matches!(
-                        change.extension(),
-                        Some(ExtensionChange::OfflineCopies { .. } | ExtensionChange::Restored(_))
-                    ) =>
-                {
+                change if self.changes_offline_copies(change) => {
                     self.tell_watchers(&self.watchers.all(), ExtensionBody::OfflineCopyChanged {});
                 }
                 change => {

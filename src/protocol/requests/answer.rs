@@ -349,6 +349,8 @@ extension_frames! {
     HistoryChanged {},
     /// Comes before `history_changed`, while clients still have the messages that the restore has lost.
     Restored(super::restore::Restore),
+    /// Says why `offline_copy` is refused: the node has only a backup's data, and may still get more.
+    ServesBackup(super::restore::BackupCoverage),
     Located {
         room: String,
         id: MessageId,

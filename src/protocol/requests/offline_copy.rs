@@ -8,7 +8,7 @@ use serde::{Deserialize, Serialize};
 use super::Page;
 use super::restore::Restore;
 use crate::server::Message;
-use crate::{MessageId, Ts, VersionVector};
+use crate::{MessageId, Ts, Uid, VersionVector};
 
 /// A request names at most this many rooms.
 pub const ROOMS_MAX: usize = 200;
@@ -36,6 +36,9 @@ pub struct CopyPage {
     /// client has to look for lost messages first.
     #[serde(skip_serializing_if = "Option::is_none", default)]
     pub restore: Option<Restore>,
+    /// The people who were erased after a recent restore. The client deletes their lost messages, which no node knows.
+    #[serde(skip_serializing_if = "Option::is_none", default)]
+    pub erased: Option<Vec<Uid>>,
 }
 
 #[derive(Clone, Debug, PartialEq, Serialize, Deserialize)]

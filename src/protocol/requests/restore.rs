@@ -19,6 +19,23 @@ pub struct Restore {
     pub kept: VersionVector,
 }
 
+/// Which messages a node has while it serves a backup. Another node may still bring the rest.
+#[derive(Clone, Debug, PartialEq, Serialize, Deserialize)]
+#[cfg_attr(test, derive(ts_rs::TS))]
+pub struct BackupCoverage {
+    /// `kept` is about the messages between these two times.
+    pub from: Ts,
+    pub until: Ts,
+    pub kept: VersionVector,
+}
+
+impl BackupCoverage {
+    pub fn lacks(&self, message: &Message) -> bool {
+        (self.from..self.until).contains(&message.ts)
+            && !self.kept.covers(&message.origin, message.seq)
+    }
+}
+
 impl Restore {
     pub fn has_lost(&self, message: &Message) -> bool {
         (self.from..self.restored_at).contains(&message.ts)

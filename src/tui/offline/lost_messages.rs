@@ -1,36 +1,26 @@
 //! Finds the messages that a restore has lost before the client reloads its rooms, and sends the user's own again.
 
-use chat_protocol::requests::restore::Restore;
+use chat_protocol::requests::restore::{BackupCoverage, Restore};
+use chat_protocol::server::Message;
 use chat_protocol::{Text, Ts};
 
 use crate::dialogs::message_list;
 use crate::model::event::{OutboxContent, OutboxEntry};
 use crate::model::offline_copy::{OfflineCopy, Unsaved};
 use crate::model::outcome::Outcome;
+use crate::model::room::Membership;
 use crate::model::state::State;
 use crate::text::file_lines;
 use crate::writing::outbox;
 
 /// The notice and the answer to `offline_copy` both tell of a restore, in either order.
 pub(super) fn on_restore(state: &mut State, restore: &Restore) {
-    let OfflineCopy {
-        lost,
-        rooms,
-        dropped,
-        ..
-    } = &mut state.offline.copy;
+    let lost = &mut state.offline.copy.lost;
     let is_news = lost.restored_at != restore.restored_at;
-    let shown = state
-        .rooms
-        .iter()
-        .chain(state.thread.as_ref().map(|pane| &pane.room));
-    let shown = shown.flat_map(|room| room.timeline.messages_newest_first());
-    let copied = rooms
-        .values()
-        .chain(&*dropped)
-        .flat_map(|room| &room.messages);
-    lost.collect(restore, shown.chain(copied));
-    state.offline.copy.mark(Unsaved::Urgent);
+    (lost.backup_at, lost.restored_at, lost.is_provisional) =
+        (restore.backup_at, restore.restored_at, false);
+    lost.remove(|it| restore.kept.covers(&it.origin, it.seq));
+    collect(state, |it| restore.has_lost(it));
     let rest = match state.offline.copy.lost.messages.is_empty() {
         false if is_news => "/lost shows the messages that it has lost",
         true if is_news && !restore.had_survivor => "later changes may be missing",
@@ -40,6 +30,37 @@ pub(super) fn on_restore(state: &mut State, restore: &Restore) {
     state.flash_news(format!(
         "the chat was restored from a backup of {backup}; {rest}"
     ));
+}
+
+/// The node repeats this notice. That must not bring back what the user has sent again or dismissed.
+pub(super) fn on_backup(state: &mut State, coverage: &BackupCoverage) {
+    let copy = &mut state.offline.copy;
+    if copy.lost.is_provisional && copy.dropped.is_empty() {
+        return;
+    }
+    (copy.lost.restored_at, copy.lost.is_provisional) = (coverage.until, true);
+    collect(state, |it| coverage.lacks(it));
+    state.offline.copy.dropped.clear();
+}
+
+fn collect(state: &mut State, is_lost: impl Fn(&Message) -> bool) {
+    let OfflineCopy {
+        lost,
+        rooms,
+        dropped,
+        ..
+    } = &mut state.offline.copy;
+    let shown = state
+        .rooms
+        .iter()
+        .chain(state.thread.as_ref().map(|pane| &pane.room));
+    let shown = shown.flat_map(|room| room.timeline.messages_newest_first());
+    let copied = rooms
+        .values()
+        .chain(&*dropped)
+        .flat_map(|room| &room.messages);
+    lost.add(shown.chain(copied).filter(|it| is_lost(it)));
+    state.offline.copy.mark(Unsaved::Urgent);
 }
 
 /// `/lost`
@@ -72,10 +93,11 @@ fn resend_own(state: &mut State) -> Outcome {
     let own = Vec::from_iter(lost.iter().filter(|it| it.uid == me));
     let stays_lost = |id: &_| lost.iter().any(|it| it.id == *id && it.uid != me);
     let entries = own.iter().zip(0..).filter_map(|(message, nth)| {
-        Some(OutboxEntry {
+        let room = &state.rooms[state.index_of(&message.room)?];
+        (room.is_direct() || room.membership == Membership::Joined).then_some(OutboxEntry {
             uid: Some(me.clone()),
             room: message.room.clone(),
-            with: state.rooms[state.index_of(&message.room)?].with.clone(),
+            with: room.with.clone(),
             nonce: message.nonce.clone(),
             ts: Ts(state.now.0 + nth),
             failed: None,
@@ -89,9 +111,9 @@ fn resend_own(state: &mut State) -> Outcome {
     let entries = Vec::from_iter(entries);
     let text = match (entries.len(), own.len() - entries.len()) {
         (0, 0) => return Err("none of the lost messages is yours".into()),
-        (sent, 0) => format!("sending {sent} again, without files"),
+        (sent, 0) => format!("sending {sent} again, without files and pins"),
         (sent, left) => {
-            format!("sending {sent} again; for the other {left}, open their rooms first")
+            format!("sending {sent} again; for the other {left}, open or create their rooms first")
         }
     };
     state.show_flash(text);

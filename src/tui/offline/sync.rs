@@ -14,7 +14,7 @@ use chat_protocol::{ServerFrame, Ts, Uid, request};
 use super::{lost_messages, showing};
 use crate::dialogs::message_list;
 use crate::model::offline_copy::{DAY_US, RoomHeading, Stamp, Unsaved};
-use crate::model::room::{JoinPlan, TuiRoom};
+use crate::model::room::{JoinPlan, Membership, TuiRoom};
 use crate::model::state::State;
 use crate::model::state::asking::{Failure, Topic};
 use crate::model::state::offline::{CopyChange, CopySync};
@@ -45,8 +45,8 @@ pub(crate) fn observe(state: &mut State, event: &ClientEvent) {
             ServerFrame::MessageUpdate(it) => {
                 change(state, CopyChange::Update(Box::new(it.clone())))
             }
-            ServerFrame::Account(AccountAnswer::Expelled { room, .. }) => {
-                change(state, CopyChange::RoomLost(room.clone()))
+            ServerFrame::Account(AccountAnswer::Expelled { room, now }) => {
+                expelled(state, room, now.as_ref())
             }
             ServerFrame::Session(session) => session_started(state, &session.uid),
             ServerFrame::Gap(_) => interrupt(state),
@@ -56,6 +56,21 @@ pub(crate) fn observe(state: &mut State, event: &ClientEvent) {
             _ => {}
         },
         _ => {}
+    }
+}
+
+fn expelled(state: &mut State, room: &str, new_name: Option<&String>) {
+    if let Some(name) = new_name {
+        let lost = state.offline.copy.lost.messages.iter_mut();
+        lost.filter(|it| it.room == room)
+            .for_each(|it| it.room.clone_from(name));
+    }
+    change(state, CopyChange::RoomLost(room.to_owned()));
+    // Behind a bridge, a restored node expels people from the rooms that it lacks before it says why.
+    let copy = &mut state.offline.copy;
+    if copy.lost.is_provisional {
+        copy.dropped
+            .retain(|it| it.messages.iter().all(|it| it.room != room));
     }
 }
 
@@ -76,6 +91,10 @@ pub(crate) fn observe_notice(state: &mut State, body: &ExtensionBody) {
             },
         ),
         ExtensionBody::Restored(restore) => lost_messages::on_restore(state, restore),
+        ExtensionBody::ServesBackup(coverage) => {
+            lost_messages::on_backup(state, coverage);
+            schedule(state, RETRY_US);
+        }
         ExtensionBody::SavedChanged {}
         | ExtensionBody::OfflineCopyChanged {}
         | ExtensionBody::HistoryChanged {} => schedule(state, DELAY_US),
@@ -183,7 +202,7 @@ fn change(state: &mut State, change: CopyChange) {
     let copy = &mut state.offline.copy;
     match &change {
         CopyChange::Message(message) if state.offline.sync.is_current => copy.add(message),
-        CopyChange::Message(_) => {}
+        CopyChange::Message(message) => copy.drop_lost(|it| it.id == message.id),
         CopyChange::Update(update) => {
             if !copy.update(update)
                 && update
@@ -220,6 +239,12 @@ fn open_rooms(state: &State) -> BTreeSet<String> {
         .collect()
 }
 
+fn is_joined(state: &State, name: &str) -> bool {
+    state
+        .index_of(name)
+        .is_some_and(|at| state.rooms[at].membership != Membership::Refused)
+}
+
 fn ask(state: &mut State) {
     let (open, copy) = (open_rooms(state), &state.offline.copy);
     // A restart closes the conversations, and `--room` opens only some rooms. Their copies stay.
@@ -234,9 +259,16 @@ fn ask(state: &mut State) {
     );
     rooms.sort_by_key(|name| !state.device.favourites.contains(name));
     rooms.truncate(ROOMS_MAX);
+    // Without any key, a restored node would not know that the device has something to lose.
+    let dropped = copy.dropped.iter().filter(|it| {
+        it.messages
+            .first()
+            .is_some_and(|it| !is_joined(state, &it.room))
+    });
     let have = Some(
         copy.rooms
             .values()
+            .chain(dropped)
             .map(|room| room.scope.key.clone())
             .collect(),
     );
@@ -276,6 +308,9 @@ fn apply(state: &mut State, answer: CopyPage) {
     if let Some(restore) = &answer.restore {
         lost_messages::on_restore(state, restore);
     }
+    if let Some(erased) = &answer.erased {
+        state.offline.copy.drop_lost(|it| erased.contains(&it.uid));
+    }
     let (Some(overlapped), Some(me)) = (state.offline.sync.overlapped.take(), &state.me) else {
         return schedule(state, DELAY_US);
     };
@@ -298,7 +333,8 @@ fn apply(state: &mut State, answer: CopyPage) {
     state.offline.copy.expire(state.now);
     copy_headings(state);
     message_list::refresh_copied(state);
-    let is_live = state.offline.unjoined_rooms().next().is_none();
+    let is_live =
+        state.offline.unjoined_rooms().next().is_none() && !state.offline.copy.lost.is_provisional;
     schedule(state, if is_live { DAY_US } else { POLL_US });
 }
 

@@ -139,6 +139,9 @@ fn summary(state: &State, shown: &MessageList) -> String {
             "nothing is saved: /save and /remind keep a message for later".to_owned()
         }
         (None, count, ListKind::Saved) => format!("{count}{more} saved"),
+        (None, count, ListKind::Lost) if state.offline.copy.lost.is_provisional => {
+            format!("{count} not on this server; another machine may still bring them")
+        }
         (None, count, ListKind::Lost) => {
             let backup = state.format_time(state.offline.copy.lost.backup_at, "%-d %b %H:%M");
             format!("{count} not in the backup of {backup} · /lost resend · /lost dismiss")

@@ -121,13 +121,14 @@ fn lines(state: &State, area: Rect) -> Vec<Line<'static>> {
     if failed > 0 {
         news.push(Span::styled(format!("{failed} failed"), theme.wrong()));
     }
-    let lost = state.offline.copy.lost.messages.len();
-    if lost > 0 {
-        news.push(Span::styled(
-            format!("{lost} lost in a restore: /lost"),
-            theme.warning(),
-        ));
-    }
+    let lost = &state.offline.copy.lost;
+    let restore = match (lost.messages.len(), lost.is_provisional) {
+        (0, false) => None,
+        (0, true) => Some("server runs from a backup".to_owned()),
+        (count, true) => Some(format!("server runs from a backup, lacks {count}: /lost")),
+        (count, false) => Some(format!("{count} lost in a restore: /lost")),
+    };
+    news.extend(restore.map(|text| Span::styled(text, theme.warning())));
     let word = word.map(|flash| Span::styled(sanitize_text(&flash.text, false), theme.strong()));
     let words = words.into_iter();
     let words = words.map(|words| Span::styled(sanitize_text(&words, false), style));

@@ -1,6 +1,6 @@
 //! Clients learn of a restore, but only when no node can supply what it has lost.
 
-use chat_protocol::requests::restore::Restore;
+use chat_protocol::requests::restore::{BackupCoverage, Restore};
 use serde_json::{Value, json};
 
 use super::{back_up, in_ops, lose_data, shell};
@@ -53,6 +53,12 @@ async fn messages_count_as_lost_once_the_other_machines_are_forgotten_and_until_
     let space = Workspace::new();
     let (n1, mut ann, copy) = restored_without_its_peer(&space).await;
     assert_eq!(copy_after(&mut ann, &copy).await["code"], "unavailable");
+    let coverage: BackupCoverage = serde_json::from_value(ann.next("serves_backup").await).unwrap();
+    let message = |at: usize| serde_json::from_value(copy["rooms"][0]["messages"][at].clone());
+    assert_eq!(
+        [0, 1].map(|at| coverage.lacks(&message(at).unwrap())),
+        [false, true]
+    );
 
     shell(&space, "n1", &["forget", "all"]).assert_success();
     ann.next("offline_copy_changed").await;
@@ -87,4 +93,34 @@ async fn nothing_is_lost_if_another_node_has_survived() {
     let restore = &copy_after(&mut ann, &copy).await["restore"];
     assert_eq!(lost_texts(restore, &copy), [""; 0]);
     assert_eq!(restore["had_survivor"], true);
+}
+
+#[tokio::test]
+async fn devices_learn_who_was_erased_after_the_restore() {
+    let space = Workspace::new();
+    let (n1, mut ann, copy) = restored_without_its_peer(&space).await;
+    copy_after(&mut ann, &copy).await;
+    shell(&space, "n1", &["forget", "all"]).assert_success();
+    ann.next("offline_copy_changed").await;
+    let bob = in_ops(&n1, json!({"name": "bob"})).await;
+    let copy = copy_after(&mut ann, &copy).await;
+    assert_eq!(copy["erased"], Value::Null);
+    shell(&space, "n1", &["user", "erase", "bob", "--yes"]).assert_success();
+    ann.next("offline_copy_changed").await;
+    let erased = &copy_after(&mut ann, &copy).await["erased"];
+    assert_eq!(*erased, json!([bob.session["uid"]]));
+}
+
+#[tokio::test]
+async fn a_node_that_has_filled_from_the_restored_one_also_leaves_the_copies_alone() {
+    let space = Workspace::new();
+    let (n1, ann, copy) = restored_without_its_peer(&space).await;
+    let n3 = space.node("n3", &["--join", &n1.peer_address()]);
+    wait_until("n3 serves", async || {
+        super::node_state(&n3).await["serves"] == true
+    })
+    .await;
+    let mut ann = in_ops(&n3, json!({"token": ann.session["token"]})).await;
+    assert_eq!(copy_after(&mut ann, &copy).await["code"], "unavailable");
+    ann.next("serves_backup").await;
 }

@@ -291,6 +291,15 @@ unavailable_files: number,
 is_stuck: boolean, };
 
 /**
+ * Which messages a node has while it serves a backup. Another node may still bring the rest.
+ */
+export type BackupCoverage = { 
+/**
+ * `kept` is about the messages between these two times.
+ */
+from: Ts, until: Ts, kept: VersionVector, };
+
+/**
  * The result of a ban.
  */
 export type Banned = { user: string, 
@@ -433,7 +442,11 @@ since: VersionVector, next?: string,
  * On the first page, if the client's keys are from before this restore. The page then replaces the rooms, so the
  * client has to look for lost messages first.
  */
-restore?: Restore, };
+restore?: Restore, 
+/**
+ * The people who were erased after a recent restore. The client deletes their lost messages, which no node knows.
+ */
+erased?: Array<Uid>, };
 
 /**
  * Says which messages of a room belong into the copy.
@@ -679,7 +692,7 @@ setup?: FactorSetup, } | { "type": "users", people: Array<Person>, apps: Array<N
 /**
  * Older events are left out.
  */
-after: Ts, since: VersionVector, more: boolean, } | { "type": "app_turn", state: TurnState, } | { "type": "app_conversations", users: Array<Uid>, next?: string, } | { "type": "roles", administrators: Array<Uid>, owners: Array<Uid>, } | { "type": "bots", names: Array<string>, } | { "type": "linked_message", message: Message, } | { "type": "offline_copy" } & CopyPage | { "type": "offline_copy_changed", } | { "type": "history_changed", } | { "type": "restored" } & Restore | { "type": "located", room: string, id: MessageId, 
+after: Ts, since: VersionVector, more: boolean, } | { "type": "app_turn", state: TurnState, } | { "type": "app_conversations", users: Array<Uid>, next?: string, } | { "type": "roles", administrators: Array<Uid>, owners: Array<Uid>, } | { "type": "bots", names: Array<string>, } | { "type": "linked_message", message: Message, } | { "type": "offline_copy" } & CopyPage | { "type": "offline_copy_changed", } | { "type": "history_changed", } | { "type": "restored" } & Restore | { "type": "serves_backup" } & BackupCoverage | { "type": "located", room: string, id: MessageId, 
 /**
  * The link to the message; absent if no bridge has told the nodes the page's address.
  */
@@ -2172,9 +2185,10 @@ export const FRAME_CHECKS = {
   roles: check.objectOf({ administrators: check.arrayOf(check.text), owners: check.arrayOf(check.text), re: check.optional(isRe) }),
   bots: check.objectOf({ names: check.arrayOf(check.text), re: check.optional(isRe) }),
   linked_message: check.objectOf({ message: isMessage, re: check.optional(isRe) }),
-  offline_copy: check.objectOf({ persist: check.boolean, rooms: check.arrayOf(isCopiedRoom), since: isVersionVector, next: check.optional(check.text), restore: check.optional(isRestore), re: check.optional(isRe) }),
+  offline_copy: check.objectOf({ persist: check.boolean, rooms: check.arrayOf(isCopiedRoom), since: isVersionVector, next: check.optional(check.text), restore: check.optional(isRestore), erased: check.optional(check.arrayOf(check.text)), re: check.optional(isRe) }),
   offline_copy_changed: check.objectOf({ re: check.optional(isRe) }),
   history_changed: check.objectOf({ re: check.optional(isRe) }),
   restored: check.objectOf({ backup_at: check.number, restored_at: check.number, had_survivor: check.boolean, from: check.number, kept: isVersionVector, re: check.optional(isRe) }),
+  serves_backup: check.objectOf({ from: check.number, until: check.number, kept: isVersionVector, re: check.optional(isRe) }),
   located: check.objectOf({ room: check.text, id: check.text, url: check.optional(check.text), re: check.optional(isRe) }),
 };

@@ -18,7 +18,8 @@ test("`parseFrame` rejects missing fields and wrong types, and accepts unknown f
       if (name === "figures" || name === "hint") continue;
       for (const wrong of [null, {}, [[]], [{}], 1e999]) {
         const isMap =
-          ["since", "read", "reactions", "roots", "levels", "kept"].includes(name) || frame.type === "receipts";
+          ["since", "read", "reactions", "roots", "levels", "kept"].includes(name) ||
+          frame.type === "receipts";
         const vector = isMap && JSON.stringify(wrong) === "{}";
         if (!vector) expect(parseFrame({ ...frame, [name]: wrong }), `${name} of ${line}`).toBeNull();
       }

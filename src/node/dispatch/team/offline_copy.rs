@@ -6,17 +6,20 @@
 use std::collections::BTreeMap;
 
 use chat_protocol::requests::offline_copy::{
-    CopiedRoom, CopyPage, CopyScope, NEWEST_MAX, PINS_MAX, ROOMS_MAX, SAVED_MAX, SavedMark,
+    CopiedRoom, CopyPage, CopyScope, EXPIRY_DAYS, NEWEST_MAX, PINS_MAX, ROOMS_MAX, SAVED_MAX,
+    SavedMark,
 };
-use chat_protocol::requests::restore::Restore;
+use chat_protocol::requests::restore::{BackupCoverage, Restore};
 use chat_protocol::requests::{ExtensionBody, SavedMessage};
 use chat_protocol::retired::EpochDay;
 use chat_protocol::server::Message;
-use chat_protocol::{ErrorCode, Refusal, RoomKey, RoomRef, Ts, VersionVector, request};
+use chat_protocol::{ErrorCode, Refusal, RoomKey, RoomRef, Ts, Uid, VersionVector, request};
 
 use super::saved;
 use crate::dispatch::{RequestContext, RequestError};
 use crate::shared::Shared;
+use crate::shared::urgent::DAY_US;
+use crate::store::provenance::RestoredFrom;
 use crate::store::{Reader, StoreError, imported_events, message_bytes};
 
 /// A page is full at this size, which takes 4 s at 64 kbit/s. Live messages wait behind it.
@@ -57,12 +60,12 @@ pub(in crate::dispatch) async fn page(
     }
     let (shared, uid) = (&context.shared, &context.user.uid);
     shared.watchers.add(uid);
-    let has_copy = asked.have.as_ref().is_some_and(|keys| !keys.is_empty());
-    if has_copy
-        && shared
-            .unrecorded_restore()
-            .is_some_and(|it| !it.had_survivor)
-    {
+    // Only an answer can tell a device that it must not store its copy any more.
+    let has_copy = asked.have.as_ref().is_some_and(|keys| !keys.is_empty())
+        && !shared.accounts.look(|it| it.team.forbids_offline_copies);
+    let is_alone = |it: RestoredFrom| !it.had_survivor;
+    if has_copy && (shared.serves_backup() || shared.unrecorded_restore().is_some_and(is_alone)) {
+        shared.tell_watchers([uid], ExtensionBody::ServesBackup(backup_coverage(shared)));
         // The answer would replace messages that the device cannot yet recognise as lost.
         let why = "this node was restored, and does not know yet which messages are lost";
         return Err(Refusal::new(ErrorCode::Unavailable, why).into());
@@ -105,6 +108,31 @@ pub(in crate::dispatch) async fn page(
         since,
         next: next.map(Cursor::encode),
         restore,
+        erased: erased_since_restore(shared),
+    })
+}
+
+fn backup_coverage(shared: &Shared) -> BackupCoverage {
+    let until = shared.now();
+    let backup_at = shared.unrecorded_restore().map_or(until, |it| it.backup_at);
+    let from = EpochDay::of(backup_at).minus(EXPIRY_DAYS);
+    BackupCoverage {
+        from: from.start(),
+        until,
+        kept: shared.retirement().logs_since(&shared.store.held(), from),
+    }
+}
+
+/// Returns `None` if there is nobody, or if the devices' lists of lost messages have expired.
+fn erased_since_restore(shared: &Shared) -> Option<Vec<Uid>> {
+    let oldest = Ts(shared.now().0 - i64::from(EXPIRY_DAYS) * DAY_US);
+    shared.accounts.look(|it| {
+        let restore = it.team.restores.iter().find(|it| it.restored_at > oldest)?;
+        let later = it
+            .erased
+            .iter()
+            .filter(|(_, fact)| fact.ts > restore.backup_at);
+        Some(Vec::from_iter(later.map(|(uid, _)| uid.clone()))).filter(|it| !it.is_empty())
     })
 }
 

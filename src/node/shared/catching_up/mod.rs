@@ -168,6 +168,12 @@ impl Shared {
         }
     }
 
+    /// Returns whether the node has only what a backup knew, be it restored here or on the node that has filled this one.
+    pub(crate) fn serves_backup(&self) -> bool {
+        let alarm = self.catch_up.alarm();
+        alarm.is_some_and(|it| it.kind == AlarmKind::ServesBackup)
+    }
+
     /// Returns the restore of this data folder, until the chat has a fact about it.
     pub(crate) fn unrecorded_restore(&self) -> Option<RestoredFrom> {
         let own = lock(&self.catch_up.record).restore?;

@@ -2,7 +2,6 @@
 
 use chat_protocol::Ts;
 use chat_protocol::requests::offline_copy::EXPIRY_DAYS;
-use chat_protocol::requests::restore::Restore;
 use chat_protocol::server::Message;
 use serde::{Deserialize, Serialize};
 
@@ -13,16 +12,16 @@ pub(crate) struct LostMessages {
     /// The times of the last restore of which the client has heard.
     pub backup_at: Ts,
     pub restored_at: Ts,
+    /// True while the node serves a backup, and another node may still bring the messages.
+    #[serde(default)]
+    pub is_provisional: bool,
     /// The oldest comes first.
     pub messages: Vec<Message>,
 }
 
 impl LostMessages {
-    /// Keeps those of the messages that this restore has lost.
-    pub fn collect<'a>(&mut self, restore: &Restore, held: impl Iterator<Item = &'a Message>) {
-        (self.backup_at, self.restored_at) = (restore.backup_at, restore.restored_at);
-        let lost = held.filter(|it| !it.deleted && restore.has_lost(it));
-        self.messages.extend(lost.cloned());
+    pub fn add<'a>(&mut self, lost: impl Iterator<Item = &'a Message>) {
+        self.messages.extend(lost.filter(|it| !it.deleted).cloned());
         self.messages
             .sort_by(|a, b| (a.ts, &a.id).cmp(&(b.ts, &b.id)));
         self.messages.dedup_by(|a, b| a.id == b.id);

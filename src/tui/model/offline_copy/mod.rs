@@ -98,6 +98,8 @@ impl OfflineCopy {
         self.rooms
             .retain(|name, _| answer.rooms.iter().any(|entry| entry.room == *name));
         self.dropped.clear();
+        self.lost
+            .remove(|it| answer.since.covers(&it.origin, it.seq));
         for entry in answer.rooms {
             self.lost
                 .remove(|lost| entry.messages.iter().any(|it| it.id == lost.id));
@@ -124,6 +126,8 @@ impl OfflineCopy {
                 room.trim();
             }
         }
+        // The node answers again before all messages have arrived. Only a restore declares the rest lost.
+        self.lost.is_provisional &= !self.lost.messages.is_empty();
         self.since = Some(answer.since);
         self.mark(Unsaved::Urgent);
     }

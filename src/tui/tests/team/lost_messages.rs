@@ -91,3 +91,75 @@ fn a_message_is_no_longer_lost_when_it_comes_back_and_none_stays_for_good() {
     alice.state.offline.copy.expire(later);
     assert_eq!(lost_texts(&alice), [""; 0]);
 }
+
+#[test]
+fn the_messages_of_an_erased_person_leave_the_list() {
+    let mut alice = after_restore();
+    alice.wait(2);
+    alice.answer("offline_copy", json!({"type": "offline_copy", "persist": true, "rooms": [], "since": {}, "erased": [frozen().uid]}));
+    assert_eq!(lost_texts(&alice), ["until Monday"]);
+}
+
+fn serves_backup() -> Value {
+    json!({"type": "serves_backup", "from": 0, "until": own().ts, "kept": restore()["kept"]})
+}
+
+/// Returns a client whose copy has a message from after the backup, and which has heard these notices.
+fn after_notices(notices: &[&Value]) -> TestClient {
+    let mut alice = with_calls(Vec::new()).holding(&["offline_copy"]);
+    send_copy(&mut alice, &[&[kept(), frozen()]], Value::Null);
+    for notice in notices {
+        alice.hear(Value::clone(notice));
+    }
+    alice
+}
+
+#[test]
+fn while_the_node_serves_a_backup_later_messages_are_listed_until_another_node_brings_them() {
+    let mut alice = after_notices(&[&serves_backup()]);
+    alice.sees("runs from a backup");
+    assert_eq!(lost_texts(&alice), ["deploys are frozen"]);
+    alice.wait(15);
+    send_copy(&mut alice, &[], Value::Null);
+    alice.sees("runs from a backup");
+    alice.hear(json!({"type": "offline_copy_changed"}));
+    alice.wait(2);
+    let since = json!({frozen().origin.as_str(): frozen().seq});
+    alice.answer(
+        "offline_copy",
+        json!({"type": "offline_copy", "persist": true, "rooms": [], "since": since}),
+    );
+    assert_eq!(lost_texts(&alice), [""; 0]);
+    alice.does_not_see("runs from a backup");
+}
+
+#[test]
+fn a_room_that_the_backup_lacks_is_listed_but_not_one_from_which_the_user_is_removed_later() {
+    let (backup, expelled) = (
+        serves_backup(),
+        json!({"type": "expelled", "room": "lobby"}),
+    );
+    assert_eq!(
+        lost_texts(&after_notices(&[&expelled, &backup])),
+        ["deploys are frozen"]
+    );
+    assert_eq!(
+        lost_texts(&after_notices(&[&backup, &expelled, &backup])),
+        [""; 0]
+    );
+}
+
+#[test]
+fn a_repeated_notice_brings_no_dismissed_message_back() {
+    let mut alice = after_notices(&[&serves_backup()]);
+    alice.submit("/lost dismiss");
+    alice.hear(serves_backup());
+    assert_eq!(lost_texts(&alice), [""; 0]);
+}
+
+#[test]
+fn lost_messages_follow_their_room_to_a_new_name() {
+    let renamed = json!({"type": "expelled", "room": "lobby", "now": "hall"});
+    let alice = after_notices(&[&serves_backup(), &renamed]);
+    assert_eq!(alice.state.offline.copy.lost.messages[0].room, "hall");
+}

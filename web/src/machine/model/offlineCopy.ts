@@ -96,6 +96,12 @@ export class OfflineCopy {
     return this.rooms.get(room)?.messages.find((message) => message.id === id);
   }
 
+  /** Call this before `drop`, if a restore may have lost the room. */
+  setAside(room: string): void {
+    const copied = this.rooms.get(room);
+    if (copied) this.dropped.push(copied);
+  }
+
   drop(room: string): void {
     if (this.rooms.delete(room)) this.unstored = "removal";
   }

@@ -42,6 +42,7 @@ test("a page that was closed finds them in its copy, even if their room is lost 
   client.receive({ type: "offline_copy_changed" });
   client.advance(2000);
   const [asked] = only("offline_copy", client.takeSent());
+  expect(asked?.have).toHaveLength(1);
   const page = { persist: true, rooms: [], since: {}, restore: restoreNow(client) };
   client.receive({ type: "offline_copy", re: asked?.re ?? 0, ...page });
   expect(lostTexts(client)).toEqual(["deploys are frozen"]);
@@ -78,4 +79,49 @@ test("a device that has no lost message is still told, once", () => {
   client.state.toasts = [];
   client.receive(notice);
   expect(client.toasts()).toEqual([]);
+});
+
+test("the messages of an erased person leave the list", () => {
+  const client = afterRestore();
+  const page = { persist: true, rooms: [], since: {}, erased: [FROZEN.uid] };
+  client.node.override("offline_copy", ({ type }) => ({ type, ...page }));
+  client.receive({ type: "offline_copy_changed" });
+  client.settle(2000);
+  expect(lostTexts(client)).toEqual(["until Monday"]);
+});
+
+const BACKUP = { type: "serves_backup", from: 0, until: MINE.ts, kept: { [ORIGIN]: KEPT.seq } } as const;
+const EXPELLED = { type: "expelled", room: "lobby" } as const;
+
+function afterNotices(...notices: (typeof BACKUP | typeof EXPELLED)[]): TestClient {
+  const client = TestClient.member([KEPT, FROZEN]);
+  client.settle();
+  // The bridge has moved the session to the restored node.
+  client.state.sessionCount++;
+  for (const notice of notices) client.receive(notice);
+  return client;
+}
+
+test("while a node serves a backup, later messages are listed until another node brings them", () => {
+  const client = afterNotices(BACKUP);
+  expect(client.state.offline.lost).toMatchObject({ isProvisional: true, messages: [{ id: FROZEN.id }] });
+  const page = { persist: true, rooms: [], since: { [ORIGIN]: FROZEN.seq } };
+  client.node.override("offline_copy", ({ type }) => ({ type, ...page }));
+  client.receive({ type: "offline_copy_changed" });
+  client.settle(2000);
+  expect(client.state.offline.lost).toMatchObject({ isProvisional: false, messages: [] });
+});
+
+test("a room that the backup lacks stays listed, but not one from which the user is removed later", () => {
+  const client = afterNotices(EXPELLED, BACKUP);
+  client.run(onNoSuchRoom, "lobby");
+  expect(lostTexts(client)).toEqual(["deploys are frozen"]);
+  expect(lostTexts(afterNotices(BACKUP, EXPELLED, BACKUP))).toEqual([]);
+});
+
+test("a repeated notice brings no dismissed message back", () => {
+  const client = afterNotices(BACKUP);
+  client.submitText("/lost dismiss", "unused");
+  client.receive(BACKUP);
+  expect(lostTexts(client)).toEqual([]);
 });

@@ -1,5 +1,6 @@
 /** Finds the messages that a restore has lost before the page reloads its rooms, and sends the user's own again. */
-import type { Restore } from "../../protocol/generated";
+import type { Vector } from "../../protocol/frames";
+import type { BackupCoverage, Restore } from "../../protocol/generated";
 import { attachmentsOf, splitLinks } from "../../text/fileLinks";
 import { momentText } from "../../text/time";
 import { addToOutbox } from "../messages/outbox";
@@ -14,11 +15,9 @@ import { fromWire } from "../model/wireMessages";
 /** The notice and the answer to `offline_copy` both tell of a restore, in either order. */
 export function onRestore(context: UpdateContext, restore: Restore): void {
   const { offline } = context.state;
-  const found = new Map(offline.lost.messages.map((message) => [message.id, { ...message }]));
-  for (const [room, messages] of heldMessages(context.state))
-    for (const { id, nonce, from, uid, ts, text, replyTo } of messages.filter((it) => isLost(it, restore)))
-      found.set(id, { room, id, nonce, from, uid, ts, text, replyTo });
-  if (found.size === 0 && !restore.had_survivor && offline.lost.restoredAt !== restore.restored_at) {
+  dropReturned(context.state, restore.kept);
+  const messages = withMissing(context.state, { ...restore, until: restore.restored_at });
+  if (messages.length === 0 && !restore.had_survivor && offline.lost.restoredAt !== restore.restored_at) {
     const backup = momentText(restore.backup_at / 1000, context.now);
     context.showToast(
       `The chat was restored from a backup of ${backup}. Later changes may be missing.`,
@@ -28,9 +27,35 @@ export function onRestore(context: UpdateContext, restore: Restore): void {
   offline.lost = {
     backupAt: restore.backup_at,
     restoredAt: restore.restored_at,
-    messages: [...found.values()].sort((a, b) => a.ts - b.ts),
+    isProvisional: false,
+    messages,
   };
   offline.copy.unstored = "removal";
+}
+
+/** The node repeats this notice. That must not bring back what the user has sent again or dismissed. */
+export function onBackup(state: State, coverage: BackupCoverage): void {
+  const { lost, copy } = state.offline;
+  if (lost.isProvisional && copy.dropped.length === 0) return;
+  const messages = withMissing(state, coverage);
+  state.offline.lost = { ...lost, restoredAt: coverage.until, isProvisional: true, messages };
+  copy.dropped = [];
+  copy.unstored = "removal";
+}
+
+export function dropReturned({ offline }: State, held: Vector): void {
+  dropLost(offline, ({ origin, seq = 0 }) => covers(held, origin, seq));
+}
+
+/** Returns the listed messages together with those that the page has and the node lacks. */
+function withMissing(state: State, coverage: BackupCoverage): LostMessage[] {
+  const found = new Map(state.offline.lost.messages.map((message) => [message.id, { ...message }]));
+  for (const [room, messages] of heldMessages(state))
+    for (const message of messages.filter((it) => isLost(it, coverage))) {
+      const { id, nonce, from, uid, ts, origin, seq = 0, text, replyTo } = message;
+      found.set(id, { room, id, nonce, from, uid, ts, origin, seq, text, replyTo });
+    }
+  return [...found.values()].sort((a, b) => a.ts - b.ts);
 }
 
 function heldMessages({ offline: { copy }, rooms, thread }: State): [string, Message[]][] {
@@ -43,8 +68,8 @@ function heldMessages({ offline: { copy }, rooms, thread }: State): [string, Mes
 }
 
 /** The rule of `src/protocol/requests/restore.rs`. */
-function isLost({ ts, origin, seq = 0, deleted }: Message, { from, restored_at, kept }: Restore): boolean {
-  return !deleted && ts >= from && ts < restored_at && !covers(kept, origin, seq);
+function isLost({ ts, origin, seq = 0, deleted }: Message, { from, until, kept }: BackupCoverage): boolean {
+  return !deleted && ts >= from && ts < until && !covers(kept, origin, seq);
 }
 
 /** The room has to be open, because the name of another one may stand for something else since the restore. */

@@ -6,7 +6,7 @@ import { COPY_LIMITS, dropLost } from "../model/offlineCopy";
 import { TRANSIENT_ERRORS } from "../model/outboxEntry";
 import { isConversation, type Room, type State } from "../model/state";
 import { UpdateContext } from "../model/updateContext";
-import { onRestore } from "./lostMessages";
+import { dropReturned, onBackup, onRestore } from "./lostMessages";
 import { discardCopy } from "./storing";
 
 /** A request waits so long, so that the first screen comes first, and a burst of changes causes one request. */
@@ -37,6 +37,9 @@ export function noteForCopy(context: UpdateContext, frame: ServerFrame): void {
       else syncSoon(context);
       if (!copy.applyLive(frame)) syncSoon(context);
       return dropLost(context.state.offline, ({ id }) => id === frame.id);
+    case "serves_backup":
+      onBackup(context.state, frame);
+      return syncSoon(context, RETRY_AFTER_MS);
     case "restored":
       return onRestore(context, frame);
     case "session":
@@ -68,7 +71,9 @@ export function tickSync(context: UpdateContext): void {
   copy.askedFor = rooms.join();
   copy.syncAt = now + SYNC_EVERY_MS;
   copy.overtaking = [];
-  const have = [...copy.rooms.values()].map(({ reset }) => reset.key);
+  // Without any key, a restored node would not know that the device has something to lose.
+  const dropped = copy.dropped.filter(({ room }) => !rooms.includes(room));
+  const have = [...copy.rooms.values(), ...dropped].map(({ reset }) => reset.key);
   requestPage(context, { type: "offline_copy", rooms, have, since: copy.since });
 }
 
@@ -98,6 +103,7 @@ function requestPage(context: UpdateContext, request: CopyRequest, earlier?: Pro
       return syncSoon(context, RETRY_AFTER_MS);
     }
     if (page.restore) onRestore(context, page.restore);
+    dropLost(context.state.offline, ({ uid }) => page.erased?.includes(uid) ?? false);
     const progress = earlier ?? { since: page.since, listed: new Set<string>(), unfinished: [] };
     applyPage(context, page, progress);
     if (page.next === undefined || page.next === request.after) finishSync(context, request, progress);
@@ -127,6 +133,10 @@ function finishSync(context: UpdateContext, request: CopyRequest, { since, liste
     else if (!request.rooms.includes(room)) syncSoon(context, SYNC_UNJOINED_EVERY_MS);
   copy.overtaking = null;
   copy.dropped = [];
+  dropReturned(context.state, since);
+  // The node answers again before all messages have arrived. Only a restore declares the rest lost.
+  offline.lost.isProvisional &&= offline.lost.messages.length > 0;
+  if (offline.lost.isProvisional) syncSoon(context, SYNC_UNJOINED_EVERY_MS);
   copy.since = since;
   copy.syncedIn = sessionCount;
   copy.storedAt = 0;

@@ -60,6 +60,9 @@ export function followLeave(context: UpdateContext, name: string): void {
 
 export function onExpelled(context: UpdateContext, { room: name, now }: Frame<"expelled">): void {
   if (now === undefined) {
+    // A restored node expels people from the rooms that it lacks before it says why.
+    const { copy, lost } = context.state.offline;
+    if (copy.syncedIn !== context.state.sessionCount && !lost.isProvisional) copy.setAside(name);
     // Only an external member can lose the lobby.
     const isClosed = !isPrivate(name) && name !== DEFAULT_ROOM && !isExternal(context.state);
     return loseRoom(
@@ -88,10 +91,8 @@ export function followRoom(context: UpdateContext, from: string, to: string): vo
 
 /** Handles the refusal of a `join`. The page asks for the lobby by itself, so an external member hears nothing of that. */
 export function onNoSuchRoom(context: UpdateContext, name: string): void {
-  const { copy } = context.state.offline;
-  const copied = copy.rooms.get(name);
-  if (copied) copy.dropped.push(copied);
   const { state } = context;
+  state.offline.copy.setAside(name);
   const wasShown = name === state.current;
   const room = findRoom(state, name);
   // The user may be typing, and the rest of the text must not go to another room.
@@ -124,8 +125,9 @@ export function loseRoom(context: UpdateContext, name: string, why: string, isQu
   state.announcement = "";
   state.lossCount++;
   state.linked = {};
+  // An attempt to open a room that a restore has lost must not delete the last copy of its messages.
+  if (state.offline.copy.rooms.has(name)) dropLost(state.offline, ({ room }) => room === name);
   state.offline.copy.drop(name);
-  dropLost(state.offline, ({ room }) => room === name);
   for (const key of draftKeys) saveDraft(context, key, "");
   // No other room opens by itself, because the text that the user is typing would go to that room.
   if (state.current === name) state.current = "";

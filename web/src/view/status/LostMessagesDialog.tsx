@@ -21,11 +21,15 @@ export function LostMessagesDialog(): JSX.Element {
   const close = useClose();
   createEffect(() => state.offline.lost.messages.length === 0 && close());
   return (
-    <AccountDialog title="Lost messages" class="w-[36rem]">
+    <AccountDialog
+      title={state.offline.lost.isProvisional ? "Missing messages" : "Lost messages"}
+      class="w-[36rem]"
+    >
       <p class="text-sm text-muted">
-        The backup of {formatMoment(state.offline.lost.backupAt)} does not have these messages, and this
-        device may have their last copy. Their authors can send them again, without files. Later edits and
-        deletions were undone too.
+        {state.offline.lost.isProvisional
+          ? "The server does not have these messages, but another machine may still bring them."
+          : `The backup of ${formatMoment(state.offline.lost.backupAt)} does not have these messages, and this device may have their last copy.`}{" "}
+        Their authors can send them again, without files and pins. Later edits and deletions were undone too.
       </p>
       <ul class="my-3 max-h-[50vh] overflow-y-auto" tabindex="0" aria-label="Lost messages">
         <For each={state.offline.lost.messages}>{(message) => <Entry message={message} />}</For>
@@ -56,7 +60,10 @@ function Entry(props: { message: LostMessage }): JSX.Element {
         <span class="remote min-w-0 flex-1 truncate">
           in {sanitizeLine(placeName(state, props.message.room))}, {formatMoment(props.message.ts)}
         </span>
-        <Show when={canResend(state, props.message)}>
+        <Show
+          when={canResend(state, props.message)}
+          fallback={props.message.uid === state.me?.uid && "Open or create its room to send it again"}
+        >
           <button
             class="text-button font-semibold text-accent"
             onClick={(event) => {

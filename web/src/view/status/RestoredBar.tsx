@@ -7,19 +7,24 @@ import { formatMoment } from "../parts/displayTime";
 export function RestoredBar(): JSX.Element {
   const { state, run } = useChat();
   const count = () => state.offline.lost.messages.length;
+  const text = () => {
+    const { isProvisional, backupAt } = state.offline.lost;
+    if (isProvisional) return "This server runs from a backup. Later messages and edits may be missing.";
+    const messages = count() === 1 ? "One later message was" : `${count()} later messages were`;
+    return `The chat was restored from a backup of ${formatMoment(backupAt)}. ${messages} lost.`;
+  };
   return (
-    <Show when={count() > 0}>
+    <Show when={count() > 0 || state.offline.lost.isProvisional}>
       <div role="status" class="banner bg-warn-soft text-warn">
-        <span class="flex-1">
-          The chat was restored from a backup of {formatMoment(state.offline.lost.backupAt)}.{" "}
-          {count() === 1 ? "One later message was" : `${count()} later messages were`} lost.
-        </span>
-        <button
-          class="font-semibold underline pointer-coarse:min-h-11"
-          onClick={() => run(setOverlay, { kind: "lost" })}
-        >
-          Show lost messages
-        </button>
+        <span class="flex-1">{text()}</span>
+        <Show when={count() > 0}>
+          <button
+            class="font-semibold underline pointer-coarse:min-h-11"
+            onClick={() => run(setOverlay, { kind: "lost" })}
+          >
+            {state.offline.lost.isProvisional ? "Show missing messages" : "Show lost messages"}
+          </button>
+        </Show>
       </div>
     </Show>
   );
