@@ -21,6 +21,9 @@ test("the chat is repaired by the manual, and its clients keep and show what the
     await Promise.all(office.open_clients.map((client) => office.converse(client)));
   };
   await converse();
+  await until("the terminal has its offline copy", () =>
+    run(["grep", "-rl", "Before in terminal", "/run/drill/tim"]),
+  );
 
   await volumes_are_missing(chat, office);
   await converse();
@@ -32,6 +35,9 @@ test("the chat is repaired by the manual, and its clients keep and show what the
   const own = await Promise.all(office.open_clients.map((client) => office.write(client)));
   for (const [at, { talk }] of office.open_clients.entries()) await talk.arrives(own[at]);
   const machine = await all_are_lost(chat);
+  await until("the terminal warns", () => office.terminal.shown().includes("lacks 1: /lost"));
+  await office.save_screens("unconfirmed");
+  await machine.type("chat machine forget all --yes");
   for (const [at, client] of office.open_clients.entries()) {
     const is_gone = async () => !(await client.shown()).includes(own[at]);
     await until(`the ${client.talk.room} shows the server's state`, is_gone, 180_000, 1000);
@@ -83,7 +89,6 @@ async function all_are_lost({ dns, machines }) {
   await machine.type("sed -i '/^join = /d' /etc/chat/config.toml");
   for (const name of [SHARED_NAME, machines[1].own_name]) await dns.set(name, [machine.address]);
   await machine.type("systemctl enable --now chat-node chat-web");
-  await machine.type("chat machine forget all --yes");
   await until("the new machine has a certificate", () => machine.certificate());
   note("the backup is restored");
   return machine;

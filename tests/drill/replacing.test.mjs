@@ -7,7 +7,7 @@ import { test } from "node:test";
 import { Machine } from "./support/machine.mjs";
 import { SHARED_NAME } from "./support/network.mjs";
 import { Office } from "./support/office.mjs";
-import { note, run } from "./support/processes.mjs";
+import { note, run, until } from "./support/processes.mjs";
 import { add, install, three_machines } from "./support/setup.mjs";
 
 const ROOM = "runbooks";
@@ -17,9 +17,12 @@ const RATE = "2mbit";
 const FILES = Array.from({ length: 4 }, () => randomBytes(1_000_000).toString("hex"));
 
 test("three machines are replaced one after another over a slow link, and nothing is lost", async (t) => {
-  const chat = await three_machines();
+  // The manual has the operator wait for the TTL. This one is over while the next machine fills.
+  const chat = await three_machines({ dns_ttl_s: 20 });
   const { dns, team } = chat;
   const machines = [...chat.machines];
+  const addresses = () => machines.map(({ address }) => address);
+  const update_records = () => dns.set(SHARED_NAME, addresses(), { in_any_order: true });
   await fill(team, machines[0]);
   await machines[0].type("chat status --wait");
   const before = await everything(team, machines[0]);
@@ -29,12 +32,10 @@ test("three machines are replaced one after another over a slow link, and nothin
     const lost = machines.shift();
     await lost.go_silent();
     const machine = new Machine(name, `10.0.0.${at + 4}`);
-    await dns.set(
-      SHARED_NAME,
-      machines.map(({ address }) => address),
-    );
+    await update_records();
     await install(machine, "current", dns);
     await machine.slow_down(RATE);
+    await until(`${lost.name} is missed`, async () => (await machines[0].try("chat status")).code !== 0);
     await machines[0].type(`chat machine forget ${lost.name} --yes`);
     await add(machine, machines[0]);
     assert.equal(
@@ -44,10 +45,7 @@ test("three machines are replaced one after another over a slow link, and nothin
     );
     machines.push(machine);
     chat.machines.push(machine);
-    await dns.set(
-      SHARED_NAME,
-      machines.map(({ address }) => address),
-    );
+    await update_records();
     for (const { talk } of office.clients) await talk.reconnect(team, machine);
     await Promise.all(office.open_clients.map((client) => office.converse(client)));
     note(`${name} has replaced ${lost.name}`);

@@ -9,38 +9,34 @@ import { Office } from "./support/office.mjs";
 import { until } from "./support/processes.mjs";
 import { three_machines } from "./support/setup.mjs";
 
-const skip = !process.env.CHAT_PREVIOUS && "CHAT_PREVIOUS names no program of version 0.4.0";
+assert.ok(process.env.CHAT_UPGRADE_FROM, "CHAT_UPGRADE_FROM names no program of an earlier version");
 
 /** The operator's pause between two machines. An unused page reloads itself in this time, to get the new version. */
 const PAUSE_MS = 15_000;
 
-test(
-  "a rolling upgrade makes nobody flap and tells the owner nothing, but a death afterwards does",
-  { skip },
-  async (t) => {
-    const chat = await three_machines({ version: "previous" });
-    const { team, machines } = chat;
-    const office = await Office.open(t, chat);
-    for (const machine of machines) {
-      const before = await office.connections();
-      await upgrade_in_turn([machine]);
-      await sleep(PAUSE_MS);
-      for (const [at, { id }] of (await office.connections()).entries())
-        if (before[at].machine !== machine.name)
-          assert.equal(id, before[at].id, "a client elsewhere keeps its connection");
-      // pat's own connections end with the last machine.
-      for (const { talk } of office.clients) await talk.reconnect(team);
-      for (const client of office.open_clients) await office.converse(client);
-    }
-    // A planned stop has two minutes' grace, and an alarm lasts a minute before it is told.
-    await office.stays_connected_during(() => assert_nothing_is_told(team, machines, 4));
-    await office.assert_each_message_once();
+test("a rolling upgrade makes nobody flap and tells the owner nothing, but a death afterwards does", async (t) => {
+  const chat = await three_machines({ version: "previous" });
+  const { team, machines } = chat;
+  const office = await Office.open(t, chat);
+  for (const machine of machines) {
+    const before = await office.connections();
+    await upgrade_in_turn([machine]);
+    await sleep(PAUSE_MS);
+    for (const [at, { id }] of (await office.connections()).entries())
+      if (before[at].machine !== machine.name)
+        assert.equal(id, before[at].id, "a client elsewhere keeps its connection");
+    // pat's own connections end with the last machine.
+    for (const { talk } of office.clients) await talk.reconnect(team);
+    for (const client of office.open_clients) await office.converse(client);
+  }
+  // A planned stop has two minutes' grace, and an alarm lasts a minute before it is told.
+  await office.stays_connected_during(() => assert_nothing_is_told(team, machines, 4));
+  await office.assert_each_message_once();
 
-    await machines[1].go_silent();
-    await until(
-      "the owner is told",
-      () => team.pushes.some(({ body }) => body.includes(machines[1].name)),
-      180_000,
-    );
-  },
-);
+  await machines[1].go_silent();
+  await until(
+    "the owner is told",
+    () => team.pushes.some(({ body }) => body.includes(machines[1].name)),
+    180_000,
+  );
+});

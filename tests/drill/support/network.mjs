@@ -39,19 +39,21 @@ export async function plug_in(namespace, port, address) {
 }
 
 /** Starts dnsmasq. `set` replaces the records of a name, which the server then gives in this order. */
-export function name_server() {
+export function name_server(ttl_s = 300) {
   const [file, records] = [`${folder("dns")}/records`, new Map()];
   writeFileSync(file, "");
   const server = start("dnsmasq", [
     ..."dnsmasq --keep-in-foreground --conf-file=/dev/null --pid-file= --user=root --log-facility=-".split(
       " ",
     ),
-    ..."--no-resolv --no-hosts --local=/#/ --no-round-robin --local-ttl=300 --bind-interfaces".split(" "),
+    ..."--no-resolv --no-hosts --local=/#/ --no-round-robin --bind-interfaces".split(" "),
+    `--local-ttl=${ttl_s}`,
     `--listen-address=${OFFICE}`,
     `--addn-hosts=${file}`,
   ]);
   const resolve = async (name) => (await lookup(name, { all: true })).map(({ address }) => address);
-  const set = async (name, addresses) => {
+  const set = async (name, addresses, { in_any_order = false } = {}) => {
+    const arranged = (all) => (in_any_order ? all.toSorted() : all);
     records.set(name, addresses);
     const lines = [...records].flatMap(([name, all]) => all.map((address) => `${address} ${name}\n`));
     writeFileSync(file, lines.join(""));
@@ -59,7 +61,7 @@ export function name_server() {
     server.signal("SIGHUP");
     await until(
       `${name} has its records`,
-      async () => (assert.deepEqual(await resolve(name), addresses), true),
+      async () => (assert.deepEqual(arranged(await resolve(name)), arranged(addresses)), true),
       10_000,
     );
   };

@@ -11,9 +11,9 @@ import { found_team } from "./team.mjs";
 export const USUAL_MINUTE_MS = 60_000;
 
 /** Starts the network, and three machines on which the package of this version is installed. */
-async function installed_machines({ version = "current", certificate_s = 90 * 86_400 } = {}) {
+async function installed_machines({ version = "current", dns_ttl_s, certificate_s = 90 * 86_400 } = {}) {
   await start_network();
-  const dns = name_server();
+  const dns = name_server(dns_ttl_s);
   await start_authority(dns, certificate_s);
   const machines = ["alder", "birch", "cedar"].map((name, at) => new Machine(name, `10.0.0.${at + 1}`));
   for (const machine of machines) await install(machine, version, dns);
@@ -49,8 +49,8 @@ async function start_first(machine, { node, web }) {
  * Sets up a chat on three machines. `minute_ms` shortens the waits of alarms, and the pause between two pushes.
  * `prepare` gets each machine before its services start.
  */
-export async function three_machines({ minute_ms = USUAL_MINUTE_MS, certificate_s, version, prepare } = {}) {
-  const { dns, machines } = await installed_machines({ certificate_s, version });
+export async function three_machines({ minute_ms = USUAL_MINUTE_MS, prepare, ...installation } = {}) {
+  const { dns, machines } = await installed_machines(installation);
   for (const machine of machines) await prepare?.(machine);
   const [first, ...others] = machines;
   const node =

@@ -88,5 +88,3 @@ earlier_program() {
   (cd "$folder" && CARGO_INCREMENTAL=0 CARGO_PROFILE_DEV_DEBUG=false cargo build --locked --quiet --bin chat --target-dir target)
   export "$1=$folder/target/debug/chat"
 }
-
-previous_program() { earlier_program CHAT_PREVIOUS 0.4.0 2d137d5; }
