@@ -30,8 +30,6 @@ fn no_test_is_ignored_or_skipped_anywhere_else() {
     let known = [
         // The test beside this one runs it in a pseudo-terminal.
         "src/tui/tty/terminal.rs:#[ignore",
-        // `./test drill` builds the program that this test needs.
-        "tests/drill/upgrade.test.mjs:{ skip",
         // These tests need root, as `./test e2e` does.
         "tests/e2e/plain-http.test.mjs:test.skip",
     ];

@@ -11,6 +11,7 @@
 mod answer_queue;
 mod code_exchange;
 mod limits;
+mod lost_room;
 mod response;
 mod rights;
 
@@ -22,7 +23,6 @@ pub(crate) use self::code_exchange::CodeExchange;
 pub use answer_queue::{AnswerQueue, IN_FLIGHT_MAX};
 pub(crate) use answer_queue::{PendingReply, Reply};
 use chat_common::lock::lock;
-use chat_protocol::accounts::AccountAnswer;
 use chat_protocol::health::Fitness;
 use chat_protocol::limits::SESSION_ROOMS_MAX;
 use chat_protocol::presence::LeaveReason;
@@ -30,6 +30,7 @@ use chat_protocol::server::CloseReason;
 use chat_protocol::soft::DeviceRecord;
 use chat_protocol::{ErrorCode, Refusal, RoomName, ServerFrame, Ts, Uid};
 pub use limits::{FLOOD_REFUSALS, FLOOD_WINDOW, Kind, SessionLimits, Verdict};
+pub use lost_room::LostRoom;
 pub use response::{
     Answer, AnswerFuture, Effect, Handling, Identity, SignIn, StatsEvery, VerifiedUser,
     signed_out_answer, signed_out_message, too_many_connections,
@@ -573,36 +574,5 @@ impl User {
             .iter()
             .filter_map(|key| select(key, key.room()?))
             .collect()
-    }
-}
-
-/// A room that a session must leave.
-#[derive(Debug)]
-pub struct LostRoom {
-    /// The channel from which the session has read the room.
-    pub channel: ChannelKey,
-    /// The frame that tells the client about the loss of the room.
-    pub frame: ServerFrame,
-}
-
-impl LostRoom {
-    /// Returns whether the user may still read the room, but under a new name.
-    pub fn has_new_name(&self) -> bool {
-        matches!(
-            &self.frame,
-            ServerFrame::Account(AccountAnswer::Expelled { now: Some(_), .. })
-        )
-    }
-
-    /// Creates the notice for the client. `now` is the channel from which the user may read the room from now on;
-    /// `None` if the user has lost access.
-    fn new(channel: &ChannelKey, now: Option<ChannelKey>) -> LostRoom {
-        LostRoom {
-            channel: channel.clone(),
-            frame: ServerFrame::Account(AccountAnswer::Expelled {
-                room: channel.room_label().unwrap_or_default(),
-                now: now.and_then(|now| now.room_label()),
-            }),
-        }
     }
 }
