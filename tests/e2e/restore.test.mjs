@@ -35,3 +35,21 @@ test("after a restore the room has the server's state, and one's own lost messag
   await shows(page, ["promote db1", "until Monday"]);
   await expect.poll(stored).not.toContain("deploys are frozen");
 });
+
+test("a private room that the backup lacks is among the lost messages, although the bridge kept the session", async ({ browser, on_end }) => {
+  const team = await empty_team(browser, on_end, { is_restartable: true });
+  const chat = (...words) => run_chat([...words, `${team.folder}/backup`, "--data", `${team.folder}/n1`], team.env());
+  const ann = await team.member("ann");
+  const page = await team.sign_in("ann");
+  chat("backup", "--without-secret");
+  await ann.ask({ type: "create", room: "&incident" });
+  await ann.ask({ type: "send", room: "&incident", text: "the spare key is in the safe" });
+  await page.reload();
+  await expect.poll(async () => JSON.stringify(await page.context().storageState({ indexedDB: true }))).toContain("spare key");
+
+  await team.stop_node();
+  chat("restore", "--replace");
+  await team.start_node();
+  await page.getByRole("button", { name: "Show lost messages" }).click({ timeout: 40_000 });
+  await expect(page.getByRole("list", { name: "Lost messages" })).toContainText("spare key");
+});

@@ -16,12 +16,16 @@ export async function stage(browser, { node_args = [], rate = 0, is_restartable 
    * `meanwhile` runs when the node is up, but no browser can reach it yet. The second argument starts another server at the
    * same addresses: with another data folder, secret, team name or peer.
    */
-  const start_servers = async (meanwhile, { data = "n1", secret = space.secret, team = "", join = "" } = {}) => {
+  const start_node = async ({ data = "n1", secret = space.secret, team = "", join = "" } = {}) => {
     const args = ["--name", "n1", "--listen", listen, "--peer", "127.0.0.1:0", "--rate", `${rate}`, ...node_args];
     args.push("--data", `${space.folder}/${data}`, "--secret-file", secret, ...(team ? ["--team", team] : []));
     if (join) args.push("--join", join);
     node = await start("chat-node", args, space);
     listen = node.ready.nodes[0].listen;
+  };
+  const start_servers = async (meanwhile, options = {}) => {
+    const { secret = space.secret } = options;
+    await start_node(options);
     await meanwhile?.();
     web = await start("chat-web", ["--listen", web_address, "--node", listen, "--secret-file", secret], space);
   };
@@ -30,6 +34,8 @@ export async function stage(browser, { node_args = [], rate = 0, is_restartable 
   return {
     start_servers,
     stop_servers,
+    start_node,
+    stop_node: () => node.kill(),
     browser,
     url: `http://${web.ready.web}/`,
     listen,
