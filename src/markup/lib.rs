@@ -8,6 +8,7 @@ mod blocks;
 mod calls;
 pub mod compose;
 mod extract;
+pub mod full_names;
 mod inline;
 mod links;
 mod mention_match;

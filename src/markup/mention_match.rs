@@ -51,7 +51,7 @@ pub(super) fn is_signed_mention_at(text: &str, at: usize, name: &str) -> bool {
 }
 
 /// If the text begins with `name`, ignoring case, returns the length in bytes of the matching part of the text.
-fn name_end(text: &str, name: &str) -> Option<usize> {
+pub(super) fn name_end(text: &str, name: &str) -> Option<usize> {
     let mut rest = text.chars();
     for wanted in name.chars() {
         let c = rest.next()?;
