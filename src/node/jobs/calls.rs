@@ -16,6 +16,7 @@ use chat_protocol::{OriginExt, RoomKey, RoomName, RoomNameExt, Ts, Uid};
 use tokio::sync::mpsc;
 
 use crate::dispatch::reply_effect;
+use crate::notify::RecentMentions;
 use crate::shared::Shared;
 use crate::store::{Committed, Outcome, Reader, StoreError, UpdateKind};
 
@@ -58,8 +59,10 @@ pub(crate) fn start(shared: Arc<Shared>) -> (CallQueue, impl Future<Output = ()>
         candidates,
         has_overflowed: Arc::clone(&has_overflowed),
     };
+    let mut recent = RecentMentions::since(shared.now());
     let task = async move {
         while let Some(Some(next)) = shared.stop.run_until_cancelled(waiting.recv()).await {
+            call_added_people(&shared, &next, &mut recent);
             deliver(&shared, next).await;
             if waiting.is_empty() && has_overflowed.swap(false, Ordering::Relaxed) {
                 let notice = ExtensionBody::UnreadChanged { room: None };
@@ -105,6 +108,35 @@ async fn deliver(shared: &Arc<Shared>, candidate: Candidate) {
     if let RoomKey::Room(name) = room {
         call_in_room(shared, name, message, is_new).await;
     }
+}
+
+/// Alerts the clients of the people whom an edit adds, whether they are in the room or not.
+fn call_added_people(shared: &Shared, candidate: &Candidate, recent: &mut RecentMentions) {
+    let Candidate {
+        room,
+        message,
+        is_new,
+    } = candidate;
+    // Each message of a conversation has notified all its people.
+    if !matches!(room, RoomKey::Room(name) if !name.is_of_conversation()) {
+        return;
+    }
+    if *is_new {
+        let named = shared.people_named_in(message.text.as_deref().unwrap_or_default(), message.ts);
+        return recent.record(&message.id, message.ts, named, shared.now());
+    }
+    for uid in shared.people_added_by_edit(message, recent) {
+        if shared.can_be_called(&uid, room) && !ignores(shared, &uid, &message.uid) {
+            let mut message = Box::new(message.clone());
+            shared.view(room, &uid).apply_to(&mut message);
+            shared.tell_watchers([&uid], ExtensionBody::Mentioned { message });
+        }
+    }
+}
+
+fn ignores(shared: &Shared, uid: &Uid, author: &Uid) -> bool {
+    let ignored = shared.accounts.look(|it| it.settings(uid).ignore);
+    ignored.iter().flatten().any(|it| it.uid == *author)
 }
 
 fn tell_of_uncalled(shared: &Shared, room: &RoomKey, message: &Message) {
@@ -211,21 +243,12 @@ fn absent_and_called(shared: &Shared, room: &RoomName, message: &Message) -> BTr
             .rooms_of(uid)
             .any(|open| open == room)
     };
-    let ignores_author = |uid: &Uid| {
-        let ignored = shared
-            .accounts
-            .look(|accounts| accounts.settings(uid).ignore);
-        ignored
-            .iter()
-            .flatten()
-            .any(|ignored| ignored.uid == message.uid)
-    };
     called.retain(|uid| {
         shared.watchers.contains(uid)
             && *uid != message.uid
             && !is_in_room(uid)
             && shared.may_see(&key, uid)
-            && !ignores_author(uid)
+            && !ignores(shared, uid, &message.uid)
     });
     called
 }

@@ -45,6 +45,8 @@ pub struct Note {
     pub id: MessageId,
     pub origin: Origin,
     pub seq: Seq,
+    /// If `origin` and `seq` are those of an edit that mentions the user: the position of its message.
+    pub edited_message: Option<(Origin, Seq)>,
     pub ts: Ts,
     /// Whether it counts even if the user is no member of the room.
     pub reaches_outsider: bool,

@@ -2,13 +2,17 @@
 
 use std::collections::BTreeSet;
 
+use chat_markup::full_names::{FullName, FullNameMention, full_name_mentions};
 use chat_markup::{fold_name, group_words, signed_mentions};
+use chat_protocol::OriginExt;
 use chat_protocol::requests::on_demand::WHOLE_LIST_MAX;
 use chat_protocol::requests::{Group, UncalledWord};
+use chat_protocol::server::Message;
 use chat_protocol::{RoomKey, Ts, Uid, UserName, answer};
 
 use super::Shared;
 use crate::clock::is_future;
+use crate::notify::RecentMentions;
 
 /// Maximum words that the author of one message is told of.
 const UNCALLED_MAX: usize = 10;
@@ -28,6 +32,22 @@ impl Shared {
             .iter()
             .flat_map(|word| self.people_named(word, ts))
             .collect()
+    }
+
+    /// Returns the people whom an edit has to notify. Apps edit their messages all the time, so theirs notify nobody.
+    pub(crate) fn people_added_by_edit(
+        &self,
+        message: &Message,
+        recent: &mut RecentMentions,
+    ) -> BTreeSet<Uid> {
+        let is_by_person =
+            !message.origin.is_of_import() && !self.accounts.look(|it| it.is_app(&message.uid));
+        let (Some(text), Some(edited), true) = (&message.text, message.edited, is_by_person) else {
+            return BTreeSet::new();
+        };
+        let mut named = self.people_named_in(text, message.ts);
+        named.remove(&message.uid);
+        recent.added_by_edit(&message.id, (message.ts, edited), named, self.now())
     }
 
     /// A group wins against somebody who has taken its name, who could otherwise acknowledge its urgent messages.
@@ -82,7 +102,15 @@ impl Shared {
                     .iter()
                     .any(|uid| self.can_be_called(uid, room) || is_bot_here(uid))
         };
+        let mut full_names =
+            full_name_mentions(text, |start| self.full_names_from(start, room, author));
+        full_names.retain(|it| it.owners.len() > 1 || !it.begins_with_owner());
         let mut mentions = signed_mentions(text);
+        mentions.retain(|readings| {
+            !full_names
+                .iter()
+                .any(|it| readings.iter().any(|word| word == it.first_word()))
+        });
         mentions.sort();
         mentions.dedup();
         let uncalled = mentions
@@ -95,7 +123,25 @@ impl Shared {
             let word = known.or(readings.last())?;
             Some(self.explain_uncalled(word.trim_end_matches(['.', '-', '_']), room, ts, author))
         });
-        explained.take(UNCALLED_MAX).collect()
+        let misread = full_names.iter().map(|it| {
+            let named = self.people_named(it.first_word(), ts);
+            explain_full_name(it, named.iter().any(|uid| self.can_be_called(uid, room)))
+        });
+        misread.chain(explained).take(UNCALLED_MAX).collect()
+    }
+
+    /// Returns the people whom the author can mention here, and who have a name that begins with `start`.
+    fn full_names_from(&self, start: &str, room: &RoomKey, author: &Uid) -> Vec<FullName> {
+        let mut found = self.accounts.look(|accounts| {
+            let users = accounts.users_with_prefix(start).take(COMPARED_MAX);
+            Vec::from_iter(users.map(|uid| (uid.clone(), accounts.full_name(uid))))
+        });
+        found.retain(|(uid, _)| self.can_be_called(uid, room) && self.may_know(author, uid));
+        let named = found.into_iter().map(|(uid, full_name)| FullName {
+            user: self.named_user(&uid).name,
+            full_name,
+        });
+        named.collect()
     }
 
     fn explain_uncalled(&self, word: &str, room: &RoomKey, ts: Ts, author: &Uid) -> UncalledWord {
@@ -203,5 +249,21 @@ impl Shared {
             warning: None,
             groups: groups.collect(),
         }
+    }
+}
+
+fn explain_full_name(mention: &FullNameMention<'_>, calls_first_word: bool) -> UncalledWord {
+    let notified = match calls_first_word {
+        true => format!("@{}", fold_name(mention.first_word())),
+        false => "nobody".to_owned(),
+    };
+    let (name, owners) = (mention.name, &mention.owners);
+    UncalledWord {
+        word: name.to_owned(),
+        likely: owners.first().filter(|_| owners.len() == 1).cloned(),
+        text: format!(
+            "@{name} notified {notified}, because a mention ends at the space. Did you mean @{}?",
+            owners.join(" or @")
+        ),
     }
 }

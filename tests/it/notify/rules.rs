@@ -43,7 +43,7 @@ async fn a_name_a_keyword_a_reply_a_call_of_the_room_and_a_direct_message_are_pu
 }
 
 #[tokio::test]
-async fn code_an_edit_an_import_an_ignored_person_here_and_a_guests_room_push_nothing() {
+async fn code_an_import_an_ignored_person_here_and_a_guests_room_push_nothing() {
     let mut scene = Scene::new(AT_ONCE).await;
     let (mut eve, mut gus) = (
         member(&scene.node, "eve").await,
@@ -52,12 +52,6 @@ async fn code_an_edit_an_import_an_ignored_person_here_and_a_guests_room_push_no
     notify(&mut scene.ann, json!({"ignore": ["eve"]})).await;
     let bob = &mut scene.bob;
     bob.say("ops", "run `ann --help`").await;
-    let plain = bob.say("ops", "look").await;
-    accepted(
-        bob,
-        json!({"type": "edit", "room": "ops", "id": plain["id"], "text": "look, @ann"}),
-    )
-    .await;
     bob.say("ops", "@here lunch").await;
     eve.say("ops", "@ann hello").await;
     eve.say("@ann", "hello").await;
@@ -260,4 +254,58 @@ async fn a_restart_sends_what_was_waiting_but_nothing_from_before_the_target() {
     for _ in 0..2 {
         assert_eq!(scene.service.take().await.text, "ann, for both");
     }
+}
+
+#[tokio::test]
+async fn an_edit_notifies_the_person_whom_it_adds_once() {
+    let mut scene = Scene::new(AT_ONCE).await;
+    let sent = scene.bob.say("ops", "@amn the queue is stuck").await;
+    let edit = |text| json!({"type": "edit", "room": "ops", "id": sent["id"], "text": text});
+    accepted(&mut scene.bob, edit("@ann the queue is stuck")).await;
+    scene.service.take().await;
+    for text in ["the queue is stuck", "@ann the queue is full"] {
+        accepted(&mut scene.bob, edit(text)).await;
+    }
+    scene.assert_nothing_is_pushed().await;
+}
+
+#[tokio::test]
+async fn an_apps_edit_notifies_nobody() {
+    let mut scene = Scene::new(AT_ONCE).await;
+    let app = accepted(
+        &mut scene.bob,
+        json!({"type": "app", "name": "ci", "rooms": ["ops"]}),
+    )
+    .await;
+    let mut app = sign_in(&scene.node, json!({"token": app["token"]})).await;
+    let sent = app.say("ops", "the build runs").await;
+    accepted(
+        &mut app,
+        json!({"type": "edit", "room": "ops", "id": sent["id"], "text": "@ann it has failed"}),
+    )
+    .await;
+    scene.assert_nothing_is_pushed().await;
+}
+
+#[tokio::test]
+async fn the_author_is_warned_that_a_full_name_has_notified_somebody_else() {
+    let mut scene = Scene::new(AT_ONCE).await;
+    let mut other = member(&scene.node, "ann.berg").await;
+    accepted(
+        &mut other,
+        json!({"type": "profile", "full_name": "Ann Berg"}),
+    )
+    .await;
+    let sent = scene.bob.say("ops", "@Ann Berg look").await;
+    let told = accepted(
+        &mut scene.bob,
+        json!({"type": "uncalled", "id": sent["id"]}),
+    )
+    .await;
+    let text =
+        "@Ann Berg notified @ann, because a mention ends at the space. Did you mean @ann.berg?";
+    assert_eq!(
+        told["words"],
+        json!([{"word": "Ann Berg", "likely": "ann.berg", "text": text}])
+    );
 }

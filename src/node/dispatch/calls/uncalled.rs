@@ -16,7 +16,11 @@ pub(in crate::dispatch) async fn words(
     // The reasons tell who is in the chat, which an app that only sends may not learn.
     if shared.accounts.look(|it| it.is_app(uid)) {
         for it in &mut words {
-            (it.likely, it.text) = (None, format!("@{} notified nobody", it.word));
+            let problem = match it.word.contains(' ') {
+                true => "is a full name, but a mention ends at the space: use the user name",
+                false => "notified nobody",
+            };
+            (it.likely, it.text) = (None, format!("@{} {problem}", it.word));
         }
     }
     let room = context.room_label(&room);

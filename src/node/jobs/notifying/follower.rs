@@ -1,4 +1,4 @@
-//! Gives the job each new message once, and those of each log in their order. They come from the publishing task, which
+//! Gives the job each new message and edit once, and those of each log in their order. They come from the publishing task, which
 //! has them before an edit can erase their first text. After a start or a full queue, they come from the store.
 
 use std::collections::VecDeque;
@@ -11,7 +11,7 @@ use tokio::sync::mpsc;
 use super::noting::{Noting, Source};
 use crate::notify::{MAIL_FRESH_US, Schedule};
 use crate::shared::Shared;
-use crate::store::{Committed, Outcome, Reader, StoreError};
+use crate::store::{Committed, Outcome, Reader, StoreError, UpdateKind};
 
 /// Maximum messages that wait.
 const QUEUE_MAX: usize = 8192;
@@ -57,8 +57,14 @@ pub(super) fn new() -> (MessageQueue, Follower) {
 impl MessageQueue {
     pub(in crate::jobs) fn offer(&self, batch: &[Committed]) {
         for Committed { event, outcome, .. } in batch {
-            if matches!(outcome, Outcome::Message(_))
-                && !event.origin.is_of_import()
+            if matches!(
+                outcome,
+                Outcome::Message(_)
+                    | Outcome::Updated {
+                        kind: UpdateKind::Edit,
+                        ..
+                    }
+            ) && !event.origin.is_of_import()
                 && self.messages.try_send(Arc::clone(event)).is_err()
             {
                 self.has_gap.store(true, Ordering::SeqCst);

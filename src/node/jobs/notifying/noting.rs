@@ -6,13 +6,16 @@ use std::sync::atomic::Ordering::Relaxed;
 
 use chat_markup::Calls;
 use chat_protocol::notify::{NotifyLevel, TargetKind};
+use chat_protocol::server::Message;
 use chat_protocol::{
     Body, BodyErasure, Event, MessageId, RoomKey, RoomNameExt, Tombstone, Ts, Uid,
 };
 
 use crate::clock::{is_future, unless_future};
 use crate::dispatch::{ReplyEffect, reply_effect};
-use crate::notify::{Audience, MAIL_FRESH_US, Note, QueueKey, Reason, Recipient, Schedule};
+use crate::notify::{
+    Audience, MAIL_FRESH_US, Note, QueueKey, Reason, RecentMentions, Recipient, Schedule,
+};
 use crate::shared::Shared;
 
 pub(super) struct Noting {
@@ -22,6 +25,7 @@ pub(super) struct Noting {
     revision: Option<u64>,
     /// For each room, the time of the last message whose `@room` has gone to targets.
     everybody_called: HashMap<RoomKey, Ts>,
+    recent: RecentMentions,
 }
 
 #[derive(Clone, Copy, PartialEq, Eq)]
@@ -38,6 +42,8 @@ impl Noting {
             audience: Arc::default(),
             revision: None,
             everybody_called: HashMap::new(),
+            // After a start, the job reads the recent messages from the store.
+            recent: RecentMentions::since(Ts(0)),
         }
     }
 
@@ -52,29 +58,77 @@ impl Noting {
     }
 
     pub async fn note(&mut self, event: &Event, source: Source, schedule: &mut Schedule) {
-        let (Body::Message { text, reply_to }, audience) = (&event.body, self.audience()) else {
+        let (audience, now) = (self.audience(), self.shared.now());
+        if audience.is_empty() || event.body.is_tombstone() || now.0 - event.ts.0 > MAIL_FRESH_US {
             return;
+        }
+        let (called, edited) = match &event.body {
+            Body::Message { text, reply_to } => (
+                self.called_by_message(event, text.as_str(), reply_to.as_ref())
+                    .await,
+                None,
+            ),
+            Body::Edit { id, text } if text.as_str().contains('@') => {
+                let Some(message) = self.present_message(id.clone()).await else {
+                    return;
+                };
+                let added = self
+                    .shared
+                    .people_added_by_edit(&message, &mut self.recent)
+                    .into_iter();
+                (
+                    added.map(|uid| (uid, Reason::SignedName)).collect(),
+                    Some(message),
+                )
+            }
+            _ => return,
         };
-        if audience.is_empty() || event.body.is_tombstone() {
-            return;
+        let mut dropped = 0;
+        for (uid, reason) in called {
+            let Some(recipient) = audience.get(&uid) else {
+                continue;
+            };
+            for (key, note) in self.notes(event, edited.as_ref(), source, (&uid, recipient), reason)
+            {
+                dropped += schedule.add(key, note, now);
+            }
         }
-        let now = self.shared.now();
-        if now.0 - event.ts.0 > MAIL_FRESH_US {
-            return;
+        if dropped > 0 {
+            self.shared
+                .notifier
+                .health
+                .dropped
+                .fetch_add(dropped as u64, Relaxed);
+            tracing::warn!(
+                dropped,
+                "too many notifications wait; the oldest are dropped"
+            );
         }
+    }
+
+    async fn called_by_message(
+        &mut self,
+        event: &Event,
+        text: &str,
+        reply_to: Option<&MessageId>,
+    ) -> BTreeMap<Uid, Reason> {
+        let (audience, id) = (self.audience(), MessageId::new(&event.uid, &event.nonce));
         // An edit has erased the first text before this node saw it. The present text is the best guess at it.
         let edited = match event.body.is_erased() {
-            true => self.present_text(event).await,
+            true => self
+                .present_message(id.clone())
+                .await
+                .and_then(|it| it.text),
             false => None,
         };
-        let text = edited.as_deref().unwrap_or(text.as_str());
+        let text = edited.as_deref().unwrap_or(text);
         let mut called = audience.mentioned(text);
         call(
             &mut called,
             self.shared.people_named_in(text, event.ts),
             Reason::SignedName,
         );
-        if let Some(answered) = reply_to.as_ref().map(|id| audience.author_of(id)) {
+        if let Some(answered) = reply_to.map(|id| audience.author_of(id)) {
             let effect = self.effect_of_reply(event).await;
             let has_stopped = effect
                 .as_ref()
@@ -92,28 +146,17 @@ impl Noting {
         if text.contains('@') && Calls::of(text, &[], &[]).room && self.may_call_everybody(event) {
             call(&mut called, audience.users().cloned(), Reason::Mention);
         }
+        // The other reasons may not have reached the person, who need not be in the room.
+        let mentioned = called
+            .iter()
+            .filter(|it| *it.1 == Reason::SignedName)
+            .map(|it| it.0.clone())
+            .collect();
+        self.recent
+            .record(&id, event.ts, mentioned, self.shared.now());
         call(&mut called, self.followers(&event.room), Reason::Written);
         called.remove(&event.uid);
-        let mut dropped = 0;
-        for (uid, reason) in called {
-            let recipient = audience.get(&uid);
-            let notes =
-                recipient.map(|recipient| self.notes(event, source, (&uid, recipient), reason));
-            for (key, note) in notes.into_iter().flatten() {
-                dropped += schedule.add(key, note, now);
-            }
-        }
-        if dropped > 0 {
-            self.shared
-                .notifier
-                .health
-                .dropped
-                .fetch_add(dropped as u64, Relaxed);
-            tracing::warn!(
-                dropped,
-                "too many notifications wait; the oldest are dropped"
-            );
-        }
+        called
     }
 
     async fn effect_of_reply(&self, event: &Event) -> Option<ReplyEffect> {
@@ -129,13 +172,12 @@ impl Noting {
             .ok()?
     }
 
-    async fn present_text(&self, event: &Event) -> Option<String> {
-        let id = event.message_id()?;
+    async fn present_message(&self, id: MessageId) -> Option<Message> {
         let message = self
             .shared
             .store
             .read(move |reader| reader.readable_message(&id));
-        message.await.ok()??.text
+        message.await.ok()?
     }
 
     /// Returns whether the message's `@room` goes to targets. Otherwise any stranger could wake everybody.
@@ -172,10 +214,11 @@ impl Noting {
         }
     }
 
-    /// Returns a note for each of the user's targets that is to get the message.
+    /// Returns a note for each of the user's targets that is to get the message. If the event is an edit, `edited` is its message.
     fn notes(
         &self,
         event: &Event,
+        edited: Option<&Message>,
         source: Source,
         (uid, recipient): (&Uid, &Recipient),
         reason: Reason,
@@ -186,7 +229,8 @@ impl Noting {
             return Vec::new();
         };
         let is_mention = reason >= Reason::Mention;
-        let is_wanted = match notifier.preferences.level(uid, &room) {
+        let level = notifier.preferences.level(uid, &room);
+        let is_wanted = match level {
             NotifyLevel::All => true,
             NotifyLevel::Mentions => is_mention,
             NotifyLevel::None => false,
@@ -199,7 +243,10 @@ impl Noting {
                 .unwrap_or_default();
             ts < level.changed_at().max(recipient.settings.notify_changed)
         };
-        let message = MessageId::new(&event.uid, &event.nonce);
+        let (message, written) = match edited {
+            Some(it) => (it.id.clone(), it.ts),
+            None => (MessageId::new(&event.uid, &event.nonce), ts),
+        };
         let is_quiet = is_paused_at(&self.shared, uid, ts) || recipient.is_quiet_at(ts.min(now));
         if !is_wanted
             || has_other_settings
@@ -208,7 +255,6 @@ impl Noting {
         {
             return Vec::new();
         }
-        let is_for_mail = is_mention || NotifyLevel::default_in(&room) == NotifyLevel::All;
         let notes = recipient.targets.iter().filter_map(|(id, target)| {
             let kind = target.address.kind();
             let key = QueueKey {
@@ -221,11 +267,16 @@ impl Noting {
                 id: message.clone(),
                 origin: event.origin.clone(),
                 seq: event.seq,
+                edited_message: edited.map(|it| (it.origin.clone(), it.seq)),
                 ts,
                 reaches_outsider: reason == Reason::SignedName,
             };
-            let is_due = ts >= unless_future(target.added, now.max(ts))
-                && (is_for_mail || kind != TargetKind::Mail);
+            let needs_mention =
+                kind == TargetKind::Mail && NotifyLevel::default_in(&room) != NotifyLevel::All;
+            let has_first_text = edited.is_some() && level == NotifyLevel::All && !needs_mention;
+            let is_due = written >= unless_future(target.added, now.max(ts))
+                && (is_mention || !needs_mention)
+                && !has_first_text;
             (is_due && notifier.options().offers(kind)).then_some((key, note))
         });
         notes.collect()

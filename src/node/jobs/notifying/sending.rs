@@ -245,12 +245,15 @@ fn check(
                 .is_some_and(|it| it.people.contains(&uid))
         };
         if shared.accounts.look(is_paged)
-            || reader.or_empty(is_read_apart(reader, &uid, &note.room, &message))?
+            || (note.edited_message.is_none()
+                && reader.or_empty(is_read_apart(reader, &uid, &note.room, &message))?)
         {
             return Ok(false);
         }
         // If two nodes have accepted the message, it stands at the earlier of its two positions.
-        (note.origin, note.seq) = (message.origin.clone(), message.seq);
+        if note.edited_message.is_none() {
+            (note.origin, note.seq) = (message.origin.clone(), message.seq);
+        }
         messages.insert(note.id.clone(), message);
         let is_paused =
             is_paused_at(shared, &uid, note.ts) && !shared.passes_quiet_hours(&note.id, &uid);

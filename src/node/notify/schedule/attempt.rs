@@ -119,6 +119,10 @@ impl Attempt {
         for Entry { note, .. } in &self.entries {
             let sent = by_room.entry(note.room.clone()).or_default();
             sent.advance(&note.origin, note.seq);
+            // A node that restarts finds only the edited text, and takes it for the first one.
+            if let Some((origin, seq)) = &note.edited_message {
+                sent.advance(origin, *seq);
+            }
         }
         self.give_up();
         self.not_before = after(now, self.gap);

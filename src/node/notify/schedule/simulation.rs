@@ -97,6 +97,7 @@ impl Cluster {
             origin: Origin::parse(&format!("n{node}-a")).unwrap(),
             seq,
             ts,
+            edited_message: None,
             reaches_outsider: false,
         };
         (key, note)
