@@ -8,6 +8,7 @@ use chat_protocol::control::{ExportedKind, ExportedPerson, ExportedRoom};
 use chat_protocol::fact::Rank;
 use chat_protocol::{FIRST_ROOM, RoomKey, Ts, Uid};
 use serde_json::{Value, json};
+use unicode_normalization::UnicodeNormalization;
 
 use super::message::{UPLOADS, slack_ts};
 use crate::ids;
@@ -20,6 +21,10 @@ pub(super) const LISTINGS: [(&str, ExportedKind); 4] = [
 ];
 
 pub(super) const TEAM: &str = "TCHAT";
+/// `mmetl check slack` rejects an export without this file.
+pub(super) const INTEGRATION_LOGS: &str = "integration_logs.json";
+/// Mattermost rejects these user names.
+const RESERVED_NAMES: [&str; 4] = ["all", "channel", "matterbot", "system"];
 
 #[derive(Default)]
 pub(super) struct Directory {
@@ -36,11 +41,14 @@ impl Directory {
         people.sort_by_key(|it| std::cmp::Reverse((it.is_active, it.rank)));
         directory.add_people(people);
         // Readers find a channel's folder by its name, but two private rooms can have the same.
-        let reserved = LISTINGS
-            .map(|(name, _)| name)
-            .into_iter()
-            .chain(["users.json", UPLOADS]);
-        let mut taken: HashSet<String> = reserved.map(str::to_owned).collect();
+        let reserved = LISTINGS.map(|(name, _)| name).into_iter().chain([
+            "users.json",
+            INTEGRATION_LOGS,
+            UPLOADS,
+        ]);
+        // mmetl trims these signs, and would merge `&_ops` into `#ops`.
+        let trimmed = |name: &str| name.trim_matches(['_', '-']).to_owned();
+        let mut taken: HashSet<String> = reserved.map(trimmed).collect();
         for room in rooms {
             let wanted = match room.kind {
                 ExportedKind::Public | ExportedKind::Private => {
@@ -53,7 +61,7 @@ impl Directory {
                 .chain((2..).map(|number| format!("{wanted}-{number}")));
             directory.folders.extend(
                 names
-                    .find(|it| !it.is_empty() && taken.insert(it.clone()))
+                    .find(|it| !it.is_empty() && taken.insert(trimmed(it)))
                     .map(|it| (room.key.clone(), it)),
             );
             if room.kind == ExportedKind::Public {
@@ -84,32 +92,36 @@ impl Directory {
     pub(super) fn users(&self, time: Ts) -> impl Iterator<Item = Value> {
         let mut people = Vec::from_iter(self.people.values());
         people.sort_by_key(|it| std::cmp::Reverse(it.rank));
-        people.into_iter().map(move |person| {
-            let full_name = if person.full_name.is_empty() {
-                &person.name
-            } else {
-                &person.full_name
-            };
-            let mut user = json!({
-                "id": user_id(&person.uid),
-                "team_id": TEAM,
-                "name": person.name,
-                "real_name": full_name,
-                "deleted": !person.is_active && !person.is_app,
-                "is_bot": person.is_app,
-                "is_admin": person.rank >= Rank::Administrator,
-                "is_owner": person.rank == Rank::Owner,
-                "is_restricted": person.is_external,
-                "updated": time.0 / 1_000_000,
-                "profile": {"display_name": person.name, "real_name": full_name, "team": TEAM},
-                "chat_full_name": person.full_name,
-                "chat_until": person.until.map(slack_ts),
-            });
-            if let Some(email) = &person.email {
-                user["profile"]["email"] = email.as_str().into();
-            }
-            user
-        })
+        let handles = ascii_handles(&Vec::from_iter(people.iter().map(|it| it.name.as_str())));
+        people
+            .into_iter()
+            .zip(handles)
+            .map(move |(person, handle)| {
+                let full_name = if person.full_name.is_empty() {
+                    &person.name
+                } else {
+                    &person.full_name
+                };
+                let mut user = json!({
+                    "id": user_id(&person.uid),
+                    "team_id": TEAM,
+                    "name": handle,
+                    "real_name": full_name,
+                    "deleted": !person.is_active && !person.is_app,
+                    "is_bot": person.is_app,
+                    "is_admin": person.rank >= Rank::Administrator,
+                    "is_owner": person.rank == Rank::Owner,
+                    "is_restricted": person.is_external,
+                    "updated": time.0 / 1_000_000,
+                    "profile": {"display_name": person.name, "real_name": full_name, "team": TEAM},
+                    "chat_full_name": person.full_name,
+                    "chat_until": person.until.map(slack_ts),
+                });
+                if let Some(email) = &person.email {
+                    user["profile"]["email"] = email.as_str().into();
+                }
+                user
+            })
     }
 
     pub(super) fn listing(&self, room: &ExportedRoom) -> Value {
@@ -118,6 +130,12 @@ impl Directory {
             let members = [room.members.first(), room.members.last()].map(|it| it.map(user_id));
             return json!({"id": room_id(room), "created": 0, "members": members, "chat_hidden_from": ids(&room.hidden_from)});
         }
+        // mmetl makes a channel of a conversation with over eight people, and finds its folder by the purpose.
+        let purpose = if room.kind == ExportedKind::Group {
+            self.folder(room)
+        } else {
+            ""
+        };
         json!({
             "id": room_id(room),
             "name": self.folder(room),
@@ -127,7 +145,7 @@ impl Directory {
             "is_general": room.kind == ExportedKind::Public && room.name == FIRST_ROOM,
             "members": ids(&room.members),
             "topic": {"value": from_markdown(&room.topic, self), "creator": "", "last_set": 0},
-            "purpose": {"value": "", "creator": "", "last_set": 0},
+            "purpose": {"value": purpose, "creator": "", "last_set": 0},
             "chat_name": room.name,
             "chat_topic": room.topic,
             "chat_moderators": ids(&room.moderators),
@@ -162,4 +180,38 @@ pub(super) fn room_id(room: &ExportedRoom) -> String {
             .as_str()
             .to_ascii_uppercase()
     )
+}
+
+/// Returns a distinct name of `a-z0-9._-` for each one, as Mattermost needs. Names that are valid already come first.
+fn ascii_handles(names: &[&str]) -> Vec<String> {
+    let mut taken = HashSet::from(RESERVED_NAMES.map(str::to_owned));
+    let mut handles = vec![String::new(); names.len()];
+    let mut order = Vec::from_iter(0..names.len());
+    order.sort_by_key(|at| !names[*at].is_ascii());
+    for at in order {
+        let mut stem = String::from_iter(names[at].nfd()).to_ascii_lowercase();
+        stem.retain(|c| c.is_ascii_alphanumeric() || "._-".contains(c));
+        if !stem.contains(char::is_alphanumeric) {
+            stem = "user".to_owned();
+        }
+        let mut free = std::iter::once(stem.clone())
+            .chain((at + 1..).map(|number| format!("{stem}-{number}")));
+        handles[at] = free
+            .find(|it| taken.insert(it.clone()))
+            .expect("the numbers do not end");
+    }
+    handles
+}
+
+#[cfg(test)]
+mod tests {
+    #[test]
+    fn each_name_gets_a_distinct_handle_that_mattermost_accepts() {
+        let handles =
+            super::ascii_handles(&["José", "jose", "田中", "Мария", "system", "Anna.Berg"]);
+        assert_eq!(
+            handles,
+            ["jose-1", "jose", "user", "user-4", "system-5", "anna.berg"]
+        );
+    }
 }

@@ -5,7 +5,7 @@ use std::collections::BTreeSet;
 use chat_markup::slack_markup::{emoji_name, from_markdown};
 use chat_protocol::Ts;
 use chat_protocol::control::{ExportedMessage, ExportedRoom};
-use chat_protocol::files::{FileLink, FileMessage};
+use chat_protocol::files::{FileLink, FileMessage, FileName};
 use chat_protocol::requests::PIN;
 use serde_json::{Value, json};
 
@@ -26,7 +26,8 @@ pub(super) fn convert(
     let mut json = json!({"type": "message", "user": user, "ts": slack_ts(own.ts), "team": TEAM, "chat_id": own.id});
     add_thread(message, &mut json);
     let Some(text) = &message.text else {
-        json["subtype"] = "tombstone".into();
+        // mmetl would skip Slack's `tombstone`, and all its replies.
+        json["chat_deleted"] = true.into();
         json["text"] = "This message was deleted.".into();
         return (json, Vec::new());
     };
@@ -62,7 +63,15 @@ pub(super) fn convert(
 
 /// Returns the file's name within the export.
 pub(super) fn file_path(link: &FileLink) -> String {
-    format!("{UPLOADS}/{}/{}", file_id(link), link.name.as_str())
+    format!("{UPLOADS}/{}/{}", file_id(link), portable(&link.name))
+}
+
+/// Replaces the characters that Windows takes for a path, or rejects. The message keeps the real name.
+fn portable(name: &FileName) -> FileName {
+    let name = name
+        .as_str()
+        .replace(['\\', ':', '*', '?', '"', '<', '>', '|'], "_");
+    FileName::nearest(name.trim_end_matches(['.', ' ']))
 }
 
 pub(super) fn slack_ts(ts: Ts) -> String {
@@ -91,7 +100,7 @@ fn add_thread(message: &ExportedMessage, json: &mut Value) {
 
 fn file(link: &FileLink, user: &str, ts: Ts) -> Value {
     let (id, name) = (file_id(link), link.name.as_str());
-    let url = format!("{UPLOADS}/{id}/{}", link.name.encoded());
+    let url = format!("{UPLOADS}/{id}/{}", portable(&link.name).encoded());
     json!({
         "id": id,
         "name": name,

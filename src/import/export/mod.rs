@@ -210,6 +210,11 @@ impl Export<'_> {
             "users.json",
             self.directory.users(self.began),
         )?;
+        write_list(
+            &mut self.zip,
+            directory::INTEGRATION_LOGS,
+            std::iter::empty(),
+        )?;
         for (name, kind) in directory::LISTINGS {
             let listed = rooms.iter().filter(|room| room.kind == kind);
             write_list(

@@ -9,7 +9,9 @@ use crate::history::Parent;
 use crate::ids;
 
 pub(super) fn is_deleted_root(message: &Value) -> bool {
-    message["subtype"] == "tombstone" && message["chat_id"].is_string()
+    // Version 0.5.0 wrote the subtype.
+    (message["chat_deleted"] == true || message["subtype"] == "tombstone")
+        && message["chat_id"].is_string()
 }
 
 /// The links to the message's files are left out, because the files get new ones.

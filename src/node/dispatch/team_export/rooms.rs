@@ -7,6 +7,7 @@ use chat_protocol::fact::imports::ImportedAccess;
 use chat_protocol::{RoomKey, RoomName, RoomNameExt, Uid};
 
 use super::present_account;
+use crate::accounts::ALARMS_APP;
 use crate::accounts::facts::{Accounts, DecidedHere};
 use crate::shared::Shared;
 use crate::store::StoreError;
@@ -38,6 +39,8 @@ pub(super) async fn all(shared: &Shared) -> Result<Vec<ExportedRoom>, StoreError
                     .accounts
                     .look(|it| it.imported.shown_room(name).clone()),
             ),
+            // Reminders and alarms are about this chat, and link to it.
+            RoomKey::Direct(one, other) if [one, other].contains(&&*ALARMS_APP) => continue,
             RoomKey::Direct(one, other) => RoomKey::direct(
                 &present_account(shared, one),
                 &present_account(shared, other),
