@@ -26,6 +26,8 @@ pub(super) const STATE_TIMEOUT: Duration = Duration::from_secs(1);
 struct Progress {
     waiting: BTreeSet<String>,
     behind: BTreeSet<String>,
+    /// Their names and addresses. They leave the exit code alone, because scripts restart nodes by it.
+    stopped: Vec<(String, String)>,
     notes: BTreeMap<String, String>,
     /// The kinds of each node's own alarms.
     troubles: BTreeMap<String, Vec<AlarmKind>>,
@@ -119,9 +121,22 @@ impl Progress {
                 progress.notes.extend(note.map(|note| (name.clone(), note)));
                 progress.waiting.extend((!serves).then_some(node));
             }
-            if let Some(answer::AlarmCounts { node, alarms, own }) = counts
+            if let Some(answer::AlarmCounts {
+                node,
+                alarms,
+                own,
+                mut stopped,
+            }) = counts
                 && node == name
             {
+                stopped.retain(|(name, address)| {
+                    node == stats.node
+                        && stats
+                            .nodes
+                            .iter()
+                            .all(|it| it.name != *name && it.address != *address)
+                });
+                progress.stopped.extend(stopped);
                 progress.alarms = progress.alarms.or((node == stats.node).then_some(alarms));
                 progress.troubles.insert(node, own);
             }
@@ -199,6 +214,13 @@ fn format_json(stats: &Stats, progress: &Progress) -> serde_json::Result<String>
     for (index, node) in stats.nodes.iter().enumerate() {
         json["nodes"][index]["state"] = progress.state(node).into();
     }
+    if !progress.stopped.is_empty() {
+        json["stopped"] = progress
+            .stopped
+            .iter()
+            .map(|(name, _)| name.as_str())
+            .collect();
+    }
     if let Some(alarms) = &progress.alarms {
         json["alarms"] = serde_json::to_value(alarms)?;
     }
@@ -230,8 +252,15 @@ fn format_table(stats: &Stats, progress: &Progress) -> String {
             state.to_owned(),
         ]
     });
+    let stopped = progress
+        .stopped
+        .iter()
+        .map(|(name, address)| [name.as_str(), address, "stopped"].map(|it| clean(it, false)));
     let heading = ["NODE", "ADDRESS", "STATE"].map(str::to_owned);
-    let rows: Vec<[String; 3]> = std::iter::once(heading).chain(rows).collect();
+    let rows: Vec<[String; 3]> = std::iter::once(heading)
+        .chain(rows)
+        .chain(stopped)
+        .collect();
     let width = |column: usize| rows.iter().map(|row| row[column].chars().count()).max();
     let (first, second) = (width(0).unwrap_or(0), width(1).unwrap_or(0));
     let line = |row: &[String; 3]| format!("{:first$}  {:second$}  {}\n", row[0], row[1], row[2]);

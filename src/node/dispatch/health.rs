@@ -61,6 +61,7 @@ pub(super) fn alarm_counts(shared: &Shared) -> answer::AlarmCounts {
         node: shared.config.name.clone(),
         alarms,
         own,
+        stopped: shared.nodes_stopped(),
     }
 }
 

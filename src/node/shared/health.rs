@@ -263,6 +263,19 @@ impl Shared {
         down.into_iter().map(info).collect()
     }
 
+    /// Returns the names and addresses of the nodes that may only be restarting.
+    pub(crate) fn nodes_stopped(&self) -> Vec<(String, String)> {
+        let now = self.now();
+        let mut members = lock(&self.health.record).roster.members(now);
+        members.retain(|(it, presence)| {
+            it.role == Role::Node && matches!(presence, Presence::Stopped | Presence::Awaited)
+        });
+        members
+            .into_iter()
+            .map(|(it, _)| (it.name, it.address))
+            .collect()
+    }
+
     /// `reports` begins with this node's own.
     fn sighting(&self, nodes: &[NodeInfo], reports: &[NodeReport], now: Ts) -> Sighting {
         let mut sighting = Sighting {

@@ -4,6 +4,8 @@ use std::sync::LazyLock;
 
 use chat_protocol::fact::{Author, Change};
 use chat_protocol::presence::UserRecord;
+use chat_protocol::requests::PIN;
+use chat_protocol::server::Message;
 use chat_protocol::{
     Body, ErrorCode, MessageId, Nonce, Refusal, RoomKey, Text, Uid, UserName, message_link,
 };
@@ -70,15 +72,34 @@ impl Shared {
         text: &str,
         reply_to: Option<MessageId>,
     ) -> Result<(), Refusal> {
+        let text = Text::parse(text)?;
+        self.store_own_event(room, nonce, Body::Message { text, reply_to })
+            .await
+    }
+
+    pub(crate) async fn pin_as_chat(&self, message: Message) -> Result<(), Refusal> {
+        let nonce = nonce_of(&format!("{} pin {}", message.id, self.now().0))?;
+        let pin = Body::React {
+            id: message.id,
+            emoji: PIN.to_owned(),
+            on: true,
+        };
+        self.store_own_event(RoomKey::try_from(message.room)?, nonce, pin)
+            .await
+    }
+
+    async fn store_own_event(
+        &self,
+        room: RoomKey,
+        nonce: Nonce,
+        body: Body,
+    ) -> Result<(), Refusal> {
         let event = NewEvent {
             nonce,
             room,
             uid: ALARMS_APP.clone(),
             name: app_name(self).await?,
-            body: Body::Message {
-                text: Text::parse(text)?,
-                reply_to,
-            },
+            body,
             after: None,
         };
         self.store.reserve().await?.submit(event).await?;

@@ -19,6 +19,9 @@ pub struct AuditRecord {
     pub decision: Decision,
     #[serde(skip_serializing_if = "Option::is_none", default)]
     pub user: Option<String>,
+    /// The short id of the invitation or code that the entry is about.
+    #[serde(skip_serializing_if = "Option::is_none", default)]
+    pub code: Option<String>,
     pub node: String,
     pub why: String,
     pub void: bool,
@@ -46,6 +49,15 @@ pub enum Decision {
     OwnerLinkMade,
     PasswordCodeMade,
     CodeRevoked,
+    /// The entry's author has used an invitation. `inviter` is absent for an operator.
+    Joined {
+        inviter: Option<String>,
+        team_link: bool,
+    },
+    /// The entry's author has chosen a password by somebody's reset code.
+    PasswordCodeUsed {
+        creator: Option<String>,
+    },
     AppCreated {
         name: String,
     },
@@ -188,6 +200,10 @@ pub fn sentence(by: Option<&str>, words: &str, why: &str, is_void: bool) -> Stri
     text
 }
 
+fn or_operator(name: &Option<String>) -> &str {
+    name.as_deref().unwrap_or("the operator")
+}
+
 impl Decision {
     /// Returns the words that follow the author's name, such as `removed bob`.
     pub fn words(&self, by: Option<&str>, user: Option<&str>) -> String {
@@ -214,6 +230,16 @@ impl Decision {
             } => "opened the chat to everybody".to_owned(),
             Decision::AccessSet { .. } => "made the chat invite-only".to_owned(),
             Decision::Invited => "made an invitation".to_owned(),
+            Decision::Joined {
+                inviter,
+                team_link: true,
+            } => format!("joined by {}'s team link", or_operator(inviter)),
+            Decision::Joined { inviter, .. } => {
+                format!("joined by {}'s invitation", or_operator(inviter))
+            }
+            Decision::PasswordCodeUsed { creator } => {
+                format!("set a password by {}'s code", or_operator(creator))
+            }
             Decision::PasswordCodeMade => format!("made a password reset code for {user}"),
             Decision::CodeRevoked => "revoked a code or an invitation".to_owned(),
             Decision::AppCreated { name } => format!("created the app {name}"),

@@ -286,6 +286,10 @@ extension_frames! {
         /// The kinds of this node's own alarms.
         #[cfg_attr(test, ts(as = "Vec<String>"))]
         own: Vec<AlarmKind>,
+        /// The names and addresses of the nodes that are not running, and do not count as down yet.
+        #[serde(skip_serializing_if = "Vec::is_empty", default)]
+        #[cfg_attr(test, ts(skip))]
+        stopped: Vec<(String, String)>,
     },
     /// Answers `audit_log`, the newest entry first.
     AuditLog {

@@ -182,7 +182,7 @@ async fn a_member_sees_only_their_own_apps_and_an_external_member_nothing() {
         let request = json!({"type": "admin_list", "list": list});
         assert_eq!(cleo.error_code(request.clone()).await, "forbidden");
         assert!(
-            list == "apps" || team.bob.error_code(request).await == "forbidden",
+            ["apps", "rooms"].contains(&list) || team.bob.error_code(request).await == "forbidden",
             "{list}"
         );
     }
@@ -233,7 +233,8 @@ async fn the_audit_log_is_filtered_by_person_kind_and_date() {
                 rows(olga, "audit_log", filter)
                     .await
                     .iter()
-                    .map(|it| it["event"].clone())
+                    // An invitation's id is random.
+                    .map(|it| it["event"].as_str().unwrap().split(" (").next().unwrap())
             ),
             expected,
             "{filter}"
@@ -252,7 +253,7 @@ async fn a_leavers_token_is_reported_while_it_works_in_any_room() {
         true,
     )
     .await;
-    assert_eq!(report["actions"][0]["label"], "Replace cron");
+    assert!(report.to_string().contains("Revoke them: cron"), "{report}");
     assert_eq!(
         names(&mut team.olga, "apps", "status:works").await,
         ["cron"]

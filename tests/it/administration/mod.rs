@@ -7,6 +7,7 @@ mod details;
 mod lists;
 mod login;
 mod released_commands;
+mod side_effects;
 mod terminal;
 
 use serde_json::{Value, json};

@@ -255,7 +255,11 @@ export type AuditRecord = { ts: Ts,
 /**
  * Absent for an operator at a shell.
  */
-by?: string, user?: string, node: string, why: string, void: boolean, 
+by?: string, user?: string, 
+/**
+ * The short id of the invitation or code that the entry is about.
+ */
+code?: string, node: string, why: string, void: boolean, 
 /**
  * Who decided what, and why. Clients show this, so they need not know the kind.
  */
@@ -2055,7 +2059,7 @@ const isBridgeStatus = check.objectOf({ name: check.text, host: check.text, stat
 const isHealthEvent = check.objectOf({ at: check.number, node: check.text, level: check.text, text: check.text, is_over: check.boolean });
 const isLoadSample = check.objectOf({ at: check.number, messages_per_s: check.number, deliveries_per_s: check.number, sessions: check.number, cpu_ms: check.number, memory_bytes: check.number, store_bytes: check.number, commit_p99_us: check.number, delivery_p99_us: check.number, late: check.number, merged: check.number, refused: check.number, throttled: check.number, faults: check.number });
 const isAlarmCount = check.objectOf({ kind: check.text, level: check.text, count: check.number });
-const isAuditRecord = check.objectOf({ ts: check.number, by: check.optional(check.text), user: check.optional(check.text), node: check.text, why: check.text, void: check.boolean, text: check.text });
+const isAuditRecord = check.objectOf({ ts: check.number, by: check.optional(check.text), user: check.optional(check.text), code: check.optional(check.text), node: check.text, why: check.text, void: check.boolean, text: check.text });
 const isColumn = check.objectOf({ key: check.text, title: check.text });
 const isCell = check.oneOf(check.isNull, check.number, check.text, check.arrayOf(check.text), check.objectOf({ time: check.number }), check.objectOf({ warning: check.text }));
 const isRow = check.objectOf({ id: check.optional(check.text), cells: check.arrayOf(isCell) });

@@ -51,6 +51,7 @@ pub(super) async fn make(
     let _making = shared.redeeming.lock().await;
     let known = find_app(shared, actor, &name)?;
     if let Some(app) = &known {
+        check_keeps_hidden_rooms(shared, actor, app, &names)?;
         check_may_take_over(shared, actor, app, &name).await?;
     }
     let is_new = known.is_none();
@@ -104,6 +105,41 @@ pub(super) async fn make(
         url: shared.public_url().map(|page| page.hook(&token)),
         token,
     }))
+}
+
+/// Fails if the app would lose a room that the actor cannot see. Its URL would then post that room's messages elsewhere,
+/// or its sender would stop, and the actor could not know.
+pub(super) fn check_keeps_hidden_rooms(
+    shared: &Shared,
+    actor: &Actor,
+    app: &Uid,
+    new_rooms: &[RoomName],
+) -> Result<(), Refusal> {
+    let (name, rooms) = shared.accounts.look(|it| {
+        let working = it.app_account(app).filter(|app| app.has_token());
+        (
+            it.name_of(app),
+            working.map_or(Vec::new(), |app| app.rooms.clone()),
+        )
+    });
+    let sees = |uid: &Uid, room: &RoomName| shared.may_see(&RoomKey::Room(room.clone()), uid);
+    let is_hidden = |room: &RoomName| {
+        actor
+            .uid()
+            .map_or(shared.is_private(room), |uid| !sees(uid, room))
+    };
+    let moves_url = rooms.first() != new_rooms.first() && rooms.first().is_some_and(is_hidden);
+    if moves_url
+        || rooms
+            .iter()
+            .any(|room| is_hidden(room) && sees(app, room) && !new_rooms.contains(room))
+    {
+        return Err(forbidden(format!(
+            "{name} posts to a private room that you are not in, and this change would take it out of that room. \
+             Let a member of that room do it, or revoke {name} and create another"
+        )));
+    }
+    Ok(())
 }
 
 /// An app's token opens its direct conversations. People have trusted those to its maker, and not to each administrator.

@@ -1,6 +1,6 @@
 //! The audit log: who decided what about whom, when, where and why.
 
-use std::collections::HashSet;
+use std::collections::HashMap;
 use std::sync::Arc;
 
 use chat_protocol::accounts::AccountAnswer;
@@ -15,6 +15,7 @@ use chat_protocol::{
 };
 use jiff::tz::TimeZone;
 
+use super::tickets::short_id;
 use super::{AccountOutcome, Actor, forbidden};
 use crate::accounts::ALARMS_APP;
 use crate::shared::Shared;
@@ -28,6 +29,9 @@ const SIGN_ON: &str = "single sign-on";
 /// The author of the rights that somebody gets by an invitation for external members.
 const INVITATION: &str = "an invitation";
 
+/// The purpose and the creator of each ticket.
+type Tickets<'a> = HashMap<&'a TicketId, (&'a TicketPurpose, &'a Author)>;
+
 /// Answers `audit`.
 pub(super) fn entries(
     shared: &Shared,
@@ -36,7 +40,14 @@ pub(super) fn entries(
     limit: Option<usize>,
     room: Option<&RoomRef>,
 ) -> Result<AccountOutcome, Refusal> {
-    let (records, more) = page(shared, actor, before, limit, room, |_| true)?;
+    // Programs read this answer, and have never got the use of a code in it.
+    let is_released = |it: &AuditRecord| {
+        !matches!(
+            it.decision,
+            Decision::Joined { .. } | Decision::PasswordCodeUsed { .. }
+        )
+    };
+    let (records, more) = page(shared, actor, before, limit, room, is_released)?;
     let entries = records
         .into_iter()
         .map(AuditRecord::into_released)
@@ -76,7 +87,7 @@ pub(in crate::dispatch) fn page(
             None => is_about_chat(shared, fact, change, &tickets),
         };
         let changes = fact.changes.iter().filter(is_listed);
-        let found = changes.filter_map(|change| entry(shared, fact, change, is_void));
+        let found = changes.filter_map(|change| entry(shared, fact, change, &tickets, is_void));
         let found: Vec<AuditRecord> = found.filter(&matches).collect();
         // Never splits one decision's entries across pages: they all have the same timestamp, and a client requests the
         // next page by the timestamp of the last entry.
@@ -126,26 +137,53 @@ fn room_of(change: &Change) -> Option<RoomName> {
 }
 
 /// Returns the invitations and the tickets for a new password that these facts have made.
-fn tickets_for_others(facts: &[Arc<Fact>]) -> HashSet<&TicketId> {
-    let changes = facts.iter().flat_map(|fact| &fact.changes);
-    let tickets = changes.filter_map(|change| match change {
+fn tickets_for_others(facts: &[Arc<Fact>]) -> Tickets<'_> {
+    let changes = facts
+        .iter()
+        .flat_map(|fact| fact.changes.iter().map(|change| (change, &fact.by)));
+    let tickets = changes.filter_map(|(change, by)| match change {
         Change::Ticket { id, purpose, .. } => {
-            (!matches!(purpose, TicketPurpose::Device { .. })).then_some(id)
+            (!matches!(purpose, TicketPurpose::Device { .. })).then_some((id, (purpose, by)))
         }
         _ => None,
     });
     tickets.collect()
 }
 
+fn describe_ticket_use(shared: &Shared, id: &TicketId, tickets: &Tickets<'_>) -> Option<Decision> {
+    let (purpose, by) = tickets.get(id)?;
+    let creator = match by {
+        Author::Machine => None,
+        Author::Rank { uid, .. } | Author::Self_ { uid } => Some(shared.named_user(uid).name),
+    };
+    Some(match purpose {
+        TicketPurpose::Invite { .. } => Decision::Joined {
+            inviter: creator,
+            team_link: shared.accounts.look(|it| it.team.has_invitation(id)),
+        },
+        _ => Decision::PasswordCodeUsed { creator },
+    })
+}
+
+fn code_of(fact: &Fact, change: &Change) -> Option<String> {
+    match change {
+        Change::Ticket { id, .. }
+        | Change::TicketRevoked { id }
+        | Change::TicketUsed { id, .. } => Some(short_id(id).to_owned()),
+        _ if matches!(change.extension()?, ExtensionChange::ExternalInvitation(_)) => code_of(
+            fact,
+            fact.changes
+                .iter()
+                .find(|it| matches!(it, Change::Ticket { .. }))?,
+        ),
+        _ => None,
+    }
+}
+
 /// Returns whether the chat's administrators see the change in the audit log. They always see apps' tokens, and the
 /// change that makes a room private. They do not see other changes in private rooms, or users' changes to their own
-/// accounts. They see the end of each of the `tickets`, whoever has revoked it.
-fn is_about_chat(
-    shared: &Shared,
-    fact: &Fact,
-    change: &Change,
-    tickets: &HashSet<&TicketId>,
-) -> bool {
+/// accounts. They see the use and the end of each of the `tickets`, whoever has revoked it.
+fn is_about_chat(shared: &Shared, fact: &Fact, change: &Change, tickets: &Tickets<'_>) -> bool {
     let uses_ticket = |change: &Change| matches!(change, Change::TicketUsed { .. });
     let is_private = || room_of(change).is_some_and(|room| shared.is_private(&room));
     match change {
@@ -162,7 +200,11 @@ fn is_about_chat(
         Change::Name { uid, .. } if claimed_name(shared, fact, uid).is_some() => true,
         // The first owner has chosen the name, although the link makes the decision a shell's.
         Change::Name { .. } if fact.changes.iter().any(uses_ticket) => false,
-        Change::TicketRevoked { id } if tickets.contains(id) => true,
+        Change::TicketRevoked { id } | Change::TicketUsed { id, .. }
+            if tickets.contains_key(id) =>
+        {
+            true
+        }
         _ if let Some(ExtensionChange::AppRoom { .. }) = change.extension() => !is_private(),
         _ if matches!(
             change.extension(),
@@ -179,7 +221,13 @@ fn is_about_chat(
     }
 }
 
-fn entry(shared: &Shared, fact: &Fact, change: &Change, void: bool) -> Option<AuditRecord> {
+fn entry(
+    shared: &Shared,
+    fact: &Fact,
+    change: &Change,
+    tickets: &Tickets<'_>,
+    void: bool,
+) -> Option<AuditRecord> {
     let name_of = |uid: &Uid| {
         let people = shared.people();
         people
@@ -221,6 +269,7 @@ fn entry(shared: &Shared, fact: &Fact, change: &Change, void: bool) -> Option<Au
         {
             return None;
         }
+        Change::TicketUsed { id, .. } => (describe_ticket_use(shared, id, tickets)?, None),
         Change::Unknown(_) => {
             let change = change.extension()?;
             describe_room_access(shared, fact, &change)
@@ -234,6 +283,7 @@ fn entry(shared: &Shared, fact: &Fact, change: &Change, void: bool) -> Option<Au
         .any(|it| matches!(it, Change::TicketUsed { .. }))
         && extensions().any(|it| matches!(it, ExtensionChange::External { .. }));
     let by = match &fact.by {
+        _ if let Change::TicketUsed { uid, .. } = change => Some(name_of(uid)),
         Author::Machine if is_by_invitation => Some(INVITATION.to_owned()),
         Author::Machine => fact.is_of_sign_on().then(|| SIGN_ON.to_owned()),
         Author::Rank { uid, .. } | Author::Self_ { uid } => Some(name_of(uid)),
@@ -246,6 +296,7 @@ fn entry(shared: &Shared, fact: &Fact, change: &Change, void: bool) -> Option<Au
         by,
         decision,
         user,
+        code: code_of(fact, change),
         node: fact.origin.as_str().to_owned(),
         why: fact.why.clone(),
         void,

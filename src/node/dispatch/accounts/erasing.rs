@@ -1,8 +1,9 @@
 //! `erase`: removes a person, and erases their messages, reactions and devices on all nodes.
 
 use chat_protocol::accounts::UserRef;
-use chat_protocol::fact::{Change, Rank};
-use chat_protocol::requests::{EndedInvitations, Erased};
+use chat_protocol::fact::extensions::ExtensionChange;
+use chat_protocol::fact::{Author, Change, Rank};
+use chat_protocol::requests::{ACKNOWLEDGED, EndedInvitations, Erased, PIN};
 use chat_protocol::{ChangeErasure, ErrorCode, Refusal, Uid, answer};
 
 use super::imported_people::find_imported;
@@ -12,6 +13,9 @@ use super::{Actor, find_person, forbidden};
 use crate::accounts::facts::Occasion;
 use crate::shared::Shared;
 use crate::shared::catching_up::Need;
+
+/// Maximum changes in one fact, so that the fact fits into a frame between nodes.
+const CHANGES_PER_FACT: usize = 200;
 
 /// Counts what the person has left and, if `is_confirmed`, erases it. Answers when this node has erased its rows.
 pub(in crate::dispatch) async fn erase(
@@ -52,6 +56,7 @@ pub(in crate::dispatch) async fn erase(
         .await?;
     let (mut nodes, mut invitations) = (Vec::new(), None);
     if is_confirmed {
+        keep_pins_and_acknowledgements(shared, &accounts).await?;
         let (mut endings, ended) = removal_endings(shared, Occasion::Erase, &uid);
         endings.extend(shared.accounts.look(|it| it.barring(&uid)));
         decide_and_erase(shared, actor, accounts, endings).await?;
@@ -75,6 +80,33 @@ pub(in crate::dispatch) async fn erase(
         nodes,
         invitations,
     })
+}
+
+/// Pins and acknowledgements are reactions, which every version withdraws with their author. So the chat pins those
+/// messages itself, and resolves the acknowledged ones, which would otherwise page again.
+async fn keep_pins_and_acknowledgements(shared: &Shared, people: &[Uid]) -> Result<(), Refusal> {
+    let marked_with = |emoji: &'static str| {
+        let people = people.to_vec();
+        shared
+            .store
+            .read(move |reader| reader.others_messages_with(emoji, &people))
+    };
+    for message in marked_with(PIN).await? {
+        shared.pin_as_chat(message).await?;
+    }
+    let mut resolved = Vec::new();
+    for message in marked_with(ACKNOWLEDGED).await? {
+        let urgent = shared.accounts.urgent(&message.id).await?;
+        if urgent
+            .is_some_and(|it| !it.is_resolved && it.people.iter().any(|uid| people.contains(uid)))
+        {
+            resolved.push(ExtensionChange::UrgentResolved { id: message.id }.into_change());
+        }
+    }
+    for changes in resolved.chunks(CHANGES_PER_FACT) {
+        shared.decide(Author::Machine, "", changes.to_vec()).await?;
+    }
+    Ok(())
 }
 
 async fn decide_and_erase(

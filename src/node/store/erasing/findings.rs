@@ -3,6 +3,7 @@
 use std::collections::BTreeSet;
 
 use chat_protocol::erasure::ERASED_TEXT;
+use chat_protocol::server::Message;
 use chat_protocol::{Body, BodyErasure, Event, MessageId, Nonce, Uid};
 use rusqlite::{OptionalExtension, Row};
 
@@ -249,6 +250,28 @@ impl Reader {
         let is_winner_erased = select.query_row(asked, |row| row.get(0)).optional()?;
         let body = copy.body.clone();
         Ok((is_winner_erased == Some(true)).then(|| follow_up(copy, body)))
+    }
+
+    /// Returns the messages of other people to which one of these users has reacted with this emoji.
+    pub(crate) fn others_messages_with(
+        &self,
+        emoji: &str,
+        users: &[Uid],
+    ) -> Result<Vec<Message>, StoreError> {
+        let mut select = self.conn().prepare(
+            "SELECT uid || '.' || nonce FROM reactions WHERE by = ?1 AND emoji = ?2 AND active",
+        )?;
+        let mut messages = Vec::new();
+        for uid in users {
+            for id in select.query_map((uid.as_str(), emoji), |row| row.get::<_, String>(0))? {
+                let id = MessageId::parse(&id?).map_err(StoreError::damaged("a message's id"))?;
+                messages.extend(
+                    self.message(&id)?
+                        .filter(|it| !it.deleted && !users.contains(&id.uid())),
+                );
+            }
+        }
+        Ok(messages)
     }
 
     /// Counts the messages and reactions of these users that others can see, and their devices. Reads the whole log.

@@ -37,6 +37,17 @@ impl Admin<'_> {
             .require(Rank::Administrator, "use this part of the administration")
     }
 
+    fn require_full_member(&self, doing: &str) -> Result<(), Refusal> {
+        match self
+            .actor
+            .uid()
+            .is_some_and(|uid| self.shared.is_external(uid))
+        {
+            true => self.require_administrator(),
+            false => self.actor.require_password(doing),
+        }
+    }
+
     /// Returns `None` for a conversation, and for a private room that the person is not in. A shell is in none.
     fn room_label(&self, room: &RoomName) -> Option<String> {
         match self.actor.uid() {
@@ -53,6 +64,17 @@ impl Admin<'_> {
             .iter()
             .filter_map(|room| self.room_label(room))
             .collect()
+    }
+
+    /// Returns the labels of an app's rooms, and the number of those that the person may not see.
+    fn app_rooms(&self, rooms: &[RoomName]) -> Vec<String> {
+        let mut labels = self.room_labels(rooms);
+        match rooms.len() - labels.len() {
+            0 => {}
+            1 => labels.push("1 private room".to_owned()),
+            hidden => labels.push(format!("{hidden} private rooms")),
+        }
+        labels
     }
 
     /// Also finds an imported person whom nobody has claimed.

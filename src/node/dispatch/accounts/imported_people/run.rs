@@ -7,7 +7,7 @@ use std::time::{Duration, Instant};
 use chat_protocol::control::{ImportCounts, ImportReport};
 use chat_protocol::fact::extensions::ExtensionChange;
 use chat_protocol::fact::imports::ImportedProfile;
-use chat_protocol::fact::{Author, Change, ImportedPerson};
+use chat_protocol::fact::{Author, Change, ImportedPerson, TicketPurpose};
 use chat_protocol::version::FOR_ROOM_ACCESS;
 use chat_protocol::{Origin, Refusal, RoomName, RoomNameExt, Uid};
 
@@ -96,7 +96,7 @@ impl ImportedLists {
         log: &Origin,
         dry_run: bool,
     ) -> Result<(), Refusal> {
-        let with_code = people_with_code(shared);
+        let (mut unused_links, now) = (Vec::new(), shared.now());
         shared.accounts.look(|accounts| {
             profiles.retain_mut(|new| {
                 let known = accounts.imported.profile(&new.uid);
@@ -116,18 +116,35 @@ impl ImportedLists {
                     new.guest |= known.guest;
                 }
                 let is_news = known.is_none_or(|known| known != new && !self.is_outdated);
-                let can_get_in =
-                    with_code.contains(&new.uid) || owner(accounts, &new.uid).is_some();
-                if is_news && new.inactive && can_get_in && known.is_some_and(|it| !it.inactive) {
-                    let note = format!(
-                        "{} is deactivated in the export, but has an account or a link here",
-                        new.name
-                    );
-                    self.report.notes.push(note);
+                if is_news && new.inactive && known.is_some_and(|it| !it.inactive) {
+                    let (name, links) = (&new.name, unused_links.len());
+                    if owner(accounts, &new.uid).is_some() {
+                        self.report.notes.push(format!(
+                            "{name} is deactivated in the export, but has an account here"
+                        ));
+                    } else {
+                        let purpose = TicketPurpose::Password {
+                            uid: new.uid.clone(),
+                        };
+                        let theirs = accounts
+                            .tickets(now)
+                            .filter(|(_, it)| it.purpose == purpose);
+                        unused_links
+                            .extend(theirs.map(|(id, _)| Change::TicketRevoked { id: id.clone() }));
+                    }
+                    if unused_links.len() > links {
+                        self.report.notes.push(format!(
+                            "{name} is deactivated in the export, which revokes their unused link"
+                        ));
+                    }
                 }
                 is_news && !accounts.erased.contains(&new.uid)
             });
         });
+        // These come first, because a repeated import would no longer find the profiles changed.
+        for changes in unused_links.chunks(PEOPLE_PER_FACT) {
+            self.store(shared, log, changes.to_vec(), dry_run).await?;
+        }
         for profiles in profiles.chunks(PEOPLE_PER_FACT) {
             let changes = profiles
                 .iter()

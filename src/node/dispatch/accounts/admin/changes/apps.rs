@@ -56,17 +56,19 @@ pub(super) async fn create(
 ) -> Outcome {
     let Admin { shared, actor, .. } = it.admin;
     it.require_secure()?;
-    if find_rooms(it, rooms).await?.is_empty() {
+    let found = find_rooms(it, rooms).await?;
+    if found.is_empty() {
         return Err(invalid(format!("name at least one room for {name}")).into());
     }
     let (read, listed) = (kind == AppKind::Bot, rooms.join(", "));
     let rights = if read { "read and post in" } else { "post to" };
     let (before, first) = (find(it, &name)?, &rooms[0]);
     if let Some((uid, app)) = &before {
+        apps::check_keeps_hidden_rooms(shared, actor, uid, &found)?;
         apps::check_may_take_over(shared, actor, uid, &name).await?;
         it.confirm_severe(&format!("Replace {name}"), &format!(
             "{name} was created by {}. Its current token and URL will stop working, so its sender needs the new ones.\n\
-             The new token will be yours, and will {rights} {listed} only. It loses any private rooms that you are not in, and its URL will post to {first}.",
+             The new token will be yours, and will {rights} {listed} only. Its URL will post to {first}.",
             it.admin.creator(app.maker.as_ref())))?;
     } else if read {
         it.confirm(
@@ -142,7 +144,7 @@ pub(super) async fn change_rooms(
     if rooms == app.rooms {
         return Ok(unchanged(format!(
             "the rooms of {name} are {}",
-            labels.join(", ")
+            it.admin.app_rooms(&rooms).join(", ")
         )));
     }
     if labels.is_empty() || rooms.len() > APP_ROOMS_MAX {
@@ -166,7 +168,7 @@ pub(super) async fn change_rooms(
         &it.admin.room_labels(&added),
     );
     effects += &line_with("It will lose", &it.admin.room_labels(&removed));
-    if it.admin.room_labels(&app.rooms).first() != labels.first() {
+    if app.rooms.first() != rooms.first() {
         effects += "\nIts webhook URL will post to the first of the remaining rooms.";
     } else if !app.read && !added.is_empty() {
         effects +=
@@ -198,7 +200,7 @@ pub(super) async fn change_rooms(
     let nodes = moderation::wait_for_confirmations(shared).await;
     Ok(report(format!(
         "The rooms of {name} are {} now. Its token stays the same.{}",
-        labels.join(", "),
+        it.admin.app_rooms(&rooms).join(", "),
         unconfirmed_line(&nodes)
     )))
 }

@@ -76,12 +76,22 @@ fn after_removal(
     mut text: String,
     invitations: EndedInvitations,
 ) -> ChangeReport {
-    let webhooks = it.admin.shared.accounts.look(|it| {
-        let working = it
+    let (mut webhooks, mut tokens) = (Vec::new(), Vec::new());
+    it.admin.shared.accounts.look(|it| {
+        for (uid, app) in it
             .apps_made_by(&target.uid)
-            .filter(|(uid, app)| it.has_working_token(uid, app));
-        Vec::from_iter(working.map(|(uid, _)| it.name_of(uid)))
+            .filter(|(uid, app)| it.has_working_token(uid, app))
+        {
+            match it.why_stopped(uid, app) {
+                None => webhooks.push(it.name_of(uid)),
+                Some(_) => tokens.push(it.name_of(uid)),
+            }
+        }
     });
+    text += &line_with(
+        "The URLs of these apps have stopped, but their tokens work in other rooms. Revoke them",
+        &tokens,
+    );
     text += &line_with(
         "These webhooks still work. Replace them, because their creator knows the URLs",
         &webhooks,

@@ -30,18 +30,21 @@ pub(super) async fn create(it: &Attempt<'_>, room: RoomRef) -> Outcome {
     let name = match &room {
         RoomRef::Private(label) => rooms::make(session.ok_or_else(needs_account)?, label).await?,
         RoomRef::Room(name) => {
-            it.admin.require_administrator()?;
+            it.admin.require_full_member("create rooms here")?;
             let name = shared.log_name(name);
             if shared.is_private(&name) {
                 return Err(invalid(format!("the name {room} is taken")).into());
             }
-            shared
-                .decide(
-                    actor.author(),
-                    "",
-                    vec![ExtensionChange::RoomCreated { room: name.clone() }.into_change()],
-                )
-                .await?;
+            // A member's room is like one that they have joined: it is removed if it stays empty.
+            if it.admin.require_administrator().is_ok() {
+                shared
+                    .decide(
+                        actor.author(),
+                        "",
+                        vec![ExtensionChange::RoomCreated { room: name.clone() }.into_change()],
+                    )
+                    .await?;
+            }
             name
         }
         RoomRef::Direct(_) | RoomRef::DirectUid(_) => {

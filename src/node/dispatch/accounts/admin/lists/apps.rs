@@ -99,6 +99,16 @@ pub(super) async fn list(admin: &Admin<'_>, mut query: Query) -> Result<Table, R
     let entries = query.fill(&mut table, keyed.collect(), |it| row(admin, it))?;
     for (row, entry) in table.rows.iter_mut().zip(&entries) {
         row.cells[LAST_MESSAGE_COLUMN] = last_message(admin, entry).await?;
+        // Scripts read the column as names of rooms, so the others go into a note.
+        if let EntryKind::App(_, app) = &entry.kind
+            && app.rooms.len() > admin.room_labels(&app.rooms).len()
+        {
+            table.notes.push(format!(
+                "{} posts to {}.",
+                entry.name,
+                admin.app_rooms(&app.rooms).join(" and ")
+            ));
+        }
     }
     Ok(table)
 }
@@ -235,6 +245,14 @@ pub(super) async fn item(admin: &Admin<'_>, id: &str) -> Result<RowDetails, Refu
     });
     match &entry.kind {
         EntryKind::App(uid, app) => {
+            let hidden = app.rooms.len() - admin.room_labels(&app.rooms).len();
+            if hidden > 0 {
+                item.add(
+                    "hidden_rooms",
+                    "Private rooms of others",
+                    Cell::Count(hidden as u64),
+                );
+            }
             item.add(
                 "token_created",
                 "Token created",

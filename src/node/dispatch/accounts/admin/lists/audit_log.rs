@@ -86,6 +86,8 @@ pub(super) fn list(admin: &Admin<'_>, mut query: Query) -> Result<Table, Refusal
 fn concerns(entry: &AuditRecord, name: &String) -> bool {
     entry.by.iter().chain(&entry.user).any(|it| it == name)
         || match &entry.decision {
+            Decision::Joined { inviter: other, .. }
+            | Decision::PasswordCodeUsed { creator: other } => other.as_ref() == Some(name),
             Decision::GroupSet { members, .. } => members.contains(name),
             Decision::Claimed { person, owner } | Decision::ClaimUndone { person, owner } => {
                 person == name || owner == name
@@ -112,6 +114,10 @@ fn row(entry: &AuditRecord) -> Row {
         Decision::AppRoomSet { room, .. } => format!("removed the app {user} from {room}"),
         other => other.words(by, entry.user.as_deref()),
     };
+    let words = match &entry.code {
+        Some(code) => format!("{words} ({code})"),
+        None => words,
+    };
     let machine = match entry.decision {
         Decision::VersionRequired { .. } => "the chat",
         _ => "the operator",
@@ -132,13 +138,13 @@ fn kind(decision: &Decision) -> &'static str {
     use Decision as D;
     match decision {
         D::Named { .. } | D::PasswordCodeMade | D::SignedOut | D::SignOnLinked { .. } | D::SignOnUnlinked
-        | D::SecondFactorReset | D::SecondFactorAdded => "account",
+        | D::SecondFactorReset | D::SecondFactorAdded | D::PasswordCodeUsed { .. } => "account",
         D::AppCreated { .. } | D::AppTokenMade { .. } | D::AppTokenRevoked | D::AppRoomSet { .. }
         | D::OutgoingWebhookSet { .. } => "app",
         D::Banned | D::Unbanned | D::Erased => "ban",
         D::GroupSet { .. } => "group",
         D::ImportUndone { .. } | D::ImportFinished { .. } | D::Claimed { .. } | D::ClaimUndone { .. } => "import",
-        D::Invited | D::InvitedExternal { .. } | D::OwnerLinkMade | D::CodeRevoked => "invitation",
+        D::Invited | D::InvitedExternal { .. } | D::OwnerLinkMade | D::CodeRevoked | D::Joined { .. } => "invitation",
         D::MessageDeleted | D::Unpinned | D::Muted { .. } | D::Unmuted { .. } => "moderation",
         D::RetentionSet { .. } => "retention",
         D::Ranked { .. } | D::ExternalSet { .. } => "role",

@@ -27,7 +27,11 @@ impl Admin<'_> {
         asked: request::AdminList,
     ) -> Result<Table, Refusal> {
         let (list, query) = (asked.list, Query::new(asked)?);
-        self.check_may_read(list)?;
+        match list {
+            // A member sees these rooms in every client.
+            ListName::Rooms => self.require_full_member("list rooms here")?,
+            other => self.check_may_read(other)?,
+        }
         match list {
             ListName::People => people::list(self, query).await,
             ListName::Invitations => invitations::list(self, query),
