@@ -45,12 +45,12 @@ const LAYERS: &[(&str, &str)] = &[
     ),
     (
         "tui::rooms",
-        "room_members membership room_states private_rooms unknown_user links quotes list",
+        "room_members membership departure unknown_room room_states private_rooms unknown_user links quotes list",
     ),
     ("tui::writing", "drafts editor outbox changes sending pins"),
     (
         "tui::people",
-        "notify directory members on_demand groups team",
+        "notify directory full_names members on_demand groups team",
     ),
     (
         "tui::dialogs",
@@ -58,7 +58,7 @@ const LAYERS: &[(&str, &str)] = &[
     ),
     (
         "tui::commands",
-        "support administration room_states account_security people private_rooms retention rooms settings reading messages profile notifications calls later",
+        "support target administration room_states account_security people private_rooms retention rooms settings reading messages profile notifications calls later",
     ),
     (
         "tui::view",
@@ -66,7 +66,7 @@ const LAYERS: &[(&str, &str)] = &[
     ),
     (
         "tui::controls",
-        "help completion submit message_actions switcher_list actions selection switcher panel typing",
+        "help completion submit message_actions switcher_list actions selection switcher panel typing removing",
     ),
     (
         "tui::update",

@@ -5,13 +5,15 @@
 //! module converts these messages to a plain stream of bytes and back, so that the rest of the client works as if it
 //! were connected to a node.
 
+use std::collections::BTreeSet;
 use std::io;
 use std::net::SocketAddr;
 use std::path::{Path, PathBuf};
-use std::sync::{Arc, OnceLock};
+use std::sync::{Arc, Mutex, OnceLock};
 
+use chat_common::lock::lock;
 use chat_common::starttls::address_proof::{self, CHALLENGE_HEADER, PROOF_HEADER};
-use chat_common::{dial, starttls};
+use chat_common::{dial, starttls, token_chat};
 use futures_util::stream::{SplitSink, SplitStream};
 use futures_util::{SinkExt, StreamExt};
 use ipnet::IpNet;
@@ -28,7 +30,7 @@ use tokio_tungstenite::tungstenite::{Error, Message};
 use tokio_tungstenite::{WebSocketStream, client_async};
 use url::Url;
 
-use super::dialing::{Progress, Watched};
+use super::dialing::{Progress, Watched, attempt};
 use super::node_stream::Expectations;
 use super::node_stream::NodeStream;
 use super::ssh_bridge::SshBridge;
@@ -37,11 +39,16 @@ use super::ssh_bridge::SshBridge;
 const BUFFER_BYTES: usize = 64 * 1024;
 
 pub(super) const NO_NODE: &str = "the bridge reaches no node";
+pub(super) const NO_PROOF: &str = "the server there no longer proves that it is your chat, so nothing was sent. Check your VPN. \
+    If the operator has changed the bridge, run `chat login URL --reset-trust`";
 
 /// The file with the certificate authorities that this program trusts in place of the system's.
 static AUTHORITIES: OnceLock<PathBuf> = OnceLock::new();
 
 static ENCRYPTED_NETWORKS: OnceLock<Vec<IpNet>> = OnceLock::new();
+
+/// The addresses that have given this program a proof.
+static PROVED: Mutex<BTreeSet<String>> = Mutex::new(BTreeSet::new());
 
 /// A connection to the web bridge, with or without TLS.
 pub(super) trait Stream: AsyncRead + AsyncWrite + Send + Unpin {}
@@ -125,6 +132,9 @@ pub(super) async fn connect(
     let proof = response.headers().get(PROOF_HEADER);
     let proved_keys =
         proof.and_then(|proof| address_proof::verify(proof.to_str().ok()?, &challenge));
+    if proved_keys.is_some() {
+        lock(&PROVED).insert(expected.address.clone());
+    }
     let (near, far) = tokio::io::duplex(BUFFER_BYTES);
     tokio::spawn(carry(socket, far));
     let (reader, writer) = tokio::io::split(near);
@@ -138,6 +148,32 @@ pub(super) async fn connect(
         is_private,
         progress: progress.clone(),
     })
+}
+
+/// A file transfer sends the token on a connection of its own. Without TLS, the machine first has to repeat the proof that
+/// the session has got, because the network may have changed since.
+pub(super) async fn check_proof(address: &str, peer: SocketAddr, token: &str) -> io::Result<()> {
+    if !address.starts_with("http://") || !lock(&PROVED).contains(address) {
+        return Ok(());
+    }
+    let (expected, progress) = (
+        Expectations {
+            wants_proof: true,
+            ..Expectations::none(address)
+        },
+        Progress::new(),
+    );
+    let asking = connect(&expected, attempt::open_socket(peer).await?, &progress);
+    let answer = progress
+        .unless_silent(super::files::OPEN_TIMEOUT, asking)
+        .await;
+    let keys = answer.ok_or_else(|| attempt::silent(address))??.proved_keys;
+    match keys.is_empty() || token_chat::is_for(token, &keys) == Some(false) {
+        true => Err(io::Error::other(
+            "the server there has not proved that it is your chat",
+        )),
+        false => Ok(()),
+    }
 }
 
 /// Returns the address that the bridge has to prove, and a nonce. `localhost` may stand for two sockets of two programs,
@@ -255,22 +291,35 @@ fn tls_config() -> io::Result<ClientConfig> {
     Ok(config.with_root_certificates(roots).with_no_client_auth())
 }
 
+/// A certificate that is not trusted, with the reason.
+#[derive(Debug, thiserror::Error)]
+#[error("the certificate there is not trusted{0}")]
+pub(super) struct BadCertificate(String);
+
+impl BadCertificate {
+    fn new(reason: &CertificateError) -> BadCertificate {
+        BadCertificate(match reason {
+            // No `--ca` helps with a certificate that is of the wrong kind.
+            CertificateError::Other(reason) => {
+                format!(": {}", dial::explain_certificate(&format!("{reason:?}")))
+            }
+            CertificateError::ExpiredContext { .. }
+            | CertificateError::NotValidYetContext { .. }
+            | CertificateError::NotValidForNameContext { .. } => format!(" ({reason})"),
+            _ if AUTHORITIES.get().is_some() => format!(
+                " ({reason}); --ca FILE names another authority, and `chat login URL --reset-trust` forgets a saved one"
+            ),
+            _ => format!(" ({reason}); --ca FILE names another authority"),
+        })
+    }
+}
+
 fn describe_tls_error(error: io::Error) -> io::Error {
     let inner = error.get_ref().and_then(|inner| inner.downcast_ref());
     match inner {
-        // No `--ca` helps with a certificate that is of the wrong kind.
-        Some(rustls::Error::InvalidCertificate(CertificateError::Other(reason))) => {
-            let reason = dial::explain_certificate(&format!("{reason:?}"));
-            io::Error::other(format!("the certificate there is not trusted: {reason}"))
+        Some(rustls::Error::InvalidCertificate(reason)) => {
+            io::Error::other(BadCertificate::new(reason))
         }
-        Some(rustls::Error::InvalidCertificate(
-            reason @ (CertificateError::ExpiredContext { .. }
-            | CertificateError::NotValidYetContext { .. }
-            | CertificateError::NotValidForNameContext { .. }),
-        )) => io::Error::other(format!("the certificate there is not trusted ({reason})")),
-        Some(rustls::Error::InvalidCertificate(reason)) => io::Error::other(format!(
-            "the certificate there is not trusted ({reason}); --ca FILE names another authority"
-        )),
         Some(rustls::Error::AlertReceived(rustls::AlertDescription::AccessDenied)) => {
             io::Error::other(
                 "the server shows no certificate; if it is a bridge with --https, its log says why",

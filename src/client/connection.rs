@@ -27,11 +27,12 @@ use tokio::task::JoinHandle;
 use tokio::time::{Instant, timeout};
 use tokio_util::sync::CancellationToken;
 
-use super::bridge_stream::NO_NODE;
+use super::bridge_stream::{BadCertificate, NO_NODE};
 use super::dialing::{self, Candidate, Progress};
 use super::event::{ClientEvent, Command, Effect, Input, Moment, Options, Seek};
 use super::extensions::{AnyCommand, AnyEffect, AnyEvent, AnyInput};
 use super::keyring::Keyring;
+use super::known_keys::KeyError;
 use super::machine::{Machine, PROBE_TIMEOUT_MS, SILENCE_MS};
 use super::node_stream::{Reader, Writer};
 use super::ssh_bridge::{self, SshBridge};
@@ -271,7 +272,10 @@ impl EventSender {
         match (self, event) {
             (EventSender::Any(to), event) => to.send(event).await.is_ok(),
             (EventSender::Released(to), AnyEvent::Released(event)) => to.send(event).await.is_ok(),
-            (EventSender::Released(_), AnyEvent::Frame(_) | AnyEvent::Token(..)) => true,
+            (
+                EventSender::Released(_),
+                AnyEvent::Frame(_) | AnyEvent::Token(..) | AnyEvent::Distrusted,
+            ) => true,
         }
     }
 }
@@ -292,6 +296,7 @@ enum ConnectionEvent {
     Opened(Box<Candidate>),
     Bytes(Vec<u8>),
     Lost(String),
+    NotOpened(io::Error),
 }
 
 impl ClientTask {
@@ -340,6 +345,17 @@ impl ClientTask {
     async fn handle_connection_event(&mut self, brought: ConnectionEvent) -> bool {
         match brought {
             ConnectionEvent::Opened(server) => self.open(*server).await,
+            ConnectionEvent::NotOpened(error) => {
+                self.connection = SocketState::Closed;
+                if error
+                    .get_ref()
+                    .is_some_and(|it| it.is::<KeyError>() || it.is::<BadCertificate>())
+                {
+                    self.events.send(AnyEvent::Distrusted).await;
+                }
+                self.apply_input(Input::Lost(describe_io_error(&error)))
+                    .await
+            }
             ConnectionEvent::Lost(reason) => {
                 self.connection = SocketState::Closed;
                 self.apply_input(Input::Lost(reason)).await
@@ -516,7 +532,7 @@ impl ClientTask {
             if self.connection.write(&quit.encode()).await.is_ok() {
                 // Waits for the node to close the connection, which it does after reading `quit`. If the client closed
                 // first, the node could miss the client's last frames.
-                while !matches!(self.connection.next_event().await, ConnectionEvent::Lost(_)) {}
+                while let ConnectionEvent::Bytes(_) = self.connection.next_event().await {}
             }
         };
         let _ = timeout(CLOSE_TIMEOUT, goodbye).await;
@@ -530,7 +546,7 @@ impl SocketState {
             SocketState::Closed => std::future::pending().await,
             SocketState::Opening(step) => match step.await {
                 Ok(server) => ConnectionEvent::Opened(Box::new(server)),
-                Err(error) => ConnectionEvent::Lost(describe_io_error(&error)),
+                Err(error) => ConnectionEvent::NotOpened(error),
             },
             SocketState::Open { reader, buffer, .. } => match reader.read(buffer).await {
                 Ok(0) => ConnectionEvent::Lost("the node closed the connection".to_owned()),

@@ -38,6 +38,8 @@ pub enum AnyCommand {
 pub enum AnyEvent {
     /// A server has not accepted this user's token. The event that says how the client goes on follows.
     Token(Uid, TokenVerdict),
+    /// The server's key or certificate is not trusted. [`ClientEvent::Offline`] follows with the reason.
+    Distrusted,
     Released(ClientEvent),
     /// Like [`ClientEvent::Frame`].
     Frame(Box<ExtensionFrame>),

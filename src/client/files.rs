@@ -31,7 +31,7 @@ use super::dialing::{Progress, attempt};
 use super::ssh_bridge::SshBridge;
 
 /// How long a server may take until it is ready for requests.
-const OPEN_TIMEOUT: Duration = Duration::from_secs(5);
+pub(super) const OPEN_TIMEOUT: Duration = Duration::from_secs(5);
 
 /// An upload begins after this time even without `100 Continue`, which a proxy may swallow.
 const CONTINUE_WAIT_MAX: Duration = Duration::from_secs(3);

@@ -17,6 +17,9 @@ pub trait Keyring: Send {
     /// Returns whether the token may go to the server, whose operator could use it to impersonate the user.
     fn may_send(&self, token: &str, server: &Server) -> bool;
 
+    /// Returns whether this address has proved its chat before, so that a server without a proof is somebody else.
+    fn expects_proof(&self, address: &str) -> bool;
+
     /// Notes that the server has issued the token.
     fn issued(&self, token: &str, server: &Server);
 }

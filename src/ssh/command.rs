@@ -76,7 +76,7 @@ fn send(mut words: Words<'_>) -> Result<Task, String> {
         match words.next() {
             Some("--") if has_options => has_options = false,
             Some(word) if has_options && take_option(word) => {}
-            Some(word) if named.is_none() => named = Some(room(word)?),
+            Some(word) if named.is_none() => named = Some((room(word)?, !word.contains('#'))),
             Some(_) | None => break rest,
         }
     };
@@ -93,8 +93,10 @@ fn send(mut words: Words<'_>) -> Result<Task, String> {
     if has_options && text.trim_end().strip_prefix("--").is_some_and(is_name) {
         return Err(format!("there is no option {}", quoted(text.trim_end())));
     }
+    let (room, is_bare_name) = named.ok_or("send needs a room")?;
     Ok(Task::Send {
-        room: named.ok_or("send needs a room")?,
+        room,
+        is_bare_name,
         text: (!matches!(text.trim_end(), "" | "-")).then(|| text.to_owned()),
         markdown,
         plain,
@@ -181,6 +183,7 @@ mod tests {
     #[test]
     fn the_text_of_send_is_the_rest_of_the_line_as_it_is() {
         let send = |text: Option<&str>, plain| Task::Send {
+            is_bare_name: true,
             room: RoomRef::parse("ops").unwrap(),
             text: text.map(str::to_owned),
             markdown: false,
@@ -188,7 +191,14 @@ mod tests {
         };
         let text = "--force  'a' --plain $(id)\nb";
         assert_eq!(task(&format!("send ops {text}")), send(Some(text), false));
-        assert_eq!(task("send --plain #ops -"), send(None, true));
+        assert_eq!(task("send --plain ops -"), send(None, true));
+        assert!(matches!(
+            task("send #ops -"),
+            Task::Send {
+                is_bare_name: false,
+                ..
+            }
+        ));
         assert_eq!(task(" send 'ops' "), send(None, false));
         for text in ["-5", "---", "try -h", "a --"] {
             assert_eq!(task(&format!("send ops {text}")), send(Some(text), false));

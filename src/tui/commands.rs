@@ -6,7 +6,7 @@ use chat_protocol::typed_line::TypedLine;
 use self::support::{reject, split_word};
 pub use crate::deprecated_aliases::shared_type_names::commands::*;
 pub use crate::model::outcome::Outcome;
-use crate::model::state::State;
+use crate::model::state::{Overlay, State};
 mod account_security;
 
 mod administration;
@@ -23,6 +23,7 @@ mod room_states;
 mod rooms;
 mod settings;
 mod support;
+mod target;
 
 pub struct SlashCommand {
     /// The names that the user can type after the slash. Help shows only the first one.
@@ -108,6 +109,7 @@ pub const COMMANDS: &[SlashCommand] = &[
     command(&["codes"], "[off ID]", "list sign-in codes and invitations, or revoke one", administration::codes),
     command(&["devices"], "", "where you are signed in", account_security::devices),
     command(&["signout"], "NUMBER|others|all", "sign out one of /devices or all others; all also revokes your tokens", account_security::sign_out),
+    command(&["logout"], "", "sign out here, and delete what this device has stored", account_security::log_out),
     command(&["2fa"], "[on|off]", "two-factor authentication; owners: /2fa required", account_security::second_factor),
     command(&["former"], "", "switch back to the guest that you were before /code", administration::former),
     command(&["app", "apps"], "[NAME ROOM…]", "list your apps, or create a token with which a script sends to these rooms; --read creates a bot, /app NAME off revokes it", administration::app),
@@ -137,6 +139,7 @@ pub const COMMANDS: &[SlashCommand] = &[
 pub(crate) const GUARDED_COMMANDS: &[&str] = &[
     "access", "add", "app", "ban", "delete", "discard", "erase", "expel", "external", "moderator", "private",
     "remove", "rename", "reset", "retain", "role", "room", "signout", "silence", "unban",
+    "logout", "lost", "resolve", "save", "unfollow", "unpin",
 ];
 
 /// The headings under which help lists the commands, each with the first command below it.
@@ -190,6 +193,18 @@ pub fn run(state: &mut State, line: &str) -> Outcome {
     match find(name) {
         Some(command) => (command.run)(state, arguments),
         None => reject(unknown_command(&name.to_lowercase(), state.ssh.is_in_use)),
+    }
+}
+
+/// Keeps the message that a half-typed command means. The client calls this after each event.
+pub(crate) fn hold_target(state: &mut State) {
+    let line = match &state.overlay {
+        Overlay::Switcher(switcher) => switcher.list.input.text(),
+        _ => state.composer().text(),
+    };
+    match line.trim_start().strip_prefix('/').map(split_word) {
+        Some((name, arguments)) => target::hold(state, find(name).map(|it| it.names[0]), arguments),
+        None => state.intent.command = None,
     }
 }
 

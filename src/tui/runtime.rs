@@ -9,8 +9,7 @@ use chat_client::extensions::{AnyCommand, AnyEvent};
 use chat_client::keyring::Keyring;
 use chat_client::token_verdict::TokenOwner;
 use chat_client::{Client, ClientExt, Command, Handle, HandleExt, Options};
-use chat_protocol::accounts::TicketCode;
-use chat_protocol::{MessageId, Ts};
+use chat_protocol::{Ts, Uid};
 use crossterm::event::{Event as TerminalEvent, EventStream, KeyEventKind};
 use futures_util::StreamExt;
 use jiff::Timestamp;
@@ -24,7 +23,7 @@ use tokio::time::{Instant, MissedTickBehavior, interval, sleep_until};
 use self::editor::Editor;
 use self::files::{FileWork, KnownServers};
 use self::state_files::SavedItems;
-use super::dialogs::{key_question, password_prompt};
+use super::dialogs::key_question;
 use super::model::event::{Effect, OutboxEntry, TuiEvent};
 use super::model::state::State;
 use super::rooms::membership;
@@ -42,6 +41,8 @@ use crate::model::draft::Draft;
 use crate::model::former_user::FormerUsers;
 use crate::unread::counts::RETURN_SPREAD_US;
 
+mod account_change;
+mod account_files;
 mod clipboard;
 mod config;
 mod confinement;
@@ -53,15 +54,19 @@ mod offline_file;
 mod own_chat;
 mod persistence;
 mod saved_items;
+mod start;
 mod state_files;
 mod suspending;
 mod zone;
 
+pub use self::account_files::AccountFiles;
 pub use self::config::{Config, KeptFiles};
 pub use self::confinement::{Confinement, KeyEvent, KeyNotice};
 use self::offline_file::OfflineFile;
 pub use self::offline_file::{OFFLINE_FOLDER, prune_offline_copies};
+pub use self::start::{KeepChat, StartOptions, run_with};
 pub use self::zone::LocalZone;
+pub use crate::model::state::account::Ending;
 
 /// The interval between two clock ticks.
 const TICK: Duration = Duration::from_millis(250);
@@ -81,91 +86,7 @@ const COMMANDS_MAX: usize = state_files::LINES_MAX + 1024;
 /// # Errors
 /// If there is no terminal, if it fails, or if the state cannot be saved for the next start.
 pub async fn run(config: Config) -> Result<(), TerminalError> {
-    run_with(config, StartOptions::default()).await
-}
-
-/// Additional startup options. They are not in [`Config`], because adding a field to that public struct would break
-/// other programs that construct it.
-#[derive(Default)]
-pub struct StartOptions {
-    /// Whether to open the rooms that the user has joined on other devices while this client was not running.
-    pub opens_own_rooms: bool,
-    /// The one-time code to sign in with, from another device or from an invitation.
-    pub ticket: Option<TicketCode>,
-    /// Whether the user has named the rooms, and so wants to be a member even of those that the user has left.
-    pub joins_rooms: bool,
-    /// The message to show, from a link.
-    pub message: Option<MessageId>,
-    pub images: ImageSetting,
-    pub confinement: Confinement,
-    pub keep_chat: Option<KeepChat>,
-    pub keyring: Option<Box<dyn Keyring>>,
-    /// Whether the token is known to belong to the chat at these addresses. Otherwise the user may be new there.
-    pub expects_own_chat: bool,
-    /// The command that runs `chat` in the user's shell, for the examples in an empty lobby.
-    pub chat_command: Option<String>,
-}
-
-/// Called once the client is connected, and again with each name of the team, to save how this chat is found.
-pub type KeepChat = Box<dyn FnMut(Option<&str>) -> std::io::Result<()> + Send>;
-
-/// Runs until the user quits or a signal ends the program, as [`run`] does, but with more options.
-///
-/// # Errors
-/// If there is no terminal, if it fails, or if the state cannot be saved for the next start.
-pub async fn run_with(config: Config, options: StartOptions) -> Result<(), TerminalError> {
-    let (guard, screen) = Guard::take(config.mouse)?;
-    let mut runtime = Runtime::new(
-        config,
-        screen,
-        options.images,
-        options.confinement,
-        options.keyring,
-    )?;
-    runtime.state.opens_own_rooms = options.opens_own_rooms;
-    runtime.keep_chat = options.keep_chat;
-    runtime.state.shell.chat_command = options.chat_command;
-    crate::text::theme::set_256_colours(terminal::has_256_colours());
-    if !runtime.confinement.is_ssh() {
-        let (path, has_token) = (
-            runtime.config.kept.offline_copy(),
-            runtime.config.token.is_some(),
-        );
-        runtime.offline_file = Some(OfflineFile::open(path, has_token, &mut runtime.state));
-    }
-    runtime.wait_for_own_chat(options.expects_own_chat);
-    runtime.state.files.has_desktop = runtime.confinement.has_desktop();
-    runtime.state.links.at_start = options.message;
-    for room in runtime
-        .state
-        .rooms
-        .iter_mut()
-        .filter(|room| !room.is_direct())
-    {
-        room.wants_membership = options.joins_rooms;
-    }
-    if let Some(ticket) = options.ticket {
-        let name = runtime.config.name.clone();
-        let effects = password_prompt::use_code_at_start(&mut runtime.state, ticket, name);
-        runtime.run_effects(effects);
-    }
-    runtime.client.start();
-    let result = runtime.run(&guard).await;
-    runtime.stop_editor().await;
-    // Restore the terminal first, because closing the connection may take a moment.
-    drop(guard);
-    let kept = runtime.save_all();
-    if let Some(file) = &mut runtime.offline_file {
-        file.flush(&mut runtime.state).await;
-    }
-    // An unfinished download removes its file when its task ends.
-    runtime.files.tasks.shutdown().await;
-    runtime.client.close().await;
-    match (result, kept) {
-        (result, Ok(())) => result,
-        (Ok(()), Err(word)) => Err(TerminalError::NotKept(word)),
-        (Err(error), Err(word)) => Err(TerminalError::NotKept(format!("{error}; but {word}"))),
-    }
+    run_with(config, StartOptions::default()).await.map(drop)
 }
 
 struct Runtime {
@@ -192,6 +113,11 @@ struct Runtime {
     /// The error of each thing whose latest save has failed. The program reports these errors when it exits.
     save_errors: BTreeMap<&'static str, String>,
     drafts: SavedItems<Draft>,
+    /// `None` over SSH and in other programs, which keep accounts apart themselves.
+    account_files: Option<AccountFiles>,
+    /// The member whose drafts and unsent messages are loaded.
+    files_owner: Option<Uid>,
+    last_sign_out: Option<String>,
     files: FileWork,
     /// `None` over SSH, where the offline copy stays in memory.
     offline_file: Option<OfflineFile>,
@@ -273,6 +199,9 @@ impl Runtime {
             keep_chat: None,
             kept_team: None,
             offline_file: None,
+            account_files: None,
+            files_owner: None,
+            last_sign_out: None,
             zone,
             state,
             unsent,
@@ -335,6 +264,10 @@ impl Runtime {
                 Some(Ok(finished)) = self.files.tasks.join_next() => self.handle_finished(finished),
                 Some(notice) = self.confinement.next_notice() => self.show_key_notice(notice),
                 _ = ticks.tick() => {
+                    self.notice_sign_out();
+                    if self.quit {
+                        break;
+                    }
                     self.update_progress();
                     self.save_shown_room();
                     self.save_settings();
@@ -410,6 +343,7 @@ impl Runtime {
                     self.handle_event(TuiEvent::Net(event));
                 }
                 AnyEvent::Token(uid, verdict) => self.handle_verdict(&uid, verdict),
+                AnyEvent::Distrusted => {}
                 AnyEvent::Frame(frame) => {
                     let effects = update::update_with_extension(&mut self.state, *frame);
                     self.run_effects(effects);

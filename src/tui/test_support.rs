@@ -293,6 +293,12 @@ impl TestClient {
         self.press(KeyCode::Enter);
     }
 
+    /// Types `/join` for a room that the node has listed.
+    pub fn join(&mut self, room: &str) {
+        self.state.known_rooms.push(room.to_lowercase());
+        self.submit(&format!("/join {room}"));
+    }
+
     pub fn wheel(&mut self, kind: MouseEventKind) {
         self.handle_event(TuiEvent::Mouse(MouseEvent {
             kind,

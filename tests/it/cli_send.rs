@@ -245,6 +245,7 @@ fn chat_send_refuses_a_node_of_another_cluster_at_a_known_address() {
     fs::write(&known, format!("{address} {}\n", other.address())).unwrap();
     space
         .run("chat", &send)
+        .after_retrying()
         .assert_error(1, &["of another system", &address]);
 }
 

@@ -103,7 +103,7 @@ fn a_user_without_administrator_rights_gets_one_clear_error_line() {
     // Runs the client as if by an OS user who cannot read the node's administrator token.
     let space = Workspace::new();
     let ended = space.run("chat-tui", &["--node", &address, "--monitor", "--once"]);
-    ended.assert_error(1, &["n1", "administrators"]);
+    ended.assert_error(1, &["n1", "operators"]);
     let ended = space.run("chat-tui", &["--node", &address, "--monitor"]);
     ended.assert_error(1, &["--once", "--json"]);
     let ended = space.run("chat-tui", &["--once"]);

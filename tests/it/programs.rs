@@ -143,6 +143,14 @@ impl ProgramOutput {
         }
     }
 
+    /// Asserts that the program has announced a wait for its server, and drops that line.
+    pub fn after_retrying(mut self) -> Self {
+        let (notice, rest) = self.err.split_once('\n').unwrap();
+        assert!(notice.ends_with("trying again for 30 s"), "{self:?}");
+        self.err = rest.to_owned();
+        self
+    }
+
     /// Asserts that the program succeeded, and returns its output.
     pub fn assert_success(self) -> String {
         assert_eq!(self.code, Some(0), "{self:?}");

@@ -262,7 +262,7 @@ fn the_terminal_says_what_is_off_over_ssh() {
     gus.press("\x15/file not\t!");
     gus.wait_for_text("/file not!");
     gus.press("\x1bOQ");
-    gus.wait_for_text("the monitoring pane is for administrators");
+    gus.wait_for_text("the monitoring pane is for operators");
 }
 
 #[test]

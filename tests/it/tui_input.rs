@@ -40,7 +40,7 @@ async fn a_user_who_left_all_rooms_is_told_how_to_join_a_room() {
     alice.wait_for_text("no room is open");
     alice.wait_for_text("> hello?");
     alice.press("\x15");
-    alice.say("/join tea");
+    alice.create_room("tea");
     alice.wait_for_room("#tea");
     alice.say("hello!");
     alice.wait_for_text("hello! ✓");

@@ -61,7 +61,7 @@ async fn drafts_are_restored_after_a_quit_a_signal_or_a_crash() {
     let at = [node.node.listen];
     let mut alice = Terminal::start(&home, "alice", &at, SCREEN);
     alice.wait_for_text("connected to n1");
-    alice.say("/join ops");
+    alice.create_room("ops");
     alice.wait_for_room("#ops");
     alice.press("\x1b[200~two\nlines\x1b[201~");
     alice.wait_for_text("lines");
@@ -128,7 +128,7 @@ async fn the_client_starts_in_the_room_that_was_shown_last() {
     let at = [node.node.listen];
     let mut alice = Terminal::start(&home, "alice", &at, SCREEN);
     alice.wait_for_text("connected to n1");
-    alice.say("/join ops");
+    alice.create_room("ops");
     alice.wait_for_room("#ops");
     let mut starts_in = |before: &str, key: &str, after: &str| {
         alice.press(key);
@@ -197,7 +197,7 @@ async fn a_message_deleted_before_it_is_read_is_no_longer_unread() {
     let home = HomeDir::new();
     let mut alice = Terminal::start(&home, "alice", &[node.node.listen], SCREEN);
     alice.wait_for_text("connected to n1");
-    alice.say("/join ops");
+    alice.create_room("ops");
     alice.wait_for_room("#ops");
     let mut bob = node.user_in("bob", "lobby").await;
     let sent = bob.say("lobby", "alice: oh, wrong window").await;
@@ -273,7 +273,7 @@ async fn a_list_of_rooms_that_cannot_be_saved_is_reported_when_the_client_quits(
     std::fs::write(home.path().join("state/chat/rooms"), "").unwrap();
     let mut alice = Terminal::start(&home, "alice", &[node.node.listen], SCREEN);
     alice.wait_for_text("connected to n1");
-    alice.press("/join ops\r");
+    alice.create_room("ops");
     alice.wait_for_text("#ops");
     alice.press(QUIT);
     assert!(!alice.wait_exit().success());

@@ -320,7 +320,7 @@ fn settings_and_state_are_where_the_xdg_variables_say_and_nowhere_else() {
     zoe.wait_for_room("#ops");
     zoe.say("hello");
     zoe.wait_for_text("hello ✓");
-    zoe.say("/join den");
+    zoe.create_room("den");
     zoe.wait_for_room("#den");
     zoe.say("/quiet 22:00-07:00");
     zoe.wait_for_text("22:00");

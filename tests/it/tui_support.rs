@@ -122,6 +122,12 @@ impl Terminal {
         self.press("\r");
     }
 
+    pub fn create_room(&mut self, name: &str) {
+        self.say(&format!("/join {name}"));
+        self.wait_for_text("creates it");
+        self.press("\r");
+    }
+
     /// Answers the prompt for a new password, which asks twice.
     pub fn choose_password(&mut self, password: &str) {
         self.say(password);

@@ -13,7 +13,7 @@ use tokio::io::{AsyncBufReadExt, AsyncWriteExt, BufReader};
 use tokio::net::UnixStream;
 use tokio::time::timeout;
 
-use crate::cli::discovery::local_nodes;
+use crate::cli::discovery::target::operator_folder;
 use crate::cli::process::asking::Ask;
 use crate::cli::process::exit_error::{ExitError, failure};
 
@@ -26,7 +26,7 @@ impl ControlClient {
     /// Connects to the node with the data folder `data`, or by default to a running node on this machine. The node closes
     /// a connection that is silent for a minute.
     pub(crate) async fn connect(data: Option<&PathBuf>) -> Result<ControlClient, ExitError> {
-        let folder = local_nodes::node_data(data)?;
+        let folder = operator_folder(data)?;
         let shown = folder.display();
         let explain = |error: io::Error| match error.kind() {
             io::ErrorKind::NotFound | io::ErrorKind::ConnectionRefused => {

@@ -7,7 +7,7 @@ use chat_node::store::file_folder::FileFolder;
 use chat_protocol::files::{ByteSize, FileKey, count};
 
 use crate::cli::args::FilesArgs;
-use crate::cli::discovery::local_nodes;
+use crate::cli::discovery::target::operator_folder;
 use crate::cli::process::exit_error::{ExitError, failure, print_output};
 
 /// So many files of each list are shown without `--all`.
@@ -17,7 +17,7 @@ pub(crate) const LISTED_MAX: usize = 10;
 pub(crate) fn read(
     data: Option<&std::path::PathBuf>,
 ) -> Result<(Vec<FileKey>, Vec<FileKey>, ByteSize), ExitError> {
-    let data = local_nodes::node_data(data)?;
+    let data = operator_folder(data)?;
     if !data.join(LOG_FILE).exists() {
         return Err(failure(BackupError::NoNode(data)));
     }

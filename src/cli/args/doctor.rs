@@ -16,7 +16,7 @@ pub(crate) struct DoctorArgs {
     /// Check the web app at this address [default: the bridge's --public-url or --https]
     #[arg(long, value_name = "URL")]
     pub public_url: Option<PublicUrl>,
-    /// Trust this certificate authority for https, not the system's
+    /// For https, trust only this certificate authority
     #[arg(long, value_name = "FILE")]
     pub ca: Option<PathBuf>,
     /// Only send a test e-mail to this address, and show the mail server's answer

@@ -46,6 +46,9 @@ pub(crate) struct FilesArgs {
 
 #[derive(Debug, Default, Args)]
 pub(crate) struct SendFiles {
+    // Whether the room is the first argument and has no `#`, so that a person may be meant.
+    #[arg(skip)]
+    pub is_bare_name: bool,
     /// Attach this file, or with `-` standard input; repeatable. TEXT is then optional
     #[arg(long, value_name = "FILE")]
     pub file: Vec<PathBuf>,

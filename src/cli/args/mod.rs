@@ -235,8 +235,8 @@ pub struct Person {
     /// A node or https://… [default: last used, else local]
     #[arg(long, value_name = "ADDR:PORT", value_delimiter = ',', value_parser = node_or_bridge_address)]
     pub node: Vec<String>,
-    /// Trust this certificate authority for https, not the system's
-    #[arg(long, value_name = "FILE", hide = true)]
+    /// For https, trust only this certificate authority
+    #[arg(long, value_name = "FILE")]
     pub ca: Option<PathBuf>,
     /// Your name in the chat [default: the login name]
     #[arg(long, value_name = "NAME", value_parser = UserName::parse)]

@@ -73,7 +73,7 @@ pub struct Status {
     /// A node to ask, or the chat's https address; repeatable [default: this machine's nodes]
     #[arg(long, value_name = "ADDR:PORT", value_delimiter = ',', value_parser = node_or_bridge_address)]
     pub node: Vec<String>,
-    /// Trust this certificate authority for https, not the system's
+    /// For https, trust only this certificate authority
     #[arg(long, value_name = "FILE")]
     pub ca: Option<PathBuf>,
     /// Print one JSON object

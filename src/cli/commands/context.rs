@@ -1,4 +1,4 @@
-//! Chooses whom a command acts as: the operator if a node runs on this machine, or else the account of `chat login`.
+//! Connects a command as the operator or with an account, and makes its requests.
 
 use std::ffi::OsString;
 use std::path::PathBuf;
@@ -17,8 +17,8 @@ use crate::cli::Program;
 use crate::cli::admin::control_client::ControlClient;
 use crate::cli::args::{Common, Person, Shell};
 use crate::cli::discovery::chats::names;
-use crate::cli::discovery::local_nodes;
-use crate::cli::exit_error::{ExitError, failure, usage_error};
+use crate::cli::discovery::target::{self, CommandKind, Named, Target};
+use crate::cli::exit_error::{ExitError, failure};
 use crate::cli::process::asking::{Ask, refused};
 use crate::cli::scripts::script_client::{ScriptClient, SignIn};
 
@@ -27,13 +27,15 @@ const OPERATOR_ONLY: &str = "only the operator can do this, in a shell on a node
 pub(super) struct Context {
     pub options: Options,
     pub settings: Settings,
+    /// Whether `settings` has the chat of `chat login`, because nothing names another.
+    pub is_by_login: bool,
 }
 
 /// All that these commands take from variables and the configuration file.
 #[derive(Debug, Parser)]
 pub(super) struct Settings {
     #[arg(long)]
-    data: Option<PathBuf>,
+    pub data: Option<PathBuf>,
     #[command(flatten)]
     pub person: Person,
     #[command(flatten)]
@@ -57,22 +59,36 @@ impl Context {
             line.extend(value.iter().flat_map(|it| [option.into(), it.into()]));
         }
         line.extend(options.log.iter().map(|it| format!("--log={it}").into()));
+        line.extend(
+            options
+                .server
+                .iter()
+                .map(|it| format!("--node={it}").into()),
+        );
         let mut settings: Settings = Program::Chat.layers().read(&line)?;
         let chosen = options.chat.as_deref().map(names::find).transpose()?;
-        if let Some(chat) =
-            chosen.or_else(|| names::logged_in().filter(|_| settings.person.node.is_empty()))
-        {
-            (settings.person.node, settings.person.name) = (chat.addresses, Some(chat.user));
+        let login =
+            names::logged_in().filter(|_| chosen.is_none() && settings.person.node.is_empty());
+        let is_by_login = login.is_some();
+        if let Some(chat) = chosen.or(login) {
+            settings.person.name = Some(chat.user);
+            if options.server.is_empty() {
+                settings.person.node = chat.addresses;
+            }
         }
-        Ok(Context { options, settings })
+        Ok(Context {
+            options,
+            settings,
+            is_by_login,
+        })
     }
 
     /// Returns the options for a command that only the operator can run.
     pub(super) fn operator(&self) -> Result<Shell, ExitError> {
-        if self.options.chat.is_some() {
+        if self.named().is_typed {
             return Err(failure(OPERATOR_ONLY));
         }
-        let data = local_nodes::node_data(self.settings.data.as_ref())
+        let data = target::operator_folder(self.settings.data.as_ref())
             .map_err(|error| with_advice(error, OPERATOR_ONLY))?;
         Ok(Shell {
             data: Some(data),
@@ -95,41 +111,20 @@ impl Context {
     }
 
     pub(super) async fn connect(&self) -> Result<Connection, ExitError> {
-        let account = async {
-            self.account()
-                .await
-                .map(|it| Connection::Account(Box::new(it)))
-        };
-        match local_nodes::node_data(self.settings.data.as_ref()) {
-            _ if self.options.chat.is_some() => account.await,
-            Ok(_) if self.settings.data.is_none() && self.names_another_chat() => Err(usage_error(
-                "a node runs on this machine, but `chat login` or the setting `node` names another address: choose with --chat NAME or --data DIR",
-            )),
-            Ok(folder) => Ok(Connection::Operator(folder)),
-            Err(_) if names::login_stands_in_for_node() => account.await,
-            Err(error) if let Some(chat) = names::logged_in() => Err(with_advice(
-                error,
-                &format!(
-                    "for the chat of `chat login`, add --chat {}, or log in again",
-                    chat.name
-                ),
-            )),
-            Err(error) => Err(with_advice(
-                error,
-                "to manage a chat on another machine, run `chat login URL` first",
-            )),
-        }
+        Ok(
+            match target::choose(CommandKind::Administration, self.named())? {
+                Target::Operator(folder) => Connection::Operator(folder),
+                Target::Account(_) => Connection::Account(Box::new(self.account().await?)),
+            },
+        )
     }
 
-    fn names_another_chat(&self) -> bool {
-        let is_local = |address: &String| {
-            let address = address.replace("localhost:", "127.0.0.1:");
-            local_nodes::registered_nodes()
-                .iter()
-                .any(|node| node.address == address)
-        };
-        let named = &self.settings.person.node;
-        !named.is_empty() && !named.iter().any(is_local)
+    pub(super) fn named(&self) -> Named<'_> {
+        Named {
+            data: self.settings.data.as_ref(),
+            addresses: &self.settings.person.node,
+            is_typed: self.options.chat.is_some() || !self.options.server.is_empty(),
+        }
     }
 
     pub(super) async fn account(&self) -> Result<ScriptClient, ExitError> {

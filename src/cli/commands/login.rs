@@ -1,4 +1,4 @@
-//! `chat login` and `chat logout`. They use the same saved sign-in as the terminal client.
+//! `chat login`. It uses the same saved sign-in as the terminal client.
 
 use std::collections::BTreeMap;
 
@@ -15,10 +15,10 @@ use clap::Args;
 
 use super::{Context, ExitError, output, prompt};
 use crate::cli::args::Person;
-use crate::cli::discovery::chats::{folders, names};
+use crate::cli::discovery::chats::{folders, names, trust};
 use crate::cli::discovery::identity::SavedIdentity;
-use crate::cli::discovery::identity::token_user;
-use crate::cli::discovery::{known_nodes, node_choice};
+use crate::cli::discovery::identity::decode_payload;
+use crate::cli::discovery::{known_nodes, local_nodes, node_choice, sign_out};
 use crate::cli::exit_error::{failure, usage_error};
 use crate::cli::process::asking::{Ask, refused};
 use crate::cli::process::stop_signal::stop_signal;
@@ -46,6 +46,9 @@ pub(in crate::cli) struct Arguments {
     /// The name for --chat [default: the team's name]
     #[arg(long, value_name = "CHAT", value_parser = names::parse_name, requires = "url")]
     save_as: Option<String>,
+    /// Only forget that this address has proved its chat, and the saved --ca
+    #[arg(long, requires = "url", conflicts_with_all = ["name", "code", "save_as"])]
+    reset_trust: bool,
 }
 
 pub(super) async fn sign_in(it: &Context, asked: Arguments) -> Result<(), ExitError> {
@@ -58,6 +61,9 @@ pub(super) async fn sign_in(it: &Context, asked: Arguments) -> Result<(), ExitEr
         search.start_nodes.clone(),
         SavedIdentity::find(None, &search.cluster_nodes()),
     );
+    if asked.reset_trust {
+        return reset_trust(it, &nodes[0]);
+    }
     let mut keep_name = names::keeper(&identity, &nodes, asked.save_as)?;
 
     let command = credentials(&url, asked.code, asked.name, &identity).await?;
@@ -69,16 +75,7 @@ pub(super) async fn sign_in(it: &Context, asked: Arguments) -> Result<(), ExitEr
     identity.token = identity
         .first_server()
         .and_then(|server| identity.saved_token(&server));
-    if let Some(before) = identity.name_in_token()
-        && identity.token.as_deref().map(token_user) != Some(session.uid.to_string())
-    {
-        let effect = format!(
-            "The terminal client and `chat send` are {before} in this chat, and will be {}. A user without a password cannot sign in again.",
-            session.user
-        );
-        it.confirm(&[effect], "Replace the saved sign-in", true)
-            .await?;
-    }
+    confirm_replacement(it, &identity, &session).await?;
     identity
         .store_token(&session.token)
         .map_err(|error| failure(format!("cannot save the sign-in: {error}")))?;
@@ -112,10 +109,8 @@ pub(super) async fn sign_in(it: &Context, asked: Arguments) -> Result<(), ExitEr
     let name = names::name_for(&identity)
         .ok_or_else(|| failure("give this sign-in a name with --save-as"))?;
     names::keeper(&identity, &nodes, Some(name.clone()))?(None).map_err(failure)?;
-    if it.options.ca.is_some() {
-        output::advise(
-            "Later commands need --ca too, or `ca` under [chat] in the configuration file.",
-        );
+    if let Some(file) = &it.options.ca {
+        trust::save_authority(&nodes[0], file)?;
     }
     let advice = make_default(it, &address, &name)?;
     output::done(
@@ -124,9 +119,50 @@ pub(super) async fn sign_in(it: &Context, asked: Arguments) -> Result<(), ExitEr
     )
 }
 
+fn reset_trust(it: &Context, address: &str) -> Result<(), ExitError> {
+    trust::reset(address)?;
+    if let Some(file) = &it.options.ca {
+        trust::save_authority(address, file)?;
+    }
+    output::done(
+        format!(
+            "Your token goes to {address} without a proof now, until that address gives one again."
+        ),
+        it.options.json,
+    )
+}
+
+async fn confirm_replacement(
+    it: &Context,
+    saved: &SavedIdentity,
+    session: &Session,
+) -> Result<(), ExitError> {
+    let before = saved.token.as_deref().and_then(decode_payload);
+    let Some((before, name)) = before
+        .filter(|it| it.uid != session.uid)
+        .zip(saved.name_in_token())
+    else {
+        return Ok(());
+    };
+    let effect = format!(
+        "The terminal client and `chat send` are {name} in this chat, and will be {}. A user without a password cannot sign in again.",
+        session.user
+    );
+    it.confirm(&[effect], "Replace the saved sign-in", true)
+        .await?;
+    // The drafts stay that member's.
+    for files in sign_out::files_of(&before.uid)?
+        .iter()
+        .filter(|_| before.password > Some(0))
+    {
+        files.set_aside(&before.uid).map_err(failure)?;
+    }
+    Ok(())
+}
+
 /// Makes later commands use this chat, unless a node runs here. Returns a sentence that says which it is.
 fn make_default(it: &Context, address: &str, name: &str) -> Result<String, ExitError> {
-    Ok(match it.operator() {
+    Ok(match local_nodes::node_data(it.settings.data.as_ref()) {
         Ok(_) => {
             names::save_login(None)?;
             format!(
@@ -231,7 +267,7 @@ async fn open_session(
                 return Err(failure(format!("cannot connect: {reason}")));
             }
             AnyEvent::Released(ClientEvent::Closed { reason }) => return Err(failure(reason)),
-            AnyEvent::Released(_) | AnyEvent::Token(..) => {}
+            AnyEvent::Released(_) | AnyEvent::Token(..) | AnyEvent::Distrusted => {}
         }
     }
     Err(failure("the connection was closed"))
@@ -261,49 +297,4 @@ fn list_chats(it: &Context) -> Result<(), ExitError> {
         .notes
         .push("To sign in, run `chat login URL`.".to_owned());
     output::table(&table, it.options.json)
-}
-
-pub(super) async fn sign_out(it: &Context) -> Result<(), ExitError> {
-    let mut person = Person {
-        node: it.settings.person.node.clone(),
-        ca: None,
-        name: it.settings.person.name.clone(),
-    };
-    match &names::all()[..] {
-        _ if !person.node.is_empty() => {}
-        [] => {}
-        [only] => {
-            (person.node, person.name) = (only.name.addresses.clone(), Some(only.name.user.clone()))
-        }
-        _ => {
-            return Err(usage_error(
-                "name the chat with --chat; `chat login` lists them",
-            ));
-        }
-    }
-    // The messages leave this device even if no server answers, or the token was revoked already.
-    let saved = SavedIdentity::find(person.name.clone(), &person.node);
-    folders::prune_offline_copies(saved.token.as_deref().map(token_user).as_deref());
-    let mut client = ScriptClient::connect("chat", &person, SignIn::Member).await?;
-    let (address, session) = client.session().await?;
-    client
-        .ask(request::SignOut {
-            device: None,
-            others: false,
-        })
-        .await?
-        .map_err(refused)?;
-    folders::prune_offline_copies(Some(session.uid.as_str()));
-    client.identity.remove_token().map_err(|error| {
-        failure(format!(
-            "signed out, but cannot delete the token's file: {error}"
-        ))
-    })?;
-    if names::logged_in().map(|chat| chat.name) == names::name_for(&client.identity) {
-        names::save_login(None)?;
-    }
-    output::done(
-        format!("Signed {} out of {address}.", session.user),
-        it.options.json,
-    )
 }

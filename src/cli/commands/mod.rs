@@ -18,6 +18,7 @@ pub(super) mod help;
 mod import;
 mod invitation;
 mod login;
+mod logout;
 mod machine;
 #[cfg(test)]
 mod manual;
@@ -32,6 +33,7 @@ mod search;
 mod signon;
 mod team;
 mod user;
+mod whoami;
 
 use std::path::PathBuf;
 
@@ -60,8 +62,10 @@ pub(super) enum Noun {
     Login(login::Arguments),
     /// Sign out of a chat on this machine
     ///
-    /// The terminal client shares this sign-in, so it is signed out too.
+    /// The terminal client shares this sign-in, so it is signed out too. This deletes the account's token, offline copy and drafts, also without a server.
     Logout,
+    /// Show which chat and account the commands use
+    Whoami,
 }
 
 // The options of all these commands.
@@ -71,6 +75,14 @@ pub(super) struct Options {
     /// Act with your account in this chat (see `chat login`)
     #[arg(long, global = true, value_name = "NAME", conflicts_with = "data")]
     chat: Option<String>,
+    /// Act with your account at this address
+    #[arg(
+        long = "node",
+        global = true,
+        value_name = "ADDRESS",
+        conflicts_with = "data"
+    )]
+    server: Vec<String>,
     /// Act as the operator of the node with this data folder [default: the node that started last here]
     #[arg(long, global = true, value_name = "DIR")]
     data: Option<PathBuf>,
@@ -127,7 +139,8 @@ pub(super) fn run(noun: Noun, options: Options) -> Result<(), ExitError> {
             Noun::Machine(arguments) => machine::run(it, arguments).await,
             Noun::Search(arguments) => search::run(it, arguments).await,
             Noun::Login(arguments) => login::sign_in(it, arguments).await,
-            Noun::Logout => login::sign_out(it).await,
+            Noun::Logout => logout::run(it).await,
+            Noun::Whoami => whoami::run(it).await,
         }
     })
 }

@@ -12,7 +12,7 @@ use crate::cli::Program;
 use crate::cli::args::{AnyChat, AnyChatCommand, ChatCommand, GroupAction, PeopleCommand, Shell};
 use crate::cli::discovery::chats::names;
 use crate::cli::discovery::identity::login_name;
-use crate::cli::discovery::local_nodes;
+use crate::cli::discovery::target;
 use crate::cli::exit_error::{ExitError, usage_error};
 use crate::cli::settings::bundle::SettingsSource;
 use crate::cli::settings::config_layers::{ConfigLayers, explain_clap_error, with_default_command};
@@ -28,6 +28,14 @@ pub(in crate::cli) fn route(arguments: Vec<OsString>) -> Result<Route, ExitError
     let name = word(&line, 1).to_owned();
     if name == "monitor" && !asks_for_help(&line) {
         line.splice(1..2, ["tui".into(), "--monitor".into()]);
+    }
+    // The node's own parser would only complain about the port.
+    if name == "node"
+        && let Some(advice) = help::advice_for(&name, word(&line, 2))
+    {
+        return Err(usage_error(format!(
+            "`chat node` starts a node; use: {advice}"
+        )));
     }
     let names_chat = has_option(&line, "--chat");
     if help::CLIENT_COMMANDS.contains(&name.as_str()) {
@@ -46,7 +54,18 @@ pub(in crate::cli) fn route(arguments: Vec<OsString>) -> Result<Route, ExitError
         Some(command) if name == "send" || name == "tail" => {
             with_room_first(line, command, names_chat)
         }
-        Some(_) => read_released(&line, Program::Chat.layers()).map(Route::Released),
+        Some(_) => {
+            let chat = read_released(&line, Program::Chat.layers())?;
+            if let Some((_, current)) = help::REPLACED.iter().find(|it| it.0 == name)
+                && !has_option(&line, "--data")
+                && target::account_stands_in(None)
+            {
+                super::output::advise(&format!(
+                    "`chat {name}` needs a node on this machine. With your account, use: {current}"
+                ));
+            }
+            Ok(Route::Released(chat))
+        }
     }
 }
 
@@ -84,8 +103,7 @@ fn shared_noun(line: &[OsString], command: &Command) -> Result<Route, ExitError>
         // It would fail for want of a node, but `chat login` has provided another way.
         Ok(chat)
             if shell_of(&chat.command)
-                .is_some_and(|it| local_nodes::node_data(it.data.as_ref()).is_err())
-                && names::login_stands_in_for_node() =>
+                .is_some_and(|it| target::account_stands_in(it.data.as_ref())) =>
         {
             tree(line).or(Ok(Route::Released(chat)))
         }
@@ -162,6 +180,7 @@ fn with_room_first(
     let Some(room) = room else {
         return released.map(Route::Released);
     };
+    let is_bare_name = !word(&line, room).starts_with('#');
     let room = line.remove(room);
     line.splice(2..2, ["--room".into(), room]);
     read_released(
@@ -171,7 +190,10 @@ fn with_room_first(
             only_connection: true,
         },
     )
-    .map(Route::Released)
+    .map(|mut chat| {
+        chat.files.send.is_bare_name = is_bare_name;
+        Route::Released(chat)
+    })
 }
 
 /// Replaces `--chat NAME` by the addresses and the user that the name stands for.

@@ -7,10 +7,11 @@ use jiff::tz::TimeZone;
 
 use super::{Context, ExitError, context, output};
 use crate::cli::args::Person;
+use crate::cli::discovery::chats::names;
 use crate::cli::exit_error::usage_error;
 use crate::cli::process::asking::{Ask, refused};
 use crate::cli::scripts::script_client::{ScriptClient, SignIn};
-use crate::cli::settings::value_parsers::{node_or_bridge_address, room};
+use crate::cli::settings::value_parsers::room;
 
 const EXAMPLES: &str = "Examples:
   chat search certificate renewal
@@ -29,9 +30,6 @@ pub(in crate::cli) struct Arguments {
     /// Number of messages
     #[arg(short = 'n', long, value_name = "COUNT", default_value_t = 50)]
     lines: usize,
-    /// A node or https://… [default: last used, else local]
-    #[arg(long, value_name = "ADDR:PORT", value_delimiter = ',', value_parser = node_or_bridge_address)]
-    node: Option<Vec<String>>,
     /// Your name in the chat [default: the login name]
     #[arg(long, value_parser = UserName::parse)]
     name: Option<UserName>,
@@ -44,9 +42,15 @@ pub(super) async fn run(it: &Context, asked: Arguments) -> Result<(), ExitError>
         ));
     }
     let usual = &it.settings.person;
+    // Here, `--node` has always replaced only the address of `chat login`.
+    let login =
+        names::logged_in().filter(|_| it.options.chat.is_none() && !it.options.server.is_empty());
     let person = Person {
-        node: asked.node.unwrap_or(usual.node.clone()),
-        name: asked.name.or(usual.name.clone()),
+        node: usual.node.clone(),
+        name: asked
+            .name
+            .or(login.map(|chat| chat.user))
+            .or(usual.name.clone()),
         ca: None,
     };
     let mut client = ScriptClient::connect("chat search", &person, SignIn::Exact).await?;

@@ -134,7 +134,7 @@ pub(crate) fn registered_nodes() -> Vec<LocalNode> {
 }
 
 /// Returns the error message for a management command that has found no node on this machine.
-fn no_node_message() -> String {
+pub(super) fn no_node_message() -> String {
     let has_service = Path::new(dirs::SERVICE_DIR).exists();
     match (has_service, nix::unistd::geteuid().is_root()) {
         (true, true) => "no node runs on this machine: systemctl start chat-node".to_owned(),

@@ -7,3 +7,5 @@ pub(super) mod known_nodes;
 pub(super) mod local_nodes;
 pub(super) mod node_choice;
 pub(super) mod node_keys;
+pub(crate) mod sign_out;
+pub(crate) mod target;

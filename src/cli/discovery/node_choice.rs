@@ -18,11 +18,11 @@ use futures_util::StreamExt;
 use futures_util::stream::FuturesOrdered;
 use tokio::time::timeout;
 
-use super::chats::{KnownChats, add_new, names};
+use super::chats::{KnownChats, add_new, names, trust};
 use super::identity::SavedIdentity;
 use super::known_nodes::{self, SavedNodes};
 use super::local_nodes::{self, LocalNode};
-use super::{address_prompt, node_keys};
+use super::{address_prompt, node_keys, target};
 use crate::cli::process::exit_error::{ExitError, print_notice};
 use crate::cli::settings::{dirs, value_parsers};
 
@@ -65,15 +65,17 @@ pub(crate) async fn choose_nodes(named: &[String]) -> NodeSearch {
         resolver::keep_in(state.join(ADDRESSES_FILE));
     }
     let named_chat = names::typed_as(named);
-    let start_nodes = if let Some(chat) = &named_chat {
-        chat.name.addresses.clone()
-    } else if !named.is_empty() {
-        named.to_vec()
-    } else if let Some(node) = SavedNodes::read().default_nodes().first() {
-        vec![node.clone()]
-    } else {
-        find_local_nodes().await
-    };
+    let mut start_nodes = target::client_addresses(
+        named_chat
+            .as_ref()
+            .map_or(named, |chat| &chat.name.addresses),
+    );
+    if start_nodes.is_empty() {
+        start_nodes = find_local_nodes().await;
+    }
+    if let Ok(state) = dirs::state_dir() {
+        trust::use_authority(&state, &SavedNodes::read().with_cluster_nodes(&start_nodes));
+    }
     NodeSearch {
         start_nodes,
         named_chat,

@@ -26,9 +26,9 @@ use tokio::time::timeout;
 use self::report::{Finding, Level, Topic};
 use super::admin::control_client::{ControlClient, no_answer};
 use super::args::DoctorArgs;
-use super::discovery::local_nodes;
 use super::process::exit_error::{ExitError, failure, print_output};
 use super::process::how_to_run;
+use crate::cli::discovery::target::operator_folder;
 
 const DAY_US: i64 = 24 * 60 * 60 * 1_000_000;
 
@@ -134,7 +134,7 @@ async fn read_disk<T: Send + 'static>(read: impl FnOnce() -> T + Send + 'static)
 async fn ask_node(data: Option<PathBuf>, now: Ts) -> Result<(PathBuf, Checkup), ExitError> {
     let runtime = tokio::runtime::Handle::current();
     let found = read_disk(move || {
-        let data = local_nodes::node_data(data.as_ref())?;
+        let data = operator_folder(data.as_ref())?;
         let node = runtime.block_on(ControlClient::connect(Some(&data)));
         node.map(|node| (data, node))
     });

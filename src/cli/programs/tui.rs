@@ -7,14 +7,14 @@ use chat_protocol::accounts::TicketCode;
 use chat_protocol::message_link;
 use chat_protocol::{MessageId, UserName};
 use chat_tui::input::keymap::Keymap;
-use chat_tui::runtime::Confinement;
+use chat_tui::runtime::{AccountFiles, Confinement, Ending};
 use chat_tui::tty::graphics::ImageSetting;
 
 use super::{monitor_output, tui_state};
 use crate::cli::args::Tui;
 use crate::cli::discovery::chats::{folders, names};
 use crate::cli::discovery::identity::{SavedIdentity, login_name};
-use crate::cli::discovery::{local_nodes, node_choice};
+use crate::cli::discovery::{local_nodes, node_choice, sign_out};
 use crate::cli::process::exit_error::{ExitError, failure, usage_error};
 use crate::cli::process::how_to_run;
 use crate::cli::settings::dirs;
@@ -98,11 +98,19 @@ pub(crate) async fn run(
         images,
         confinement: Confinement::None,
         keep_chat: Some(keep_chat),
+        account_files: Some(AccountFiles::new(&folder, key.as_str())),
         keyring: Some(Box::new(identity)),
         expects_own_chat,
         chat_command: Some(how_to_run::chat_command()),
     };
-    chat_tui::run_with(config, options).await.map_err(failure)
+    finish(&chat_tui::run_with(config, options).await.map_err(failure)?)
+}
+
+fn finish(ending: &Ending) -> Result<(), ExitError> {
+    if let Ending::SignedOut { user, .. } = ending {
+        sign_out::forget(user, false)?;
+    }
+    sign_out::report(ending)
 }
 
 /// Returns the one-time code if one of the arguments is a link with a code, such as `https://chat.example/#code=K7QF2M4Z`.

@@ -18,7 +18,7 @@ use super::files::export::{FileExport, FileSource};
 use super::script_client::{ScriptClient, SignIn};
 use crate::cli::admin::{catch_up, import};
 use crate::cli::args::{Export, ExportFiles};
-use crate::cli::discovery::local_nodes;
+use crate::cli::discovery::target::operator_folder;
 use crate::cli::process::asking::{Ask, refused, unless_too_old};
 use crate::cli::process::exit_error::{ExitError, failure, print_notice};
 
@@ -41,7 +41,7 @@ pub(crate) async fn run(args: &Export, options: &ExportFiles) -> Result<(), Exit
                 "--all works only on a node's machine: leave out --node, or name the node by --data DIR",
             ));
         }
-        return export_all(path, &local_nodes::node_data(options.data.as_ref())?).await;
+        return export_all(path, &operator_folder(options.data.as_ref())?).await;
     }
     let mut reader = connect(args, options).await?;
     let rooms = match &mut reader {
@@ -97,7 +97,7 @@ async fn export_all(path: &Path, data: &PathBuf) -> Result<(), ExitError> {
 /// Signs in. If a node of this machine refuses that, its operator needs no account.
 async fn connect(args: &Export, options: &ExportFiles) -> Result<Reader, ExitError> {
     let data = match &options.data {
-        Some(named) => local_nodes::node_data(Some(named))?,
+        Some(named) => operator_folder(Some(named))?,
         None => {
             let mut script = ScriptClient::connect(PROGRAM, &args.person, SignIn::Exact).await?;
             let Err(refusal) = script.session().await else {

@@ -6,6 +6,7 @@ pub(super) mod export_format;
 pub(super) mod export_markdown;
 pub(super) mod files;
 pub(super) mod message_format;
+mod recipient;
 pub(super) mod script_client;
 pub(super) mod send;
 pub(super) mod status;

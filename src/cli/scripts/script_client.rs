@@ -33,6 +33,9 @@ use crate::cli::process::stop_signal;
 /// How long to wait for the list of rooms, in which the client looks for a room with a similar name.
 const LIST_TIMEOUT: Duration = Duration::from_secs(2);
 
+/// How long `send` and `tail` wait for a server that has worked before, which may be restarting.
+const RESTART_WAIT: Duration = Duration::from_secs(30);
+
 const NOT_SIGNED_IN: &str = "you are not signed in to this chat: run `chat login URL`";
 const UNKNOWN_SSH_KEY: &str =
     "your SSH key is not signed in here: run ssh HOST once, without a command, and sign in";
@@ -84,6 +87,10 @@ pub(crate) struct ScriptClient {
     fitness: Fitness,
     /// Whether the client says so whenever it stays with a server that is not fit.
     warns: bool,
+    /// Whether all addresses have failed before the first session. That is reported once, and the client goes on trying.
+    has_tried_all: bool,
+    /// Whether a server's key or certificate was refused.
+    is_distrusted: bool,
 }
 
 impl ScriptClient {
@@ -180,6 +187,8 @@ impl ScriptClient {
             kept: VecDeque::new(),
             fitness: Fitness::Fit,
             warns: false,
+            has_tried_all: false,
+            is_distrusted: false,
         })
     }
 
@@ -209,6 +218,31 @@ impl ScriptClient {
         }
     }
 
+    /// Waits for the first session. An unknown address or a bad key or certificate fails at once, because that is no restart.
+    pub(super) async fn outlast_restart(&mut self) -> Result<(), ExitError> {
+        let Err(error) = self.session().await else {
+            return Ok(());
+        };
+        let known = self
+            .unreachable
+            .iter()
+            .find(|it| self.has_tried_all && self.identity.has_worked_at(&it.0));
+        let Some((address, reason)) = known.filter(|_| !self.is_distrusted) else {
+            return Err(error);
+        };
+        print_notice(
+            self.program,
+            &format!(
+                "{address}: {reason}; trying again for {} s",
+                RESTART_WAIT.as_secs()
+            ),
+        );
+        timeout(RESTART_WAIT, self.session())
+            .await
+            .map_err(|_| error)?
+            .map(drop)
+    }
+
     async fn next_any_event(&mut self) -> Result<AnyEvent, ExitError> {
         let event = tokio::select! {
             event = self.events.recv() => event,
@@ -218,6 +252,7 @@ impl ScriptClient {
         match &event {
             AnyEvent::Released(event) => self.note(event)?,
             AnyEvent::Token(..) => {}
+            AnyEvent::Distrusted => self.is_distrusted = true,
             AnyEvent::Frame(frame) => {
                 if let ExtensionBody::Fitness { state } = frame.body {
                     let before = std::mem::replace(&mut self.fitness, state);
@@ -276,7 +311,7 @@ impl ScriptClient {
                 if !self.unreachable.contains(&why) {
                     self.unreachable.push(why);
                 }
-                if !retry_in.is_zero() {
+                if !retry_in.is_zero() && !std::mem::replace(&mut self.has_tried_all, true) {
                     return Err(address_prompt::unreachable_error(&self.unreachable));
                 }
             }
@@ -384,7 +419,7 @@ impl ScriptClient {
                     return Ok(None);
                 }
                 AnyEvent::Released(event) => self.kept.push_back(event),
-                AnyEvent::Token(..) => {}
+                AnyEvent::Token(..) | AnyEvent::Distrusted => {}
             }
         }
     }
@@ -532,7 +567,7 @@ impl Ask for ScriptClient {
                     asked = Some(self.client.ask_any(question.clone()).map_err(failure)?);
                     continue;
                 }
-                AnyEvent::Released(_) | AnyEvent::Token(..) => continue,
+                AnyEvent::Released(_) | AnyEvent::Token(..) | AnyEvent::Distrusted => continue,
             };
             if is_answer(frame.re(), asked) {
                 return Ok(frame);

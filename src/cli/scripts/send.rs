@@ -1,6 +1,7 @@
 //! `chat send`: sends a text from the command line or standard input, and files.
 
 use std::io::IsTerminal;
+use std::os::unix::fs::FileTypeExt;
 use std::time::Duration;
 
 use chat_client::ClientEvent;
@@ -9,13 +10,13 @@ use chat_protocol::accounts::AccountAnswer;
 use chat_protocol::outgoing_text::{messages, verbatim};
 use chat_protocol::printed::printed;
 use chat_protocol::{
-    ClientFrame, MessageId, Nonce, RoomRef, ServerFrame, Text, account_text, request,
+    ClientFrame, ErrorCode, MessageId, Nonce, RoomRef, ServerFrame, Text, account_text, request,
 };
 use tokio::time::{Instant, timeout, timeout_at};
 
 use super::files::upload;
 use super::script_client::{ScriptClient, SignIn};
-use super::stdin;
+use super::{recipient, stdin};
 use crate::cli::args::{Send, SendFiles};
 use crate::cli::process::asking::{Ask, unless_too_old};
 use crate::cli::process::exit_error::{ExitError, failure, print_notice};
@@ -37,8 +38,15 @@ pub(crate) async fn run(args: &Send, options: &SendFiles) -> Result<(), ExitErro
     if texts.is_empty() && !has_files {
         return Err(nothing_to_send());
     }
+    if options.file.is_empty() {
+        warn_of_unread_input(args);
+    }
     let sign_in = args.token_file.clone().map_or(SignIn::Brief, SignIn::App);
     let mut script = ScriptClient::connect(PROGRAM, &args.person, sign_in).await?;
+    script.outlast_restart().await?;
+    if options.is_bare_name {
+        check_bare_name(&mut script, &args.room, options.urgent).await?;
+    }
     if (!is_markdown(args) || texts.len() > 1)
         && texts
             .iter()
@@ -52,6 +60,37 @@ pub(crate) async fn run(args: &Send, options: &SendFiles) -> Result<(), ExitErro
         last_nonce = Some(upload::attach(&mut script, args, &files, options, &mut texts).await?);
     }
     deliver(script, &args.room, texts, last_nonce, options.urgent).await
+}
+
+pub(crate) async fn check_bare_name(
+    script: &mut ScriptClient,
+    room: &RoomRef,
+    is_urgent: bool,
+) -> Result<(), ExitError> {
+    let checked = timeout(
+        SEND_TIMEOUT,
+        recipient::check_bare_name(script, room, is_urgent),
+    )
+    .await;
+    checked.map_err(|_| failure("no node answers any more; nothing was sent"))?
+}
+
+/// If a setting names the room, `echo TEXT | chat send @bo` has always sent "@bo".
+fn warn_of_unread_input(args: &Send) {
+    let is_piped =
+        || std::fs::metadata("/dev/stdin").is_ok_and(|it| it.is_file() || it.file_type().is_fifo());
+    let is_place = |text: &&String| text.starts_with(['@', '&', '#']) && !text.contains(' ');
+    if let Some(text) = args.text.as_ref().filter(is_place)
+        && is_piped()
+    {
+        let room = &args.room;
+        print_notice(
+            PROGRAM,
+            &format!(
+                "sending the text {text} to {room}, and not standard input. To send that to {text}, use --room '{text}'"
+            ),
+        );
+    }
 }
 
 /// Plain text often quotes other people, as the title of a commit does, so it must not command a bot. Neither must a part of a text.
@@ -110,7 +149,7 @@ pub(crate) async fn deliver(
             after: None,
         };
         let nonce = script.client.write(send).map_err(failure)?;
-        let stored = wait_until_stored(&mut script, &nonce, &mut course);
+        let stored = wait_until_stored(&mut script, room, &nonce, &mut course);
         let in_time = timeout_at(Instant::now() + SEND_TIMEOUT, stored).await;
         let id = in_time.map_err(|_| timeout_error(&course))??;
         if has_mentions {
@@ -120,6 +159,18 @@ pub(crate) async fn deliver(
     }
     if is_new {
         script.report_new_room(room).await;
+        let name = room.to_string();
+        let asked = timeout(
+            UNCALLED_TIMEOUT,
+            recipient::other_meanings(&mut script, &name, true),
+        )
+        .await;
+        for meaning in asked.into_iter().flatten().flatten() {
+            print_notice(
+                PROGRAM,
+                &format!("everybody can read that room; write {meaning}"),
+            );
+        }
     }
     let urgency = match first.filter(|_| is_urgent) {
         Some(id) => make_urgent(&mut script, id).await,
@@ -205,6 +256,7 @@ struct SendProgress {
 
 async fn wait_until_stored(
     script: &mut ScriptClient,
+    room: &RoomRef,
     nonce: &Nonce,
     course: &mut SendProgress,
 ) -> Result<MessageId, ExitError> {
@@ -219,6 +271,9 @@ async fn wait_until_stored(
                 nonce: failed_nonce,
                 error,
             } if failed_nonce == *nonce => {
+                if error.code == ErrorCode::NoSuchUser {
+                    return Err(recipient::unknown_user(script, room).await);
+                }
                 return Err(failure(format!("not sent: {}", error.message)));
             }
             _ => {}

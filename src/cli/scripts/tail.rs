@@ -43,7 +43,8 @@ pub(crate) async fn run(args: &Tail, ready: ReadyNotifier) -> Result<(), ExitErr
         Some(file) => SignIn::App(file.clone()),
         None => SignIn::Brief,
     };
-    let script = ScriptClient::connect(PROGRAM, &args.person, sign_in).await?;
+    let mut script = ScriptClient::connect(PROGRAM, &args.person, sign_in).await?;
+    script.outlast_restart().await?;
     let wanted = Wanted {
         room: args.room.clone(),
         lines: args.lines,

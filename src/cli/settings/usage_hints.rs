@@ -64,7 +64,9 @@ impl CommandLine<'_> {
             _ if self.subcommand.is_none() && Noun::has_subcommand(word(1)) => None,
             ErrorKind::UnknownArgument if arg == "--chat" && self.program == Program::Chat => Some("this command works only on a node's own machine".to_owned()),
             ErrorKind::InvalidSubcommand => {
-                if error.get(ContextKind::SuggestedSubcommand).is_some() {
+                let similar = said(ContextKind::SuggestedSubcommand);
+                let is_typo = |it: &str| it.starts_with(word(1)) || nearest(word(1), [it]).is_some();
+                if similar.split_whitespace().any(is_typo) {
                     return;
                 }
                 Some(suggest_command(&said(ContextKind::InvalidSubcommand)))
@@ -87,6 +89,7 @@ impl CommandLine<'_> {
         let Some(tip) = tip else {
             return;
         };
+        error.remove(ContextKind::SuggestedSubcommand);
         if error.remove(ContextKind::SuggestedArg).is_some() {
             // Removes clap's usage line too, because it contains the option that clap suggested.
             error.remove(ContextKind::Usage);

@@ -96,6 +96,7 @@ impl KeyKeeper {
                 self.folder.forget().map(|()| None)
             }
             KeyEvent::Refused(_) => Ok(None),
+            KeyEvent::SignedOut => self.folder.forget().map(|()| None),
         }
     }
 

@@ -25,6 +25,7 @@ use self::key_folder::KeyFolder;
 use self::key_keeper::KeyKeeper;
 pub(super) use self::sandbox::has_landlock;
 use super::discovery::identity::SavedIdentity;
+use super::discovery::sign_out;
 use super::process::exit_error::{ExitError, failure, usage_error};
 use super::process::ready_notice::ReadyNotifier;
 use super::programs::tui_state;
@@ -90,11 +91,15 @@ async fn serve(start: Start) -> Result<(), ExitError> {
         Task::Terminal => run_terminal(start, identity).await,
         Task::Send {
             room,
+            is_bare_name,
             text,
             markdown,
             plain,
         } => {
-            let script = ScriptClient::sign_in_over_ssh(PROGRAM, identity).await?;
+            let mut script = ScriptClient::sign_in_over_ssh(PROGRAM, identity).await?;
+            if is_bare_name {
+                send::check_bare_name(&mut script, &room, false).await?;
+            }
             let text = match text.filter(|text| text != "-") {
                 Some(text) => send::as_markdown(&text, !plain),
                 None => send::as_markdown(&stdin::read_unicode(INPUT_BYTES_MAX)?, markdown),
@@ -140,5 +145,5 @@ async fn run_terminal(start: Start, identity: SavedIdentity) -> Result<(), ExitE
     };
     let keeper = KeyKeeper::new(start, folder, tell);
     let (result, ()) = tokio::join!(chat_tui::run_with(config, options), keeper.run(told));
-    result.map_err(failure)
+    sign_out::report(&result.map_err(failure)?)
 }

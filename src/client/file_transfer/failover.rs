@@ -6,7 +6,7 @@ use std::time::{Duration, Instant};
 use chat_common::dial::Race;
 
 use super::{BytesDone, FileServers, Transfer, TransferError};
-use crate::bridge_stream::is_bridge;
+use crate::bridge_stream::{check_proof, is_bridge};
 use crate::dialing::{self, Purpose, Route, attempt};
 use crate::files::{FileConnection, FilesError};
 use crate::node_stream::Expectations;
@@ -68,6 +68,7 @@ impl FileServers {
                 let opened = match peer {
                     None => FileConnection::to_ssh_bridge().await,
                     Some(peer) if is_bridge(address) => {
+                        check_proof(address, peer, &self.token).await?;
                         FileConnection::to_bridge(address, peer).await
                     }
                     Some(peer) => {

@@ -13,6 +13,7 @@ use chat_protocol::server::{CloseReason, Connect, Disconnect, ErrorFrame};
 use chat_protocol::{Claim, ClientFrame, ErrorCode, Refusal};
 
 use super::{ClientPhase, Machine, RequestPurpose, ServerState};
+use crate::bridge_stream::NO_PROOF;
 use crate::bridge_stream::{NO_NODE, is_bridge};
 use crate::event::{ClientEvent, Effect, Moment};
 use crate::keyring::{Keyring, Server};
@@ -186,6 +187,7 @@ impl Machine {
     /// Takes the saved token of the server's chat, unless the user is signing in another way, and decides whether the
     /// server may get the token. Call this before passing on the server's greeting.
     pub(crate) fn choose_token(&mut self, keyring: &dyn Keyring, server: &Server) {
+        self.lacks_proof = server.keys.is_empty() && keyring.expects_proof(&server.address);
         let is_first_sign_in =
             self.uid.is_none() && self.password.is_none() && self.fallback.is_none();
         if is_first_sign_in
@@ -214,6 +216,14 @@ impl Machine {
                 connect.protocol
             );
             return self.connection_lost(reason, 0);
+        }
+        if self.lacks_proof {
+            let reason = if connect.node.is_empty() {
+                NO_NODE
+            } else {
+                NO_PROOF
+            };
+            return self.connection_lost(reason.to_owned(), 0);
         }
         if (self.password.is_some() || self.is_app()) && !connect.secure {
             if connect.node.is_empty() {

@@ -53,6 +53,8 @@ pub struct Machine {
     node_key: Option<String>,
     /// True if the current node's cluster is not the one that issued the token. The client then withholds the token.
     is_token_foreign: bool,
+    /// Whether the server has given no proof at an address that used to.
+    lacks_proof: bool,
     own_chat: own_chat::OwnChat,
     discovery: DiscoveryState,
     /// Whether the node hides the client's sessions from other users.
@@ -168,6 +170,7 @@ impl Machine {
             phase: ClientPhase::Waiting { until_ms: 0 },
             node_key: None,
             is_token_foreign: false,
+            lacks_proof: false,
             uid: None,
             rooms: Rooms::default(),
             outbox: WriteOutbox::default(),

@@ -46,6 +46,9 @@ pub enum Task {
     Terminal,
     Send {
         room: RoomRef,
+        /// Whether the room was written without `#`, so that a person may be meant.
+        #[serde(default)]
+        is_bare_name: bool,
         /// `None` sends the standard input.
         text: Option<String>,
         markdown: bool,

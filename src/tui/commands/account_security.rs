@@ -8,8 +8,10 @@ use chat_protocol::{ErrorCode, request};
 use super::administration::ask;
 use super::support::reject;
 use crate::dialogs::{answers, factor_prompt, password_prompt};
+use crate::model::event::Effect;
 use crate::model::outcome::Outcome;
 use crate::model::state::State;
+use crate::model::state::account::Ending;
 
 pub(super) fn devices(state: &mut State, _: &str) -> Outcome {
     state.account.ways_in.clear();
@@ -128,4 +130,38 @@ fn factor_request(action: Option<FactorAction>) -> request::SecondFactor {
         code: None,
         password: None,
     }
+}
+
+/// Handles `/logout`.
+pub(super) fn log_out(state: &mut State, _: &str) -> Outcome {
+    let user = state.author().filter(|_| state.account.can_sign_out);
+    let user = user.ok_or("this client cannot sign out now: quit, and run `chat logout`")?;
+    let is_guest = state.me.as_ref().is_some_and(|me| !me.member);
+    let loss = match state.unsent.len() {
+        0 if is_guest => Some("without a password, you cannot sign in again".to_owned()),
+        0 => None,
+        1 => Some("1 unsent message will be lost".to_owned()),
+        count => Some(format!("{count} unsent messages will be lost")),
+    };
+    if let Some(loss) = loss
+        && state.to_confirm.replace(loss.clone()).as_ref() != Some(&loss)
+    {
+        return Err(format!("{loss}. Enter again signs you out"));
+    }
+    let end = move |state: &mut State, is_revoked| {
+        state.account.ending = Ending::SignedOut { user, is_revoked };
+        vec![Effect::Quit]
+    };
+    // A guest's token cannot be revoked, so there is nothing to advise.
+    if is_guest || !state.has_node() {
+        return Ok(end(state, is_guest));
+    }
+    let same = end.clone();
+    state
+        .ask_node(request::SignOut {
+            device: None,
+            others: false,
+        })
+        .on_failure(|state, _| same(state, false))
+        .then(|state, _| end(state, true))
 }

@@ -4,14 +4,14 @@ use chat_protocol::requests::Group;
 use chat_protocol::{answer, request};
 
 use super::administration::parse_users;
-use super::reading::{picked, picked_or_newest};
 use super::support::{reject, split_word};
+use super::target::{picked, picked_or_newest};
 use crate::dialogs::thread_list;
 use crate::model::outcome::Outcome;
 use crate::model::state::{State, same_name};
 use crate::text::sanitize::sanitize_text;
 use crate::threads::following;
-use crate::urgent::{alerts, sending};
+use crate::urgent::{alerts, correcting, sending};
 
 pub(super) fn threads(state: &mut State, _: &str) -> Outcome {
     thread_list::open(state)
@@ -35,7 +35,7 @@ fn set_following(state: &mut State, on: bool) -> Outcome {
 
 pub(super) fn urgent(state: &mut State, arguments: &str) -> Outcome {
     if arguments.is_empty() {
-        return reject("what is urgent? /urgent @NAME TEXT");
+        return correcting::page_again(state);
     }
     sending::send(state, arguments)
 }

@@ -2,7 +2,7 @@
 
 use chat_protocol::dates::parse_reminder;
 
-use super::reading::picked_or_newest;
+use super::target::picked_or_newest;
 use crate::dialogs::message_list;
 use crate::model::outcome::Outcome;
 use crate::model::state::State;

@@ -3,17 +3,18 @@
 use chat_protocol::server::Message;
 use chat_protocol::{MessageId, text};
 
-use super::reading::{picked, picked_or_newest};
 use super::rooms;
 use super::support::reject;
+use super::target::{self, picked, picked_or, picked_or_newest};
 use crate::dialogs::message_list;
 use crate::files::{attaching, forwarding};
 use crate::input::keys::Action;
 use crate::model::event::Effect;
 use crate::model::outcome::Outcome;
+use crate::model::state::intent::TargetKind;
 use crate::model::state::{State, same_name};
-use crate::model::unsent;
 use crate::text::emoji;
+use crate::urgent::correcting;
 use crate::writing::{outbox, sending};
 
 /// Maximum number of similar emoji to suggest if the typed name is unknown.
@@ -49,13 +50,7 @@ pub(super) fn reply(state: &mut State, arguments: &str) -> Outcome {
     if arguments.is_empty() {
         return reject("what do you reply? /reply TEXT");
     }
-    if let Some(id) = picked(state)? {
-        return sending::send(state, arguments, Some(id));
-    }
-    let answered = sending::newest_first(state)?
-        .find(|message| !state.is_me(&message.uid) && !message.deleted)
-        .map(|message| message.id.clone());
-    let id = answered.ok_or("nobody else has said anything yet")?;
+    let id = picked_or(state, TargetKind::OfOthers)?;
     sending::send(state, arguments, Some(id))
 }
 
@@ -65,7 +60,8 @@ pub(super) fn edit(state: &mut State, arguments: &str) -> Outcome {
         sending::edit_in_composer(state, id);
         return Ok(Vec::new());
     }
-    sending::edit_words(state, id, arguments)
+    sending::edit_words(state, id.clone(), arguments)
+        .inspect(|_| correcting::offer(state, &id, arguments))
 }
 
 pub(super) fn delete(state: &mut State, arguments: &str) -> Outcome {
@@ -91,7 +87,8 @@ fn last_own_unless_marked(state: &State) -> Result<MessageId, String> {
     {
         return Err("your last message is in a thread: open the thread first".to_owned());
     }
-    let id = sending::last_own(state)?;
+    sending::check_none_pending(state)?;
+    let id = target::newest(state, TargetKind::Own)?;
     if picked(state)?.is_some_and(|picked| picked != id) {
         let key = state.keys.first(Action::Select).unwrap_or_default();
         return Err(format!(
@@ -150,14 +147,8 @@ pub(super) fn react(state: &mut State, arguments: &str) -> Outcome {
     if arguments.is_empty() {
         return reject("with what? /react 👍, or by its name: /react tada");
     }
-    let message = match picked(state)? {
-        Some(id) => state.room().and_then(|room| room.timeline.message(&id)),
-        None => {
-            sending::check_none_pending(state)?;
-            sending::newest_first(state)?
-                .find(|message| !message.deleted && !unsent::is_being_deleted(state, &message.id))
-        }
-    };
+    let id = picked_or_newest(state)?;
+    let message = state.room().and_then(|room| room.timeline.message(&id));
     let message = message.ok_or("there is no message here")?;
     // Other clients may react with any text, not only with emoji. Accept such a text if the message already has it as a
     // reaction.

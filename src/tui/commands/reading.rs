@@ -1,14 +1,12 @@
 //! Commands for catching up, threads, pins and links. Those about one message take the selected one, if there is any.
 
-use chat_protocol::MessageId;
-use chat_protocol::server::Message;
-
 use super::rooms::find_open_room;
 use super::support::reject;
+use super::target::{NO_LINK, link_in, picked_or, picked_or_newest};
 use crate::dialogs::message_list;
 use crate::model::outcome::Outcome;
-use crate::model::selection::SelectedMessage;
 use crate::model::state::State;
+use crate::model::state::intent::TargetKind;
 use crate::reading::refresh;
 use crate::reading::selection;
 use crate::rooms::links;
@@ -17,8 +15,6 @@ use crate::threads::following;
 use crate::threads::pane;
 use crate::unread::marks;
 use crate::writing::{pins, sending};
-
-const NO_MESSAGE: &str = "there is no message here";
 
 pub(super) fn mentions(state: &mut State, _: &str) -> Outcome {
     message_list::open_mentions(state)
@@ -43,11 +39,7 @@ pub(super) fn unread(state: &mut State, _: &str) -> Outcome {
 }
 
 pub(super) fn thread(state: &mut State, _: &str) -> Outcome {
-    let id = match pane::newest(state).filter(|_| picked(state) == Ok(None)) {
-        Some(root) => root,
-        None => picked_or_newest(state)?,
-    };
-    pane::open(state, id)
+    pane::open(state, picked_or(state, TargetKind::Thread)?)
 }
 
 pub(super) fn replies(state: &mut State, arguments: &str) -> Outcome {
@@ -80,11 +72,7 @@ pub(super) fn pin(state: &mut State, _: &str) -> Outcome {
 }
 
 pub(super) fn unpin(state: &mut State, _: &str) -> Outcome {
-    let id = target(state, pins::is_pinned)?;
-    pins::unpin(
-        state,
-        id.ok_or("no recent message is pinned: /pins lists all")?,
-    )
+    pins::unpin(state, picked_or(state, TargetKind::Pinned)?)
 }
 
 pub(super) fn link(state: &mut State, _: &str) -> Outcome {
@@ -95,46 +83,14 @@ pub(super) fn link(state: &mut State, _: &str) -> Outcome {
 
 /// Follows the typed link, or else the newest one that somebody has written here.
 pub(super) fn open(state: &mut State, arguments: &str) -> Outcome {
-    let link_in = |message: &Message| message_links::first_in(message.text.as_deref()?);
     let id = match arguments {
         "" => {
-            let linking = target(state, |message| link_in(message).is_some())?;
-            linking.and_then(|id| link_in(state.room()?.timeline.message(&id)?))
+            let linking = picked_or(state, TargetKind::WithLink)?;
+            state
+                .room()
+                .and_then(|room| link_in(room.timeline.message(&linking)?))
         }
         typed => message_links::first_in(typed),
     };
-    links::open(
-        state,
-        id.ok_or("which message? /open LINK; a link to a message has #message= in it")?,
-    )
-}
-
-/// Returns the message that the user has selected, is answering, or has marked.
-pub(super) fn picked(state: &State) -> Result<Option<MessageId>, String> {
-    match selection::chosen(state) {
-        Some(_) if selection::chosen_pointer(state).is_some() => {
-            Err("open the thread first".to_owned())
-        }
-        Some(SelectedMessage::Post(post)) => Ok(Some(post.message.id.clone())),
-        Some(SelectedMessage::Pending(_)) => Err("this message is not sent yet".to_owned()),
-        None => Ok(state
-            .links
-            .answered
-            .clone()
-            .or_else(|| selection::marked(state))),
-    }
-}
-
-/// Returns the [`picked`] message, or else the newest one.
-pub(super) fn picked_or_newest(state: &State) -> Result<MessageId, String> {
-    Ok(target(state, |_| true)?.ok_or(NO_MESSAGE)?)
-}
-
-/// Returns the [`picked`] message, or else the newest one that `fits`.
-fn target(state: &State, fits: impl Fn(&Message) -> bool) -> Result<Option<MessageId>, String> {
-    if let Some(id) = picked(state)? {
-        return Ok(Some(id));
-    }
-    let found = sending::newest_first(state)?.find(|message| !message.deleted && fits(message));
-    Ok(found.map(|message| message.id.clone()))
+    links::open(state, id.ok_or(NO_LINK)?)
 }

@@ -15,7 +15,7 @@ use crate::model::room::{JoinPlan, Membership, room_title};
 use crate::model::state::{RoomRequest, State, same_name};
 use crate::people::groups;
 use crate::reading::navigation;
-use crate::rooms::membership;
+use crate::rooms::{membership, unknown_room};
 use crate::unread::marks;
 use crate::writing::{changes, sending};
 
@@ -28,7 +28,7 @@ pub(super) fn join(state: &mut State, arguments: &str) -> Outcome {
         return reject("which room? /join ROOM");
     }
     match RoomRef::parse(name) {
-        Ok(room) => Ok(membership::enter(state, &room)),
+        Ok(room) => unknown_room::join(state, room),
         Err(refusal) => reject(refusal.message),
     }
 }

@@ -9,7 +9,7 @@ use crate::commands::{self, COMMANDS};
 use crate::files::attaching;
 use crate::input::composer::Composer;
 use crate::model::state::{Candidate, Completion, State};
-use crate::people::members;
+use crate::people::{full_names, members};
 use crate::text::emoji;
 
 /// Maximum number of candidates for one word.
@@ -83,12 +83,38 @@ fn start(state: &State) -> Option<Completion> {
     let begun = last_word(&before);
     let rest = &before[..before.len() - begun.len()];
     let at_start = rest.is_empty() && composer.in_first_line();
-    let (words, typed) = find_candidates(state, begun, rest.trim_end(), at_start);
+    let (words, typed) = complete_full_name(state, &before)
+        .unwrap_or_else(|| find_candidates(state, begun, rest.trim_end(), at_start));
     (!words.is_empty()).then(|| Completion {
         words,
         at: 0,
         chars: typed.chars().count(),
     })
+}
+
+/// Completes a name across its spaces. For a whole name that is ambiguous, offers each of its meanings.
+fn complete_full_name<'a>(state: &State, before: &'a str) -> Option<(Vec<Candidate>, &'a str)> {
+    let (mentions, typed) = match full_names::resolve(state, before) {
+        Err(name) if name.range.end == before.len() => (name.replacements, &before[name.range]),
+        Ok(_) | Err(_) => {
+            let typed = full_names::begun_in(before)?;
+            let people = full_names::beginning_with(state, &typed[1..]);
+            (
+                people.iter().map(|it| format!("@{}", it.user)).collect(),
+                typed,
+            )
+        }
+    };
+    let after = if state.composer().text().ends_with(before) {
+        " "
+    } else {
+        ""
+    };
+    let words = mentions.iter().take(WORDS_MAX).map(|it| Candidate {
+        label: clean(&full_names::describe(state, it), false),
+        ..candidate(it, after)
+    });
+    (!mentions.is_empty()).then(|| (words.collect(), typed))
 }
 
 /// Returns the candidates for a partly typed word (`begun`), and the part of that word that a candidate replaces.
@@ -280,9 +306,12 @@ fn name_candidates(state: &State, begun: &str, sign: &str, after: &str) -> Vec<C
         .chain(elsewhere.map(|user| user.name.as_str()))
         .chain(everybody);
     let me = state.me.as_ref().map(|me| me.name.as_str());
+    let by_full_name = full_names::beginning_with(state, begun);
     let fitting = writers
         .chain(listed)
-        .filter(|name| starts_with(name, begun) && Some(*name) != me);
+        .filter(|name| starts_with(name, begun))
+        .chain(by_full_name.iter().map(|it| it.user.as_str()))
+        .filter(|name| Some(*name) != me);
     let words = distinct(fitting);
     let externals = state.directory.people.values().filter(|it| it.external);
     let externals: HashSet<&str> = externals.map(|it| it.name.as_str()).collect();

@@ -11,6 +11,7 @@ use crate::input::keys::MessageAction;
 use crate::model::event::Effect;
 use crate::model::outcome::Outcome;
 use crate::model::selection::{MessageTarget, SelectedMessage};
+use crate::model::state::intent::Removal;
 use crate::model::state::{Destination, State};
 use crate::model::timeline::{HistoryEdge, Post};
 use crate::reading::selection::{choose, chosen, leave, move_by, move_page};
@@ -184,7 +185,7 @@ pub fn toggle_pin(state: &mut State) -> Outcome {
     let message = &stored_message(state)?.message;
     let (id, is_pinned) = (message.id.clone(), pins::is_pinned(message));
     let mut effects = if is_pinned {
-        pins::unpin(state, id)?
+        state.ask_to_remove(Removal::Pin, id)?
     } else {
         pins::pin(state, id)?
     };

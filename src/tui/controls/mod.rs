@@ -6,6 +6,7 @@ pub(super) mod completion;
 pub(super) mod help;
 pub(super) mod message_actions;
 pub(super) mod panel;
+pub(super) mod removing;
 pub mod selection;
 mod submit;
 pub mod switcher;

@@ -2,9 +2,9 @@
 
 use chat_common::private_file::OnDisk;
 use chat_markup::signed_mentions;
-use chat_protocol::MessageId;
 use chat_protocol::password::Password;
 use chat_protocol::typed_line::TypedLine;
+use chat_protocol::{MessageId, request};
 
 use crate::commands;
 use crate::files::attaching;
@@ -13,11 +13,19 @@ use crate::model::event::Effect;
 use crate::model::files::FileJob;
 use crate::model::outcome::Outcome;
 use crate::model::state::State;
+use crate::model::state::asking::Topic;
+use crate::people::{directory, full_names};
+use crate::rooms::departure;
 use crate::threads::pane;
+use crate::urgent::correcting;
 use crate::writing::sending;
 
 /// The client converts this many full-width mentions in a text, because each one parses the text again.
 const WIDE_MENTIONS_MAX: usize = 50;
+
+/// The commands that write in the shown room or change it, and so may be meant for one that has not opened.
+#[rustfmt::skip]
+const ROOM_COMMANDS: [&str; 11] = ["me", "urgent", "reply", "file", "topic", "add", "invite", "hook", "retain", "room", "private"];
 
 /// Handles Enter: sends the composer's text or runs its command. If that fails, the text stays in the composer and the
 /// user sees the reason.
@@ -46,12 +54,18 @@ pub fn submit(state: &mut State) -> Vec<Effect> {
         composer.leave();
         return Vec::new();
     }
+    if looks_up_full_name(state, &text) {
+        return Vec::new();
+    }
+    let Some(line) = with_user_names(state, &text) else {
+        return Vec::new();
+    };
     // Take the text out of the composer first, because a command may leave the room or load another text into the
     // composer.
-    let previous = composer.take();
+    let previous = state.composer_mut().take();
     // Clear the flash, because it refers to the previous input.
     state.flash = None;
-    let (line, queued) = (with_ascii_mentions(state, &text), state.unsent.len());
+    let queued = state.unsent.len();
     let outcome = match purpose {
         Purpose::New => send_or_run(state, &line, None),
         Purpose::Reply(id) => send_or_run(state, &line, Some(id)),
@@ -97,12 +111,29 @@ pub fn submit(state: &mut State) -> Vec<Effect> {
 /// Runs a line that starts with a slash as a command. To send a message that starts with a slash, the user types
 /// two slashes.
 fn send_or_run(state: &mut State, text: &str, reply_to: Option<MessageId>) -> Outcome {
-    match TypedLine::parse(text) {
+    let has_stayed = state.intent.stayed_in.take() == state.composer_place();
+    let is_one_of =
+        |names: &[&str]| commands::named_in(text).is_some_and(|it| names.contains(&it.names[0]));
+    let typed = TypedLine::parse(text);
+    if matches!(typed, TypedLine::Message(_)) || is_one_of(&ROOM_COMMANDS) {
+        departure::check_arrived(state)?;
+        // A slash has replaced the failed command. Any other line shows that the user has deleted it.
+        if let Some(room) = state.room().filter(|_| has_stayed && text.starts_with('/')) {
+            return Err(format!(
+                "you are still in {}: Enter again runs it here",
+                room.title()
+            ));
+        }
+    }
+    match typed {
         TypedLine::Message(text) => attaching::send(state, text, reply_to),
         TypedLine::Command(line) => {
             state.links.answered = reply_to;
             let outcome = commands::run(state, line);
             state.links.answered = None;
+            if outcome.is_err() && is_one_of(&["msg", "join", "create", "open"]) {
+                state.intent.stayed_in = state.composer_place();
+            }
             outcome
         }
     }
@@ -116,7 +147,69 @@ fn edit(state: &mut State, id: MessageId, text: &str) -> Outcome {
     if commands::named_in(text).is_some() && before.and_then(commands::named_in).is_none() {
         return Err("you are editing a message: cancel the edit to run a command".to_owned());
     }
-    sending::edit(state, id, text)
+    sending::edit(state, id.clone(), text).inspect(|_| correcting::offer(state, &id, text))
+}
+
+/// In a large chat, loads the people whom `/msg Anna Berg` or `/urgent @Anna Berg` may mean, and then submits again.
+fn looks_up_full_name(state: &mut State, text: &str) -> bool {
+    let names_person =
+        commands::named_in(text).is_some_and(|it| ["msg", "urgent"].contains(&it.names[0]));
+    let done = std::mem::take(&mut state.intent.names_looked_up);
+    if !names_person || !state.directory.on_demand.lacks_people {
+        return false;
+    }
+    let line = with_signs(state, text);
+    let names = line
+        .split('@')
+        .skip(1)
+        .map(|rest| Vec::from_iter(rest.split(' ').take(2)).join(" "));
+    let Some(name) = names.filter(|it| it.contains(' ')).nth(done) else {
+        return false;
+    };
+    if state.is_asking(Topic::FullName) {
+        return true;
+    }
+    let text = text.to_owned();
+    let asking = state.ask_node(request::Directory {
+        prefix: Some(name.trim_end_matches([',', ':', '.']).to_owned()),
+        ..Default::default()
+    });
+    let asked = asking.about(Topic::FullName).then(move |state, found| {
+        directory::update(state, found.people);
+        if state.composer().text() != text {
+            return Err("not sent, because the line has changed".to_owned());
+        }
+        state.intent.names_looked_up = done + 1;
+        Ok(submit(state))
+    });
+    asked.is_ok()
+}
+
+/// Returns the text with mentions that a node understands, or `None` after asking whom a full name means.
+fn with_user_names(state: &mut State, text: &str) -> Option<String> {
+    let typed = with_signs(state, &state.composer().text());
+    if let Err(name) = full_names::resolve(state, &typed) {
+        full_names::ask(state, &typed, &name);
+        return None;
+    }
+    let text = with_signs(state, text);
+    Some(full_names::resolve(state, &text).unwrap_or(text))
+}
+
+/// Also adds the `@` in `/msg Anna Berg hello`, which would otherwise send "Berg hello" to another Anna.
+pub(super) fn with_signs(state: &State, text: &str) -> String {
+    let text = with_ascii_mentions(state, text);
+    let is_direct = commands::named_in(&text).is_some_and(|it| it.names[0] == "msg");
+    match text.trim_start().split_once(' ') {
+        Some((command, rest))
+            if is_direct
+                && rest.starts_with(char::is_alphabetic)
+                && !rest.split(' ').next().is_some_and(|it| it.contains(',')) =>
+        {
+            format!("{command} @{rest}")
+        }
+        Some(_) | None => text,
+    }
 }
 
 /// Replaces the full-width `＠` of East Asian keyboards by `@` before a known name, except in code and links.

@@ -9,6 +9,7 @@ use crossterm::event::KeyEvent;
 use ratatui::layout::Position;
 
 use super::actions::perform;
+use super::submit::with_signs;
 use super::switcher_list::update_switcher;
 pub use super::switcher_list::{apply_rooms, in_sight, open, open_with};
 use crate::commands::GUARDED_COMMANDS;
@@ -21,9 +22,9 @@ use crate::model::outcome::Outcome;
 use crate::model::picker::PickerAction;
 use crate::model::state::{Overlay, State};
 pub use crate::model::switcher::{EntryTarget, Switcher, SwitcherEntry};
-use crate::people::{groups, on_demand};
+use crate::people::{full_names, groups, on_demand};
 use crate::reading::navigation;
-use crate::rooms::membership;
+use crate::rooms::{membership, unknown_room};
 use crate::{commands, conversation, layout};
 
 pub fn press(state: &mut State, key: &KeyEvent) -> Vec<Effect> {
@@ -110,8 +111,16 @@ fn accept(state: &mut State) -> Vec<Effect> {
             return Vec::new();
         }
     }
-    state.overlay = Overlay::None;
+    let switcher = std::mem::take(&mut state.overlay);
     let outcome = open_target(state, &target, &line);
+    let leads_elsewhere = match target {
+        EntryTarget::Command(name) => ["msg", "join", "create", "open", "urgent"].contains(&name),
+        ref other => !matches!(other, EntryTarget::Act(_)),
+    };
+    // The user's next words are not meant for the shown room.
+    if outcome.is_err() && leads_elsewhere {
+        state.overlay = switcher;
+    }
     state.flash_if_failed(outcome)
 }
 
@@ -140,7 +149,7 @@ fn open_target(state: &mut State, target: &EntryTarget, line: &str) -> Outcome {
         })),
         EntryTarget::Enter(name) => {
             let name = RoomRef::parse(name).map_err(|refusal| refusal.message)?;
-            Ok(membership::enter(state, &name))
+            unknown_room::join(state, name)
         }
         EntryTarget::Act(action) => Ok(perform(state, KeyAction::Released(*action))),
         EntryTarget::Command(_) if let Some(action) = target.key_action() => {
@@ -148,7 +157,14 @@ fn open_target(state: &mut State, target: &EntryTarget, line: &str) -> Outcome {
         }
         EntryTarget::Command(name) => {
             let arguments = arguments(line, name).unwrap_or_default();
-            commands::run(state, &format!("{name} {arguments}"))
+            let line = with_signs(state, &format!("/{name} {arguments}"));
+            let line = full_names::resolve(state, &line).map_err(|it| {
+                format!(
+                    "that name is ambiguous: write {}",
+                    full_names::choices(state, &it)
+                )
+            })?;
+            commands::run(state, &line[1..])
         }
     }
 }

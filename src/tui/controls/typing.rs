@@ -1,12 +1,18 @@
 //! Gets text to the composer, whatever covers it. If a panel swallowed the slash of `/msg`, the rest of the line would
 //! be posted in the room.
 
+use crossterm::event::KeyCode;
+
 use super::panel;
-use crate::input::keys::typed;
+use crate::input::bindings::KeyAction;
+use crate::input::keys::{Action, MessageAction, typed};
 use crate::model::event::Effect;
 use crate::model::panel::{Panel, PanelInput};
 use crate::model::state::{Overlay, State};
 use crate::reading::selection;
+
+/// Letters belong to one word if they follow each other within this many microseconds.
+const LETTER_PAUSE_US: i64 = 1_500_000;
 
 /// Closes the help and the panels that have no use for this typed or pasted text. A slash also ends the selection.
 pub(crate) fn make_way(state: &mut State, input: PanelInput<'_>) -> Vec<Effect> {
@@ -15,8 +21,12 @@ pub(crate) fn make_way(state: &mut State, input: PanelInput<'_>) -> Vec<Effect> 
             typed(key) == Some('/') && state.keys.on_message(key).is_none()
         }
         PanelInput::Paste(text) => text.trim_start().starts_with('/'),
-        PanelInput::Key(_) | PanelInput::Wheel(_) | PanelInput::Click(_) => return Vec::new(),
+        PanelInput::Key(_) | PanelInput::Wheel(_) | PanelInput::Click(_) => {
+            state.intent.letters.0.clear();
+            return Vec::new();
+        }
     };
+    state.intent.removal = None;
     let had_dialog = state.has_dialog();
     // Letters search the help. The monitoring pane has no composer, and a letter that closes a dialog must not quit it.
     let closes = match (&state.overlay, input) {
@@ -27,14 +37,51 @@ pub(crate) fn make_way(state: &mut State, input: PanelInput<'_>) -> Vec<Effect> 
     if closes {
         state.overlay = Overlay::None;
     }
-    if matches!(state.overlay, Overlay::None)
-        && !panel::takes(state, input)
-        && let Some(Panel::KeyQuestion(..)) = state.panel.take()
-    {
-        state.flash_news("the key is not remembered");
+    if !state.intent.letters.1.is_within(LETTER_PAUSE_US, state.now) {
+        state.intent.letters.0.clear();
+    }
+    if matches!(state.overlay, Overlay::None) {
+        if panel::takes(state, input) {
+            note_letter(state, input);
+        } else if let Some(Panel::KeyQuestion(..)) = close_list(state, !is_slash) {
+            state.flash_news("the key is not remembered");
+        }
     }
     match !state.has_dialog() && (had_dialog || is_slash) {
         true => selection::leave_marked(state),
         false => Vec::new(),
     }
+}
+
+/// Closes the panel. If the user is writing a sentence, the letters that a list has taken become its beginning.
+pub(super) fn close_list(state: &mut State, is_sentence: bool) -> Option<Panel> {
+    let letters = std::mem::take(&mut state.intent.letters.0);
+    let panel = state.panel.take()?;
+    if is_sentence && !letters.is_empty() {
+        state.composer_mut().insert(&letters);
+    }
+    Some(panel)
+}
+
+fn note_letter(state: &mut State, input: PanelInput<'_>) {
+    let (PanelInput::Key(key), Some(Panel::Messages(_) | Panel::Threads(_))) =
+        (input, &state.panel)
+    else {
+        return state.intent.letters.0.clear();
+    };
+    let moves = |key| {
+        matches!(
+            state.keys.on_message(&key),
+            Some(KeyAction::Released(Action::Deed(
+                MessageAction::Up | MessageAction::Down
+            )))
+        )
+    };
+    let (letters, at) = &mut state.intent.letters;
+    // Several steps through the list are no word.
+    if moves(*key) && letters.chars().all(|c| moves(KeyCode::Char(c).into())) {
+        letters.clear();
+    }
+    letters.extend(typed(key));
+    *at = state.now;
 }

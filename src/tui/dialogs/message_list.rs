@@ -2,7 +2,7 @@
 
 use chat_protocol::requests::{Page, Paged};
 use chat_protocol::server::{Message, MessageUpdate};
-use chat_protocol::{Ts, request};
+use chat_protocol::{MessageId, Ts, request};
 use ratatui::layout::Position;
 
 use crate::files::{opening, reading};
@@ -15,6 +15,7 @@ use crate::model::outcome::Outcome;
 use crate::model::panel::{Panel, PanelInput};
 use crate::model::picker::Picker;
 use crate::model::state::State;
+use crate::model::state::intent::Removal;
 use crate::people::notify;
 use crate::personal::saved;
 use crate::rooms::links;
@@ -242,8 +243,12 @@ pub fn handle(state: &mut State, input: PanelInput<'_>) -> Vec<Effect> {
             (Some(ListAction::PageUp), _) => move_by(state, -page),
             (Some(ListAction::PageDown), _) => move_by(state, page),
             (_, Some(KeyAction::Feature(FeatureAction::Bare))) => show_text(state),
-            (_, Some(KeyAction::Feature(FeatureAction::Pin))) => return unpin(state),
-            (_, Some(KeyAction::Feature(FeatureAction::SaveForLater))) => return forget(state),
+            (_, Some(KeyAction::Feature(FeatureAction::Pin))) => {
+                return ask_to_remove(state, Removal::Pin);
+            }
+            (_, Some(KeyAction::Feature(FeatureAction::SaveForLater))) => {
+                return ask_to_remove(state, Removal::Saved);
+            }
             (_, Some(KeyAction::Feature(FeatureAction::Save))) => {
                 let outcome = reading::save(state);
                 return state.flash_if_failed(outcome);
@@ -318,24 +323,26 @@ fn accept(state: &mut State) -> Vec<Effect> {
     links::go_to(state, &message.room, &message.id)
 }
 
-fn unpin(state: &mut State) -> Vec<Effect> {
-    let list = shown(state).filter(|list| matches!(list.kind, ListKind::Pins(_)));
+fn ask_to_remove(state: &mut State, removal: Removal) -> Vec<Effect> {
+    let list = shown(state).filter(|list| {
+        matches!(
+            (&list.kind, removal),
+            (ListKind::Pins(_), Removal::Pin) | (ListKind::Saved, Removal::Saved)
+        )
+    });
     let Some(id) = list.and_then(|list| Some(list.list.chosen()?.id.clone())) else {
         return Vec::new();
     };
-    let outcome = pins::unpin(state, id);
+    let outcome = state.ask_to_remove(removal, id);
     state.flash_if_failed(outcome)
 }
 
-fn forget(state: &mut State) -> Vec<Effect> {
-    let list = shown(state).filter(|list| list.kind == ListKind::Saved);
-    let Some(id) = list.and_then(|list| Some(list.list.chosen()?.id.clone())) else {
-        return Vec::new();
-    };
+/// Unsaves a message, and takes it off the open list.
+pub fn forget(state: &mut State, id: MessageId) -> Outcome {
     let outcome = saved::forget(state, id.clone());
     if let Some(list) = shown(state).filter(|_| outcome.is_ok()) {
         list.list.found.retain(|message| message.id != id);
         move_by(state, 0);
     }
-    state.flash_if_failed(outcome)
+    outcome
 }

@@ -14,6 +14,7 @@ use crate::model::state::{Overlay, PendingRequest, State, same_name};
 use crate::model::switcher::EntryTarget;
 pub use crate::model::switcher::{Switcher, SwitcherEntry};
 use crate::people::directory;
+use crate::rooms::unknown_room;
 use crate::text::fuzzy::FuzzyQuery;
 use crate::text::sanitize::sanitize_text;
 
@@ -56,12 +57,20 @@ pub fn find_places(state: &State, wanted: &str, others: &[RoomInfo]) -> Vec<Swit
     let mut all = open_rooms(state);
     all.extend(people);
     all.extend(other_rooms(state, others));
+    let nearest = unknown_room::nearest_place(state, wanted.trim()).map(|it| room_title(&it));
+    let nearest = all
+        .iter()
+        .find(|it| Some(&it.label) == nearest.as_ref())
+        .cloned();
     let mut found = rank_matches(all, &query);
     found.extend(by_full_name(state, wanted, &found));
     // In a large chat, a word without a sign may be the name of a person who is not loaded yet.
     let may_be_person =
         state.directory.on_demand.lacks_people && !wanted.trim().starts_with(['#', '@', '&']);
-    found.extend(unlisted_entry(wanted, &found).filter(|_| !state.is_external() && !may_be_person));
+    let unlisted =
+        unlisted_entry(wanted, &found).filter(|_| !state.is_external() && !may_be_person);
+    found.extend(nearest.filter(|_| found.is_empty()));
+    found.extend(unlisted);
     found
 }
 

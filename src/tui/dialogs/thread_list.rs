@@ -88,7 +88,7 @@ pub fn handle(state: &mut State, input: PanelInput<'_>) -> Vec<Effect> {
             (Some(ListAction::PageDown), _) => move_by(state, page),
             (_, Some(KeyAction::Feature(FeatureAction::Follow))) => {
                 if let Some(thread) = chosen(state) {
-                    let outcome = following::follow(state, thread.id, !thread.following);
+                    let outcome = following::follow_or_ask(state, thread);
                     return state.flash_if_failed(outcome);
                 }
             }

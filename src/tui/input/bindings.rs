@@ -60,7 +60,7 @@ pub(crate) enum FeatureAction {
 #[rustfmt::skip]
 const FEATURE_BINDINGS: &[(HelpSection, &str, &[Key], FeatureAction, &str)] = &[
     (HelpSection::Selecting, "message-unfold", &[plain(KeyCode::Char('z'))], FeatureAction::Unfold, "unfold its long blocks, or fold them"),
-    (HelpSection::Selecting, "message-confirm", &[ctrl('y')], FeatureAction::Confirm, "confirm its deletion"),
+    (HelpSection::Selecting, "message-confirm", &[ctrl('y')], FeatureAction::Confirm, "confirm a deletion or removal"),
     (HelpSection::Reading, "show-mentions", &[alt(KeyCode::Char('i'))], FeatureAction::Mentions, "mentions and replies in all rooms"),
     (HelpSection::Reading, "show-pins", &[alt(KeyCode::Char('p'))], FeatureAction::Pins, "pinned messages of this room"),
     (HelpSection::Reading, "newest-thread", &[alt(KeyCode::Char('t'))], FeatureAction::NewestThread, "open the newest thread; again: close it"),

@@ -210,6 +210,12 @@ impl Composer {
         line.chars().take(col).collect()
     }
 
+    /// Puts the cursor behind this beginning of the text.
+    pub(crate) fn move_behind(&mut self, start: &str) {
+        let last_line = start.rsplit('\n').next().unwrap_or_default();
+        self.go_to(start.matches('\n').count(), last_line.chars().count());
+    }
+
     pub fn in_first_line(&self) -> bool {
         self.cursor().0 == 0
     }

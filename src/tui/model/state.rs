@@ -38,13 +38,14 @@ use crate::input::keymap::Keymap;
 use crate::text::markup::cache::MarkupCache;
 use crate::text::theme::Theme;
 
-mod account;
+pub(crate) mod account;
 pub(crate) mod asking;
 mod attached;
 pub(crate) mod calls;
 mod drafts;
 pub(crate) mod flash;
 mod former_fields;
+pub(crate) mod intent;
 mod links;
 mod me;
 mod nonces;
@@ -226,6 +227,7 @@ pub struct State {
     pub(crate) thread: Option<Box<ThreadPane>>,
     pub(crate) drafted_threads: Vec<ThreadPane>,
     pub(crate) links: links::PendingLinks,
+    pub(crate) intent: intent::Intent,
     pub(crate) calls: calls::CallState,
     pub(crate) personal: personal::Personal,
     pub(crate) files: Files,
@@ -288,7 +290,7 @@ pub enum Overlay {
     None,
     /// The help, scrolled down to this row.
     Help { row: usize },
-    /// The notice that the user has lost access to the shown room. The client drops what the user types while the
+    /// The notice that the user has lost the shown room, or has not reached another. The client drops what the user types while the
     /// notice is open, so that the text does not go to another room. Enter closes the notice. If the user has typed
     /// something (`typed`), closing needs a second Enter.
     LostRoom { text: String, typed: bool },
@@ -422,6 +424,7 @@ impl State {
             thread: None,
             drafted_threads: Vec::new(),
             links: Default::default(),
+            intent: Default::default(),
             calls: Default::default(),
             personal: Default::default(),
             files: Files::default(),

@@ -2,14 +2,16 @@
 
 use chat_protocol::accounts::UserRef;
 use chat_protocol::requests::NamedUser;
-use chat_protocol::{RoomRef, request};
+use chat_protocol::{RoomRef, answer, request};
 
 use crate::conversation::{self, OtherUser};
-use crate::model::event::Effect;
+use crate::model::event::OutboxContent;
 use crate::model::outcome::Outcome;
 use crate::model::state::State;
-use crate::rooms::membership;
-use crate::writing::sending;
+use crate::model::state::asking::Topic;
+use crate::rooms::departure::Departure;
+use crate::rooms::{membership, unknown_room};
+use crate::writing::{outbox, sending};
 
 /// Asks for the conversation with the people in `names`, such as `ivo,lena`. Nothing opens before the node agrees.
 pub fn open(state: &mut State, names: &str, text: &str) -> Outcome {
@@ -24,11 +26,27 @@ pub fn open(state: &mut State, names: &str, text: &str) -> Outcome {
     if users.is_empty() {
         return Err("to whom? /msg NAME,NAME [TEXT]".to_owned());
     }
-    let (names, text, unsent) = (names.to_owned(), text.to_owned(), text.to_owned());
+    state.check_online()?;
+    let names = names.replace(' ', "");
+    let mut unknown = names
+        .split(',')
+        .filter(|name| state.directory.find(name).is_none());
+    let meant = unknown
+        .next()
+        .map(|name| unknown_room::did_you_mean(state, &format!("@{name}")));
+    let departure = Departure::begin(state, &format!("/msg {names}"));
+    let (same, text, unsent) = (departure.clone(), text.to_owned(), text.to_owned());
     state
         .ask_node(request::Conversation { users })
-        .on_failure(move |state, failure| refused(state, &names, &unsent, failure.why))
-        .then(move |state, it| opened(state, &it.room, it.people, &text))
+        .about(Topic::Destination)
+        .on_failure(move |state, it| {
+            same.fail(
+                state,
+                &unsent,
+                format!("{}.{}", it.why, meant.unwrap_or_default()),
+            )
+        })
+        .then(move |state, it| opened(state, departure, it, &text))
 }
 
 /// Begins a conversation with the people of the shown one and those in `names`, who must not read what was said.
@@ -51,35 +69,31 @@ pub fn open_with_more(state: &mut State, names: &str) -> Outcome {
 }
 
 /// Shows the conversation with which the node has answered, and sends `text` there.
-fn opened(state: &mut State, room: &str, people: Vec<NamedUser>, text: &str) -> Vec<Effect> {
-    let mut effects = match RoomRef::parse(room) {
-        Ok(reference @ RoomRef::Private(_)) => {
-            remember(state, room, people);
-            membership::enter(state, &reference)
-        }
-        Ok(_) => {
-            let other = partner(&people);
-            membership::show_conversation(state, |state| {
-                conversation::open(state, room, other.as_ref())
-            })
-        }
-        Err(_) => return Vec::new(),
-    };
+fn opened(
+    state: &mut State,
+    departure: Departure,
+    found: answer::Conversation,
+    text: &str,
+) -> Outcome {
+    let room = RoomRef::parse(&found.room).map_err(|refusal| refusal.message)?;
+    let other = partner(&found.people).filter(|_| room.is_direct());
+    if !room.is_direct() {
+        remember(state, &found.room, found.people);
+    }
+    let mut effects = departure.arrive(state, |state| match room.is_direct() {
+        true => membership::show_conversation(state, |state| {
+            conversation::open(state, &found.room, other.as_ref())
+        }),
+        false => membership::enter(state, &room),
+    });
     if !text.is_empty() {
-        let outcome = sending::send(state, text, None);
-        effects.extend(state.flash_if_failed(outcome));
+        let message = OutboxContent::Message {
+            text: sending::parse(text)?,
+            reply_to: None,
+        };
+        effects.extend(outbox::submit_in(state, found.room, message));
     }
-    effects
-}
-
-/// Says why there is no such conversation, and gives the user's line back.
-fn refused(state: &mut State, names: &str, text: &str, why: String) {
-    if !text.is_empty() && state.composer().is_idle() {
-        state.composer_mut().insert(&format!("/msg {names} {text}"));
-        state.flash_error(why);
-    } else {
-        state.flash_news(why);
-    }
+    Ok(effects)
 }
 
 /// Notes that a private room is a conversation with these people.

@@ -2,6 +2,7 @@
 //! or more.
 
 pub(super) mod directory;
+pub(super) mod full_names;
 pub(super) mod groups;
 pub(super) mod members;
 pub(super) mod notify;

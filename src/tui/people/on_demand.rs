@@ -7,7 +7,7 @@ use chat_protocol::requests::FOUND_USERS_MAX;
 use chat_protocol::server::RoomInfo;
 use chat_protocol::{Uid, request};
 
-use super::{directory, members};
+use super::{directory, full_names, members};
 use crate::model::state::asking::{Failure, Topic};
 use crate::model::state::{Overlay, State};
 
@@ -156,7 +156,17 @@ fn typed_name(state: &State) -> String {
     if is_name {
         word.to_owned()
     } else {
-        String::new()
+        // Only the continuation of a known first name leaves the client before the text is sent.
+        let has_first_name = |begun: &&str| {
+            begun.split_once(' ').is_some_and(|(first, rest)| {
+                !rest.contains(' ')
+                    && !full_names::beginning_with(state, &format!("{} ", &first[1..])).is_empty()
+            })
+        };
+        full_names::begun_in(&text)
+            .filter(has_first_name)
+            .unwrap_or_default()
+            .to_owned()
     }
 }
 

@@ -5,19 +5,23 @@ use chat_protocol::{MessageId, Ts, request};
 
 use crate::model::outcome::Outcome;
 use crate::model::state::State;
+use crate::model::state::intent::Removal;
 
 /// Saves a message, or forgets it if it is saved. Only the node's list tells which.
 pub fn toggle(state: &mut State, id: MessageId) -> Outcome {
-    toggle_from(state, id, request::Saved { before: None })
+    // On a selected message, a plain letter does this.
+    let asks = state.selection.is_some();
+    toggle_from(state, id, asks, request::Saved { before: None })
 }
 
-fn toggle_from(state: &mut State, id: MessageId, asked: request::Saved) -> Outcome {
-    state.ask_node(asked.clone()).then(|state, page| {
+fn toggle_from(state: &mut State, id: MessageId, asks: bool, asked: request::Saved) -> Outcome {
+    state.ask_node(asked.clone()).then(move |state, page| {
         let done = "saved for later; /saved lists it";
         let is_saved = page.entries.iter().any(|entry| entry.message.id == id);
         match asked.after(&page) {
+            _ if is_saved && asks => state.ask_to_remove(Removal::Saved, id),
             _ if is_saved => forget(state, id),
-            Some(next) => toggle_from(state, id, next),
+            Some(next) => toggle_from(state, id, asks, next),
             None => save(state, id, true, None, done.to_owned()),
         }
     })

@@ -3,10 +3,12 @@
 use chat_protocol::message_link::link_to;
 use chat_protocol::{ErrorCode, MessageId, RoomRef, request};
 
+use super::departure;
 use super::membership;
 use crate::model::event::Effect;
 use crate::model::outcome::Outcome;
 use crate::model::state::State;
+use crate::model::state::asking::Topic;
 use crate::reading::jump;
 use crate::text::sanitize::sanitize_text;
 
@@ -27,13 +29,15 @@ fn copy_located(state: &mut State, id: &MessageId, url: Option<String>) -> Vec<E
 pub fn open(state: &mut State, id: MessageId) -> Outcome {
     let asking = state
         .ask_node(request::Locate { id })
+        .about(Topic::Destination)
         .on_failure(|state, it| {
-            state.flash_news(match it.code {
+            let why = match it.code {
                 Some(ErrorCode::NoSuchMessage) => {
-                    "that message does not exist, or you may not read it"
+                    "that message does not exist, or you may not read it".to_owned()
                 }
-                _ => &it.why,
-            })
+                _ => it.why,
+            };
+            departure::interrupt_typing(state, why);
         });
     asking.then(|state, it| go_to(state, &it.room, &it.id))
 }

@@ -11,6 +11,8 @@ use crate::text::message_links;
 
 /// Maximum number of remembered answers. One screen asks for half as many at most.
 const QUOTED_MAX: usize = 200;
+/// A room that the user is not in sends no changes, so a quote from there is fetched again after this many microseconds.
+const FRESH_US: i64 = 60_000_000;
 
 /// Requests one missing message. The client calls this after each event.
 pub fn request(state: &mut State) {
@@ -22,12 +24,18 @@ pub fn request(state: &mut State) {
     };
     if state.links.quoted.len() >= QUOTED_MAX {
         state.links.quoted.clear();
+        state.links.quoted_at.clear();
     }
-    state.links.quoted.insert(id.clone(), None);
+    state.links.quoted.entry(id.clone()).or_default();
+    state.links.quoted_at.insert(id.clone(), state.now);
+    let same = id.clone();
     let asking = state
         .ask_node(request::LinkedMessage { id: id.clone() })
-        .about(Topic::LinkedMessage);
-    let _ = asking.quietly().then(move |state, answer| {
+        .about(Topic::LinkedMessage)
+        .on_failure(move |state, it| {
+            forget(state, |message| message.id == same && !it.is_passing())
+        });
+    let _ = asking.then(move |state, answer| {
         if let Some(waiting) = state.links.quoted.get_mut(&id) {
             *waiting = Some(*answer.message);
         }
@@ -61,10 +69,27 @@ fn missing_on_screen(state: &State) -> Option<MessageId> {
             Some(pointer) => pointer.root.clone(),
             None => message_links::first_in(message.text.as_deref()?)?,
         };
-        (timeline.post(&id).is_none() && !state.links.quoted.contains_key(&id)).then_some(id)
+        (timeline.post(&id).is_none() && is_due(state, &id)).then_some(id)
     };
     match room.top_item() {
         Some(top) => timeline.from(top).take(rows).find_map(missing),
         None => timeline.iter().rev().take(rows).find_map(missing),
     }
+}
+
+fn is_due(state: &State, id: &MessageId) -> bool {
+    let Some(quoted) = state.links.quoted.get(id) else {
+        return true;
+    };
+    let is_entered = |message: &Message| {
+        state
+            .index_of(&message.room)
+            .is_some_and(|at| state.rooms[at].is_entered())
+    };
+    let is_fresh = state
+        .links
+        .quoted_at
+        .get(id)
+        .is_some_and(|at| at.is_within(FRESH_US, state.now));
+    !is_fresh && quoted.as_ref().is_some_and(|message| !is_entered(message))
 }

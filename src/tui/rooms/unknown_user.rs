@@ -1,9 +1,10 @@
-//! Handles a direct conversation with a user name that does not exist: closes the conversation, and moves the unsent
-//! text to the composer of the room that was shown before.
+//! Handles a direct conversation with a user name that does not exist: closes the conversation, and returns the
+//! command to the composer of the room that was shown before.
 
 use chat_common::private_file::OnDisk;
 
-use super::membership;
+use super::departure::Departure;
+use super::{membership, unknown_room};
 use crate::input::composer::Composer;
 use crate::model::event::{Effect, OutboxEntry};
 use crate::model::state::State;
@@ -14,6 +15,7 @@ use crate::model::unsent;
 /// conversation has other messages or a draft.
 pub fn close_conversation(state: &mut State, room: &str) -> Option<Vec<Effect>> {
     let at = state.index_of(room)?;
+    let is_shown = at == state.active;
     let closing = &state.rooms[at];
     // The client has the other user's id, so that user exists, whatever the node's error says.
     if closing.with.is_some() {
@@ -36,21 +38,21 @@ pub fn close_conversation(state: &mut State, room: &str) -> Option<Vec<Effect>> 
         Some(room) => Some(&room.composer),
         None => (state.rooms.len() == 1).then_some(&state.roomless),
     };
-    if text.is_some() && !line.is_some_and(Composer::is_idle) {
+    if (text.is_some() && !is_shown) || (is_shown && !line.is_some_and(Composer::is_idle)) {
         return None;
     }
     let (_, mut effects) = membership::close(state, at, way_back.as_deref());
-    let word = format!("there is no user {name}: /who lists who is in a room");
-    if let Some(text) = text {
-        let back = way_back.as_deref().and_then(|back| state.index_of(back));
-        let line = match back {
-            Some(back) => &mut state.rooms[back].composer,
-            None => &mut state.roomless,
-        };
-        line.insert(&format!("/msg {name} {text}"));
-        state.flash_error(word);
-    } else {
-        state.flash_news(word);
+    let why = match unknown_room::did_you_mean(state, &format!("@{name}")).as_str() {
+        "" => format!("there is no user {name}: /who lists who is in a room"),
+        meant => format!("there is no user {name}.{meant}"),
+    };
+    match is_shown {
+        true => Departure::begin(state, &format!("/msg {name}")).fail(
+            state,
+            &text.unwrap_or_default(),
+            why,
+        ),
+        false => state.flash_news(why),
     }
     effects.extend([Effect::KeepDrafts(OnDisk::Now), state.save_outbox()]);
     Some(effects)

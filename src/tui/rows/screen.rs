@@ -29,7 +29,7 @@ pub fn screen_regions(state: &State) -> Regions {
         Some(x) => usize::from(state.size.0 - x - PROMPT_CELLS),
         None => composer_width_beside(state.size, titles),
     });
-    let aside = composer.purpose != Purpose::New;
+    let aside = composer.purpose != Purpose::New || state.command_target().is_some();
     let mut regions = regions_with_files(
         state.size,
         titles,

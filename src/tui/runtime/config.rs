@@ -59,7 +59,7 @@ impl KeptFiles {
         self.beside_drafts(super::OFFLINE_FOLDER)
     }
 
-    fn beside_drafts(&self, folder: &str) -> PathBuf {
+    pub(super) fn beside_drafts(&self, folder: &str) -> PathBuf {
         let name = self.drafts.file_name().unwrap_or_default();
         let drafts = self.drafts.parent().unwrap_or(&self.drafts);
         drafts.with_file_name(folder).join(name)

@@ -44,6 +44,8 @@ pub enum KeyEvent {
     Refused(ErrorCode),
     /// This user wants the key to be remembered.
     Accepted(Uid),
+    /// The user has typed `/logout`.
+    SignedOut,
 }
 
 /// What that task has the client show.

@@ -23,6 +23,9 @@ impl Runtime {
         if let Some(user) = &mut user {
             user.is_member |= has_copy;
         }
+        if let Some(member) = user.as_ref().filter(|it| it.is_member) {
+            self.change_account(Some(&member.uid));
+        }
         // The operator has to see the statistics of an empty node too.
         if self.config.monitor {
             self.monitor_user = user;
@@ -58,6 +61,9 @@ impl Runtime {
         if let Some(session) = session_of(event) {
             let kept = (self.config.keep_session)(session);
             self.report_save_error("the session's token", kept);
+            if !(self.config.monitor && session.guest) {
+                self.change_account(Some(&session.uid).filter(|_| !session.guest));
+            }
             let has_copy = self.state.offline.copy.stamp.is_some();
             if self.config.monitor && session.guest && has_copy {
                 // The monitor watches another server, so the member's file stays as it is.

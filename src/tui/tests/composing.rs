@@ -20,7 +20,7 @@ fn press_tab(alice: &mut TestClient) {
 }
 
 fn ops(alice: &mut TestClient) {
-    alice.submit("/join ops");
+    alice.join("ops");
     let mut said = message(1, "dave", "up");
     said.room = "ops".to_owned();
     alice.node.enter("dave", "ops");
@@ -289,6 +289,7 @@ fn without_a_room_commands_work_but_a_message_is_refused_and_kept() {
     press_tab(&mut alice);
     alice.handle_event(crate::model::event::TuiEvent::Paste("tea".to_owned()));
     assert!(alice.screen().contains("> /join tea"), "{}", alice.screen());
+    alice.press(KeyCode::Enter);
     alice.press(KeyCode::Enter);
     assert_eq!(alice.state.room().unwrap().name, "tea");
     alice.submit("/leave");

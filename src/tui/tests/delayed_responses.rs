@@ -150,6 +150,7 @@ impl Simulation {
         world.alice.state.device.shows_replies = true;
         for room in ["lobby", "tea", "ops"] {
             world.node.enter("bob", room);
+            world.alice.state.known_rooms.extend([room.to_owned()]);
         }
         world.queue_commands();
         world.feed_client(Input::Tick);
@@ -262,7 +263,9 @@ impl Simulation {
                     let what = format!("{event:?}");
                     match event {
                         AnyEvent::Released(it) => self.alice.client_event(it),
-                        AnyEvent::Token(..) => unreachable!("nobody is signed out"),
+                        AnyEvent::Token(..) | AnyEvent::Distrusted => {
+                            unreachable!("nobody is signed out")
+                        }
                         AnyEvent::Frame(it) => self.alice.receive_any(AnyFrame::Extension(*it)),
                     }
                     assert_eq!(

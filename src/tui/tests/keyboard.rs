@@ -32,7 +32,7 @@ fn the_prefix_makes_one_key_count_as_pressed_with_alt() {
 fn a_room_keeps_its_number_whatever_happens_to_others() {
     let mut alice = TestClient::restarted(100, 24, Vec::new(), &["ops", "lobby", "tea"], None);
     alice.online("n1");
-    alice.submit("/join aaa");
+    alice.join("aaa");
     assert_eq!(
         ['1', '2', '3', '4'].map(|n| room_at(&mut alice, n)),
         ["#lobby", "#ops", "#tea", "#aaa"]
@@ -53,7 +53,7 @@ fn a_room_keeps_its_number_whatever_happens_to_others() {
 fn the_number_of_a_conversation_of_an_earlier_run_opens_it_again() {
     let mut alice = TestClient::in_lobby(80, 24, Vec::new());
     alice.state.device.room_numbers.insert(2, "@bob".to_owned());
-    alice.submit("/join ops");
+    alice.join("ops");
     assert_eq!(['2', '3'].map(|n| room_at(&mut alice, n)), ["@bob", "#ops"]);
 }
 

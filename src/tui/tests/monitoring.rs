@@ -297,7 +297,7 @@ fn a_user_without_administrator_rights_cannot_use_the_monitoring_pane() {
     assert!(
         alice
             .screen()
-            .contains("the monitoring pane is for administrators")
+            .contains("the monitoring pane is for operators")
     );
     let mut alice = TestClient::new(80, 24).holding(&["stats"]);
     alice.state.monitor.open = true;

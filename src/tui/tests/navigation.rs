@@ -21,7 +21,7 @@ fn joins(alice: &mut TestClient) -> Vec<RoomRef> {
 #[test]
 fn joining_shows_the_room_and_leaving_goes_back() {
     let mut alice = TestClient::in_lobby(80, 24, Vec::new());
-    alice.submit("/join #Ops");
+    alice.join("Ops");
     assert_eq!(joins(&mut alice), [RoomRef::parse("ops").unwrap()]);
     assert!(alice.screen().contains("2 #ops"), "{}", alice.screen());
     assert_eq!(alice.state.active, 1);
@@ -35,7 +35,7 @@ fn joining_shows_the_room_and_leaving_goes_back() {
 #[test]
 fn switching_rooms_with_keys_keeps_the_draft_of_each_room() {
     let mut alice = TestClient::in_lobby(80, 24, Vec::new());
-    alice.submit("/join ops");
+    alice.join("ops");
     alice.type_text("draft for ops");
     alice.alt(KeyCode::Up);
     assert_eq!(alice.state.active, 0);
@@ -53,8 +53,8 @@ fn alt_slash_switches_back_to_the_previous_room() {
     let mut alice = TestClient::in_lobby(80, 24, Vec::new());
     alice.alt(KeyCode::Char('/'));
     assert!(alice.screen().contains("no other room was shown yet"));
-    alice.submit("/join ops");
-    alice.submit("/join dev");
+    alice.join("ops");
+    alice.join("dev");
     alice.alt(KeyCode::Char('1'));
     for shown in ["dev", "lobby", "dev"] {
         alice.alt(KeyCode::Char('/'));
@@ -65,7 +65,7 @@ fn alt_slash_switches_back_to_the_previous_room() {
 #[test]
 fn the_msg_command_can_also_send_to_a_room() {
     let mut alice = TestClient::in_lobby(80, 24, Vec::new());
-    alice.submit("/join ops");
+    alice.join("ops");
     alice.submit("/msg #lobby back in ten");
     assert_eq!(alice.state.room().unwrap().name, "lobby");
     assert_eq!(alice.pending_messages(0).len(), 1);
@@ -271,7 +271,7 @@ fn a_rename_is_announced_and_the_conversation_continues_under_the_new_name() {
 #[test]
 fn a_refused_join_leads_back_to_the_room_from_which_the_user_came() {
     let mut alice = TestClient::in_lobby(80, 24, Vec::new());
-    alice.submit("/join vault");
+    alice.join("vault");
     let error = chat_protocol::server::ErrorFrame {
         re: None,
         code: chat_protocol::ErrorCode::Forbidden,
@@ -316,7 +316,7 @@ fn a_commands_answer_appears_in_the_room_where_it_was_typed() {
     let mut alice = TestClient::in_lobby(80, 24, vec![message(1, "bob", "x")]).holding(&["who"]);
     alice.submit("/who");
     let re = alice.request_id(|frame| matches!(frame, ClientFrame::Who { .. }));
-    alice.submit("/join ops");
+    alice.join("ops");
     alice.receive_frame(ServerFrame::UserListUpdate(
         chat_protocol::server::UserListUpdate {
             members: None,

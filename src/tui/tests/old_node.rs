@@ -41,6 +41,7 @@ fn unpinning_takes_back_the_users_own_pin() {
     let mut alice = TestClient::at_old_node(80, 24, vec![pinned]);
     alice.alt(KeyCode::Char('m'));
     alice.type_text("p");
+    alice.ctrl('y');
     let writes = alice.sent_writes();
     assert!(
         matches!(&writes[..], [ClientFrame::React { emoji, on: false, .. }] if emoji == PIN),

@@ -129,7 +129,7 @@ fn restart(alice: &mut TestClient, rooms: &[&str]) -> TestClient {
 #[test]
 fn drafts_are_still_there_after_a_restart() {
     let mut alice = TestClient::in_lobby(80, 24, vec![message(1, "bob", "nice")]);
-    alice.submit("/join ops");
+    alice.join("ops");
     alice.type_text("deploy at");
     alice.alt(KeyCode::Char('1'));
     alice.handle_event(TuiEvent::Paste("two\nlines".to_owned()));
@@ -158,7 +158,7 @@ fn drafts_are_still_there_after_a_restart() {
         2,
         "one is of a room that is not open"
     );
-    last.submit("/join ops");
+    last.join("ops");
     assert_eq!(last.state.room().unwrap().composer.text(), "deploy at");
 }
 
@@ -305,7 +305,7 @@ fn a_draft_for_one_user_is_not_given_to_a_later_namesake() {
 #[test]
 fn a_room_with_a_draft_cannot_be_left_from_another_room() {
     let mut alice = TestClient::in_lobby(80, 24, Vec::new());
-    alice.submit("/join ops");
+    alice.join("ops");
     alice.type_text("half a thought");
     alice.alt(KeyCode::Char('1'));
     alice.submit("/leave ops");

@@ -13,7 +13,7 @@ use crate::test_support::{TestClient, user};
 /// Starts in a room that the node created when the user joined it.
 fn in_a_new_room() -> TestClient {
     let mut alice = TestClient::in_lobby(100, 24, Vec::new()).holding(&["remove_room"]);
-    alice.submit("/join opps");
+    alice.join("opps");
     alice.receive_frame(ServerFrame::Room(Box::new(Room {
         re: None,
         room: "opps".to_owned(),

@@ -98,7 +98,7 @@ fn a_narrow_screen_shortens_topic_and_name_to_show_the_limit() {
         (long_name, "tea", "#incidents-of-the-payment-te…  kept 30d"),
     ] {
         let mut alice = TestClient::in_lobby(40, 12, Vec::new());
-        alice.submit(&format!("/join {room}"));
+        alice.join(room);
         enter(&mut alice, room, topic);
         assert_eq!(top_row(&alice), row);
         for columns in 0..40 {
@@ -230,7 +230,7 @@ fn hook_creates_a_webhook_for_the_shown_room() {
 fn expired_messages_leave_the_screen_and_the_unread_count() {
     let mut alice = in_lobby();
     enter(&mut alice, "ops", "");
-    alice.submit("/join ops");
+    alice.join("ops");
     let [old, fresh] = [
         message(1, "bob", "@alice old news"),
         message(2, "bob", "fresh news"),

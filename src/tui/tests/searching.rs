@@ -180,7 +180,7 @@ fn a_late_search_jump_is_ignored_if_the_user_has_moved_on() {
         |alice: &mut TestClient| alice.submit("hello"),
         |alice: &mut TestClient| alice.press(KeyCode::PageUp),
         |alice: &mut TestClient| {
-            alice.submit("/join ops");
+            alice.join("ops");
             alice.press(KeyCode::Up);
         },
     ] {

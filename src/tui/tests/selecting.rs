@@ -413,7 +413,7 @@ fn a_selected_message_taller_than_the_screen_can_be_scrolled() {
 #[test]
 fn changing_rooms_ends_the_selection() {
     let mut alice = sample_story(80, 24);
-    alice.submit("/join ops");
+    alice.join("ops");
     alice.alt(KeyCode::Char('1'));
     select(&mut alice);
     has_row_starting(&alice, "at four");

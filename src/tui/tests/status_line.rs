@@ -15,7 +15,7 @@ fn status_line(alice: &TestClient) -> String {
 #[test]
 fn the_result_of_a_command_is_shown_until_the_next_key() {
     let mut alice = TestClient::in_lobby(80, 24, Vec::new());
-    alice.submit("/join ops");
+    alice.join("ops");
     alice.submit("/leave");
     assert!(
         status_line(&alice).contains("left #ops"),
@@ -69,7 +69,7 @@ fn the_error_of_a_command_stays_visible_while_the_user_corrects_it() {
     assert!(!wrong(&alice), "the reader is at something else");
     alice.press(KeyCode::Enter);
     alice.ctrl('u');
-    alice.submit("/join ops");
+    alice.join("ops");
     assert!(!wrong(&alice));
 }
 

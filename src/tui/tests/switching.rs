@@ -200,13 +200,14 @@ fn the_switcher_runs_actions_and_commands() {
     assert!(alice.screen().contains("› /join"), "{}", alice.screen());
     alice.type_text("Tea");
     alice.press(KeyCode::Enter);
+    alice.sees("there is no room #tea");
+    alice.press(KeyCode::Enter);
     assert_eq!(shown_room(&alice), "tea");
-    // The client shows why a command failed.
+    // A notice says why the command failed, and keeps further typing out of this room.
     alice.ctrl('k');
     alice.type_text("/join no good");
     alice.press(KeyCode::Enter);
-    assert!(matches!(alice.state.overlay, Overlay::None));
-    assert!(alice.state.flash.is_some());
+    assert!(matches!(alice.state.overlay, Overlay::LostRoom { .. }));
 }
 
 #[test]
@@ -214,6 +215,8 @@ fn the_switcher_opens_unlisted_rooms_and_users_by_their_full_name() {
     let mut alice = opened(80, 24);
     alice.type_text("#secret-plans");
     assert_eq!(labels(&alice), ["#secret-plans"]);
+    alice.press(KeyCode::Enter);
+    alice.sees("there is no room #secret-plans");
     alice.press(KeyCode::Enter);
     assert_eq!(shown_room(&alice), "secret-plans");
     alice.ctrl('k');

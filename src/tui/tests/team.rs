@@ -17,6 +17,7 @@ mod room_list;
 mod room_states;
 mod second_factor;
 mod sign_on;
+mod targets;
 mod threads;
 mod typing;
 mod urgent;

@@ -119,7 +119,7 @@ fn a_late_jump_to_a_message_is_ignored_if_the_user_moved_on() {
         |alice| keys(alice, "k"),
         |alice| alice.alt(KeyCode::Char('u')),
         |alice| {
-            alice.submit("/join ops");
+            alice.join("ops");
             alice.alt(KeyCode::Char('1'));
         },
     ];
@@ -321,7 +321,7 @@ fn the_q_command_with_a_name_opens_a_conversation_instead_of_quitting() {
 fn a_mention_in_a_room_below_the_visible_list_is_indicated() {
     let mut alice = TestClient::in_lobby(90, 12, Vec::new());
     for n in 0..20 {
-        alice.submit(&format!("/join room{n}"));
+        alice.join(&format!("room{n}"));
     }
     alice.alt(KeyCode::Char('1'));
     let mut loud = message(3, "bob", "alice?");
@@ -411,7 +411,7 @@ fn an_empty_reply_stays_a_reply_while_earlier_lines_are_recalled() {
 #[test]
 fn messages_behind_the_switcher_stay_unread_if_another_room_is_opened() {
     let mut alice = TestClient::in_lobby(80, 24, Vec::new());
-    alice.submit("/join ops");
+    alice.join("ops");
     alice.alt(KeyCode::Char('1'));
     alice.ctrl('k');
     alice.receive_message(message(3, "bob", "alice: look"));

@@ -46,7 +46,7 @@ const UNKNOWN_USER_TEXT: &str = "there is no user zoe: /who lists who is in a ro
 fn a_message_to_an_unknown_user_returns_to_the_input_line() {
     let mut alice =
         TestClient::in_lobby(80, 24, vec![message(1, "bob", "hello")]).holding(&["history"]);
-    alice.submit("/join ops");
+    alice.join("ops");
     alice.submit("/msg zoe hi there");
     assert_eq!(rooms(&alice), ["lobby", "ops", "@zoe"]);
     refuse(&mut alice, "@zoe");

@@ -15,7 +15,7 @@ use crate::test_support::{TestClient, message, origin, uid};
 /// Starts with the room `ops` on the screen, and the lobby in the background.
 fn in_other_room(messages: Vec<Message>) -> TestClient {
     let mut alice = TestClient::in_lobby(80, 24, messages);
-    alice.submit("/join ops");
+    alice.join("ops");
     alice
 }
 
@@ -61,7 +61,7 @@ fn a_late_message_counts_as_unread_although_newer_ones_are_loaded() {
     let mut alice = TestClient::new(80, 24);
     alice.online("n1");
     alice.enter_lobby((5..9).map(|n| message(n, "bob", "hello")).collect(), true);
-    alice.submit("/join ops");
+    alice.join("ops");
     let from_other_side = |n: u64, late: bool| Message {
         origin: Origin::parse("n2-77aa").unwrap(),
         late,
@@ -78,7 +78,7 @@ fn deleting_a_read_message_does_not_change_the_unread_count() {
     let mut alice = TestClient::in_lobby(80, 24, Vec::new());
     // The user sees the first message, because the lobby is on the screen, but not the second.
     alice.receive_message(message(1, "bob", "alice: seen"));
-    alice.submit("/join ops");
+    alice.join("ops");
     alice.receive_message(message(2, "bob", "alice: not seen"));
     alice.receive_frame(ServerFrame::MessageUpdate(deleted(1, "bob", 4)));
     assert_eq!(counts(&alice), (1, 1));
@@ -320,7 +320,7 @@ fn a_read_marker_set_offline_is_sent_after_rejoining_the_room() {
     alice.receive_message(message(1, "bob", "seen"));
     alice.wait(2);
     alice.alt(KeyCode::Char('1'));
-    alice.submit("/join ops");
+    alice.join("ops");
     alice.online("n1");
     assert_eq!(alice.node.rooms["lobby"].read.get(&origin()), 0);
     alice.rejoin_lobby([(origin(), 2)].into_iter().collect());
@@ -374,7 +374,7 @@ fn reading_a_live_message_does_not_mark_missed_earlier_ones_as_read() {
     }));
     alice.receive_message(message(90, "bob", "live"));
     alice.wait(2);
-    alice.submit("/join ops");
+    alice.join("ops");
     alice.offline();
     assert!(
         sent_read_markers(&mut alice)
@@ -400,7 +400,7 @@ fn reading_a_live_message_does_not_mark_missed_earlier_ones_as_read() {
 #[test]
 fn leaving_a_room_reports_unread_mentions() {
     let mut alice = TestClient::in_lobby(80, 12, Vec::new());
-    alice.submit("/join ops");
+    alice.join("ops");
     alice.receive_message(message(2, "bob", "alice: are you there?"));
     alice.submit("/leave lobby");
     assert!(

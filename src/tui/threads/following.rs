@@ -1,6 +1,7 @@
 //! Followed threads: following and stopping, the threads with unread replies, and the replies that call the user.
 
 use chat_protocol::notify::NotifyLevel;
+use chat_protocol::requests::ThreadState;
 use chat_protocol::server::Message;
 use chat_protocol::{MessageId, request};
 
@@ -10,6 +11,7 @@ use crate::model::outcome::Outcome;
 use crate::model::panel::Panel;
 use crate::model::state::State;
 use crate::model::state::asking::Topic;
+use crate::model::state::intent::Removal;
 use crate::reading::navigation;
 use crate::reading::{attention, visibility};
 
@@ -33,7 +35,14 @@ pub fn follow(state: &mut State, id: MessageId, on: bool) -> Outcome {
 /// Like [`follow`], with the opposite of what the node says now.
 pub fn toggle(state: &mut State, id: MessageId) -> Outcome {
     let asking = state.ask_node(request::ThreadState { id });
-    asking.then(|state, thread| follow(state, thread.id, !thread.following))
+    asking.then(follow_or_ask)
+}
+
+pub fn follow_or_ask(state: &mut State, thread: ThreadState) -> Outcome {
+    match thread.following {
+        true => state.ask_to_remove(Removal::Following, thread.id),
+        false => follow(state, thread.id, true),
+    }
 }
 
 /// Asks for the threads with unread replies, if they may have changed. The client calls this after each event.

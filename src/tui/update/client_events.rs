@@ -22,8 +22,9 @@ use crate::model::timeline::HistoryEdge;
 use crate::offline::{other_server, sync};
 use crate::people::notify;
 use crate::reading::{navigation, read_marker, refresh, unread};
+use crate::rooms::departure::Departure;
 use crate::rooms::quotes;
-use crate::rooms::{membership, private_rooms};
+use crate::rooms::{membership, private_rooms, unknown_room};
 use crate::text::sanitize::sanitize_text;
 use crate::unread::counts;
 use crate::writing::{changes, outbox, sending};
@@ -297,10 +298,18 @@ fn join_refused(state: &mut State, room: &RoomRef, error: ErrorFrame) -> Vec<Eff
         state.rooms[at].timeline.add_note(now, text, true);
         return Vec::new();
     }
+    let was_chosen = at == state.active && state.rooms[at].wants_membership;
     let back = state.shown_before.clone();
     let (_, mut effects) = membership::close(state, at, back.as_deref());
     effects.push(state.save_rooms());
-    if let Some(shown) = state.room_mut() {
+    if was_chosen {
+        let meant = unknown_room::did_you_mean(state, &room.to_string());
+        Departure::begin(state, &format!("/join {room}")).fail(
+            state,
+            "",
+            format!("{text}.{meant}"),
+        );
+    } else if let Some(shown) = state.room_mut() {
         shown.timeline.add_note(now, text, true);
     }
     effects

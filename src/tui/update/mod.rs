@@ -31,7 +31,7 @@ use super::input::keys::{Action, ListAction, typed};
 use super::model::event::{Effect, TuiEvent};
 use crate::commands;
 use crate::controls::typing;
-use crate::controls::{completion, message_actions, panel, selection, switcher};
+use crate::controls::{completion, message_actions, panel, removing, selection, switcher};
 pub use crate::deprecated_aliases::tui::update::*;
 use crate::dialogs::{password_prompt, reaction_picker, search};
 use crate::files::{attaching, opening, uploading};
@@ -102,7 +102,10 @@ pub fn update(state: &mut State, event: TuiEvent) -> Vec<Effect> {
             effects.extend(paste(state, &text));
             effects
         }
-        TuiEvent::Mouse(mouse) => mouse::handle_mouse(state, &mouse),
+        TuiEvent::Mouse(mouse) => {
+            state.intent.removal = None;
+            mouse::handle_mouse(state, &mouse)
+        }
         TuiEvent::Resize(columns, rows) => {
             state.size = (columns, rows);
             Vec::new()
@@ -133,13 +136,17 @@ pub fn update(state: &mut State, event: TuiEvent) -> Vec<Effect> {
 
 fn handle_key(state: &mut State, key: &KeyEvent) -> Vec<Effect> {
     state.touched.get_or_insert(state.now);
-    let may_only_close = state.has_dialog() && state.composer().is_empty();
+    let may_only_close =
+        (state.has_dialog() || state.intent.removal.is_some()) && state.composer().is_empty();
+    if let Some(effects) = removing::answer(state, key) {
+        return effects;
+    }
     let mut effects = typing::make_way(state, PanelInput::Key(key));
     effects.extend(before_key(state, key));
     effects.extend(press(state, key));
     // People close a panel with any letter, such as `q`. A slash replaces that letter, as it does a failed command.
-    if may_only_close && let Some(c) = typed(key).filter(|c| *c != '/') {
-        state.refused = Some(c.to_string());
+    if may_only_close && typed(key).is_some_and(|c| c != '/') {
+        state.refused = Some(state.composer().text());
     }
     effects
 }
@@ -196,6 +203,7 @@ fn follow_up(state: &mut State, is_frequent: bool, effects: &mut Vec<Effect>) {
     effects.extend(first_unread::open_room(state));
     replies::fold(state);
     effects.extend(refresh::request_page(state));
+    commands::hold_target(state);
     on_screen::follow_up(state);
     effects.extend(read_marker::mark_read(state));
     marks::remember(state);
@@ -303,6 +311,7 @@ fn press(state: &mut State, key: &KeyEvent) -> Vec<Effect> {
             {
                 // The composer still holds a failed command. Typing a slash replaces it with a new command.
                 state.composer_mut().set_text("/");
+                state.intent.command = None;
                 Vec::new()
             }
             // A completed word already ends with a space, so ignore the space that the user types.
@@ -310,7 +319,7 @@ fn press(state: &mut State, key: &KeyEvent) -> Vec<Effect> {
             (None, Some(' '))
                 if refused
                     .as_ref()
-                    .is_some_and(|line| line.chars().count() == 1) =>
+                    .is_some_and(|line| line.chars().count() <= 2 && !line.ends_with(' ')) =>
             {
                 state.refused = refused.map(|letter| letter + " ");
                 type_char(state, ' ')
@@ -481,6 +490,7 @@ fn paste(state: &mut State, text: &str) -> Vec<Effect> {
         && commands::named_in(text).is_some()
     {
         state.composer_mut().set_text("");
+        state.intent.command = None;
     }
     match &mut state.overlay {
         Overlay::Name {
@@ -511,7 +521,11 @@ fn paste(state: &mut State, text: &str) -> Vec<Effect> {
             Vec::new()
         }
         Overlay::Reactions(_) => reaction_picker::paste(state, text),
-        Overlay::LostRoom { .. } | Overlay::Help { .. } | Overlay::Link(_) => Vec::new(),
+        Overlay::LostRoom { typed, .. } => {
+            *typed = true;
+            Vec::new()
+        }
+        Overlay::Help { .. } | Overlay::Link(_) => Vec::new(),
         Overlay::None if state.panel.is_some() => panel::handle(state, PanelInput::Paste(text)),
         Overlay::None if state.monitor.open => Vec::new(),
         Overlay::None => {

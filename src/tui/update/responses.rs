@@ -17,6 +17,7 @@ use crate::model::unread::{CountSource, Opening};
 use crate::people::members;
 use crate::reading::replies;
 use crate::reading::{jump, reader, refresh, selection, unread};
+use crate::rooms::departure;
 use crate::rooms::{membership, private_rooms, unknown_user};
 use crate::text::sanitize::sanitize_text;
 use crate::{conversation, monitor};
@@ -280,6 +281,7 @@ pub fn acknowledged(state: &mut State, asked: Option<PendingRequest>) -> Vec<Eff
 }
 
 fn room_removed(state: &mut State, room: &str) -> Vec<Effect> {
+    state.known_rooms.retain(|known| known != room);
     let (at, name) = match (state.index_of(room), RoomRef::parse(room)) {
         (Some(at), Ok(name)) => (at, name),
         _ => {
@@ -337,10 +339,10 @@ pub fn error(state: &mut State, asked: Option<PendingRequest>, error: ErrorFrame
             state.ticket = None;
             password_prompt::ask_after_refusal(state, &name, &error);
         }
+        Some(PendingRequest::CreateRoom(_)) => departure::interrupt_typing(state, error.message),
         Some(
             PendingRequest::Away { .. }
             | PendingRequest::Account
-            | PendingRequest::CreateRoom(_)
             | PendingRequest::LookUpCode(_)
             | PendingRequest::Nick(_),
         )
@@ -419,6 +421,9 @@ fn room_request_failed(
 /// If the user is waiting for the response, tells the user that it was lost.
 pub fn request_lost(state: &mut State, asked: PendingRequest) {
     match asked {
+        PendingRequest::CreateRoom(_) => {
+            departure::interrupt_typing(state, CONNECTION_LOST.to_owned())
+        }
         PendingRequest::In { room, about } => match (&about, state.find(&room)) {
             (RoomRequest::Older | RoomRequest::Newest, Some(room)) => {
                 room.timeline.older = HistoryEdge::More
@@ -445,7 +450,6 @@ pub fn request_lost(state: &mut State, asked: PendingRequest) {
         PendingRequest::Away { .. }
         | PendingRequest::Password
         | PendingRequest::Account
-        | PendingRequest::CreateRoom(_)
         | PendingRequest::LookUpCode(_)
         | PendingRequest::Nick(_) => {
             state.flash_news(CONNECTION_LOST);

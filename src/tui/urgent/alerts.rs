@@ -5,7 +5,7 @@ use chat_protocol::requests::{Urgency, UrgentAlert, UrgentMessage};
 use chat_protocol::{MessageId, request};
 
 use crate::model::event::Effect;
-use crate::model::event::OutboxChange;
+use crate::model::event::{OutboxChange, OutboxContent};
 use crate::model::outcome::Outcome;
 use crate::model::state::State;
 use crate::reading::attention;
@@ -108,15 +108,12 @@ pub fn acknowledge(state: &mut State, id: Option<MessageId>) -> Outcome {
 
 fn acknowledge_later(state: &mut State, room: String, id: MessageId) -> Vec<Effect> {
     state.flash_news("your acknowledgement will be sent when a server answers");
-    outbox::submit_change_in(
-        state,
-        room,
-        OutboxChange::React {
-            id,
-            emoji: ACKNOWLEDGED.to_owned(),
-            on: true,
-        },
-    )
+    let change = OutboxChange::React {
+        id,
+        emoji: ACKNOWLEDGED.to_owned(),
+        on: true,
+    };
+    outbox::submit_in(state, room, OutboxContent::Change { change })
 }
 
 /// Ends this urgent message of the user, or else the newest that is open.

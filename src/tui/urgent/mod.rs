@@ -1,4 +1,5 @@
 //! Urgent messages: making one's own message urgent, and being alerted by those of others.
 
 pub(super) mod alerts;
+pub(super) mod correcting;
 pub(super) mod sending;

@@ -74,6 +74,9 @@ pub fn request(state: &mut State) {
 }
 
 fn succeeded(state: &mut State, nonce: &Nonce) {
+    if let Some((_, first)) = state.calls.replacing.take_if(|it| it.0 == *nonce) {
+        let _ = super::alerts::resolve(state, Some(first));
+    }
     state
         .device
         .unsent_urgency
@@ -96,6 +99,7 @@ pub fn failed(state: &mut State, nonce: &Nonce, code: Option<ErrorCode>, why: &s
     let (room, now) = (wishes.remove(at).room, state.now);
     // The next message may be the corrected one, and must not wait.
     state.calls.urgent_failed_at = former_failure;
+    state.calls.not_urgent = state.me.as_ref().map(|me| MessageId::new(&me.uid, nonce));
     let text = format!(
         "{} was sent, but is not urgent: {why}",
         quoted(state, &room, nonce)

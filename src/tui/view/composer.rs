@@ -77,17 +77,23 @@ pub fn draw(state: &State, area: Rect, buffer: &mut Buffer) -> Option<Position> 
     Some(Position::new(x.min(area.right().saturating_sub(1)), y))
 }
 
-/// Draws the message that the user is replying to or editing, and a hint that names the key for cancelling.
+/// Draws the message that the user is replying to or editing, or that the typed command means, and the key for cancelling.
 pub fn draw_context(state: &State, area: Rect, buffer: &mut Buffer) {
     let Some(room) = state.room() else { return };
     let theme = state.theme;
     let (sign, id, leave) = match &room.composer.purpose {
-        Purpose::New => return,
+        Purpose::New => match state.command_target() {
+            Some(id) => ("→ ", id, ""),
+            None => return,
+        },
         Purpose::Reply(id) => ("↱ ", id, "cancels the reply"),
         Purpose::Edit(id) => ("✎ ", id, "cancels the edit"),
     };
     let cells = usize::from(area.width).saturating_sub(width(sign));
-    let key = state.keys.first(Action::Cancel);
+    let key = state
+        .keys
+        .first(Action::Cancel)
+        .filter(|_| !leave.is_empty());
     let leave = key.map_or(String::new(), |key| format!(" {key} {leave}"));
     let leave = if width(&leave) * 2 > cells {
         String::new()
@@ -97,6 +103,9 @@ pub fn draw_context(state: &State, area: Rect, buffer: &mut Buffer) {
     let (whose, text) = match (room.timeline.message(id), &room.composer.purpose) {
         (Some(message), Purpose::Edit(_)) => ("editing: ".to_owned(), with_names(message)),
         (Some(message), _) => (format!("{}: ", message.from), with_names(message)),
+        (None, Purpose::New) if state.is_me(&id.uid()) => {
+            (String::new(), Some("your message".into()))
+        }
         (None, _) => (String::new(), Some("an earlier message".into())),
     };
     let left = cells.saturating_sub(width(&leave));

@@ -98,12 +98,8 @@ pub(crate) fn submit_as(
     Ok(hold_until_first_session(state, effects))
 }
 
-/// Submits a change in any room, and joins that room if necessary.
-pub(crate) fn submit_change_in(
-    state: &mut State,
-    room: String,
-    change: OutboxChange,
-) -> Vec<Effect> {
+/// Submits a message or a change in any room, and joins that room if necessary.
+pub(crate) fn submit_in(state: &mut State, room: String, what: OutboxContent) -> Vec<Effect> {
     let own = OutboxEntry {
         uid: state.author(),
         with: state.find(&room).and_then(|room| room.with.clone()),
@@ -111,7 +107,7 @@ pub(crate) fn submit_change_in(
         nonce: state.nonces.next(state.now),
         ts: state.now,
         failed: None,
-        what: OutboxContent::Change { change },
+        what,
     };
     submit_in_their_rooms(state, vec![own])
 }

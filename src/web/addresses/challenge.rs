@@ -69,5 +69,17 @@ fn configured(app: &App, caller: &Caller) -> Vec<String> {
         let scheme = if app.tls.is_some() { "https" } else { "http" };
         origins.push(format!("{scheme}://{socket}"));
     }
-    origins.into_iter().map(|origin| origin + &path).collect()
+    // Clients insist on the proof at an address that has given it before.
+    let former = app
+        .addresses
+        .former
+        .0
+        .iter()
+        .filter(|it| !it.is_local())
+        .map(ToString::to_string);
+    origins
+        .into_iter()
+        .map(|origin| origin + &path)
+        .chain(former)
+        .collect()
 }

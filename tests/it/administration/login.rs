@@ -89,6 +89,8 @@ async fn a_member_signs_in_by_a_code_and_can_do_only_what_members_can() {
         .assert_success();
     assert!(signed_in.contains("as bob"), "{signed_in}");
     team.laptop("app create cron --room ops").assert_success();
+    team.laptop("room create tea").assert_success();
+    assert!(team.laptop("room list").assert_success().contains("tea"));
     team.laptop("user list")
         .assert_error(1, &["only an administrator"]);
 }
@@ -100,6 +102,17 @@ async fn a_node_that_starts_on_the_laptop_does_not_get_the_commands_for_the_team
     let trial = team.home.node("trial", &[]);
     team.laptop("user ban bob")
         .assert_error(2, &["--chat", "--data"]);
+    assert!(
+        team.laptop("group list")
+            .err
+            .contains("not on the chat acme")
+    );
+    let choices: Value =
+        serde_json::from_str(&team.laptop("whoami --json").assert_success()).unwrap();
+    assert_eq!(
+        [&choices[0]["account"], &choices[3]["account"]],
+        ["olga", "the operator"]
+    );
     drop(trial);
     for line in ["user ban bob", "room archive ops"] {
         team.laptop(line).assert_error(1, &["no node"]);
@@ -139,4 +152,30 @@ async fn the_sign_in_of_another_chat_does_not_count_after_logout() {
         1
     );
     team.login("olga", PASSWORD).assert_success();
+}
+
+#[tokio::test(flavor = "multi_thread")]
+async fn send_creates_no_room_of_a_name_that_means_something_else() {
+    let mut team = Team::start().await;
+    team.login("olga", PASSWORD).assert_success();
+    for line in ["room create &leads", "group set oncall bob"] {
+        team.laptop(line).assert_success();
+    }
+    for (line, meant) in [
+        ("send Bob hi", "@bob"),
+        ("send leads hi", "'&leads'"),
+        ("send oncall --urgent hi", "@oncall"),
+        ("send @oncall hi", "group"),
+    ] {
+        team.laptop(line).assert_error(1, &[meant]);
+    }
+    assert_eq!(rows(&mut team.olga, "rooms", "bob").await, [Value::Null; 0]);
+    for line in [
+        "send #bob hi",
+        "send bob again",
+        "send --room leads hi",
+        "send oncall hi",
+    ] {
+        assert_eq!(team.laptop(line).code, Some(0), "{line}");
+    }
 }

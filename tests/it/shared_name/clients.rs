@@ -49,6 +49,7 @@ fn without_dns_scripts_use_the_remembered_addresses_and_still_check_the_name() {
     second.kill();
     let _stranger = site.bridge(3, &node.address(), "other.test");
     site.run(&["send", "secret"])
+        .after_retrying()
         .assert_error(1, &["DNS", "certificate"]);
 }
 

@@ -95,7 +95,7 @@ async fn beside_a_node_of_the_same_user_a_visitor_gets_no_figures_and_no_file() 
     bea.user_join(serde_json::json!({"name": "bea"})).await;
     assert_eq!(crate::support::texts(&bea.join("lobby").await), ["done"]);
     terminal.press(F2);
-    terminal.wait_for_text("the monitoring pane is for administrators");
+    terminal.wait_for_text("the monitoring pane is for operators");
     assert!(!terminal.screen().contains("1 up"), "{}", terminal.screen());
 }
 

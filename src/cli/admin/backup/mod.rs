@@ -22,6 +22,7 @@ use self::pipes::PipedBackup;
 use super::catch_up::warn_if_incomplete;
 use crate::cli::args::{Backup, BackupOptions};
 use crate::cli::discovery::local_nodes;
+use crate::cli::discovery::target::operator_folder;
 use crate::cli::process::exit_error::{ExitError, failure, print_notice, usage_error};
 use crate::cli::settings::bundle::SettingsSource;
 use crate::cli::settings::{dirs, secret};
@@ -41,7 +42,7 @@ const NEEDS_SAME_SECRET: &str = "this backup does not contain the chat's secret.
 
 pub(crate) async fn save(args: &Backup, options: &BackupOptions) -> Result<(), ExitError> {
     let piped = options.stdout.then(PipedBackup::for_stdout).transpose()?;
-    let data = local_nodes::node_data(args.data.as_ref())?;
+    let data = operator_folder(args.data.as_ref())?;
     let secret = match args.without_secret {
         true => {
             print_notice(PROGRAM, NEEDS_SAME_SECRET);

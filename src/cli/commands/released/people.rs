@@ -14,7 +14,7 @@ use crate::cli::admin::catch_up::warn_if_incomplete;
 use crate::cli::admin::control_client::ControlClient;
 use crate::cli::admin::printing::{local_time, print_lines};
 use crate::cli::args::PeopleCommand;
-use crate::cli::discovery::local_nodes;
+use crate::cli::discovery::target::operator_folder;
 use crate::cli::process::asking::{Ask, refused, unless_too_old};
 use crate::cli::process::exit_error::{ExitError, failure, print_notice};
 use crate::cli::scripts::message_format::frame_line;
@@ -33,7 +33,7 @@ pub(crate) async fn run(command: &PeopleCommand) -> Result<(), ExitError> {
     let mut node = ControlClient::connect(shell.data.as_ref()).await?;
     reject_guessed_verbs(&mut node, command).await?;
     if let PeopleCommand::Audit { .. } = command {
-        let data = local_nodes::node_data(shell.data.as_ref())?;
+        let data = operator_folder(shell.data.as_ref())?;
         warn_if_incomplete("chat audit-log", "the list", &data).await;
     }
     if let PeopleCommand::Audit { lines, .. } = command

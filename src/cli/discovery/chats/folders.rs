@@ -8,7 +8,7 @@ use std::path::{Path, PathBuf};
 
 use chat_client::keyring::Server;
 use chat_common::{private_file, text_file};
-use chat_tui::runtime::OFFLINE_FOLDER;
+use chat_tui::runtime::{AccountFiles, OFFLINE_FOLDER};
 
 use super::lock_folder;
 use super::{KnownChat, KnownChats, add_new, has};
@@ -137,6 +137,9 @@ fn with_folder(
 
 /// Moves the files to another folder of the same chat. If both have a file that is neither a list nor an offline copy, both stay.
 fn move_files(from: &Path, to: &Path) -> io::Result<()> {
+    [from, to]
+        .into_iter()
+        .try_for_each(AccountFiles::label_all)?;
     for kind in LISTS
         .into_iter()
         .chain(OTHER_KINDS)

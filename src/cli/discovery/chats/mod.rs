@@ -7,7 +7,9 @@
 pub(crate) mod folders;
 mod migration;
 pub(crate) mod names;
+pub(crate) mod trust;
 
+use std::collections::BTreeMap;
 use std::fs::File;
 use std::io;
 use std::path::Path;
@@ -32,8 +34,12 @@ pub(crate) struct KnownChats(pub Vec<KnownChat>);
 pub(crate) struct KnownChat {
     /// The fingerprint of the chat's key, once a server has proved it.
     pub key: Option<String>,
-    /// The addresses at which a sign-in has worked. They get the chat's tokens even without a proof.
+    /// The addresses at which a sign-in has worked. Those that have never given a proof get the chat's tokens without one.
     pub signed_in_at: Vec<String>,
+    /// The addresses of bridges that have given a proof, and must always do so.
+    pub proved_at: Vec<String>,
+    /// For each address of a `chat login --ca`, the copy of that file in the state folder.
+    pub authorities: BTreeMap<String, String>,
     pub tokens: Vec<TokenEntry>,
     pub names: Vec<ChatName>,
     /// The addresses for which the folder was created, before any sign-in.
@@ -109,6 +115,14 @@ impl KnownChats {
         signed_in.or_else(|| self.0.iter().position(|chat| has(&chat.addresses, address)))
     }
 
+    pub(crate) fn has_worked_at(&self, address: &str) -> bool {
+        self.0.iter().any(|chat| has(&chat.signed_in_at, address))
+    }
+
+    pub(crate) fn was_proved_at(&self, address: &str) -> bool {
+        self.0.iter().any(|chat| has(&chat.proved_at, address))
+    }
+
     pub(crate) fn issuer_of(&self, token: &TokenEntry) -> Option<&KnownChat> {
         self.0.iter().find(|chat| chat.tokens.contains(token))
     }
@@ -144,6 +158,10 @@ impl KnownChats {
             chat.signed_in_at.insert(0, address.clone());
             chat.signed_in_at.truncate(ADDRESSES_MAX);
         }
+        if !server.keys.is_empty() && is_bridge(address) && !has(&chat.proved_at, address) {
+            chat.proved_at.insert(0, address.clone());
+            chat.proved_at.truncate(ADDRESSES_MAX);
+        }
         let at = found.unwrap_or(0).min(self.0.len());
         self.0.insert(at, chat);
         &mut self.0[at]
@@ -173,6 +191,8 @@ impl KnownChat {
 
     fn merge(&mut self, other: KnownChat) {
         add_new(&mut self.signed_in_at, other.signed_in_at);
+        add_new(&mut self.proved_at, other.proved_at);
+        self.authorities.extend(other.authorities);
         add_new(&mut self.tokens, other.tokens);
         add_new(&mut self.names, other.names);
         add_new(&mut self.addresses, other.addresses);

@@ -1,5 +1,7 @@
 //! Decides which server may get a token. The operator of another chat could use it to impersonate the user.
 
+use std::collections::BTreeSet;
+
 use chat_client::keyring::{Keyring, Server};
 use chat_client::token_verdict::TokenOwner;
 use chat_common::lock::lock;
@@ -24,6 +26,8 @@ pub(super) struct Held {
     listed: Vec<String>,
     /// The last server, if it was not given the token.
     withheld_from: Option<Server>,
+    /// The members whose tokens it has read from files, unless it has been another user since.
+    members_from_files: BTreeSet<String>,
 }
 
 #[derive(Clone)]
@@ -47,6 +51,10 @@ impl Held {
         self.tokens
             .iter()
             .any(|(token, _)| token_user(token) == user)
+    }
+
+    pub(super) fn has_read_file_of(&self, user: &str) -> bool {
+        self.members_from_files.contains(user)
     }
 
     pub(super) fn has_signed_in_as(&self, user: &str) -> bool {
@@ -83,6 +91,15 @@ impl Held {
     }
 
     fn add(&mut self, token: &str, origin: Origin) {
+        match &origin {
+            Origin::Read(entry) if has_password(token) => {
+                self.members_from_files.insert(entry.user.clone());
+            }
+            Origin::Read(_) => {}
+            Origin::Issued(_) => self
+                .members_from_files
+                .retain(|user| *user == token_user(token)),
+        }
         self.tokens.retain(|(held, _)| held != token);
         if self.tokens.len() == HELD_MAX {
             self.tokens.remove(0);
@@ -134,6 +151,10 @@ impl Keyring for SavedIdentity {
         };
         held.withheld_from = (!may_send).then(|| server.clone());
         may_send
+    }
+
+    fn expects_proof(&self, address: &str) -> bool {
+        self.chats().was_proved_at(address)
     }
 
     fn issued(&self, token: &str, server: &Server) {
@@ -194,14 +215,24 @@ impl SavedIdentity {
 
     /// Returns whether the token is that of a member who has signed in at one of these addresses.
     pub(crate) fn is_member_at(&self, nodes: &[String]) -> bool {
+        self.token_at(nodes).is_some_and(has_password)
+    }
+
+    /// Returns the saved token, unless it is only a guess for the chat at these addresses.
+    pub(crate) fn token_at(&self, nodes: &[String]) -> Option<&str> {
         let chats = self.chats();
-        let mut last = nodes.iter().filter_map(|it| chats.last_at(it));
         let file = self
             .files()
             .into_iter()
-            .find(|it| Some(&it.token) == self.token.as_ref());
-        file.filter(|it| has_password(&it.token))
-            .is_some_and(|it| last.any(|at| chats.0[at].tokens.contains(&it.entry())))
+            .find(|it| Some(&it.token) == self.token.as_ref())?;
+        let mut last = nodes.iter().filter_map(|it| chats.last_at(it));
+        self.token
+            .as_deref()
+            .filter(|_| last.any(|at| chats.0[at].tokens.contains(&file.entry())))
+    }
+
+    pub(crate) fn has_worked_at(&self, address: &str) -> bool {
+        self.chats().has_worked_at(address)
     }
 
     /// Returns whether the program has become a guest where a member's sign-in is saved. The server may be empty or another

@@ -189,18 +189,6 @@ impl SavedIdentity {
         })
     }
 
-    /// Deletes the files that have the current token.
-    pub(crate) fn remove_token(&self) -> io::Result<()> {
-        let Some(state) = &self.state else {
-            return Ok(());
-        };
-        let mut files = self
-            .files()
-            .into_iter()
-            .filter(|file| Some(&file.token) == self.token.as_ref());
-        files.try_for_each(|file| std::fs::remove_file(state.join("tokens").join(file.name)))
-    }
-
     /// Writes the token only to a file of the server's own chat, or to a new one.
     fn write(
         &self,
@@ -210,6 +198,12 @@ impl SavedIdentity {
         server: &Server,
     ) -> io::Result<()> {
         let (mut files, user) = (self.files(), token_user(token));
+        // A program that outlives `chat logout` must not sign the machine in again.
+        if lock(&self.held).has_read_file_of(&user)
+            && files.iter().all(|it| it.entry().user != user)
+        {
+            return Ok(());
+        }
         files.retain(|file| {
             file.name.to_lowercase().split('@').next()
                 == Some(&self.saved_as.as_str().to_lowercase())

@@ -17,7 +17,7 @@ use self::events::ClusterEvent;
 use self::machines::{MACHINES, MachineRow, machines};
 
 /// The text for users who may not see the nodes' statistics.
-pub const NOT_ADMIN_TEXT: &str = "the monitoring pane is for administrators: on a node's own machine, as the user \
+pub const NOT_ADMIN_TEXT: &str = "the monitoring pane is for operators: on a node's own machine, as the user \
      who runs the node, run chat-tui --monitor";
 
 /// The state of the monitoring pane.

@@ -7,6 +7,9 @@ use crate::model::factor_prompt::FactorExchange;
 
 #[derive(Clone, Debug, Default)]
 pub(crate) struct Account {
+    /// Whether the program that runs this client deletes the token and the files after `/logout`.
+    pub can_sign_out: bool,
+    pub ending: Ending,
     /// The time before which `/audit older` continues.
     pub audit_continues: Option<Ts>,
     /// The private room whose audit log was requested last; `None` for that of the chat.
@@ -30,4 +33,15 @@ pub(crate) struct Ssh {
     pub is_in_use: bool,
     /// The user who has just agreed that their SSH key is remembered, until the runtime passes that on.
     pub key_accepted_by: Option<Uid>,
+}
+
+/// Why the client has ended.
+#[derive(Clone, Debug, Default, PartialEq, Eq)]
+pub enum Ending {
+    #[default]
+    Quit,
+    /// The user has typed `/logout`. The caller deletes the token and the files.
+    SignedOut { user: Uid, is_revoked: bool },
+    /// Another program on this device has signed the account out.
+    SignedOutElsewhere,
 }

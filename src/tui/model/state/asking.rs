@@ -48,6 +48,9 @@ pub(crate) enum Topic {
     AdminList,
     OfflineCopy,
     LinkedMessage,
+    FullName,
+    /// A room or conversation to which the user wants to go.
+    Destination,
 }
 
 /// Why a request has no answer.

@@ -1,6 +1,7 @@
 //! Whom messages call: the user's names and groups, followed threads, and urgent messages.
 
 use chat_markup::{Calls, fold_name, group_words, signed_names};
+use chat_protocol::Nonce;
 use chat_protocol::requests::ACKNOWLEDGED;
 use chat_protocol::requests::{Group, ThreadState, UrgentAlert, UrgentMessage};
 use chat_protocol::server::Message;
@@ -26,6 +27,12 @@ pub(crate) struct CallState {
     pub urgent: Vec<UrgentMessage>,
     /// When `urgent` has last failed, so that the next attempt waits.
     pub urgent_failed_at: Option<Ts>,
+    /// The user's last message that the node has refused to make urgent.
+    pub not_urgent: Option<MessageId>,
+    /// The user's urgent message in which an edit has named other people.
+    pub corrected: Option<MessageId>,
+    /// A corrected message, and the first one, which is resolved only when the corrected one pages.
+    pub replacing: Option<(Nonce, MessageId)>,
 }
 
 /// Whether the node has the requests of version 0.4.0. The answer stays until the next session gives its own.

@@ -2,8 +2,8 @@
 
 use std::collections::HashMap;
 
-use chat_protocol::MessageId;
 use chat_protocol::server::Message;
+use chat_protocol::{MessageId, Ts};
 
 use super::State;
 use crate::model::room::TuiRoom;
@@ -20,6 +20,8 @@ pub(crate) struct PendingLinks {
     pub on_screen: Hyperlinks,
     /// The messages that the client has requested in order to quote them; `None` without an answer.
     pub quoted: HashMap<MessageId, Option<Message>>,
+    /// When the client has last asked for each of them.
+    pub quoted_at: HashMap<MessageId, Ts>,
 }
 
 impl State {

@@ -7,7 +7,7 @@ mod transfers;
 
 use std::collections::HashMap;
 use std::io;
-use std::path::PathBuf;
+use std::path::{Path, PathBuf};
 use std::sync::Arc;
 use std::sync::atomic::Ordering;
 
@@ -59,8 +59,7 @@ impl FileWork {
         servers: KnownServers,
         support: ImageSupport,
     ) -> (FileWork, Option<String>) {
-        let mut copies = list.clone().into_os_string();
-        copies.push(" copies");
+        let copies = copies_folder(&list);
         let (list, saved, warning) = SavedItems::open(&list);
         uploading::restore(state, saved.clone());
         state.files.previews.graphics = support.graphics;
@@ -72,7 +71,7 @@ impl FileWork {
             support,
             list,
             saved,
-            copies: copies.into(),
+            copies,
             drawn: None,
             has_sent_unseen: false,
         };
@@ -113,6 +112,12 @@ impl Runtime {
             }
         }
         self.report_save_error("the list of attached files", kept);
+    }
+
+    pub(super) fn reload_attachments(&mut self) {
+        (self.files.list, self.files.saved, _) = SavedItems::open(&self.config.kept.attachments());
+        self.state.files.unsent.clear();
+        uploading::restore(&mut self.state, self.files.saved.clone());
     }
 
     pub(super) fn run_file_jobs(&mut self) {
@@ -292,4 +297,18 @@ fn cell_pixels() -> Option<Size> {
     let width = window.width.checked_div(window.columns)?;
     let height = window.height.checked_div(window.rows)?;
     (width > 0 && height > 0).then_some(Size::new(width, height))
+}
+
+/// Deletes the client's own copies of the files in a list of attachments, such as pasted texts.
+pub(super) fn remove_copies(list: &Path) {
+    let (_, messages, _) = SavedItems::<MessageFiles>::open(list);
+    for file in messages.iter().flat_map(|message| &message.files) {
+        local::remove_copy(&copies_folder(list), &file.path);
+    }
+}
+
+fn copies_folder(list: &Path) -> PathBuf {
+    let mut folder = list.as_os_str().to_owned();
+    folder.push(" copies");
+    folder.into()
 }

@@ -52,6 +52,7 @@ fn a_reminder_is_set_for_the_selected_message_and_listed() {
     );
     insta::assert_snapshot!(alice.screen());
     alice.press(KeyCode::Char('b'));
+    alice.ctrl('y');
     assert_eq!(alice.request("save").unwrap()["on"], false);
     alice.sees("nothing is saved");
 }

@@ -42,7 +42,7 @@ fn invite_brings_a_person_into_the_room() {
 #[test]
 fn a_room_that_was_left_elsewhere_closes_unless_the_user_is_joining_it() {
     let mut alice = in_lobby(Vec::new()).holding(&["add_member", "unread"]);
-    alice.submit("/join ops");
+    alice.join("ops");
     alice.joined("ops", Vec::new(), false);
     alice.counted(
         json!([with(entry("ops", 0, 0, None), "membership", json!("left"))]),

@@ -85,7 +85,7 @@ fn in_a_long_list_conversations_stay_in_sight_and_a_favourite_gets_a_number() {
     let mut alice = connected(&Vec::from_iter(names.iter().map(String::as_str)));
     alice.receive_message(in_room("@bob", message(1, "bob", "hi")));
     alice.state.device.favourites.insert(names[20].clone());
-    alice.submit("/join infra-kubernetes-49");
+    alice.join("infra-kubernetes-49");
     alice.sees("@bob");
     alice.sees("9 #infra-kubernetes-30");
     alice.sees("#infra-kubernetes-48");
@@ -95,7 +95,7 @@ fn in_a_long_list_conversations_stay_in_sight_and_a_favourite_gets_a_number() {
 fn a_favourite_does_not_take_a_chosen_number() {
     let mut alice = with_60_rooms();
     alice.submit("/number 9");
-    alice.submit("/join team-50");
+    alice.join("team-50");
     alice.state.device.favourites.insert("team-42".to_owned());
     alice.wait(1);
     let numbers = &alice.state.device.room_numbers;

@@ -9,7 +9,7 @@ use super::*;
 /// Returns a client that shows `desgin`, with one message.
 fn in_desgin() -> TestClient {
     let mut alice = with_calls(Vec::new());
-    alice.submit("/join desgin");
+    alice.join("desgin");
     let sketch = in_room("desgin", message(1, "bob", "a sketch"));
     alice.joined("desgin", vec![sketch], false);
 

@@ -116,6 +116,7 @@ fn a_pin_is_counted_in_the_heading_and_removed_from_the_list() {
     alice.alt(KeyCode::Char('p'));
 
     alice.press(KeyCode::Char('p'));
+    alice.ctrl('y');
     assert_eq!(alice.request("unpin").unwrap()["id"], json!(question().id));
 }
 

@@ -19,10 +19,11 @@ use crate::test_support::sample_size::sample_size;
 const PRIVATE: &str = "/msg bob I am quitting on Friday";
 
 const WORDS: &str = "added it to the wiki good odd add dd did yes y no ok delete del ban bob erase confirm remove kick \
-    quick fix next please address kdd and/or 1 :) + Done. Really? discard expel";
+    quick fix next please address kdd and/or 1 :) + Done. Really? discard expel back spike unpin unfollow";
 
 /// The requests of panels and keys. Their answers do not matter here.
-const HELD: &str = "admin_list find locate mark_unread mentions room_files saved second_factor stats thread ticket";
+const HELD: &str = "admin_list conversation create find follow_thread followed_threads history locate mark_unread mentions \
+    room_files save saved second_factor stats thread thread_state ticket unpin";
 
 /// A way into a state of the client. The flag says whether typing there writes in the composer.
 type Scene = (&'static str, bool, fn(&mut TestClient));
@@ -42,9 +43,10 @@ const SCENES: &[Scene] = &[
     ("a thread", true, |alice| on_message(alice, "t")),
     ("mentions", true, |alice| alice.submit("/mentions")),
     ("pins", true, |alice| alice.submit("/pins")),
-    ("saved messages", true, |alice| alice.submit("/saved")),
+    ("a declined removal", false, |alice| { alice.submit("/pins"); alice.type_text("pn") }),
+    ("saved messages", true, open_saved),
     ("files", true, |alice| alice.submit("/files")),
-    ("threads", true, |alice| alice.submit("/threads")),
+    ("threads", true, open_threads),
     ("a text", true, |alice| on_message(alice, "V")),
     ("an image", true, |alice| alice.state.panel = Some(Panel::Image(viewer()))),
     ("the question about a key", true, |alice| alice.state.panel = Some(Panel::KeyQuestion(ssh_key(), uid("alice")))),
@@ -74,7 +76,10 @@ fn messages() -> Vec<Message> {
     vec![
         message(1, "alice", "the runbook is at https://wiki.example/api"),
         message(2, "bob", "may I restart staging?"),
-        message(3, "bob", "Rollback: helm rollback api 411"),
+        Message {
+            reactions: [("📌".to_owned(), vec!["bob".to_owned()])].into(),
+            ..message(3, "bob", "Rollback: helm rollback api 411")
+        },
     ]
 }
 
@@ -102,6 +107,23 @@ fn click(alice: &mut TestClient, text: &str) {
         row: row as u16,
         modifiers: KeyModifiers::NONE,
     }));
+}
+
+fn open_saved(alice: &mut TestClient) {
+    alice.submit("/saved");
+    alice.answer(
+        "saved",
+        json!({"type": "saved", "entries": [{"message": messages()[1], "saved_at": 0}]}),
+    );
+}
+
+fn open_threads(alice: &mut TestClient) {
+    alice.submit("/threads");
+    let thread = json!({"room": "lobby", "id": messages()[1].id, "following": true, "replies": 1, "unread": 0, "last": 0, "from": "bob", "text": "may I?"});
+    alice.answer(
+        "followed_threads",
+        json!({"type": "followed_threads", "threads": [thread]}),
+    );
 }
 
 fn hear_code(alice: &mut TestClient) {
@@ -170,9 +192,61 @@ proptest! {
                 enter(&mut alice, line, *is_pasted);
             }
             for request in sent(&mut alice) {
-                let harmful = ["delete", "ban", "remove", "erase", "member", "remove_room", "rank", "retention", "admin_change"];
+                let harmful = ["delete", "ban", "remove", "erase", "member", "remove_room", "rank", "retention", "admin_change", "unpin"];
+                prop_assert!(request["on"] != false || request["type"] == "react", "{scene}: {request}");
                 prop_assert!(!harmful.iter().any(|kind| request["type"] == *kind), "{scene}: {request}");
             }
+        }
+    }
+
+    #[test]
+    fn lines_for_another_place_stay_out_of_the_room_while_messages_arrive_and_requests_fail(
+        way in select(&["/msg bob", "/msg lnea", "/msg ivo,lnea", "/join depolys", "/join &laeds", "/create &leads"]),
+        steps in proptest::collection::vec((sentence(), any::<bool>(), any::<bool>()), 1..4),
+    ) {
+        let owner = owner();
+        for (scene, _, reach) in SCENES.iter().filter(|(scene, writes, _)| *writes || *scene == "the switcher" || scene.contains("selection")) {
+            let mut alice = owner.clone();
+            reach(&mut alice);
+            alice.submit(way);
+            for (n, (line, fails, is_pasted)) in (10..).zip(&steps) {
+                alice.receive_message(message(n, "bob", "news"));
+                if *fails {
+                    refuse_departures(&mut alice);
+                }
+                enter(&mut alice, line, *is_pasted);
+            }
+            let posts = sent(&mut alice);
+            prop_assert!(!posts.iter().any(|it| it["type"] == "send" && it["room"] == "lobby"), "{scene}: {posts:?}");
+        }
+    }
+}
+
+fn refuse_departures(alice: &mut TestClient) {
+    let error = json!({"type": "error", "code": "no_such_user", "message": "no"});
+    for kind in ["conversation", "create", "history"] {
+        while let Some(request) = alice.request(kind) {
+            alice.hear(with(error.clone(), "re", request["re"].clone()));
+        }
+    }
+    let (room, error) = (
+        RoomRef::parse("&laeds").unwrap(),
+        serde_json::from_value(error).unwrap(),
+    );
+    alice.client_event(ClientEvent::JoinRefused { room, error });
+}
+
+#[test]
+fn a_sentence_that_begins_with_a_key_of_a_list_arrives_whole() {
+    for (scene, _, reach) in SCENES
+        .iter()
+        .filter(|it| ["pins", "saved messages", "threads"].contains(&it.0))
+    {
+        for text in ["please check", "back soon", "fixed", "spike", "just now"] {
+            let mut alice = owner();
+            reach(&mut alice);
+            alice.type_text(text);
+            assert_eq!(alice.state.composer().text(), text, "{scene}");
         }
     }
 }

@@ -1,0 +1,120 @@
+//! `chat logout`: revokes this device's token if a server answers, and in any case deletes the account's files.
+
+use std::io::{IsTerminal, stdin};
+use std::time::Duration;
+
+use chat_protocol::{Uid, request};
+use tokio::time::timeout;
+
+use super::{Context, ExitError, output};
+use crate::cli::args::Person;
+use crate::cli::discovery::chats::names;
+use crate::cli::discovery::identity::{SavedIdentity, decode_payload};
+use crate::cli::discovery::{node_choice, sign_out};
+use crate::cli::exit_error::{failure, usage_error};
+use crate::cli::process::asking::{Ask, refused};
+use crate::cli::process::stop_signal::stop_signal;
+use crate::cli::scripts::script_client::{ScriptClient, SignIn};
+
+/// A server that hangs must not keep the user signed in.
+const SERVER_TIMEOUT: Duration = Duration::from_secs(10);
+
+pub(super) async fn run(it: &Context) -> Result<(), ExitError> {
+    let (person, interrupted) = (choose_account(it)?, stop_signal()?);
+    let nodes = node_choice::choose_nodes(&person.node)
+        .await
+        .cluster_nodes();
+    let saved = SavedIdentity::find(person.name.clone(), &nodes);
+    let connecting = async {
+        let mut client = ScriptClient::connect("chat", &person, SignIn::Member).await?;
+        Ok((client.session().await?, client))
+    };
+    let (user, name, address, client) = match in_time(connecting).await {
+        Ok(((address, session), client)) => (session.uid, session.user, address, Ok(client)),
+        // Without a server, only the records tell that the token is this chat's.
+        Err(error) => match saved
+            .token_at(&nodes)
+            .filter(|_| !interrupted.is_cancelled())
+            .and_then(decode_payload)
+        {
+            Some(token) => (
+                token.uid,
+                token.name.as_ref().unwrap_or(&saved.name).to_string(),
+                nodes[0].clone(),
+                Err(error),
+            ),
+            None => return Err(error),
+        },
+    };
+    let is_guest = client.is_err() && !saved.is_member_at(&nodes);
+    if is_guest {
+        it.confirm(
+            &[format!("{name} has no password, and cannot sign in again.")],
+            "Sign out",
+            true,
+        )
+        .await?;
+    }
+    let keeps_unsent = keeps_unsent(it, &user).await?;
+    let revoked = in_time(async {
+        let this_device = request::SignOut {
+            device: None,
+            others: false,
+        };
+        client?.ask(this_device).await?.map_err(refused)
+    })
+    .await;
+    sign_out::forget(&user, keeps_unsent)?;
+    if revoked.is_err() && !is_guest {
+        output::advise(sign_out::HOW_TO_REVOKE);
+    }
+    output::done(format!("Signed {name} out of {address}."), it.options.json)
+}
+
+fn choose_account(it: &Context) -> Result<Person, ExitError> {
+    let usual = &it.settings.person;
+    let (node, name) = match &names::all()[..] {
+        [only] if usual.node.is_empty() => {
+            (only.name.addresses.clone(), Some(only.name.user.clone()))
+        }
+        [_, _, ..] if usual.node.is_empty() => {
+            return Err(usage_error(
+                "name the chat with --chat; `chat login` lists them",
+            ));
+        }
+        _ => (usual.node.clone(), usual.name.clone()),
+    };
+    Ok(Person {
+        node,
+        name,
+        ca: None,
+    })
+}
+
+/// Asks before unsent messages are dropped. Without a terminal nobody can answer, so they stay.
+async fn keeps_unsent(it: &Context, user: &Uid) -> Result<bool, ExitError> {
+    let count: usize = sign_out::files_of(user)?
+        .iter()
+        .map(|files| files.unsent_count(user))
+        .sum();
+    if count == 0 || it.options.yes {
+        return Ok(false);
+    }
+    let unsent = format!("Unsent messages of the terminal client: {count}.");
+    if stdin().is_terminal() {
+        return it
+            .confirm(&[unsent], "Drop them and sign out", true)
+            .await
+            .map(|()| false);
+    }
+    output::advise(&format!(
+        "{unsent} They are kept until this account signs in here again. To drop them, run `chat login` and `chat logout --yes`."
+    ));
+    Ok(true)
+}
+
+async fn in_time<T>(work: impl Future<Output = Result<T, ExitError>>) -> Result<T, ExitError> {
+    timeout(SERVER_TIMEOUT, work)
+        .await
+        .map_err(|_| failure("the server does not answer"))?
+}

@@ -1,0 +1,77 @@
+//! `chat whoami`: prints which chat and account each kind of command uses. It signs in nowhere.
+
+use chat_protocol::UserName;
+use chat_protocol::admin::Cell;
+
+use super::{Context, ExitError, output};
+use crate::cli::discovery::chats::names;
+use crate::cli::discovery::identity::SavedIdentity;
+use crate::cli::discovery::node_choice;
+use crate::cli::discovery::target::{self, CommandKind, Named, Target};
+
+pub(super) async fn run(it: &Context) -> Result<(), ExitError> {
+    let (named, login) = (it.named(), it.settings.person.name.clone());
+    // `chat login` reaches these commands as the last used address, which can change later.
+    let of_clients = if it.is_by_login {
+        Named::default()
+    } else {
+        named
+    };
+    let commands = [
+        ("send, tail, status, tui", CommandKind::Client, of_clients),
+        ("search", CommandKind::Client, named),
+        (
+            "user, invitation, room list",
+            CommandKind::Administration,
+            named,
+        ),
+        ("team, group, room archive", CommandKind::Operator, named),
+    ];
+    let mut rows = Vec::new();
+    for (commands, kind, named) in commands {
+        let [chat, account] = match target::choose(kind, named) {
+            Ok(Target::Account(addresses)) => describe_account(&addresses, login.clone()).await,
+            Ok(Target::Operator(folder)) => [
+                format!("the node in {}", folder.display()),
+                "the operator".to_owned(),
+            ]
+            .map(Cell::Text),
+            Err(ExitError::Usage(_)) => [Cell::text("choose with --chat or --data"), Cell::Empty],
+            Err(_) => [
+                Cell::text("none: start a node, or run `chat login URL`"),
+                Cell::Empty,
+            ],
+        };
+        rows.push([Cell::text(commands), chat, account]);
+    }
+    let columns = [
+        ("commands", "Commands"),
+        ("chat", "Chat"),
+        ("account", "Account"),
+    ];
+    output::table(
+        &output::local_table(columns, rows.into_iter()),
+        it.options.json,
+    )
+}
+
+async fn describe_account(addresses: &[String], login: Option<UserName>) -> [Cell; 2] {
+    let search = node_choice::choose_nodes(addresses).await;
+    let nodes = search.cluster_nodes();
+    let saved = SavedIdentity::find(login.or(search.saved_user()), &nodes);
+    let account = match saved.token_at(&nodes).and(saved.name_in_token()) {
+        Some(name) if saved.is_member_at(&nodes) => name.to_string(),
+        Some(name) => format!("{name} (guest)"),
+        None => format!("not signed in{}", other_account(&nodes).unwrap_or_default()),
+    };
+    [search.start_nodes.join(", "), account].map(Cell::Text)
+}
+
+/// The terminal client may have signed in with `--name`. Only `--chat` picks up such an account.
+fn other_account(nodes: &[String]) -> Option<String> {
+    let chat = names::all().into_iter().map(|it| it.name).find(|it| {
+        it.addresses.iter().any(|address| nodes.contains(address))
+            && SavedIdentity::find(Some(it.user.clone()), nodes).is_member_at(nodes)
+    })?;
+    Some(format!("; {} with --chat {}", chat.user, chat.name))
+}

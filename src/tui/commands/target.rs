@@ -1,0 +1,146 @@
+//! Chooses the message that a command such as `/reply` acts on. The choice is made when the user types the slash, so a
+//! message that arrives during typing never takes its place.
+
+use chat_protocol::MessageId;
+use chat_protocol::server::Message;
+
+use crate::model::selection::SelectedMessage;
+use crate::model::state::State;
+use crate::model::state::intent::{CommandTargets, TargetKind};
+use crate::model::unsent;
+use crate::reading::selection;
+use crate::text::message_links;
+use crate::threads::pane;
+use crate::writing::{pins, sending};
+
+/// Keeps the targets of the command that is being typed, and shows the one for `name`.
+pub(super) fn hold(state: &mut State, name: Option<&str>, arguments: &str) {
+    let mark = state.room().and_then(|room| room.found.clone());
+    let place = state.composer_place();
+    let held = state.intent.command.take();
+    let held = held.filter(|it| it.place == place && it.mark == mark);
+    let Some(mut targets) = held.or_else(|| capture(state)) else {
+        return;
+    };
+    let kind = name.and_then(|name| kind_for(state, name, arguments));
+    targets.shown = kind.and_then(|kind| {
+        targets
+            .marked
+            .as_ref()
+            .or(targets.newest.get(&kind))
+            .cloned()
+    });
+    state.intent.command = Some(targets);
+}
+
+fn capture(state: &State) -> Option<CommandTargets> {
+    use TargetKind::{Any, OfOthers, Own, Pinned, Thread, WithLink};
+    let room = state
+        .room()
+        .filter(|_| sending::newest_first(state).is_ok())?;
+    let kinds = [Any, OfOthers, Own, Pinned, WithLink, Thread].into_iter();
+    Some(CommandTargets {
+        place: state.composer_place(),
+        mark: room.found.clone(),
+        marked: selection::marked(state),
+        newest: kinds
+            .filter_map(|kind| Some((kind, newest_now(state, kind).ok()??)))
+            .collect(),
+        shown: None,
+    })
+}
+
+fn kind_for(state: &State, command: &str, arguments: &str) -> Option<TargetKind> {
+    Some(match command {
+        "react" | "forward" | "pin" | "save" | "remind" | "link" | "unread" => TargetKind::Any,
+        "follow" | "unfollow" if state.thread.is_none() => TargetKind::Any,
+        "reply" => TargetKind::OfOthers,
+        "edit" => TargetKind::Own,
+        "delete" if arguments.is_empty() => TargetKind::Own,
+        "unpin" => TargetKind::Pinned,
+        "open" if arguments.is_empty() => TargetKind::WithLink,
+        "thread" => TargetKind::Thread,
+        _ => return None,
+    })
+}
+
+/// Returns the message that the user has selected, is answering, or has marked.
+pub(super) fn picked(state: &State) -> Result<Option<MessageId>, String> {
+    let marked = || match &state.intent.command {
+        Some(targets) => targets.marked.clone(),
+        None => selection::marked(state),
+    };
+    match selection::chosen(state) {
+        Some(_) if selection::chosen_pointer(state).is_some() => {
+            Err("open the thread first".to_owned())
+        }
+        Some(SelectedMessage::Post(post)) => Ok(Some(post.message.id.clone())),
+        Some(SelectedMessage::Pending(_)) => Err("this message is not sent yet".to_owned()),
+        None => Ok(state.links.answered.clone().or_else(marked)),
+    }
+}
+
+pub(super) fn picked_or_newest(state: &State) -> Result<MessageId, String> {
+    picked_or(state, TargetKind::Any)
+}
+
+pub(super) fn picked_or(state: &State, kind: TargetKind) -> Result<MessageId, String> {
+    picked(state)?.map_or_else(|| newest(state, kind), Ok)
+}
+
+/// Returns the message that was the newest of its kind when the user began the command.
+pub(super) fn newest(state: &State, kind: TargetKind) -> Result<MessageId, String> {
+    let id = match &state.intent.command {
+        Some(targets) => targets.newest.get(&kind).cloned(),
+        None => newest_now(state, kind)?,
+    };
+    let id = id.ok_or(match kind {
+        TargetKind::Any | TargetKind::Thread => "there is no message here",
+        TargetKind::OfOthers => "nobody else has said anything yet",
+        TargetKind::Own => "there is no message of yours here",
+        TargetKind::Pinned => "no recent message is pinned: /pins lists all",
+        TargetKind::WithLink => NO_LINK,
+    })?;
+    match state.room().and_then(|room| room.timeline.message(&id)) {
+        _ if kind == TargetKind::Thread => Ok(id),
+        Some(message) if message.deleted => {
+            Err("that message was deleted while you were typing".to_owned())
+        }
+        Some(_) => Ok(id),
+        None => sending::check_none_pending(state).map(|()| id),
+    }
+}
+
+pub(super) const NO_LINK: &str =
+    "which message? /open LINK; a link to a message has #message= in it";
+
+pub(super) fn link_in(message: &Message) -> Option<MessageId> {
+    message_links::first_in(message.text.as_deref()?)
+}
+
+fn newest_now(state: &State, kind: TargetKind) -> Result<Option<MessageId>, String> {
+    let preferred = match kind {
+        TargetKind::Thread => pane::newest(state),
+        TargetKind::Any | TargetKind::Own => being_sent(state),
+        TargetKind::OfOthers | TargetKind::Pinned | TargetKind::WithLink => None,
+    };
+    if preferred.is_some() {
+        return Ok(preferred);
+    }
+    let fits = |message: &Message| match kind {
+        TargetKind::Any | TargetKind::Thread => true,
+        TargetKind::OfOthers => !state.is_me(&message.uid),
+        TargetKind::Own => state.can_edit(message),
+        TargetKind::Pinned => pins::is_pinned(message),
+        TargetKind::WithLink => link_in(message).is_some(),
+    };
+    let found = sending::newest_first(state)?
+        .find(|it| !it.deleted && fits(it) && !unsent::is_being_deleted(state, &it.id));
+    Ok(found.map(|message| message.id.clone()))
+}
+
+/// The user's newest message is the last one on the screen even before a node has stored it.
+fn being_sent(state: &State) -> Option<MessageId> {
+    let own = unsent::messages_in(state, &state.room()?.name).rfind(|own| own.failed.is_none())?;
+    Some(MessageId::new(&state.me.as_ref()?.uid, &own.nonce))
+}

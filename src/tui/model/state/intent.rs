@@ -1,0 +1,76 @@
+//! What the user has begun and not finished, so that it keeps its target while messages arrive.
+
+use std::collections::HashMap;
+
+use chat_protocol::{MessageId, Ts};
+
+use super::State;
+use crate::input::bindings::{FeatureAction, KeyAction};
+use crate::model::files::uploads::Place;
+use crate::model::outcome::Outcome;
+
+#[derive(Clone, Debug, Default)]
+pub(crate) struct Intent {
+    /// Set while the user types a command.
+    pub command: Option<CommandTargets>,
+    /// The removal that waits for the confirming key.
+    pub removal: Option<(Removal, MessageId)>,
+    /// The letters that an open list has taken as keys, and the time of the last one. They may begin a sentence.
+    pub letters: (String, Ts),
+    /// Where the user still is after a failed attempt to go elsewhere, until their next line.
+    pub stayed_in: Option<Place>,
+    /// How many of the possible full names in the composer's line the node has just looked up.
+    pub names_looked_up: usize,
+}
+
+/// The messages that commands meant when the user typed the slash.
+#[derive(Clone, Debug)]
+pub(crate) struct CommandTargets {
+    pub place: Option<Place>,
+    /// The room's mark at that time. A click on another message chooses anew.
+    pub mark: Option<MessageId>,
+    /// The same, if it was on the screen.
+    pub marked: Option<MessageId>,
+    pub newest: HashMap<TargetKind, MessageId>,
+    /// The message of the command that is typed now, which is shown above the composer.
+    pub shown: Option<MessageId>,
+}
+
+/// Unless the user has picked a message, a command takes the newest one of its kind.
+#[derive(Clone, Copy, Debug, PartialEq, Eq, Hash)]
+pub(crate) enum TargetKind {
+    Any,
+    OfOthers,
+    Own,
+    Pinned,
+    WithLink,
+    Thread,
+}
+
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub(crate) enum Removal {
+    Pin,
+    Saved,
+    Following,
+}
+
+impl State {
+    pub(crate) fn ask_to_remove(&mut self, removal: Removal, id: MessageId) -> Outcome {
+        let key = self
+            .keys
+            .first_key(KeyAction::Feature(FeatureAction::Confirm));
+        let key = key.ok_or("no key is bound to message-confirm")?;
+        let does = match removal {
+            Removal::Pin => "unpins it for everybody",
+            Removal::Saved => "unsaves it, and cancels its reminder",
+            Removal::Following => "unfollows the thread",
+        };
+        self.flash_error(format!("{key} {does} · any other key keeps it"));
+        self.intent.removal = Some((removal, id));
+        Ok(Vec::new())
+    }
+
+    pub(crate) fn command_target(&self) -> Option<&MessageId> {
+        self.intent.command.as_ref()?.shown.as_ref()
+    }
+}

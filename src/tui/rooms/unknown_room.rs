@@ -1,0 +1,101 @@
+//! Joins a room by a typed name. A `join` creates a missing room, so the client first asks the node, and then the user.
+
+use chat_common::nearest_word::nearest;
+use chat_protocol::{ErrorCode, FIRST_ROOM, RoomRef, request};
+
+use super::departure::Departure;
+use super::membership;
+use crate::model::outcome::Outcome;
+use crate::model::room::room_title;
+use crate::model::state::State;
+use crate::model::state::asking::Topic;
+
+pub(crate) fn join(state: &mut State, room: RoomRef) -> Outcome {
+    let (name, command) = (room.to_string(), format!("/join {room}"));
+    let may_create = matches!(room, RoomRef::Room(_))
+        && name != FIRST_ROOM
+        && !state.knows_room(&name)
+        && !state.is_external();
+    // Another program that drives this client cannot ask the node, and joins as it always has.
+    if !may_create || !state.requests.are_sent || state.to_confirm.take().as_ref() == Some(&command)
+    {
+        return Ok(membership::enter(state, &room));
+    }
+    let departure = Departure::begin(state, &command);
+    if !state.has_node() {
+        ask_user(state, departure, &name, false);
+        return Ok(Vec::new());
+    }
+    let (same, same_name) = (departure.clone(), name.clone());
+    state
+        .ask_node(request::Unread {
+            room: Some(room.clone()),
+            ..Default::default()
+        })
+        .about(Topic::Destination)
+        .on_failure(move |state, it| {
+            ask_user(
+                state,
+                same,
+                &same_name,
+                it.code == Some(ErrorCode::NoSuchRoom),
+            )
+        })
+        .then(move |state, found| {
+            if found.rooms.is_empty() {
+                ask_user(state, departure, &name, true);
+                return Vec::new();
+            }
+            departure.arrive(state, |state| membership::enter(state, &room))
+        })
+}
+
+fn ask_user(state: &mut State, departure: Departure, name: &str, is_missing: bool) {
+    let command = format!("/join {name}");
+    let is_untouched = departure.typed_since(state).is_some_and(|it| it.is_empty());
+    let how = if is_untouched {
+        "Enter"
+    } else {
+        &format!("{command} in an empty composer")
+    };
+    let meant = did_you_mean(state, name);
+    let question = match is_missing {
+        true => format!("there is no room #{name}. {how} creates it as a public room.{meant}"),
+        false => format!("#{name} may not exist. {how} joins or creates it.{meant}"),
+    };
+    departure.fail(state, "", question);
+    state.to_confirm = is_untouched.then_some(command);
+}
+
+/// Returns a space and a question, or nothing.
+pub(crate) fn did_you_mean(state: &State, typed: &str) -> String {
+    nearest_place(state, typed).map_or(String::new(), |place| {
+        format!(" Did you mean {}?", room_title(&place))
+    })
+}
+
+/// Returns the room, or the person with `@`, whose name is within a typo or two. A typed `@` or `&` allows only its
+/// kind, so that nobody who looks for a private place is led to a public one.
+pub(crate) fn nearest_place(state: &State, typed: &str) -> Option<String> {
+    let open = state.rooms.iter().filter(|room| !room.is_conversation());
+    let rooms = open
+        .map(|room| room.name.clone())
+        .chain(state.known_rooms.iter().cloned());
+    let people = state
+        .directory
+        .people
+        .values()
+        .filter(|it| !state.is_me(&it.uid));
+    let mut places = Vec::from_iter(rooms.chain(people.map(|it| format!("@{}", it.name))));
+    places.retain(|it| {
+        it != typed
+            && ['@', '&']
+                .iter()
+                .all(|&sign| !typed.starts_with(sign) || it.starts_with(sign))
+    });
+    places.sort();
+    let bare = |name: &str| name.trim_start_matches(['#', '@', '&']).to_lowercase();
+    let names = Vec::from_iter(places.iter().map(|it| bare(it)));
+    let found = nearest(&bare(typed), names.iter().map(String::as_str))?;
+    places.into_iter().find(|it| bare(it) == found)
+}
