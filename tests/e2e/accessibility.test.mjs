@@ -4,7 +4,7 @@ import assert from "node:assert/strict";
 
 import { assert_accessible } from "./support/axe.mjs";
 import { press } from "./support/administration.mjs";
-import { join_as, say, say_and_wait } from "./support/browser.mjs";
+import { join_as, open_or_create_room, say, say_and_wait } from "./support/browser.mjs";
 import { account, in_settings, message_action, new_private_room, type_room } from "./support/page-checks.mjs";
 import { run_chat, start, workspace } from "./support/programs.mjs";
 import { each_security_view } from "./support/second-factor.mjs";
@@ -330,6 +330,7 @@ test("a mention in another room causes a notification that opens the room", asyn
   await page.goto(`${url}#ops`);
   await page.getByRole("textbox", { name: "Your name" }).fill("pia");
   await page.getByRole("button", { name: "Join" }).click();
+  await open_or_create_room(page);
   await page.getByRole("status", { name: "Connection" }).and(page.locator('[data-state="online"]')).waitFor();
   await in_settings(page, async (dialog) => {
     const box = dialog.getByRole("checkbox", { name: "Notifications" });

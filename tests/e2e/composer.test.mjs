@@ -340,6 +340,8 @@ test("a command that is typed right after a reload runs without a further downlo
   await page.route("**/assets/*", (route) => route.abort());
   await is(page, "online");
   await say(page, "/join later");
+  await page.getByRole("button", { name: "Create the public room #later" }).waitFor();
+for (const key of ["Tab", "Tab", "Enter"]) await page.keyboard.press(key);
   await page.getByRole("heading", { name: "later", level: 1 }).waitFor();
   await expect(page.getByText("could not be fetched")).toHaveCount(0, WHILE_TOASTS_LAST);
 });

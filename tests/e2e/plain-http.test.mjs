@@ -4,7 +4,7 @@
 import assert from "node:assert/strict";
 import { spawnSync } from "node:child_process";
 
-import { join_as, launch, room_is_open, say, say_and_wait } from "./support/browser.mjs";
+import { join_as, launch, open_or_create_room, say, say_and_wait } from "./support/browser.mjs";
 import { can_make_lan, lan } from "./support/lan.mjs";
 import { COMMAND_TIMEOUT, program, start, until, workspace } from "./support/programs.mjs";
 import { ALONE, expect, test } from "./support/test.mjs";
@@ -46,8 +46,8 @@ const composer = (page) => page.getByRole("textbox", { name: "Message" });
 async function open(page, room) {
   await page.goto(`${url}#${room}`);
   await is(page, "online");
+  await open_or_create_room(page);
   await page.getByRole("heading", { name: room }).waitFor();
-  await room_is_open(page);
 }
 
 test("over plain http, two tabs use separate connections and stay in sync", async () => {

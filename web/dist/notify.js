@@ -2,7 +2,7 @@
 // their rooms, and replaces a subscription that the browser has lost. It stores no messages.
 
 /** The build replaces this line: see `listFilesInWorker` in vite.config.ts. */
-const BUILD = {"hash":"44ee4fd7c886ff6f","script":"assets/index-zilNFxLt.js","assets":["assets/ClosedLinks-Br8Nc2va.js","assets/CodeForm-H-BXR8gm.js","assets/Dialogs-tfkq68y8.js","assets/EmojiPicker-a8Wob1vA.js","assets/ListPanels-BhtO9ETn.js","assets/NewPersonForm-BtG0yXsC.js","assets/SearchPanel-lJP6t2PS.js","assets/SetupSteps-B08FR2Jq.js","assets/ShortcutsHelp-B8gvanUb.js","assets/Switcher-DmFUUAJk.js","assets/TrialGuide-PNo98oCU.js","assets/codeHighlight-DIQW8qjk.js","assets/commandHelp-BSPauZs9.js","assets/emoji-fH8PLoXp.js","assets/index-B1rUDn2P.css","assets/index-zilNFxLt.js","assets/qrCode-uTFMRd6U.js","assets/rolldown-runtime-XKyaHtl9.js"]};
+const BUILD = {"hash":"98dbe5db860e22cb","script":"assets/index-DQLjtNYh.js","assets":["assets/ClosedLinks-CZACzLZs.js","assets/CodeForm-tps5c2F_.js","assets/Dialogs-DUcQJXN5.js","assets/EmojiPicker-DBklF1wJ.js","assets/ListPanels-DzPMBf_T.js","assets/NewPersonForm-7ZyZWpRw.js","assets/SearchPanel-Eu4LVJiQ.js","assets/SetupSteps-CpKtsSCz.js","assets/ShortcutsHelp-C5Rc4kRA.js","assets/Switcher-BhlfsMGm.js","assets/TrialGuide-DzPxYe85.js","assets/codeHighlight-DIQW8qjk.js","assets/commandHelp-nmuzqxWu.js","assets/emoji-MtPuYtpJ.js","assets/index-B1rUDn2P.css","assets/index-DQLjtNYh.js","assets/qrCode-uTFMRd6U.js","assets/rolldown-runtime-XKyaHtl9.js"]};
 
 /** The page's address. A proxy may serve the chat below a path, beside other chats that share the browser's caches. */
 const PAGE = new URL("./", location.href);

@@ -45,8 +45,16 @@ export async function join_in(context, url, name) {
   await page.goto(url);
   await page.getByRole("textbox", { name: "Your name" }).fill(name);
   await page.getByRole("button", { name: "Join" }).click();
-  await room_is_open(page);
+  await open_or_create_room(page);
   return page;
+}
+
+/** Waits for the room that the address names, and creates it if the page asks. */
+export async function open_or_create_room(page) {
+  const create = page.getByRole("button", { name: "Create the public room" });
+  await create.or(page.locator("[role=log]")).first().waitFor();
+  if (await create.isVisible()) await create.click();
+  await room_is_open(page);
 }
 
 /** Waits until the page is connected and has the messages of its room. */

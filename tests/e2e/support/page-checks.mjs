@@ -1,6 +1,6 @@
 // Contains functions that many tests of the page use.
 
-import { messages, room_is_open } from "./browser.mjs";
+import { messages, open_or_create_room } from "./browser.mjs";
 import { expect } from "./test.mjs";
 
 export const connection = (page) => page.getByRole("status", { name: "Connection" });
@@ -53,8 +53,10 @@ export async function in_settings(page, act) {
 export async function enter(page, room) {
   await type_room(page, room);
   await page.keyboard.press("Enter");
-  await page.getByRole("heading", { name: room, level: 1 }).waitFor();
-  await room_is_open(page);
+  // The page asks again if the name is similar to another room's.
+const heading = page.getByRole("heading", { name: room, level: 1 });
+await heading.or(page.getByRole("button", { name: "Create the public room" })).waitFor();
+await open_or_create_room(page);
 }
 
 /** Opens the menu for the user's account, and chooses an item. */

@@ -2,7 +2,7 @@
 
 import assert from "node:assert/strict";
 
-import { room_is_open } from "./browser.mjs";
+import { open_or_create_room } from "./browser.mjs";
 import { room_menu } from "./page-checks.mjs";
 import { article, composer, stage } from "./stack.mjs";
 
@@ -39,7 +39,7 @@ export async function empty_team(browser, on_end, options = {}) {
     await page.keyboard.press("Enter");
     await page.getByLabel("Password", { exact: true }).fill(PASSWORD);
     await page.keyboard.press("Enter");
-    await room_is_open(page);
+    await open_or_create_room(page);
     return page;
   };
   return { ...chat, member, sign_in };

@@ -68,7 +68,9 @@ describe("the address", () => {
     ["#ops", "ops"],
     ["#%40bob", "@bob"],
     ["#%", "lobby"],
+    ["#opps", ""],
   ])("%s opens %s", async (hash, current) => {
+    browser.node.room("ops");
     browser.location.hash = hash;
     expect((await browser.open()).state).toMatchObject({ current, overlay: { kind: "none" } });
   });

@@ -6,7 +6,7 @@ import { batch } from "solid-js";
 import { createStore, produce } from "solid-js/store";
 import type { Effect, Action, Run } from "../machine/model/actionTypes";
 import { onCopyLoaded, onCopyStored, onPersistenceDecided } from "../machine/offline/storing";
-import { openRoom } from "../machine/rooms/rooms";
+import { goToRoom } from "../machine/rooms/typedNames";
 import { findRoom, initialState, type State } from "../machine/model/state";
 import { onCopied, setOverlay } from "../machine/panels/ui";
 import { update } from "../machine/update";
@@ -191,7 +191,7 @@ function listenToBrowser(dispatch: Dispatch, run: Run, state: State, tab: string
   addEventListener("offline", () => dispatch({ type: "network", on: false }));
   addEventListener("hashchange", () => {
     const room = readHash(run, state);
-    if (room) run(openRoom, room);
+    if (room) run(goToRoom, room);
     // The address names the room again, so that the same link works a second time.
     else if (linkedMessage(location.hash) !== null && state.current !== "")
       history.replaceState(null, "", `#${encodeURIComponent(state.current)}`);

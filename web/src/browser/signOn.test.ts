@@ -34,6 +34,7 @@ beforeEach(() => {
     request && "token" in request && request.token !== "bad"
       ? session(request.token)
       : errorFrame("bad_token");
+  browser.node.room("ops");
   browser.node.override("user_join", signIn);
   browser.routes["/send"] = ({ body }) => Response.json({ frames: [signIn((body as ClientFrame[])[0])] });
   browser.routes["/signon"] = () => Response.json({ label: "Acme", start: START });

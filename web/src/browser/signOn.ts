@@ -4,10 +4,11 @@
  */
 import { createSignal } from "solid-js";
 import type { Run } from "../machine/model/actionTypes";
-import { DEFAULT_ROOM, findOrAddRoom, findRoom, type State } from "../machine/model/state";
+import { DEFAULT_ROOM, findOrAddRoom, findRoom, isPrivate, type State } from "../machine/model/state";
 import { setOverlay } from "../machine/panels/ui";
 import { openMessageLink } from "../machine/rooms/jump";
 import { openRoom } from "../machine/rooms/rooms";
+import { goToRoom } from "../machine/rooms/typedNames";
 import { continueWithSession } from "../machine/session/codeSession";
 import { reconnect } from "../machine/session/connection";
 import { saveFullName, showFirstRoom } from "../machine/session/team";
@@ -62,8 +63,11 @@ export async function followLink(page: Page, name: string): Promise<void> {
 }
 
 /** Notes where the user is, before the browser leaves for the provider. */
-export function rememberPlace({ linkedMessage, current }: State): void {
-  savePlace(pendingPlace || (linkedMessage === null ? current : messageLink("", linkedMessage)));
+export function rememberPlace({ linkedMessage, current, roomStates }: State): void {
+  savePlace(
+    pendingPlace ||
+      (linkedMessage === null ? (roomStates.sought?.name ?? current) : messageLink("", linkedMessage)),
+  );
 }
 
 /** Returns the guest who has used this browser, also one who had to leave when the chat became invite-only. */
@@ -102,7 +106,7 @@ export function enter(page: Page, session: Frame<"session">): void {
   if (message !== null) run(openMessageLink, message);
   else if (place === DEVICE_DIALOG) whenConnected(state, () => run(setOverlay, { kind: "device" }));
   else if (place !== "" && !changesUser)
-    run((context) => openRoom(context, findOrAddRoom(context.state, place).name));
+    run((context) => goToRoom(context, isPrivate(place) ? findOrAddRoom(context.state, place).name : place));
 }
 
 /** Leaves the sign-on unfinished. */

@@ -34,3 +34,17 @@ test("guests, and members with unsent texts, lose something by signing out", () 
   ];
   expect(clients.map(({ state }) => losesBySigningOut(state))).toEqual([false, true, true, true]);
 });
+
+test.each([true, false])(
+  "the user is told how to revoke the token unless a server has: %s",
+  async (answers) => {
+    const browser = new TestBrowser();
+    browser.node.isMember = true;
+    const chat = await browser.open();
+    if (answers)
+      browser.routes["/send"] = () => Response.json({ frames: [{ type: "session" }, { type: "ok" }] });
+    signOutHere(chat);
+    await browser.pass();
+    expect(chat.state.signInForm.notice === null).toBe(answers);
+  },
+);

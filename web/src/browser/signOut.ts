@@ -1,11 +1,13 @@
 /** Signs the user out in this browser. */
-import { signOut } from "../machine/session/session";
+import { reportUnrevoked, signOut } from "../machine/session/session";
 import type { State } from "../machine/model/state";
-import type { ClientFrame } from "../protocol/frames";
+import type { ClientFrame, ServerFrame } from "../protocol/frames";
 import { bridgeUrl } from "../transport/bridges";
 import { clearPass } from "./files/pass";
 import { saveFormerUser } from "./formerUser";
 import type { Chat } from "./runtime";
+
+const REVOKE_WAIT_MS = 10_000;
 
 /**
  * Returns whether the user loses something by signing out: guests can lose their name and their direct conversations,
@@ -17,7 +19,8 @@ export function losesBySigningOut({ isMember, outbox, lists }: State): boolean {
 
 /** Signs the user out at once. If the user is a member, the server also revokes this device's token. */
 export function signOutHere({ state, run }: Chat): void {
-  if (state.isMember && state.token !== null) endToken(state.token);
+  if (state.isMember && state.token !== null)
+    void endToken(state.token).then((isRevoked) => isRevoked || run(reportUnrevoked));
   saveFormerUser(null);
   clearPass();
   run(signOut);
@@ -25,9 +28,9 @@ export function signOutHere({ state, run }: Chat): void {
 
 /**
  * Revokes a token with a separate HTTP request, because the page's main connection closes before the server could
- * answer.
+ * answer. Returns false if the token may still work.
  */
-export function endToken(token: string): void {
+export async function endToken(token: string): Promise<boolean> {
   const frames: ClientFrame[] = [{ type: "user_join", token, brief: true }, { type: "sign_out" }];
   const options = {
     method: "POST",
@@ -36,7 +39,9 @@ export function endToken(token: string): void {
     keepalive: true,
     body: JSON.stringify(frames),
   };
-  const request = bridgeUrl("send").then((url) => fetch(url, options));
-  // If the request fails, the token stays valid. The user can still revoke the token from another device.
-  request.catch(() => undefined);
+  const response = await bridgeUrl("send")
+    .then((url) => fetch(url, { ...options, signal: AbortSignal.timeout(REVOKE_WAIT_MS) }))
+    .catch(() => undefined);
+  const answer = (await response?.json().catch(() => undefined)) as { frames?: ServerFrame[] } | undefined;
+  return answer?.frames?.some(({ type }) => type === "ok") === true;
 }

@@ -95,6 +95,14 @@ export class TestNode {
     this.overrides.clear();
   }
 
+  private hasRoom(name: string): boolean {
+    return (
+      /^[@&]/.test(name) ||
+      this.rooms.has(name) ||
+      [...this.counts, ...this.messages].some(({ room }) => room === name)
+    );
+  }
+
   /** Returns a room, which is created if it is missing. */
   room(name: string): NodeRoom {
     const isJoined = isDirect(name);
@@ -229,6 +237,7 @@ export class TestNode {
     urgent_messages: () => [{ type: "urgent_messages", messages: this.urgent }],
 
     unread: (request) => {
+      if (request.room !== undefined && !this.hasRoom(request.room)) throw new Refusal("no_such_room");
       this.isWatcher = true;
       const own = [...this.rooms.values()].filter(({ membership }) => membership !== "outside");
       const all = new Set([...this.counts.map(({ room }) => room), ...own.map(({ name }) => name)]);

@@ -4,10 +4,12 @@
  * It is deterministic: it does no I/O, reads no clock and generates no random numbers. The `switch` only dispatches;
  * the handlers are in the other files of this folder.
  */
+import { holdTargets } from "./commands/targets";
 import { tickRefresh } from "./messages/reloadMessages";
 import { showCopyWhileOffline } from "./offline/showing";
 import { followCopyOwner, tickStoring } from "./offline/storing";
 import { tickSync } from "./offline/syncing";
+import { checkSoughtRoom } from "./rooms/typedNames";
 import { onTabChange, adoptOrphanedEntries, tickTabs, claimActiveTab } from "./session/tabSync";
 import type { Effect, Action, Moment } from "./model/actionTypes";
 import { onFrame, expireRequests, restartTimeouts } from "./frameHandler";
@@ -48,6 +50,8 @@ export function update(state: State, action: Action, moment: Moment): Effect[] {
   handleAction(context, action);
   followCopyOwner(context);
   showCopyWhileOffline(context);
+  holdTargets(state);
+  checkSoughtRoom(context);
   requestStaleCounts(context);
   closeArchivedRooms(context);
   requestStaleThreads(context);

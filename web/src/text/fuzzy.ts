@@ -41,3 +41,24 @@ export function foldText(text: string): string {
 function isWordStart(text: string, at: number): boolean {
   return at === 0 || /[\s_.-]/.test(text[at - 1] ?? "");
 }
+
+/** Returns the nearest item within one or two typos: a missing, extra or wrong letter, or two swapped ones. */
+export function nearest<T>(typed: string, all: T[], nameOf: (item: T) => string): T | undefined {
+  const letters = [...typed.toLowerCase()];
+  const most = letters.length < 3 ? 0 : letters.length < 6 ? 1 : 2;
+  for (let typos = 0; typos <= most; typos++) {
+    const found = all.find((item) => isWithin(typos, letters, [...nameOf(item).toLowerCase()]));
+    if (found !== undefined) return found;
+  }
+  return undefined;
+}
+
+function isWithin(typos: number, one: string[], other: string[]): boolean {
+  if (Math.abs(one.length - other.length) > typos) return false;
+  const at = one.findIndex((letter, i) => letter !== other[i]);
+  if (at < 0) return true;
+  const skipping = (a: number, b: number): boolean =>
+    isWithin(typos - 1, one.slice(at + a), other.slice(at + b));
+  const isSwap = one[at] === other[at + 1] && one[at + 1] === other[at];
+  return skipping(1, 1) || skipping(1, 0) || skipping(0, 1) || (isSwap && skipping(2, 2));
+}

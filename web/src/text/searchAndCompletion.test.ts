@@ -73,7 +73,7 @@ describe("completion", () => {
     ["ok :thu", "emoji", "thu"],
   ])("%j", (text, kind, query) => expect(findTrigger(text, text.length)).toMatchObject({ kind, query }));
 
-  test.each(["a@b", "12:30", "x :) ", ":p", "http://x", "@al done", "C#sharp", "R&D", "salt &"])(
+  test.each(["a@b", "12:30", "x :) ", ":p", "http://x", "@al, done", "C#sharp", "R&D", "salt &"])(
     "%j completes nothing",
     (text) => expect(findTrigger(text, text.length)).toBeNull(),
   );

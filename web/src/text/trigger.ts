@@ -20,10 +20,14 @@ const BEFORE_CHARS = 60;
 const TRIGGER_PATTERN =
   /(?:^|[\s([{"'*_>])(?:([@＠#]|&(?=\S))([\p{L}\p{N}\p{M}\u200c\u200d\u0f0b_.-]*)|(:)([a-z0-9_+-]{2,})(:?))$/iu;
 
+/** Matches up to four words after an `@`, which may be a full name. */
+const FULL_NAME_PATTERN = /(?:^|[\s([{"'*_>])([@＠])((?:[\p{L}\p{M}.'’-]+ ){1,3}[\p{L}\p{M}.'’-]+)$/u;
+
 export function findTrigger(text: string, caret: number): Trigger | null {
   if (caret === text.length && /^\/[a-z]*$/i.test(text))
     return { kind: "command", query: text.slice(1), from: 0, closed: false };
-  const match = TRIGGER_PATTERN.exec(text.slice(Math.max(0, caret - BEFORE_CHARS), caret));
+  const before = text.slice(Math.max(0, caret - BEFORE_CHARS), caret);
+  const match = TRIGGER_PATTERN.exec(before) ?? FULL_NAME_PATTERN.exec(before);
   if (!match) return null;
   const triggerChar = (match[1] ?? match[3]) as keyof typeof KINDS;
   const query = match[2] ?? match[4] ?? "";

@@ -11,6 +11,7 @@ import { MessageLog } from "./messages/MessageLog";
 import { Overlays } from "./Overlays";
 import { RoomHeader } from "./rooms/RoomHeader";
 import { RoomsPanel } from "./rooms/RoomsPanel";
+import { SoughtRoom } from "./rooms/SoughtRoom";
 import { listenForKeys } from "./shortcuts";
 import { Toasts } from "./parts/Toasts";
 import { onRoomCovered } from "../machine/attention/unread";
@@ -96,7 +97,15 @@ export function ChatPage(): JSX.Element {
           <Show when={!isCovered()}>
             <Banner />
           </Show>
-          <Show when={room()} keyed fallback={<NoRoom />}>
+          <Show
+            when={room()}
+            keyed
+            fallback={
+              <Show when={state.roomStates.sought} fallback={<NoRoom />}>
+                {(sought) => <SoughtRoom {...sought()} />}
+              </Show>
+            }
+          >
             {(open) => (
               <>
                 <MessageLog room={open} />

@@ -8,6 +8,7 @@ import { takeReusedNameWarning } from "../../machine/commands/reusedNames";
 import { findComposer, sendWithFiles, showProblem } from "../../machine/files/sending";
 import { focusComposer, messageTextOf } from "../../machine/messages/composer";
 import { draftKey, findRoom, placeName, type Room, type State } from "../../machine/model/state";
+import { fullNameQuestion } from "../../machine/people/fullNames";
 import { countScalars } from "../../text/countScalars";
 import { attachmentsOf, messageOfLink, type Attachment } from "../../text/fileLinks";
 import { nearestFileName } from "../../text/fileNames";
@@ -163,7 +164,8 @@ class Uploads {
     let isWarned = false;
     this.chat.run((context) => {
       const composer = findComposer(context.state, room);
-      const warning = takeReusedNameWarning(context.state, room.name);
+      const warning =
+        fullNameQuestion(context.state, room.draft.text) ?? takeReusedNameWarning(context.state, room.name);
       if (composer) composer.note = warning;
       isWarned = warning !== null;
     });

@@ -1,4 +1,5 @@
 /** The slash commands that need only a few lines: joining and leaving, muting, the topic, and the user's own account. */
+import { goToRoom } from "../rooms/typedNames";
 import { beginChange } from "./administrationCommands";
 import { ignoredName } from "../attention/ignoring";
 import { goToNewest } from "../messages/history";
@@ -12,7 +13,7 @@ import { roomPeople } from "../people/roomMembers";
 import { markAsRead } from "../rooms/catchingUp";
 import { toggleFavourite, toggleIgnore, toggleMute } from "../rooms/muting";
 import { requestRoomRemoval } from "../rooms/roomRemoval";
-import { leaveRoom, openRoom } from "../rooms/rooms";
+import { leaveRoom } from "../rooms/rooms";
 import { setTopic } from "../rooms/topic";
 import { infoNote, roomNamed, warningNote, type RunCommand } from "./commandParts";
 import { takeReusedNameWarning } from "./reusedNames";
@@ -27,7 +28,7 @@ export function join(context: UpdateContext, _room: Room, argument: string): Com
     !context.state.calls.isSupported
   )
     return warningNote("That is you.");
-  openRoom(context, argument);
+  goToRoom(context, argument);
   return null;
 }
 
@@ -175,7 +176,9 @@ export function changeName(context: UpdateContext, _room: Room, name: string): n
 }
 
 /** Returns a command that only opens a dialog. */
-export function opensDialog(kind: "devices" | "commands" | "switcher" | "former_user"): RunCommand {
+export function opensDialog(
+  kind: "devices" | "commands" | "switcher" | "former_user" | "sign_out",
+): RunCommand {
   return (context) => {
     setOverlay(context, { kind });
     return null;

@@ -1,4 +1,5 @@
 /** The slash commands for urgent messages and groups. */
+import { findShownMessage } from "../messages/composer";
 import { isAdministrator } from "../people/personActions";
 import { authorOf, waitingUrgent } from "../attention/urgent";
 import { goToNewest } from "../messages/history";
@@ -14,7 +15,8 @@ import { takeReusedNameWarning } from "./reusedNames";
 
 export function urgent(context: UpdateContext, room: Room, text: string, nonce: string): ComposerNote | null {
   const { state } = context;
-  if (text === "") return warningNote("What is urgent, and for whom? /urgent @NAME TEXT");
+  if (text === "")
+    return pageAgain(context, nonce) ? null : warningNote("What is urgent, and for whom? /urgent @NAME TEXT");
   if (countScalars(text) > state.limits.text) return warningNote("Not sent: the text is too long.");
   const warning = takeReusedNameWarning(state, room.name);
   if (warning) return warning;
@@ -22,6 +24,19 @@ export function urgent(context: UpdateContext, room: Room, text: string, nonce: 
   const replyTo = room.draft.replyTo ?? room.threadId;
   addToOutbox(context, room.name, nonce, { kind: "send", text, replyTo, isUrgent: true });
   return null;
+}
+
+/** Sends the corrected text of an urgent message as a new one, and resolves the first. Returns false if there is none. */
+export function pageAgain(context: UpdateContext, nonce: string): boolean {
+  const { calls, current } = context.state;
+  const { id = "", text = "" } = calls.corrected ?? {};
+  const first = findShownMessage(context.state, id);
+  if (!first || first.deleted) return false;
+  calls.corrected = null;
+  addToOutbox(context, current, nonce, { kind: "send", text, replyTo: first.replyTo, isUrgent: true });
+  calls.replacing = { nonce, id };
+  context.addEffect({ type: "focus_composer", evenOnPhones: false, inThread: context.state.thread !== null });
+  return true;
 }
 
 export function acknowledge(

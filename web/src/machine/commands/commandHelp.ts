@@ -100,6 +100,7 @@ export const COMMAND_GROUPS: { title: string; commands: CommandHelp[] }[] = [
       ["former", "", "switch back to the guest that you were before /code"],
       ["devices", "", "where you are signed in, if you have a password"],
       ["signout", "[all]", "sign out other devices; all secures your account after somebody has used it"],
+      ["logout", "", "sign out here, and delete what this device has stored"],
       ["2fa", "[on|off]", "two-factor authentication; an owner can make it required or optional"],
       ["help", "", "these commands"],
     ],

@@ -180,6 +180,7 @@ export const COMMANDS = [
   command(["former"], opensDialog("former_user")),
   command(["devices"], opensDialog("devices")),
   command(["signout"], signOutDevices),
+  command(["logout"], opensDialog("sign_out")),
   command(["2fa"], secondFactor),
   command(["help", "h", "?"], opensDialog("commands")),
   command(["app", "apps"], changeApp),

@@ -1,30 +1,24 @@
-/**
- * The slash commands for catching up, threads, pins and links. Those about one message mean the message that the draft
- * replies to, or else the target of a jump, or else the room's newest.
- */
+/** The slash commands for catching up, threads, pins and links. `targets.ts` says which message they mean. */
 import { linkedMessage } from "../../text/messageLink";
-import { isIgnored } from "../attention/ignoring";
-import { findMessage } from "../model/mergeMessages";
 import {
-  type ComposerNote,
+  composerRoom,
   foldsRepliesIn,
+  wholeText,
+  type ComposerNote,
   type Message,
   type Room,
-  type State,
-  wholeText,
 } from "../model/state";
 import { isSentMessage } from "../model/timeline";
 import type { UpdateContext } from "../model/updateContext";
 import { deleteCopy, describeStoring, setCopyWanted } from "../offline/storing";
 import { markAsUnread } from "../rooms/catchingUp";
 import { openMessageLink } from "../rooms/jump";
-import { isFolded } from "../threads/folding";
-import { pinnedBy, setPinned } from "../threads/pins";
+import { setPinned } from "../threads/pins";
 import { openThread, setFolding } from "../threads/threads";
 import { infoNote, warningNote, type RunCommand } from "./commandParts";
 import { splitLinks } from "../../text/fileLinks";
 import { parseReminderTime } from "../../text/reminderTime";
-import { clearDraft, deleteMessage, isSentBy, toggleReaction } from "../messages/composer";
+import { changeDraft, clearDraft, deleteMessage, toggleReaction } from "../messages/composer";
 import { startEdit } from "../messages/editing";
 import { goToNewest } from "../messages/history";
 import { addToOutbox } from "../messages/outbox";
@@ -33,6 +27,7 @@ import { setOverlay } from "../panels/ui";
 import { requestAnswer } from "../people/accountRequests";
 import { hasName } from "../people/knownPeople";
 import { followThread } from "../threads/following";
+import { commandTarget } from "./targets";
 
 export const unread = onMessage((context, { id }) => markAsUnread(context, id));
 export const thread = onMessage((context, { id }) => openThread(context, id));
@@ -43,7 +38,6 @@ export const forward = onMessage((context, { id }, _nonce, to) =>
 export const pin = onMessage((context, message, nonce) => setPinned(context, message, true, nonce));
 export const unpin = onMessage(
   (context, message, nonce) => setPinned(context, message, false, nonce),
-  (message) => pinnedBy(message).length > 0,
   "No pinned message is in view. /pins lists all of them.",
 );
 
@@ -72,7 +66,7 @@ export const react = onMessage((context, { id }, nonce, emoji) =>
 );
 
 export const reply: RunCommand = (context, room, text, nonce) => {
-  const message = meantMessage(context.state, room, (one) => !isSentBy(one, context.state.me));
+  const message = commandTarget(context.state, room);
   if (!message || text === "")
     return warningNote(message ? "Add a text: /reply TEXT" : "There is no message to reply to.");
   if (room.threadId === null) goToNewest(context, room);
@@ -84,7 +78,7 @@ export const reply: RunCommand = (context, room, text, nonce) => {
 const NOT_WRITTEN = "You have no message here.";
 
 export const edit: RunCommand = (context, room, text, nonce) => {
-  const message = meantMessage(context.state, room, (one) => isSentBy(one, context.state.me));
+  const message = commandTarget(context.state, room);
   if (!message) return warningNote(NOT_WRITTEN);
   clearDraft(context, room);
   if (text === "") startEdit(context, message.id, room.threadId !== null);
@@ -102,7 +96,7 @@ export const edit: RunCommand = (context, room, text, nonce) => {
 /** Deletes the user's last message or, after a second Enter, all loaded messages of the person who last had a name. */
 export const deleteMessages: RunCommand = (context, room, name, nonce) => {
   if (name === "") {
-    const own = meantMessage(context.state, room, (one) => isSentBy(one, context.state.me));
+    const own = commandTarget(context.state, room);
     if (own) deleteMessage(context, own.id, nonce);
     return own ? null : warningNote(NOT_WRITTEN);
   }
@@ -128,26 +122,13 @@ export function onFailed(act: (context: UpdateContext, nonce: string) => void): 
 
 function onMessage(
   act: (context: UpdateContext, message: Message, nonce: string, argument: string) => ComposerNote | void,
-  fits: (message: Message) => boolean = () => true,
   problem = "There is no message here.",
 ): RunCommand {
   return (context, room, argument, nonce) => {
-    const message = meantMessage(context.state, room, fits);
+    const message = commandTarget(context.state, room);
     if (!message) return warningNote(problem);
     return act(context, message, nonce, argument) ?? null;
   };
-}
-
-function meantMessage(state: State, room: Room, fits: (message: Message) => boolean): Message | undefined {
-  const isMeant = (message: Message) =>
-    !message.deleted &&
-    !isFolded(state, room, message) &&
-    !isIgnored(state, message.from, message.uid) &&
-    fits(message);
-  const chosen = findMessage(room, room.draft.replyTo ?? room.jumpedTo ?? "");
-  if (chosen && isMeant(chosen)) return chosen;
-  if (room.draft.replyTo !== null) return undefined;
-  return room.timeline.findLast((item): item is Message => isSentMessage(item) && isMeant(item));
 }
 
 export function replies(context: UpdateContext, _room: Room, argument: string): ComposerNote | null {
@@ -161,15 +142,20 @@ export function replies(context: UpdateContext, _room: Room, argument: string): 
 }
 
 export function openLink(context: UpdateContext, room: Room, argument: string): ComposerNote | null {
-  const text = argument || (meantMessage(context.state, room, () => true)?.text ?? "");
+  const text = argument || (commandTarget(context.state, room)?.text ?? "");
   const id =
     text
       .split(/\s+/)
       .map(linkedMessage)
       .find((one) => one !== null) ?? null;
   if (id === null) return warningNote("That is not a link to a message. /open LINK");
-  openMessageLink(context, id);
-  return null;
+  // The command stays until the message is found, so that further words are not posted here.
+  const line = room.draft.text;
+  openMessageLink(context, id, (context) => {
+    for (const inThread of [false, true])
+      if (composerRoom(context.state, inThread)?.draft.text === line) changeDraft(context, "", inThread);
+  });
+  return { ...infoNote("Looking for the message…"), keepsCommand: true };
 }
 
 export function offline(context: UpdateContext, _room: Room, argument: string): ComposerNote {

@@ -50,9 +50,9 @@ function outcomes(start: () => TestClient, cases: Case[]): string {
 
 function visibleState(client: TestClient): string[] {
   const { current, overlay, panel, toasts } = client.state;
-  const { note } = client.room();
+  const note = current === "" ? null : client.room().note;
   return [
-    `room ${current}`,
+    current === "" ? `looks for ${client.state.roomStates.sought?.name}` : `room ${current}`,
     `dialog ${JSON.stringify(overlay)}`,
     `panel ${panel}`,
     ...(note ? [`${note.tone}: ${note.text}`] : []),

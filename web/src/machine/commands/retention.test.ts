@@ -45,6 +45,7 @@ test("a limit that ended while the page was offline disappears", () => {
 
 test("a new limit for the whole chat changes all rooms, and shows one toast", () => {
   const client = TestClient.inLobby();
+  client.listRooms([{ room: "ops" }]);
   client.submitText("/join ops", "n1");
   for (const room of ["lobby", "ops", "unknown"]) client.receive(notice(90, room));
   expect(client.state.rooms.map((room) => room.retention)).toEqual([90, 90]);

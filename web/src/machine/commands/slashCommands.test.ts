@@ -102,6 +102,7 @@ describe("commands", () => {
 
   test("/join enters a room, and /leave leaves it", () => {
     const client = TestClient.inLobby();
+    client.listRooms([{ room: "ops" }]);
     client.submitText("/join #Ops", "n1");
     expect(client.state.current).toBe("ops");
     expect(client.takeSent()).toContainEqual(expect.objectContaining({ type: "join", room: "ops" }));

@@ -5,16 +5,20 @@
 import { clearDraft, messageTextOf, sendTyping, submitDraft } from "../messages/composer";
 import { composerRoom, currentRoom, type ComposerNote, type Room } from "../model/state";
 import type { UpdateContext } from "../model/updateContext";
+import { fullNameQuestion, withMentions } from "../people/fullNames";
 import { warningNote } from "./commandParts";
 import { COMMANDS, UNLISTED_COMMANDS } from "./commandTable";
 import { takeReusedNameWarning } from "./reusedNames";
 import { findMessage } from "../model/mergeMessages";
 import { loadNamed } from "../session/onDemand";
+import { commandTarget, targetKindOf } from "./targets";
 
 /** Submits what the user has typed in the composer of the room or the thread: an edit, a slash command or a message. */
 export function submitComposer(context: UpdateContext, nonce: string, inThread = false): void {
   const room = composerRoom(context.state, inThread);
   if (!room || !context.state.me) return;
+  const question = fullNameQuestion(context.state, withRecipientSign(room.draft.text));
+  if (question) return void (room.note = question);
   if (room.draft.editing !== null) return submitEdit(context, room, nonce);
   if (messageTextOf(room.draft.text) === null) return runWithPeople(context, room, nonce);
   const warning = takeReusedNameWarning(context.state, room.name);
@@ -34,20 +38,23 @@ function submitEdit(context: UpdateContext, room: Room, nonce: string): void {
 }
 
 /** In a large chat, first loads the people whom the command looks up in the directory. */
-function runWithPeople(context: UpdateContext, room: Room, nonce: string): void {
+function runWithPeople(context: UpdateContext, room: Room, nonce: string, lookedUp = 0): void {
   const { onDemand, connection } = context.state;
   const { text } = room.draft;
   const names = namesToLookUp(text);
-  if (!onDemand.lacksPeople || names.length === 0 || connection.phase !== "up")
+  const namesPerson = ["msg", "urgent"].includes(parseCommand(text).command?.names[0] ?? "");
+  const fullNames = namesPerson ? [...withRecipientSign(text).matchAll(/@(\S+ \p{L}+)/gu)] : [];
+  const wanted = (names.length > 0 ? [names] : fullNames.map((match) => match[1]))[lookedUp];
+  if (!onDemand.lacksPeople || !wanted || connection.phase !== "up")
     return runDraftCommand(context, room, nonce);
   const inThread = room.threadId !== null;
-  loadNamed(context, names, (context, error) => {
+  loadNamed(context, wanted, (context, error) => {
     const shown = composerRoom(context.state, inThread);
     // After a second Enter, the command has run already.
     if (shown?.name === room.name && shown.draft.text === "") return;
     if (shown?.draft.text !== text)
       context.showToast(`Not run, because the text or the room has changed: ${text}`, "warn");
-    else if (error === undefined) runDraftCommand(context, shown, nonce);
+    else if (error === undefined) runWithPeople(context, shown, nonce, lookedUp + 1);
     else shown.note = warningNote(`Not run: ${error}`);
   });
 }
@@ -61,18 +68,35 @@ function namesToLookUp(line: string): string[] {
 }
 
 function runDraftCommand(context: UpdateContext, room: Room, nonce: string): void {
-  // In a thread, only the commands about a message mean the thread. All others mean its room.
+  // In a thread, only the commands about a message, and those that stay in its composer, mean the thread. All others mean its room.
+  const { text } = room.draft;
   const isAboutMessage =
-    /^\s*\/(pin|unpin|link|unread|me|urgent|follow|unfollow|save|remind|reply|r|react|edit|e|delete)\b/i.test(
-      room.draft.text,
-    );
+    targetKindOf(text) !== undefined ||
+    ["me", "urgent", "delete", "msg", "open"].includes(parseCommand(text).command?.names[0] ?? "");
   const target = isAboutMessage ? room : (currentRoom(context.state) ?? room);
-  room.note = runCommand(context, target, room.draft.text, nonce);
+  const line = withMentions(context.state, withRecipientSign(text));
+  room.note =
+    fullNameQuestion(context.state, line) ??
+    targetProblem(context, room) ??
+    runCommand(context, target, line, nonce);
   // A command that failed stays in the composer, so that the user can correct it.
   if (room.note?.tone === "warn") return;
   sendTyping(context, room, false);
   // `/edit` has put the text of a message into the composer.
-  if (room.draft.editing === null) clearDraft(context, room);
+  if (room.draft.editing === null && !room.note?.keepsCommand) clearDraft(context, room);
+}
+
+function targetProblem({ state }: UpdateContext, room: Room): ComposerNote | null {
+  const message = commandTarget(state, room);
+  if (message?.deleted) return warningNote("Not run: that message was deleted.");
+  return message && message.status !== "sent" ? warningNote("Your last message is not sent yet.") : null;
+}
+
+/** Without the `@`, `/msg Anna Berg hello` would send "Berg hello" to another Anna. */
+function withRecipientSign(line: string): string {
+  return parseCommand(line).command?.names[0] === "msg"
+    ? line.replace(/^(\s*\S+ )(?=\p{L}[^\s,]* )/u, "$1@")
+    : line;
 }
 
 /** Runs a command line and returns the note to show to the user, if any. */

@@ -1,17 +1,26 @@
 /** The slash commands for conversations, for bringing people into a room, and for the user's profile. */
+import { nearestPlace } from "../rooms/typedNames";
 import { beginChange, externalTerms, showList } from "./administrationCommands";
 import type { ClientFrame } from "../../protocol/frames";
-import { saveDraft } from "../messages/drafts";
+import { changeDraft } from "../messages/composer";
 import { goToNewest } from "../messages/history";
 import { addToOutbox } from "../messages/outbox";
-import { findRoom, isConversation, isPrivate, type ComposerNote, type Room } from "../model/state";
+import {
+  composerRoom,
+  draftKey,
+  findRoom,
+  isConversation,
+  isPrivate,
+  type ComposerNote,
+  type Room,
+} from "../model/state";
 import type { UpdateContext } from "../model/updateContext";
 import { setOverlay } from "../panels/ui";
 import { requestAnswer } from "../people/accountRequests";
 import { hasName, knownPeople } from "../people/knownPeople";
 import { addMembers } from "../people/roomMembers";
-import { showConversation } from "../rooms/conversations";
-import { openRoom } from "../rooms/rooms";
+import { addConversation } from "../rooms/conversations";
+import { joinRoom, openRoom } from "../rooms/rooms";
 import { onDirectoryChanged, setPicture } from "../session/directory";
 import { infoNote, warningNote, wordsOf } from "./commandParts";
 import { takeReusedNameWarning } from "./reusedNames";
@@ -46,34 +55,48 @@ export function message(
         `The server is too old for that. /create &NAME ${names.join(" ")} makes a private room.`,
       );
     if (state.connection.phase !== "up") return warningNote("There is no connection at the moment.");
-    return askForConversation(context, room.name, names, { line: `/msg ${argument}`, text, nonce });
+    return askForConversation(context, room, names, text, nonce);
   }
   openRoom(context, roomName);
   sendFirst(context, roomName, text, nonce);
   return null;
 }
 
-/** Opens the conversation only when the node has found its people. After a refusal, the command is back in the composer. */
+/**
+ * Opens the conversation only when the node has found its people. People type on without looking, so the command stays in
+ * the composer until then, and after a refusal. Their words become part of it, and are not posted in the shown room.
+ */
 function askForConversation(
   context: UpdateContext,
-  from: string,
+  from: Room,
   users: string[],
-  { line, text, nonce }: { line: string; text: string; nonce: string },
-): null {
+  text: string,
+  nonce: string,
+): ComposerNote {
+  const [held, key, inThread] = [`/msg ${users.join(",")} `, draftKey(from), from.threadId !== null];
+  changeDraft(context, held, inThread);
   requestAnswer(context, { type: "conversation", users }, (answer, context) => {
-    if (answer.type === "conversation") {
-      showConversation(context, answer);
-      return sendFirst(context, answer.room, text, nonce);
+    const { state } = context;
+    const shown = composerRoom(state, inThread);
+    const room = shown && draftKey(shown) === key && shown.draft.text.startsWith(held) ? shown : undefined;
+    const typed = room?.draft.text.slice(held.length) ?? "";
+    if (answer.type === "error") {
+      const meant = nearestPlace(state, `@${users.find((name) => !state.directory.byName(name)) ?? ""}`);
+      const why = meant ? `${answer.message}. Did you mean ${meant}?` : answer.message;
+      if (!room) return context.showToast(text === "" ? why : `${why}\nNot sent: ${text}`, "warn");
+      changeDraft(context, held + [text, typed].filter(Boolean).join(" "), inThread);
+      room.note = warningNote(why);
+      return;
     }
-    const room = findRoom(context.state, from);
-    if (!room || answer.type !== "error") return;
-    const isFree = room.draft.text === "";
-    room.note = warningNote(isFree ? answer.message : `${answer.message}\nNot sent: ${line}`);
-    if (!isFree) return;
-    room.draft.text = line;
-    saveDraft(context, from, line);
+    const conversation = addConversation(state, answer);
+    if (room) {
+      changeDraft(context, "", inThread);
+      openRoom(context, answer.room);
+      if (typed !== "") changeDraft(context, conversation.draft.text + typed);
+    } else if (!conversation.joined) joinRoom(context, conversation);
+    sendFirst(context, answer.room, text, nonce);
   });
-  return null;
+  return { ...infoNote("Opening the conversation…"), keepsCommand: true };
 }
 
 function sendFirst(context: UpdateContext, name: string, text: string, nonce: string): void {

@@ -246,7 +246,7 @@ test("commands pass over folded replies, ignored people and messages that have n
   client.run(toggleIgnore, "lena");
   client.post(4, { reply_to: "bob.2" });
   client.post(5, { from: "lena", uid: "lena" });
-  for (const line of ["hi", "/discard", "/link"]) client.submitText(line, "n1");
+  for (const line of ["/link", "hi", "/discard"]) client.submitText(line, "n1");
   expect(client.effects).toContainEqual({ type: "copy_link", id: "bob.2" });
   expect(client.outbox()).toHaveLength(1);
   expect(continueInPrivate(client.state, client.lobby)).toMatchObject({

@@ -35,6 +35,7 @@ export function messageTextOf(typed: string): string | null {
 export function changeDraft(context: UpdateContext, text: string, inThread = false): void {
   const room = composerRoom(context.state, inThread);
   if (!room) return;
+  if (beginsAnew(room.draft.text, text)) room.draft.targets = undefined;
   room.draft.text = text;
   room.typedAt = context.now;
   room.note = null;
@@ -43,6 +44,20 @@ export function changeDraft(context: UpdateContext, text: string, inThread = fal
   if (room.draft.editing !== null) return;
   saveDraft(context, draftKey(room), text);
   sendTyping(context, room, text.trim() !== "" && messageTextOf(text) !== null);
+}
+
+/** Returns whether the user has typed a new slash, or pasted another command, as opposed to going on with a command. */
+function beginsAnew(before: string, text: string): boolean {
+  const [old = "", word = ""] = [before, text].map((line) => /^\s*(\/\S*)/.exec(line)?.[1]);
+  const isPasted =
+    Math.abs(text.length - before.length) > 1 && !word.startsWith(old) && !old.startsWith(word);
+  return text.trim() === "/" || word === "" || old === "" || isPasted;
+}
+
+/** Takes one of the answers that a note offers. */
+export function chooseDraft(context: UpdateContext, text: string, inThread = false): void {
+  changeDraft(context, text, inThread);
+  closeNote(context, inThread);
 }
 
 export function sendTyping(context: UpdateContext, room: Room, on: boolean): void {

@@ -13,7 +13,9 @@ export function requestLinked(context: UpdateContext, id: string): void {
   const { state, now } = context;
   const known = state.linked[id];
   const getsChanges = known?.askedAt && findRoom(state, known.message?.room ?? "")?.joined;
-  if (!hasNode(state) || getsChanges || now - (known?.askedAt ?? 0) < LINKED_FRESH_MS) return;
+  // The view asks once in each period, so an answer must not count as fresh in the next.
+  const isFresh = Math.floor((known?.askedAt ?? 0) / LINKED_FRESH_MS) === Math.floor(now / LINKED_FRESH_MS);
+  if (!hasNode(state) || getsChanges || isFresh) return;
   const ids = Object.keys(state.linked);
   if (!known && ids.length >= LINKED_MAX) delete state.linked[ids[0] ?? ""];
   state.linked[id] = { message: known?.message ?? null, askedAt: now };

@@ -8,11 +8,12 @@
 import type { ClientFrame, Frame } from "../../protocol/frames";
 import type { UrgentMessage } from "../../protocol/generated";
 import { momentText } from "../../text/time";
+import { offerToPageAgain } from "../attention/correctedUrgent";
 import { findRoom, hasNode, isDirect, type Message, type OutboxEntry, type State } from "../model/state";
 import { findMessage, insert, remove, replace } from "../model/mergeMessages";
 import { needsUpload, TRANSIENT_ERRORS } from "../model/outboxEntry";
 import type { UpdateContext } from "../model/updateContext";
-import { withAsciiMentions } from "../people/fullWidthMentions";
+import { withMentions } from "../people/fullNames";
 import { endEditOfDeleted } from "./drafts";
 import { addUnreplicated } from "./unreplicated";
 
@@ -29,7 +30,8 @@ export function addToOutbox(
 ): void {
   const state = context.state;
   if (!state.me) return;
-  if ("text" in body) body.text = withAsciiMentions(state, body.text);
+  if ("text" in body) body.text = withMentions(state, body.text);
+  if (body.kind === "edit") offerToPageAgain(state, room, body.id, body.text);
   const entry: OutboxEntry = {
     nonce,
     uid: state.me.uid,
@@ -129,6 +131,9 @@ export function confirmEntry(context: UpdateContext, nonce: string, id?: string)
   const next = `${nonce}u`;
   if (id && entry?.body.kind === "send" && entry.body.isUrgent && !findOutboxEntry(context.state, next))
     addToOutbox(context, entry.room, next, { kind: "urgent", id });
+  const { replacing } = context.state.calls;
+  if (entry && replacing && nonce === `${replacing.nonce}u`)
+    context.request({ type: "urgent", id: replacing.id, on: false }, { kind: "other" });
   // Clears the composer's warning, which may still say that the user is muted. The server has just accepted an entry,
   // so the user can write again.
   if (room && room.note?.tone === "warn") room.note = null;
@@ -163,6 +168,7 @@ export function onEntryRefused(context: UpdateContext, nonce: string, error: Fra
   const { body } = entry;
   const room = findRoom(context.state, entry.room);
   if (body.kind === "urgent") {
+    context.state.calls.notUrgent = body.id;
     const reason = error.code === "unknown_type" ? "The server is too old for that." : message;
     const text = `The message was sent, but is not urgent. ${reason}`;
     if (room?.name === context.state.current && !context.state.isRoomCovered)

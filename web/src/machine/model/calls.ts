@@ -23,6 +23,12 @@ export interface Calls {
   groups: Group[];
   /** The urgent messages of the last day. */
   urgent: UrgentMessage[];
+  /** The id of the user's last message that the node has refused to make urgent. */
+  notUrgent: string | null;
+  /** The user's urgent message in which an edit has named other people. */
+  corrected: { id: string; text: string; added: string[] } | null;
+  /** The nonce of a corrected message, and the id of the first, which is resolved only when the corrected one pages. */
+  replacing: { nonce: string; id: string } | null;
   /** The words of the user's newest messages that have called nobody. */
   uncalled: { id: string; words: UncalledWord[] }[];
   /** Whether the user's name without `@` calls them within a sentence. */
@@ -50,6 +56,9 @@ export function initialCalls(): Calls {
     replies: [],
     groups: [],
     urgent: [],
+    notUrgent: null,
+    corrected: null,
+    replacing: null,
     uncalled: [],
     bareNames: true,
     urgentWhenQuiet: true,

@@ -79,7 +79,11 @@ export interface Draft {
   textBeforeEdit: string;
   /** The links to the files of the edited message. The composer shows them apart from `text`. */
   links?: string[];
+  /** For a command: the ids of the newest messages of each kind when the user typed the slash. */
+  targets?: Partial<Record<TargetKind, string>> | undefined;
 }
+
+export type TargetKind = "any" | "ofOthers" | "own" | "pinned";
 
 /** `none`: only the room's name is known. `loading`: the page has requested messages. `open`: messages are loaded. */
 export type RoomPhase = "none" | "loading" | "open";
@@ -259,6 +263,10 @@ export interface ComposerNote {
   tone: "info" | "warn";
   /** Whether the room's next message ends the note. */
   endsWithMessage?: boolean;
+  /** Whether the command stays in the composer, because it waits for the node. */
+  keepsCommand?: boolean;
+  /** The answers to the note's question. Each replaces the draft. */
+  choices?: { label: string; draft: string }[];
 }
 
 export type DeferredChange =

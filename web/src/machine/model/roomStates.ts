@@ -5,10 +5,12 @@ export interface RoomStates {
   names: [string, string][];
   /** Whether the node has refused an external member the lobby, and the page has yet to show one of their rooms. */
   needsFirst: boolean;
+  /** The place that the user has named and not reached. Meanwhile no room is shown, so that their words go to no other. */
+  sought: { name: string; phase: "unchecked" | "asking" | "missing" | "refused" } | null;
 }
 
 export function initialRoomStates(): RoomStates {
-  return { archived: [], names: [], needsFirst: false };
+  return { archived: [], names: [], needsFirst: false, sought: null };
 }
 
 type Holder = { roomStates: RoomStates };

@@ -97,9 +97,10 @@ export function onNoSuchRoom(context: UpdateContext, name: string): void {
   const room = findRoom(state, name);
   // The user may be typing, and the rest of the text must not go to another room.
   const wasInUse = room?.phase === "open" || Boolean(room?.draft.text);
+  const wasChosen = room?.asksMembership === true && name !== DEFAULT_ROOM && isExternal(state);
   const isUnasked = name === DEFAULT_ROOM && !wasInUse && !(wasShown && isExternal(state));
   loseRoom(context, name, `You are not in ${signedName(name)}.`, isUnasked);
-  state.roomStates.needsFirst ||= wasShown && !wasInUse && !isPrivate(name);
+  state.roomStates.needsFirst ||= wasShown && !wasInUse && !isPrivate(name) && !wasChosen;
   showFirstOwnRoom(context);
 }
 

@@ -156,10 +156,12 @@ describe("the toast after /remove", () => {
 test("a note tells the user that /join has created a room", () => {
   const client = TestClient.inLobby([], { created: true });
   expect(client.lobby.note).toBeNull();
+  client.listRooms([{ room: "opps" }]);
   client.submitText("/join opps", "n1");
   const join = client.takeSent().find((frame) => frame.type === "join");
   client.receive(roomFrame(join?.re, [], { room: "opps", created: true }));
   expect(currentRoom(client.state)?.note?.text).toContain("#opps is a new room. Type /remove");
+  client.listRooms([{ room: "ops" }]);
   client.submitText("/join ops", "n2");
   const other = client.takeSent().find((frame) => frame.type === "join");
   client.receive(roomFrame(other?.re, [], { room: "ops" }));

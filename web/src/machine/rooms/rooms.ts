@@ -34,7 +34,7 @@ import { dropRequests, type UpdateContext } from "../model/updateContext";
 import { covers, isEmpty } from "../model/versionVector";
 import { refreshRooms, relistRooms } from "../model/roomListAge";
 import { saveRooms, saveJoined } from "../model/savedRooms";
-import { explainedName, isArchived, noteInUse, presentName } from "../model/roomStates";
+import { explainedName, isArchived, noteInUse, presentName, type RoomStates } from "../model/roomStates";
 
 /** How many of a member's most recent direct conversations the page opens after a sign-in in a new browser. */
 const RESTORED_CONVERSATIONS = 20;
@@ -44,7 +44,7 @@ export function joinCurrentRoom(context: UpdateContext): void {
   const state = context.state;
   if (!state.rooms.some((room) => room.joined && !isDirect(room.name)) && !isExternal(state))
     findOrAddRoom(state, DEFAULT_ROOM).joined = true;
-  if (!findRoom(state, state.current))
+  if (!findRoom(state, state.current) && !state.roomStates.sought)
     state.current = state.rooms.find((room) => room.joined)?.name ?? DEFAULT_ROOM;
   const current = currentRoom(state);
   // A user who has written here without a connection stays with that message.
@@ -57,7 +57,7 @@ export function joinCurrentRoom(context: UpdateContext): void {
 /** Shows an external member one of their rooms in place of the lobby, as soon as the page knows one. */
 export function showFirstOwnRoom(context: UpdateContext): void {
   const { state } = context;
-  if (!state.roomStates.needsFirst) return;
+  if (!state.roomStates.needsFirst || state.roomStates.sought) return;
   const first = sortedRooms(state).find((room) => room.joined && !isConversation(room));
   if (first) openRoom(context, first.name);
 }
@@ -198,20 +198,7 @@ export function openRoom(context: UpdateContext, name: string): void {
 /** Makes a room the current one, and joins it if necessary. The caller decides which message to show. */
 export function enterRoom(context: UpdateContext, room: Room): void {
   const { state } = context;
-  const previousRoom = currentRoom(state);
-  if (previousRoom && previousRoom.name !== room.name) {
-    previousRoom.following = true;
-    previousRoom.newMessagesBelow = 0;
-    previousRoom.isHeldUnread = false;
-    previousRoom.jumpTarget = null;
-    previousRoom.hasJumped = false;
-    previousRoom.jumpedTo = null;
-    previousRoom.liveRepliesFrom = null;
-    if (state.connection.phase === "up" && previousRoom.readUpTo) sendReadMarker(context, previousRoom);
-    if (previousRoom.readUpTo) previousRoom.firstUnread = previousRoom.oldestUnread;
-    previousRoom.readUpTo = null;
-    if (previousRoom.unread === 0) previousRoom.firstUnread = null;
-  }
+  if (state.current !== room.name) turnFromRoom(context);
   if (state.current !== room.name && (!["mentions", "saved"].includes(state.panel) || state.isRoomCovered))
     closePanel(state);
   const needsJoin = !room.joined || room.phase === "none" || room.retryJoinAt !== null;
@@ -220,6 +207,7 @@ export function enterRoom(context: UpdateContext, room: Room): void {
   if (!room.joined) room.asksMembership = true;
   state.isRoomUnchosen = false;
   state.roomStates.needsFirst = false;
+  state.roomStates.sought = null;
   state.current = room.name;
   state.drawer = "none";
   if (state.connection.phase === "up") {
@@ -231,6 +219,32 @@ export function enterRoom(context: UpdateContext, room: Room): void {
   } else room.joined = true;
   saveRooms(context);
   context.addEffect({ type: "focus_composer" });
+}
+
+/** Shows, in place of any room, that the user has not reached this one. */
+export function showNoRoom(context: UpdateContext, sought: RoomStates["sought"]): void {
+  const { state } = context;
+  turnFromRoom(context);
+  closePanel(state);
+  Object.assign(state, { current: "", drawer: "none", isRoomUnchosen: false });
+  state.roomStates.sought = sought;
+}
+
+function turnFromRoom(context: UpdateContext): void {
+  const { state } = context;
+  const previousRoom = currentRoom(state);
+  if (!previousRoom) return;
+  previousRoom.following = true;
+  previousRoom.newMessagesBelow = 0;
+  previousRoom.isHeldUnread = false;
+  previousRoom.jumpTarget = null;
+  previousRoom.hasJumped = false;
+  previousRoom.jumpedTo = null;
+  previousRoom.liveRepliesFrom = null;
+  if (state.connection.phase === "up" && previousRoom.readUpTo) sendReadMarker(context, previousRoom);
+  if (previousRoom.readUpTo) previousRoom.firstUnread = previousRoom.oldestUnread;
+  previousRoom.readUpTo = null;
+  if (previousRoom.unread === 0) previousRoom.firstUnread = null;
 }
 
 /** Returns the user's rooms in display order: by name, with conversations first, and then favourites. */
@@ -273,6 +287,7 @@ export function leaveRoom(context: UpdateContext, name: string): void {
 
 export function onJoinRefused(context: UpdateContext, name: string, message: string): void {
   context.showToast(message, "warn");
+  if (name === context.state.current) showNoRoom(context, { name, phase: "refused" });
   closeRoom(context, name);
 }
 

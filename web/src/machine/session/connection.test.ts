@@ -285,7 +285,7 @@ describe("rooms and people", () => {
     client.run(openRoom, "no way");
     const [join] = client.takeSent();
     client.receive({ type: "error", re: join?.re ?? 0, code: "bad_room", message: "a room has no spaces" });
-    expect([client.state.current, client.state.toasts[0]?.text]).toEqual(["lobby", "a room has no spaces"]);
+    expect([client.state.current, client.state.toasts[0]?.text]).toEqual(["", "a room has no spaces"]);
   });
 
   test("a direct conversation takes over the new name of the other user", () => {

@@ -50,14 +50,18 @@ export function tickOnDemand(context: UpdateContext): void {
   );
 }
 
-/** Adds the people with these names to the directory, as far as they exist, and then calls `then`. */
+/** Adds the people with these user names, or with this start of a full name, to the directory, as far as they exist, and then calls `then`. */
 export function loadNamed(
   context: UpdateContext,
-  names: string[],
+  names: string[] | string,
   then: (context: UpdateContext, error?: string) => void,
 ): void {
-  context.ask({ type: "find_users", users: names.slice(0, FOUND_USERS_MAX) }, (answer, context) => {
-    if (answer?.type !== "users")
+  const request =
+    typeof names === "string"
+      ? ({ type: "directory", prefix: names } as const)
+      : ({ type: "find_users", users: names.slice(0, FOUND_USERS_MAX) } as const);
+  context.ask(request, (answer, context) => {
+    if (answer?.type !== "users" && answer?.type !== "directory")
       return then(context, answer?.type === "error" ? answer.message : "the connection was lost");
     onDirectoryChanged(context, { people: answer.people, apps: [] });
     then(context);

@@ -254,7 +254,18 @@ export function isOtherUser({ formerUid }: State, uid: string): boolean {
 export function signOut(context: UpdateContext): void {
   if (context.state.connection.phase === "up") context.send({ type: "quit" });
   endConnection(context, "");
+  // These lists name rooms, people and keywords. A member gets them back from the node.
+  if (context.state.isMember)
+    for (const list of ["muted", "favourites", "changes", "ignored", "keywords", "held"] as const)
+      saveList(context, list, []);
+  context.addEffect({ type: "save_value", key: "left", value: null });
   forgetUser(context);
+}
+
+export function reportUnrevoked({ state }: UpdateContext): void {
+  if (state.me === null)
+    state.signInForm.notice =
+      "You are signed out here, but no server has revoked this device. To do that, sign in later, and sign the device out under Settings → Devices.";
 }
 
 /** Deletes the user's name, rooms, drafts and unsent texts, from this page and from the browser's storage. */

@@ -1,5 +1,6 @@
 /** Starts the page with what the browser has saved. */
 import type { Action } from "../model/actionTypes";
+import { mayBeNew } from "../rooms/typedNames";
 import { openConnection } from "./connection";
 import { showUnsent } from "../messages/outbox";
 import { askForPassword } from "./session";
@@ -32,7 +33,10 @@ export function startPage(context: UpdateContext, action: StartAction): void {
   for (const name of savedState.rooms) findOrAddRoom(state, name).joined = true;
   const current = action.room ?? savedState.current;
   state.isRoomUnchosen = !current;
-  if (current) {
+  const name = current?.toLowerCase() ?? "";
+  if (current !== savedState.current && mayBeNew(state, name))
+    state.roomStates.sought = { name, phase: "unchecked" };
+  else if (current) {
     state.current = isDirect(current) ? current : current.toLowerCase();
     const room = findOrAddRoom(state, state.current);
     // The address names the current room after a reload too. Only a link to another room asks to join it.

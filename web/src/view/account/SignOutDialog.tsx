@@ -10,6 +10,7 @@ export function SignOutDialog(): JSX.Element {
   const { state, run } = chat;
   return (
     <AccountDialog title="Sign out?">
+      <p class="mb-2 text-sm">This deletes your drafts and your offline copy from this browser.</p>
       <SignOutLosses />
       <div class="mt-5 flex flex-wrap gap-2">
         <Show when={!state.isMember && state.connection.isSecure}>

@@ -58,7 +58,7 @@ export function Completion(props: CompletionProps): JSX.Element {
   });
   useMatches(() =>
     props.trigger.kind === "mention"
-      ? `@${props.trigger.query}`
+      ? `@${props.trigger.query.split(" ", 2).join(" ")}`
       : props.trigger.kind === "room"
         ? `#${props.trigger.query}`
         : "",

@@ -2,8 +2,9 @@
  * The bars above the composer. Two of them show a command's output and the message being replied to or edited. Others
  * offer to split a long text, or warn that a mentioned person cannot read the room.
  */
-import { Show, type JSX } from "solid-js";
-import { cancelReplyOrEdit, closeNote } from "../../machine/messages/composer";
+import { For, Show, type JSX } from "solid-js";
+import { commandTarget } from "../../machine/commands/targets";
+import { cancelReplyOrEdit, chooseDraft, closeNote } from "../../machine/messages/composer";
 import { findMessage } from "../../machine/model/mergeMessages";
 import type { Room } from "../../machine/model/state";
 import { toPreview } from "../../text/oneLine";
@@ -19,6 +20,7 @@ export function ComposerBars(props: { room: Room }): JSX.Element {
       <CommandOutput room={props.room} />
       <ReplyOrEditBar room={props.room} />
 
+      <CommandTargetBar room={props.room} />
       <LongTextBar room={props.room} />
       <NonMembersBar room={props.room} />
     </>
@@ -38,6 +40,16 @@ function CommandOutput(props: { room: Room }): JSX.Element {
             class={`remote max-h-48 min-w-0 flex-1 overflow-y-auto whitespace-pre-line ${note().tone === "warn" ? "text-warn" : "text-muted"}`}
           >
             {sanitizeText(note().text)}
+            <For each={note().choices}>
+              {({ label, draft }) => (
+                <button
+                  class="text-button ml-1 font-semibold underline"
+                  onClick={() => run(chooseDraft, draft, props.room.threadId !== null)}
+                >
+                  {sanitizeLine(label)}
+                </button>
+              )}
+            </For>
           </p>
           <button
             class="icon-button size-7"
@@ -87,6 +99,29 @@ function ReplyOrEditBar(props: { room: Room }): JSX.Element {
           <Close class="size-4" />
         </button>
       </div>
+    </Show>
+  );
+}
+
+/** The bar that shows which message the typed command will act on. */
+function CommandTargetBar(props: { room: Room }): JSX.Element {
+  const { state } = useChat();
+  return (
+    <Show
+      when={
+        (props.room.draft.editing ?? props.room.draft.replyTo) === null && commandTarget(state, props.room)
+      }
+    >
+      {(message) => (
+        <p role="status" data-testid="command-target" class="remote truncate px-2 py-1 text-xs text-muted">
+          Applies to{" "}
+          <strong class="font-semibold">
+            {sanitizeLine(state.directory.markedName(message().from, message().uid))}
+          </strong>
+          {": "}
+          {message().deleted ? "a deleted message" : toPreview(sanitizeText(message().text))}
+        </p>
+      )}
     </Show>
   );
 }

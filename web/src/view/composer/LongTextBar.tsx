@@ -5,6 +5,7 @@ import { newNonce } from "../../browser/nonce";
 import { focusComposer, messageTextOf, sendTexts } from "../../machine/messages/composer";
 import { takeReusedNameWarning } from "../../machine/commands/reusedNames";
 import { composerRoom, wholeText, type Room } from "../../machine/model/state";
+import { fullNameQuestion } from "../../machine/people/fullNames";
 import { countScalars } from "../../text/countScalars";
 import { splitText } from "../../text/splitText";
 import { useChat } from "../context";
@@ -46,7 +47,8 @@ export function LongTextBar(props: { room: Room }): JSX.Element {
     run((context) => {
       const room = composerRoom(context.state, isInThread);
       if (!room) return;
-      room.note = takeReusedNameWarning(context.state, room.name);
+      room.note =
+        fullNameQuestion(context.state, room.draft.text) ?? takeReusedNameWarning(context.state, room.name);
       if (!room.note) sendTexts(context, room, texts, nonces);
       focusComposer(context, room, false);
     });

@@ -18,6 +18,7 @@ export interface CompletionOption {
   name: string;
   /** The arguments of a command. */
   hint?: string;
+  fullName?: string | undefined;
   description: string;
   /** The user whose avatar is shown; if null, `symbol` is shown instead. */
   uid: string | null;
@@ -76,7 +77,7 @@ function dropExactMatch(trigger: Trigger, options: CompletionOption[]): Completi
  */
 export function isCompletedByEnter({ kind, query }: Trigger, options: CompletionOption[]): boolean {
   const wanted = foldText(query);
-  const names = options.map((option) => foldText(option.name));
+  const names = options.map(({ name, fullName = "" }) => foldText(query.includes(" ") ? fullName : name));
   // A single letter may be the short name of a command, such as `/h`.
   if (kind === "command" && COMMANDS.some(({ names }) => names.includes(wanted))) return false;
   if (kind === "emoji" || !/\p{L}/u.test(wanted) || names.includes(wanted)) return false;
@@ -105,7 +106,14 @@ function completePeople(state: State, room: Room, query: string): CompletionOpti
     const description = [state.directory.isExternal(uid) && "external", person?.full_name, note]
       .filter(Boolean)
       .join(" · ");
-    found.set(name.toLowerCase(), { text: `@${name}`, name, description, uid, symbol: "" });
+    found.set(name.toLowerCase(), {
+      text: `@${name}`,
+      name,
+      fullName: person?.full_name,
+      description,
+      uid,
+      symbol: "",
+    });
   };
   const here = new Set<string>();
   for (const user of room.users) here.add(user.uid);

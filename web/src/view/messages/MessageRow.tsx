@@ -10,6 +10,7 @@ import { showInThread } from "../../machine/threads/threads";
 import { MESSAGE_GROUP_US } from "../../protocol/limits";
 import { sanitizeLine, sanitizeText } from "../../text/sanitize";
 import { fullTime, isoTime } from "../../text/time";
+import { PageAgain } from "../calls/PageAgain";
 import { Avatar } from "../parts/Avatar";
 import { formatClock, formatMoment } from "../parts/displayTime";
 import { useChat } from "../context";
@@ -103,6 +104,7 @@ export function MessageRow(props: MessageRowProps): JSX.Element {
       </div>
       {message().status === "failed" && <SendFailure message={message()} />}
       {own() && state.calls.uncalled.length > 0 && <UncalledWords message={message()} />}
+      {own() && state.calls.corrected && <PageAgain message={message()} />}
       {urgent() && !message().deleted && <UrgentLine urgent={urgent() as UrgentMessage} />}
       {isUrgentInCopy() && <OfflineUrgentLine room={props.room} message={message()} />}
       <Reactions message={message()} isUrgent={urgent() !== undefined || isUrgentInCopy()} />

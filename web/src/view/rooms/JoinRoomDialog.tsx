@@ -3,6 +3,7 @@ import { createSignal, For, type JSX } from "solid-js";
 import { findRoom, signedName } from "../../machine/model/state";
 import { setOverlay } from "../../machine/panels/ui";
 import { openRoom } from "../../machine/rooms/rooms";
+import { goToRoom, nearestPlace } from "../../machine/rooms/typedNames";
 import { bestMatches } from "../../text/fuzzy";
 import { sanitizeLine } from "../../text/sanitize";
 import { useChat } from "../context";
@@ -23,7 +24,8 @@ export function JoinRoomDialog(): JSX.Element {
     name() !== "" && !findRoom(state, name()) && !state.otherRooms.some((room) => room.name === name());
   const open = (room: string) => {
     close();
-    run(openRoom, room);
+    // The button says "Create", so only a likely typo needs another question.
+    run(nearestPlace(state, room) === undefined ? openRoom : goToRoom, room);
   };
   return (
     <AccountDialog title="Join or create a room">

@@ -1,6 +1,6 @@
 /** The switcher: finds a room, conversation or person by a few letters of the name. */
 import { createEffect, createMemo, createSignal, For, on, Show, type JSX } from "solid-js";
-import { openRoom } from "../../machine/rooms/rooms";
+import { goToRoom } from "../../machine/rooms/typedNames";
 import { setOverlay } from "../../machine/panels/ui";
 import { sanitizeLine } from "../../text/sanitize";
 import { Avatar } from "../parts/Avatar";
@@ -31,7 +31,7 @@ export function Switcher(): JSX.Element {
   const go = (item: SwitcherItem | undefined) => {
     if (!item) return;
     run(setOverlay, { kind: "none" });
-    run(openRoom, item.room);
+    run(goToRoom, item.room);
   };
   const goToBest = () => go(found()[0]);
   const step = (by: number) => {

@@ -12,6 +12,7 @@ import {
   type State,
 } from "../../machine/model/state";
 import { isSearching } from "../../machine/model/onDemand";
+import { nearestPlace } from "../../machine/rooms/typedNames";
 import { foldText, fuzzyScore } from "../../text/fuzzy";
 import { externalLabel } from "../../machine/people/knownPeople";
 
@@ -39,6 +40,7 @@ export function findSwitcherItems(state: State, query: string): SwitcherItem[] {
   const kind = sign === "@" ? "person" : sign === "#" || sign === "&" ? "room" : null;
   const all = allSwitcherItems(state).filter(
     (item) =>
+      (wanted !== "" || item.room !== state.current) &&
       (kind === null || (item.kind === "room") === (kind === "room")) &&
       (sign !== "&" || isPrivate(item.room)),
   );
@@ -47,10 +49,12 @@ export function findSwitcherItems(state: State, query: string): SwitcherItem[] {
     .filter(({ score }) => score > 0)
     .sort((a, b) => b.score + unreadBonus(b.item) - a.score - unreadBonus(a.item) || a.order - b.order)
     .map(({ item }) => item);
+  const meant = found.length === 0 ? nearestPlace(state, query.trim()) : undefined;
+  found.push(...all.filter(({ room }) => room === meant));
   const name = wanted.toLowerCase();
   if (kind === "person" || isExternal(state) || !ROOM_NAME.test(name) || [...name].length > state.limits.room)
     return found;
-  const isNew = (room: string) => room !== state.current && !all.some((item) => item.room === room);
+  const isNew = (room: string) => !all.some((item) => item.room === room);
   const addNew = (room: string, description: string) =>
     found.push({ kind: "room", room, name: room, description, unread: 0, uid: null });
   // What is meant for a person must not be one key away from a public room of their name.
@@ -95,7 +99,6 @@ function allSwitcherItems(state: State): SwitcherItem[] {
   for (const room of state.rooms) for (const user of room.users) uids.set(user.name, user.uid);
   const joined: SwitcherItem[] = [...state.rooms]
     .sort((a, b) => b.newestTs - a.newestTs)
-    .filter((room) => room.name !== state.current)
     .map((room) => {
       const direct = isDirect(room.name);
       const name = titleOf(room);

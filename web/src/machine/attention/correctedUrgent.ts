@@ -1,0 +1,22 @@
+/**
+ * An urgent message keeps paging the people whom its first text named. After an edit that names others, the page offers
+ * to resolve it, and to send the corrected text as a new urgent message.
+ */
+import { mentionsName } from "../../text/plainText";
+import { findMessage } from "../model/mergeMessages";
+import { findRoom, type State } from "../model/state";
+
+/** The page calls this before it edits a message. */
+export function offerToPageAgain(state: State, room: string, id: string, text: string): void {
+  const { calls } = state;
+  if (calls.notUrgent !== id && !calls.urgent.some((one) => one.id === id && one.state !== "resolved"))
+    return;
+  const before = [findRoom(state, room), state.thread]
+    .map((place) => place && findMessage(place, id))
+    .find(Boolean);
+  const offered = calls.corrected?.id === id ? calls.corrected.added : [];
+  const added = [...new Set(text.match(/@[\p{L}\p{N}\p{M}_.-]*[\p{L}\p{N}\p{M}]/gu))].filter(
+    (name) => mentionsName(text, name) && (offered.includes(name) || !mentionsName(before?.text ?? "", name)),
+  );
+  calls.corrected = added.length > 0 ? { id, text, added } : null;
+}

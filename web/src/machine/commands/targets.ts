@@ -1,0 +1,57 @@
+/**
+ * Chooses the message that a command such as `/reply` acts on: the one that the draft replies to, or else the target of a
+ * jump, or else the newest when the user typed the slash. So a message that arrives during typing never takes its place.
+ */
+import { isIgnored } from "../attention/ignoring";
+import { isSentBy, messageTextOf } from "../messages/composer";
+import { findMessage } from "../model/mergeMessages";
+import { currentRoom, type Message, type Room, type State, type TargetKind } from "../model/state";
+import { isFolded } from "../threads/folding";
+import { pinnedBy } from "../threads/pins";
+
+const COMMANDS_BY_KIND: [TargetKind, RegExp][] = [
+  ["any", /^\/((react|forward|pin|save|remind|link|unread|follow|unfollow|thread)(\s|$)|open$)/],
+  ["ofOthers", /^\/(reply|r)(\s|$)/],
+  ["own", /^\/((edit|e)(\s|$)|delete$)/],
+  ["pinned", /^\/unpin(\s|$)/],
+];
+
+export function targetKindOf(line: string): TargetKind | undefined {
+  return COMMANDS_BY_KIND.find(([, commands]) => commands.test(line.trim().toLowerCase()))?.[0];
+}
+
+/** The page calls this after each action. */
+export function holdTargets(state: State): void {
+  for (const room of [currentRoom(state), state.thread]) {
+    if (!room || room.draft.targets || messageTextOf(room.draft.text) !== null) continue;
+    if (room.phase !== "open" && room.timeline.length === 0) continue;
+    if (findMessage(room, room.jumpedTo ?? "")?.deleted) room.jumpedTo = null;
+    const newest = (kind: TargetKind): string | undefined =>
+      room.timeline.findLast(
+        (item): item is Message => item.kind === "message" && fits(state, room, item, kind),
+      )?.id;
+    room.draft.targets = Object.fromEntries(COMMANDS_BY_KIND.map(([kind]) => [kind, newest(kind)]));
+  }
+}
+
+/** Returns the message of the command in the room's composer. It may be unsent, or deleted by now. */
+export function commandTarget(state: State, room: Room): Message | undefined {
+  const { text, replyTo, targets } = room.draft;
+  const kind = targets && targetKindOf(text);
+  if (!kind) return undefined;
+  const chosen = findMessage(room, replyTo ?? room.jumpedTo ?? "");
+  if (chosen && (chosen.deleted || fits(state, room, chosen, kind))) return chosen;
+  return replyTo === null ? findMessage(room, targets[kind] ?? "") : undefined;
+}
+
+function fits(state: State, room: Room, message: Message, kind: TargetKind): boolean {
+  const isOwn = isSentBy(message, state.me);
+  const isOfKind = { any: true, own: isOwn, ofOthers: !isOwn, pinned: pinnedBy(message).length > 0 }[kind];
+  return (
+    isOfKind &&
+    !message.deleted &&
+    message.status !== "failed" &&
+    !isFolded(state, room, message) &&
+    !isIgnored(state, message.from, message.uid)
+  );
+}
