@@ -1,9 +1,21 @@
 //! Tests clients that stop reading: they must delay nobody and lose no message.
 
+use std::time::Duration;
+
+use chat::node::Tuning;
 use serde_json::{Value, json};
 use socket2::SockRef;
 
 use crate::support::{Client, TestNode};
+
+/// The kernel ends a connection that takes no data for `vanished_after`, and a busy machine needs longer for these messages.
+async fn patient_node() -> TestNode {
+    let tuning = Tuning {
+        vanished_after: Duration::from_secs(600),
+        ..Tuning::default()
+    };
+    TestNode::start_with(|_| {}, tuning).await
+}
 
 /// Opens a session in the lobby. The socket's receive buffer is small, so that the node's writes soon block.
 async fn slow_reader(node: &TestNode, name: &str) -> Client {
@@ -48,7 +60,7 @@ fn message_number(message: &Value) -> usize {
 
 #[tokio::test]
 async fn a_reader_that_has_stopped_reading_does_not_hold_up_the_nodes_stop() {
-    let node = TestNode::start().await;
+    let node = patient_node().await;
     let mut alice = node.user_in("alice", "lobby").await;
     let _stuck = slow_reader(&node, "stuck").await;
     send_many(&mut alice, 0, 2200, 3900).await;
@@ -67,7 +79,7 @@ async fn a_reader_that_has_stopped_reading_does_not_hold_up_the_nodes_stop() {
 
 #[tokio::test]
 async fn a_slow_reader_catches_up_from_the_log() {
-    let node = TestNode::start().await;
+    let node = patient_node().await;
     let mut alice = node.user_in("alice", "lobby").await;
     let mut slow = slow_reader(&node, "slow").await;
     let mut quick = node.user_in("quick", "lobby").await;
@@ -122,7 +134,7 @@ async fn a_slow_reader_catches_up_from_the_log() {
 
 #[tokio::test]
 async fn a_reader_that_falls_10000_events_behind_is_told_where_to_resume() {
-    let node = TestNode::start().await;
+    let node = patient_node().await;
     let mut alice = node.user_in("alice", "lobby").await;
     let mut slow = slow_reader(&node, "slow").await;
     send_many(&mut alice, 0, 1500, 3900).await;
@@ -161,7 +173,7 @@ async fn a_reader_that_falls_10000_events_behind_is_told_where_to_resume() {
 
 #[tokio::test]
 async fn a_slow_reader_of_direct_conversations_catches_up_too() {
-    let node = TestNode::start().await;
+    let node = patient_node().await;
     let mut alice = node.user("alice").await;
     let mut carol = node.user("carol").await;
     let mut slow = slow_reader(&node, "slow").await;
@@ -194,7 +206,7 @@ async fn a_slow_reader_of_direct_conversations_catches_up_too() {
 
 #[tokio::test]
 async fn a_client_that_does_not_read_its_responses_delays_no_other_client() {
-    let node = TestNode::start().await;
+    let node = patient_node().await;
     let mut alice = node.user_in("alice", "lobby").await;
     send_many(&mut alice, 0, 100, 3000).await;
     let mut greedy = slow_reader(&node, "greedy").await;

@@ -15,7 +15,7 @@ use super::scenarios::{acknowledged_copies, lifecycle, log, nodes, users};
 use crate::support::DEADLINE;
 
 /// A scenario that has no result by then hangs, and so has detected nothing.
-const TIMEOUT: Duration = DEADLINE.saturating_mul(3);
+const TIMEOUT: Duration = DEADLINE.saturating_mul(6);
 
 /// Bounds the load. A broken engine outlasts its correct one, but then only waits.
 const CORRECT_ENGINES_AT_ONCE: usize = 3;

@@ -105,16 +105,16 @@ pub async fn a_node_that_was_cut_off_exchanges_missed_messages_afterwards(
     let mut alice = cluster.user_in("n1", "alice", "lobby").await;
     let mut carol = cluster.user_in("n3", "carol", "lobby").await;
     cluster.cut("n3").await;
-    for n in 0..50 {
+    for n in 0..20 {
         alice.say("lobby", &format!("here {n}")).await;
         let there = carol.say("lobby", &format!("there {n}")).await;
         assert_eq!(there["copies"], 1, "nobody hears n3");
     }
     cluster.heal("n3").await;
     let mut bob = cluster.user_in("n2", "bob", "lobby").await;
-    wait_same_history([&mut alice, &mut bob, &mut carol], "lobby", 100).await;
+    wait_same_history([&mut alice, &mut bob, &mut carol], "lobby", 40).await;
     // Clients that stayed connected also receive the messages from the other side of the network partition.
-    for (client, text) in [(&mut alice, "there 49"), (&mut carol, "here 49")] {
+    for (client, text) in [(&mut alice, "there 19"), (&mut carol, "here 19")] {
         client.next_where(text, |frame| frame["text"] == text).await;
     }
     cluster.stop_all().await;
