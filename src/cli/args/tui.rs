@@ -30,7 +30,7 @@ pub struct Tui {
     #[arg(long, value_name = "ROOM", value_delimiter = ',', value_parser = room)]
     pub room: Vec<RoomRef>,
     /// A word that counts as a mention; repeatable
-    #[arg(long, value_name = "WORD", value_delimiter = ',', value_parser = highlight, hide_short_help = true)]
+    #[arg(long, value_name = "WORD", value_delimiter = ',', value_parser = highlight)]
     pub highlight: Vec<String>,
     /// Show texts as they were typed, without Markdown
     #[arg(long)]

@@ -29,7 +29,9 @@ use crate::cli::commands::help::with_current_names;
 use crate::cli::process::exit_error::{ExitError, print_notice, usage_error};
 
 /// Options of the terminal client that people rarely change: `-h` omits them, and `--help` has them.
-const HIDDEN_IN_HELP: [&str; 6] = ["images", "keys", "plain", "no_joins", "chats", "save_as"];
+const HIDDEN_IN_HELP: [&str; 7] = [
+    "ca", "images", "keys", "plain", "no_joins", "chats", "save_as",
+];
 
 /// Options that count only on the command line. A script that has its own `$CHAT_FILE` must not upload that file.
 pub(super) const ONLY_TYPED: [&str; 15] = [
