@@ -23,6 +23,7 @@ async fn after_a_break_the_client_shows_what_was_missed_and_opens_where_it_begin
     let mut ann = Terminal::start(&home, "ann", &at, SCREEN);
     ann.wait_for_text("connected to n1");
     ann.say("/join dev");
+    ann.wait_for_room("#dev");
     ann.say("is the build red?");
     let question = bob
         .next_where("the question", |frame| frame["from"] == "ann")

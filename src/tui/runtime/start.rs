@@ -37,7 +37,7 @@ pub struct StartOptions {
 /// Called once the client is connected, and again with each name of the team, to save how this chat is found.
 pub type KeepChat = Box<dyn FnMut(Option<&str>) -> std::io::Result<()> + Send>;
 
-/// Runs until the user quits or a signal ends the program, as [`run`] does, but with more options.
+/// Runs until the user quits or a signal ends the program, as [`run`](super::run) does, but with more options.
 ///
 /// # Errors
 /// If there is no terminal, if it fails, or if the state cannot be saved for the next start.

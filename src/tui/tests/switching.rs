@@ -203,11 +203,12 @@ fn the_switcher_runs_actions_and_commands() {
     alice.sees("there is no room #tea");
     alice.press(KeyCode::Enter);
     assert_eq!(shown_room(&alice), "tea");
-    // A notice says why the command failed, and keeps further typing out of this room.
+    // The client says why the command failed. The switcher stays, which keeps further typing out of this room.
     alice.ctrl('k');
     alice.type_text("/join no good");
     alice.press(KeyCode::Enter);
-    assert!(matches!(alice.state.overlay, Overlay::LostRoom { .. }));
+    assert!(matches!(alice.state.overlay, Overlay::Switcher(_)));
+    assert!(alice.state.flash.is_some());
 }
 
 #[test]

@@ -184,6 +184,8 @@ mod tests {
                 .replace("\x1b[49m", "")
                 .replace("\x1b[59m", "")
                 .replace("\x1b[0m", "")
+                // With NO_COLOR, the colours are empty.
+                .replace("\x1b[m", "")
         });
         screens.collect()
     }

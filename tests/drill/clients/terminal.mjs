@@ -72,7 +72,7 @@ export const ssh = {
     const enter_room = async (word) => {
       await terminal.shows("● sue");
       terminal.say(`/join ${talk.room}`);
-      await terminal.shows(talk.room);
+      await terminal.shows(`│#${talk.room}`);
       await say(terminal, talk, word);
     };
     let terminal = connect();

@@ -30,7 +30,7 @@ fn scripts_pass_a_frozen_bridge_one_without_a_node_and_a_wrong_certificate() {
         "at 127.0.0.6, connection refused",
         "chat doctor",
     ];
-    site.run(&["send", "hello"]).assert_error(1, &reasons);
+    site.run(&["search", "hello"]).assert_error(1, &reasons);
 }
 
 #[test]

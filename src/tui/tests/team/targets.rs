@@ -220,7 +220,7 @@ fn a_line_that_replaces_a_failed_command_asks_before_it_writes_here() {
 
 #[test]
 fn a_large_chat_looks_up_each_full_name_before_it_pages() {
-    let mut alice = start().holding(&["directory"]);
+    let mut alice = start().holding(&["directory", "find_users"]);
     alice.state.directory.on_demand.lacks_people = true;
     alice
         .state
