@@ -21,7 +21,7 @@ pub(crate) enum CommandKind {
     Operator,
 }
 
-/// What the options and the settings name.
+/// The data folder and the addresses from the options and the settings.
 #[derive(Clone, Copy, Default)]
 pub(crate) struct Named<'a> {
     pub data: Option<&'a PathBuf>,

@@ -1,4 +1,4 @@
-//! What the user has begun and not finished, so that it keeps its target while messages arrive.
+//! Stores unfinished commands and confirmations, so that they keep their targets while messages arrive.
 
 use std::collections::HashMap;
 
