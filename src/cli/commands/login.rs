@@ -164,7 +164,7 @@ async fn confirm_replacement(
 fn make_default(it: &Context, address: &str, name: &str) -> Result<String, ExitError> {
     Ok(match local_nodes::node_data(it.settings.data.as_ref()) {
         Ok(_) => {
-            names::save_login(None)?;
+            names::save_login_beside_node(name)?;
             format!(
                 "A node runs on this machine, so commands still go to it. Add --chat {name} to use this account."
             )

@@ -44,6 +44,10 @@ pub(super) async fn run(it: &Context) -> Result<(), ExitError> {
         };
         rows.push([Cell::text(commands), chat, account]);
     }
+    if !it.options.json && rows.iter().all(|row| row[1..] == rows[0][1..]) {
+        rows.truncate(1);
+        rows[0][0] = Cell::text("all");
+    }
     let columns = [
         ("commands", "Commands"),
         ("chat", "Chat"),

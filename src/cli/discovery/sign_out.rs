@@ -32,7 +32,7 @@ pub(crate) fn files_of(user: &Uid) -> Result<Vec<AccountFiles>, ExitError> {
 /// Deletes the user's tokens, offline copy, drafts and lists of rooms. One failure does not keep the rest.
 pub(crate) fn forget(user: &Uid, keeps_unsent: bool) -> Result<(), ExitError> {
     let state = dirs::state_dir()?;
-    let was_login = names::logged_in().is_some_and(|chat| {
+    let was_login = names::last_login().is_some_and(|chat| {
         let identity = SavedIdentity::find(Some(chat.user), &chat.addresses);
         identity.token_at(&chat.addresses).map(token_user) == Some(user.to_string())
     });

@@ -63,7 +63,7 @@ pub(crate) fn choose(kind: CommandKind, named: Named<'_>) -> Result<Target, Exit
             Ok(Target::Account(addresses))
         }
         Err(ExitError::Failed(why)) if kind == CommandKind::Administration => {
-            Err(failure(match names::logged_in() {
+            Err(failure(match names::last_login() {
                 Some(chat) => format!(
                     "{why}; for the chat of `chat login`, add --chat {}, or log in again",
                     chat.name
@@ -88,11 +88,16 @@ pub(crate) fn client_addresses(addresses: &[String]) -> Vec<String> {
     ) else {
         return Vec::new();
     };
-    if let ([], [address]) = (addresses, &chosen[..])
+    if addresses.is_empty()
         && let Some(login) = login_beside_node()
     {
+        let used = chosen
+            .first()
+            .map_or("this machine's node".to_owned(), |address| {
+                format!("the chat at {address}")
+            });
         tell(&format!(
-            "using the chat at {address}; choose with --chat {login} or --node"
+            "using {used}; choose with --chat {login} or --node"
         ));
     }
     chosen
@@ -134,7 +139,7 @@ pub(crate) fn account_stands_in(data: Option<&PathBuf>) -> bool {
 fn name_node(folder: &Path) {
     if let Some(login) = login_beside_node() {
         tell(&format!(
-            "acting on this machine's node in {}, not on the chat {login}; see `chat whoami`",
+            "acting as the operator of the node in {}, not with your account in {login}; see `chat whoami`",
             folder.display()
         ));
     }
@@ -142,7 +147,7 @@ fn name_node(folder: &Path) {
 
 /// Returns the name of the chat of `chat login`, if the user may mean either that or a running node.
 fn login_beside_node() -> Option<String> {
-    let login = names::logged_in()?;
+    let login = names::last_login()?;
     (local_nodes::node_data(None).is_ok() && is_elsewhere(&login.addresses)).then_some(login.name)
 }
 

@@ -105,7 +105,7 @@ async fn a_node_that_starts_on_the_laptop_does_not_get_the_commands_for_the_team
     assert!(
         team.laptop("group list")
             .err
-            .contains("not on the chat acme")
+            .contains("not with your account in acme")
     );
     let choices: Value =
         serde_json::from_str(&team.laptop("whoami --json").assert_success()).unwrap();
@@ -178,4 +178,16 @@ async fn send_creates_no_room_of_a_name_that_means_something_else() {
     ] {
         assert_eq!(team.laptop(line).code, Some(0), "{line}");
     }
+}
+
+#[tokio::test(flavor = "multi_thread")]
+async fn after_a_login_beside_a_running_node_commands_say_that_they_use_the_node() {
+    let team = Team::start().await;
+    let _trial = team.home.node("trial", &[]);
+    team.login("olga", PASSWORD).assert_success();
+    for line in ["group list", "status"] {
+        assert!(team.laptop(line).err.contains("acme"), "{line}");
+    }
+    team.laptop("logout --chat acme").assert_success();
+    assert_eq!(team.laptop("group list").err, "");
 }

@@ -17,6 +17,9 @@ const NAME_CHARS_MAX: usize = 32;
 /// The file in the state folder that names the chat of `chat login`.
 const LOGIN_FILE: &str = "login";
 
+/// The same for a login that has not become the default, because a node was running.
+const LOGIN_BESIDE_NODE_FILE: &str = "login-beside-node";
+
 #[derive(Debug)]
 pub(crate) struct NamedChat {
     pub name: ChatName,
@@ -100,12 +103,17 @@ pub(crate) fn find(name: &str) -> Result<ChatName, ExitError> {
 /// Returns the chat of the last `chat login`. A chat that the terminal client has only opened does not count, because
 /// commands for a local node that is down must not go to it.
 pub(crate) fn logged_in() -> Option<ChatName> {
-    find(
-        std::fs::read_to_string(dirs::state_dir().ok()?.join(LOGIN_FILE))
-            .ok()?
-            .trim(),
-    )
-    .ok()
+    named_in(LOGIN_FILE)
+}
+
+/// Like [`logged_in`], but also returns a chat that commands use only with `--chat`.
+pub(crate) fn last_login() -> Option<ChatName> {
+    logged_in().or_else(|| named_in(LOGIN_BESIDE_NODE_FILE))
+}
+
+fn named_in(file: &str) -> Option<ChatName> {
+    let name = std::fs::read_to_string(dirs::state_dir().ok()?.join(file)).ok()?;
+    find(name.trim()).ok()
 }
 
 /// Returns whether commands go to that chat while no node runs here. Once a node has run since the login, they may be
@@ -124,8 +132,18 @@ pub(crate) fn login_stands_in_for_node() -> bool {
 }
 
 pub(crate) fn save_login(name: Option<&str>) -> Result<(), ExitError> {
-    let file = dirs::state_dir()?.join(LOGIN_FILE);
-    std::fs::write(&file, name.unwrap_or_default())
+    save_name(LOGIN_FILE, name.unwrap_or_default())?;
+    save_name(LOGIN_BESIDE_NODE_FILE, "")
+}
+
+pub(crate) fn save_login_beside_node(name: &str) -> Result<(), ExitError> {
+    save_name(LOGIN_FILE, "")?;
+    save_name(LOGIN_BESIDE_NODE_FILE, name)
+}
+
+fn save_name(file: &str, name: &str) -> Result<(), ExitError> {
+    let file = dirs::state_dir()?.join(file);
+    std::fs::write(&file, name)
         .map_err(|error| ExitError::Failed(format!("cannot write {}: {error}", file.display())))
 }
 
