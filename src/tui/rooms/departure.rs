@@ -62,10 +62,9 @@ impl Departure {
             Some(_) if self.held.is_empty() => interrupt_typing(state, with_unsent(why, text)),
             Some(_) if text.is_empty() => state.flash_error(why),
             Some(typed) => {
-                let gap = if typed.is_empty() { "" } else { " " };
                 state
                     .composer_mut()
-                    .set_text(&format!("{}{text}{gap}{typed}", self.held));
+                    .set_text(&format!("{}{text} {typed}", self.held));
                 state.flash_error(why);
             }
             None => state.flash_news(with_unsent(why, text)),

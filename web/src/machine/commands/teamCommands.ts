@@ -84,7 +84,7 @@ function askForConversation(
       const meant = nearestPlace(state, `@${users.find((name) => !state.directory.byName(name)) ?? ""}`);
       const why = meant ? `${answer.message}. Did you mean ${meant}?` : answer.message;
       if (!room) return context.showToast(text === "" ? why : `${why}\nNot sent: ${text}`, "warn");
-      changeDraft(context, held + [text, typed].filter(Boolean).join(" "), inThread);
+      changeDraft(context, held + (text === "" ? typed : `${text} ${typed}`), inThread);
       room.note = warningNote(why);
       return;
     }
