@@ -116,6 +116,16 @@ test("three unseen mentions make one mail, which tells nothing of a private room
   assert.deepEqual(server.mails, []);
 });
 
+test("a mention that an edit adds is mailed, also at the level all", async ({ on_end }) => {
+  const server = await mail_server(on_end);
+  const [ann, bob] = await chat_with(on_end, url_of(server))("mail=0,mail-gap=0");
+  await confirm(ann, server);
+  await ann.expect({ type: "notify", room: "ops", level: "all" });
+  const { id } = await bob.send("@amn the queue is stuck");
+  await bob.expect({ type: "edit", room: "ops", id, text: "@ann the queue is stuck" });
+  assert.match((await server.next()).body, /@ann the queue is stuck/);
+});
+
 test("an address gets nothing but its code until that has come back, and three codes a day", async ({ on_end }) => {
   const server = await mail_server(on_end);
   const [ann, bob] = await chat_with(on_end, url_of(server))("mail=0");

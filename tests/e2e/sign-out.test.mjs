@@ -27,7 +27,7 @@ async function with_terminal(browser, on_end) {
   };
   const terminal = await open("ann");
   await expect.poll(() => has_stored("promote db2")).toBe(true);
-  return { team, terminal, open, has_stored, env: team.env({ CHAT_NODE: team.url, CHAT_NAME: "ann" }) };
+  return { team, tmux, terminal, open, has_stored, env: team.env({ CHAT_NODE: team.url, CHAT_NAME: "ann" }) };
 }
 
 /** A token is JSON in base64. */
@@ -96,4 +96,23 @@ test("a script waits for its chat, and sends nothing to a server that no longer 
   await sending;
   expect((await chat("tail", "lobby")).stdout).toMatch(/ann.*backup failed/);
   await chat("login", team.url, "--reset-trust");
+});
+
+test("chat logout ends a guest's running client too, which saves no draft", async ({ browser, on_end }) => {
+  const { team, has_stored, tmux } = await with_terminal(browser, on_end);
+  const guest = tmux.open([program("chat-tui"), team.url, "--name", "gus"]);
+  await guest.shows("promote db2");
+  guest.press("guests-draft");
+  await expect.poll(() => has_stored("guests-draft")).toBe(true);
+  run_chat(["logout", "--yes"], team.env({ CHAT_NODE: team.url, CHAT_NAME: "gus" }));
+  await guest.shows("has signed you out");
+  expect(has_stored("guests-draft")).toBe(false);
+});
+
+test("commands use the account of the terminal client's --name only with --chat", async ({ browser, on_end }) => {
+  const { team, tmux } = await with_terminal(browser, on_end);
+  await tmux.open([program("chat-tui"), team.url, "--name", "ann", "--save-as", "work"]).shows("promote db2");
+  const env = team.env({ CHAT_NODE: team.url });
+  await expect.poll(() => run_chat(["whoami"], env)).toContain("ann with --chat");
+  expect(run_chat(["search", "promote", "--chat", "work", "--node", team.url], env)).toContain("promote db2");
 });

@@ -33,7 +33,20 @@ check_team() {
   converse 9001 '"rank":"owner"' "{\"type\":\"user_join\",\"ticket\":\"$code\",\"name\":\"alice\",\"password\":\"$password\"}"
   check_ssh
   check_irc
+  check_missing_volume
   destroy_machine 3
+}
+
+check_missing_volume() {
+  step "the service begins no new chat in an empty data folder, and a piped backup restores it"
+  on 3 chat backup --stdout >"$machines/backup"
+  on 3 systemctl stop chat-node
+  on 3 rm -r /var/lib/chat/data
+  on 3 systemctl start chat-node || fail "the node does not start with an empty folder"
+  expect 3 "is empty, but" sh -c 'chat doctor || true'
+  on 3 chat restore --stdin --replace <"$machines/backup" >/dev/null
+  on 3 systemctl restart chat-node
+  expect 3 alice chat user list
 }
 
 check_ssh() {

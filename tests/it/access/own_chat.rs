@@ -188,7 +188,12 @@ fn a_bridge_signs_no_challenge_for_another_address() {
         &space,
         &own,
         b'a',
-        &["--public-url", "https://chat.example/team/"],
+        &[
+            "--public-url",
+            "https://chat.example/team/",
+            "--former-url",
+            "https://old.example,http://127.0.0.1:81",
+        ],
     );
     let proves = |address: &str| {
         let host = url.trim_start_matches("http://");
@@ -202,8 +207,9 @@ fn a_bridge_signs_no_challenge_for_another_address() {
         headers.any(|line| line.to_lowercase().starts_with("chat-proof"))
     };
     user_at(&space, &url);
-    assert!(proves("https://chat.example/team"));
+    assert!(proves("https://chat.example/team") && proves("https://old.example"));
     for other in [
+        "http://127.0.0.1:81",
         "https://other.example/team",
         "https://chat.example/other",
         "http://chat.example/team",
