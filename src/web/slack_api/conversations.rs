@@ -1,4 +1,4 @@
-//! The methods `conversations.history` and `conversations.replies`.
+//! The methods `conversations.history`, `conversations.replies` and `reactions.get`.
 
 use std::collections::{BTreeMap, HashMap};
 
@@ -31,16 +31,21 @@ struct Threads {
     roots_of_replies: BTreeMap<String, MessageId>,
 }
 
-/// Lists the messages that are no replies, the newest first.
+/// Lists the messages that are no replies, the newest first. As at Slack, `oldest` without `latest` begins with the
+/// page that is closest to `oldest`, and the cursor leads to newer pages.
 pub(super) async fn history(call: &Call) -> Result<Value, ApiError> {
     let (bot, channel) = (&call.bot, readable_channel(call).await?);
     let (range, limit) = (Range::of(&call.arguments)?, call.arguments.limit()?);
-    let mut before = call.arguments.cursor(ids::parse_ts)?.or(range.latest);
+    let goes_forward = range.latest.is_none() && range.oldest.0 > 0;
+    let mut reached = call.arguments.cursor(ids::parse_ts)?.or(range.latest);
     let (mut found, mut threads, mut more) = (Vec::new(), Threads::default(), true);
     for _ in 0..PAGES_MAX {
         let request = request::History {
             room: channel.room.clone(),
-            range: before.map_or(HistoryRange::Newest, HistoryRange::Before),
+            range: match goes_forward {
+                true => HistoryRange::After(reached.unwrap_or(range.oldest)),
+                false => reached.map_or(HistoryRange::Newest, HistoryRange::Before),
+            },
             limit: Some(HISTORY_MAX),
         };
         let mut page = bot.ask(request).await?;
@@ -51,12 +56,15 @@ pub(super) async fn history(call: &Call) -> Result<Value, ApiError> {
                 .is_some_and(|first| first.ts > range.oldest);
         page.messages.retain(|message| message.ts > range.oldest);
         threads.read(bot, &channel, &page.messages).await?;
-        for message in page.messages.into_iter().rev() {
-            if found.len() >= limit && before != Some(message.ts) {
+        if !goes_forward {
+            page.messages.reverse();
+        }
+        for message in page.messages {
+            if found.len() >= limit && reached != Some(message.ts) {
                 more = true;
                 break;
             }
-            before = Some(message.ts);
+            reached = Some(message.ts);
             let is_shown = !message.deleted || threads.by_root.contains_key(&message.id);
             if is_shown && !threads.roots_of_replies.contains_key(message.id.as_str()) {
                 found.push(message);
@@ -66,12 +74,15 @@ pub(super) async fn history(call: &Call) -> Result<Value, ApiError> {
             break;
         }
     }
+    if goes_forward {
+        found.reverse();
+    }
     let view = MessageView::of(bot, &found).await?;
     Ok(page(
         found
             .iter()
             .map(|message| threads.first_message(&view, message)),
-        before.filter(|_| more),
+        reached.filter(|_| more),
     ))
 }
 
@@ -124,6 +135,17 @@ pub(super) async fn replies(call: &Call) -> Result<Value, ApiError> {
         std::iter::once(threads.first_message(&view, &first)).chain(replies),
         next,
     ))
+}
+
+/// Returns a message with all its reactions.
+pub(super) async fn reactions(call: &Call) -> Result<Value, ApiError> {
+    let (bot, channel) = (&call.bot, readable_channel(call).await?);
+    let (id, _) = bot
+        .message_at(&channel, call.arguments.required_ts("timestamp")?)
+        .await?;
+    let found = [*bot.ask(request::LinkedMessage { id }).await?.message];
+    let message = MessageView::of(bot, &found).await?.message(&found[0], None);
+    Ok(json!({"type": "message", "channel": channel.id, "message": message}))
 }
 
 fn page(messages: impl Iterator<Item = Value>, next: Option<Ts>) -> Value {

@@ -1,5 +1,6 @@
 //! Slack's forms of ids and times. Libraries tell the kind of an id by its first letter, and expect upper case.
 
+use chat_markup::slack_markup::Names;
 use chat_protocol::{Ts, Uid, UserName};
 
 /// A bridge serves one team.
@@ -37,6 +38,23 @@ pub(super) fn direct(uid: &str) -> String {
 /// The id holds the group's name, so that an app that only sends can mention the group by it too.
 pub(super) fn group(name: &str) -> String {
     format!("S{}", to_hex(name))
+}
+
+/// The names that a webhook's text can mention by id: only groups, because their ids need no lookup.
+pub(crate) struct GroupNames;
+
+impl Names for GroupNames {
+    fn user(&self, _: &str) -> Option<String> {
+        None
+    }
+
+    fn channel(&self, _: &str) -> Option<String> {
+        None
+    }
+
+    fn group(&self, id: &str) -> Option<String> {
+        parse_group(id)
+    }
 }
 
 pub(super) fn parse_group(id: &str) -> Option<String> {

@@ -15,7 +15,7 @@ mod conversations;
 mod editing;
 mod error;
 mod files;
-mod ids;
+pub(crate) mod ids;
 mod messages;
 mod people;
 mod posting;
@@ -72,9 +72,11 @@ const METHODS: &[(&str, Method)] = &[
     ("files.getUploadURLExternal", |call| uploads::address(call).boxed()),
     ("files.info", |call| files::info(call).boxed()),
     ("reactions.add", |call| posting::react(call, true).boxed()),
+    ("reactions.get", |call| conversations::reactions(call).boxed()),
     ("reactions.remove", |call| posting::react(call, false).boxed()),
     ("team.info", |call| team::info(call).boxed()),
     ("usergroups.list", |call| team::groups(call).boxed()),
+    ("usergroups.users.list", |call| team::group_members(call).boxed()),
     ("users.conversations", |call| channels::of_user(call).boxed()),
     ("users.info", |call| people::info(call).boxed()),
     ("users.list", |call| people::list(call).boxed()),

@@ -1,4 +1,4 @@
-//! The methods `auth.test`, `team.info` and `usergroups.list`.
+//! The methods `auth.test`, `team.info` and `usergroups.…`.
 
 use chat_protocol::request;
 use serde_json::{Value, json};
@@ -47,6 +47,22 @@ pub(super) async fn groups(call: &Call) -> Result<Value, ApiError> {
         })
     });
     Ok(json!({"usergroups": Vec::from_iter(groups)}))
+}
+
+pub(super) async fn group_members(call: &Call) -> Result<Value, ApiError> {
+    call.bot.check_reads()?;
+    let (id, groups) = (
+        call.arguments.required("usergroup")?,
+        call.bot.ask(request::Groups {}).await?.groups,
+    );
+    let group = groups.iter().find(|it| ids::group(&it.name) == id);
+    let group = group.ok_or_else(|| {
+        ApiError::new(
+            "no_such_subteam",
+            "usergroups.list has the ids of the groups",
+        )
+    })?;
+    Ok(json!({"users": Vec::from_iter(group.members.iter().map(|it| ids::user(&it.uid)))}))
 }
 
 async fn team_name(call: &Call) -> Result<String, ApiError> {

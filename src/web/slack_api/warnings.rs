@@ -18,6 +18,11 @@ pub(super) fn add(arguments: &Arguments, answer: &mut Value) {
             "metadata_not_supported",
             "the metadata was not stored",
         ),
+        (
+            arguments.flag("reply_broadcast") == Some(true),
+            "reply_broadcast_not_supported",
+            "the reply is shown only in its thread",
+        ),
     ];
     let found = warnings.into_iter().filter(|(applies, ..)| *applies);
     let (names, messages): (Vec<_>, Vec<_>) = found

@@ -63,6 +63,10 @@ async fn a_bot_looks_up_roles_groups_and_only_its_own_channels() {
     .await;
     let group = robot.call("usergroups.list", json!({})).await["usergroups"][0].clone();
     assert_eq!(group["users"], json!([bob]));
+    let members = robot
+        .call("usergroups.users.list", json!({"usergroup": group["id"]}))
+        .await;
+    assert_eq!(members["users"], json!([bob]));
     let text = format!("<!subteam^{}>", group["id"].as_str().unwrap());
     robot
         .call("chat.postMessage", json!({"channel": "ops", "text": text}))
@@ -140,4 +144,35 @@ async fn a_bot_reads_a_file_of_its_room_by_slacks_token_until_it_loses_the_room(
         "file_not_found"
     );
     team.stop().await;
+}
+
+#[tokio::test]
+async fn a_bot_finds_its_question_from_oldest_on_and_sees_who_has_approved_it() {
+    let team = Team::start().await;
+    let (robot, mut times) = (&team.robot, Vec::new());
+    for text in ["staging?", "production?", "done"] {
+        let mut posted = robot
+            .call(
+                "chat.postMessage",
+                json!({"channel": "ops", "text": text, "reply_broadcast": true}),
+            )
+            .await;
+        assert_eq!(posted["warning"], "reply_broadcast_not_supported");
+        times.push(posted["ts"].take());
+    }
+    let mut asked = json!({"channel": "ops", "oldest": times[0], "inclusive": true, "limit": 2});
+    for texts in [json!(["production?", "staging?"]), json!(["done"])] {
+        let mut page = robot.call("conversations.history", asked.clone()).await;
+        assert_eq!(column(&page["messages"], "text"), texts);
+        asked["cursor"] = page["response_metadata"]["next_cursor"].take();
+    }
+    assert_eq!(asked["cursor"], "");
+
+    let question = json!({"channel": "ops", "timestamp": times[0], "name": "+1"});
+    robot.call("reactions.add", question.clone()).await;
+    let found = robot.call("reactions.get", question).await;
+    assert_eq!(
+        found["message"]["reactions"][0]["users"],
+        json!([found["message"]["user"]])
+    );
 }

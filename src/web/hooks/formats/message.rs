@@ -2,12 +2,11 @@
 //! formats, so each part is shown, whichever others there are.
 
 use chat_markup::compose::Document;
-use chat_markup::slack_markup::{
-    NoNames, mattermost_attachments, mattermost_message, slack_message,
-};
+use chat_markup::slack_markup::{mattermost_attachments, mattermost_message, slack_message};
 use serde_json::{Value, json};
 
 use super::{Markup, cards, elements, first_text, short, shortened, text};
+use crate::slack_api::ids::GroupNames;
 
 const USERNAME_CHARS_MAX: usize = 80;
 
@@ -68,7 +67,7 @@ pub(super) fn convert(json: &Value, markup: Markup) -> Option<String> {
     let is_card = !card.is_empty();
     let main = match (is_card, is_slack) {
         (true, _) => card,
-        (false, true) => slack_message(json, &NoNames),
+        (false, true) => slack_message(json, &GroupNames),
         (false, false) => mattermost_message(json),
     };
     let mut texts = TEXT_FIELDS
