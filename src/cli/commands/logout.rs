@@ -103,7 +103,14 @@ async fn keeps_unsent(it: &Context, user: &Uid) -> Result<bool, ExitError> {
     let unsent = format!("Unsent messages of the terminal client: {count}.");
     if stdin().is_terminal() {
         return it
-            .confirm(&[unsent], "Drop them and sign out", true)
+            .confirm(
+                &[
+                    unsent,
+                    "One that is already on its way may still arrive.".to_owned(),
+                ],
+                "Drop them and sign out",
+                true,
+            )
             .await
             .map(|()| false);
     }

@@ -150,12 +150,12 @@ fn edit(state: &mut State, id: MessageId, text: &str) -> Outcome {
     sending::edit(state, id.clone(), text).inspect(|_| correcting::offer(state, &id, text))
 }
 
-/// In a large chat, loads the people whom `/msg Anna Berg` or `/urgent @Anna Berg` may mean, and then submits again.
+/// In a large chat, loads the people whom `/msg Anna Berg` or `@Anna Berg` may mean, and then submits again.
 fn looks_up_full_name(state: &mut State, text: &str) -> bool {
     let names_person =
         commands::named_in(text).is_some_and(|it| ["msg", "urgent"].contains(&it.names[0]));
     let done = std::mem::take(&mut state.intent.names_looked_up);
-    if !names_person || !state.directory.on_demand.lacks_people {
+    if !state.directory.on_demand.lacks_people {
         return false;
     }
     let line = with_signs(state, text);
@@ -163,7 +163,18 @@ fn looks_up_full_name(state: &mut State, text: &str) -> bool {
         .split('@')
         .skip(1)
         .map(|rest| Vec::from_iter(rest.split(' ').take(2)).join(" "));
-    let Some(name) = names.filter(|it| it.contains(' ')).nth(done) else {
+    // An ordinary message waits only for words that look like a full name, and never for a lost connection.
+    let is_wanted = |it: &String| {
+        names_person
+            || (state.has_node()
+                && it
+                    .split(' ')
+                    .all(|word| word.starts_with(char::is_uppercase)))
+    };
+    let Some(name) = names
+        .filter(|it| it.contains(' ') && is_wanted(it))
+        .nth(done)
+    else {
         return false;
     };
     if state.is_asking(Topic::FullName) {

@@ -55,13 +55,15 @@ impl Runtime {
     }
 
     /// Ends the client if another program has signed its account out. It would otherwise save the token and the texts again.
-    pub(super) fn notice_sign_out(&mut self) {
-        let Some(files) = &self.account_files else {
-            return;
-        };
-        let has_other_owner = self.files_owner.is_some() && files.owner() != self.files_owner;
-        if has_other_owner || files.last_sign_out() != self.last_sign_out {
+    /// Returns whether that has happened.
+    pub(super) fn notice_sign_out(&mut self) -> bool {
+        let is_signed_out = self.account_files.as_ref().is_some_and(|files| {
+            let has_other_owner = self.files_owner.is_some() && files.owner() != self.files_owner;
+            has_other_owner || files.last_sign_out() != self.last_sign_out
+        });
+        if is_signed_out {
             (self.state.account.ending, self.quit) = (Ending::SignedOutElsewhere, true);
         }
+        is_signed_out
     }
 }

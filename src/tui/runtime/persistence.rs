@@ -17,6 +17,9 @@ use crate::writing::drafts;
 impl Runtime {
     pub(super) fn save_unsent(&mut self, unsent: &[OutboxEntry]) {
         self.outbox_file_is_stale = false;
+        if self.notice_sign_out() {
+            return;
+        }
         let kept = self.unsent.save(unsent);
         let kept = with_path(&self.config.kept.unsent, kept);
         self.report_save_error("unsent messages", kept);
@@ -61,6 +64,9 @@ impl Runtime {
     /// Saves the drafts. This call blocks the UI, so while the user is typing, callers pass
     /// `OnDisk::Later` to skip the flush to disk.
     pub(super) fn save_drafts(&mut self, on_disk: OnDisk) {
+        if self.notice_sign_out() {
+            return;
+        }
         let drafts = drafts::collect(&mut self.state);
         let kept = self.drafts.save_shared(drafts, on_disk);
         let kept = with_path(&self.config.kept.drafts, kept);

@@ -236,3 +236,18 @@ fn a_large_chat_looks_up_each_full_name_before_it_pages() {
     alice.sees("@anna.berg");
     assert_eq!(sent_texts(&mut alice), json!([]));
 }
+
+#[test]
+fn a_large_chat_looks_up_a_pasted_full_name_before_it_sends() {
+    let mut alice = start().holding(&["directory", "find_users"]);
+    alice.state.directory.on_demand.lacks_people = true;
+    alice
+        .state
+        .composer_mut()
+        .insert("@bob and @Anna Berg please have a look at it");
+    alice.press(KeyCode::Enter);
+    assert_eq!(sent_texts(&mut alice), json!([]));
+    let nobody = json!({"type": "directory", "people": [], "apps": []});
+    assert_eq!(alice.answer("directory", nobody)["prefix"], "Anna Berg");
+    assert!(alice.state.composer().is_empty());
+}
