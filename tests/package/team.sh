@@ -44,8 +44,9 @@ check_missing_volume() {
   on 3 rm -r /var/lib/chat/data
   on 3 systemctl start chat-node || fail "the node does not start with an empty folder"
   expect 3 "is empty, but" sh -c 'chat doctor || true'
+  on 3 systemctl stop chat-web chat-node
   on 3 chat restore --stdin --replace <"$machines/backup" >/dev/null
-  on 3 systemctl restart chat-node
+  on 3 systemctl start chat-node chat-web
   expect 3 alice chat user list
 }
 
