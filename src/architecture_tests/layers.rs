@@ -7,7 +7,7 @@ use super::{code_without_comments, source_files};
 const LAYERS: &[(&str, &str)] = &[
     (
         "node",
-        "support config practice store files clock accounts rota notify online apps monitoring health rooms shared stats replicator session dispatch jobs transport cluster start",
+        "support config practice store files clock accounts rota on_call notify online apps monitoring health rooms shared stats replicator session dispatch jobs transport cluster start",
     ),
     (
         "node::accounts",
@@ -17,7 +17,7 @@ const LAYERS: &[(&str, &str)] = &[
     ("node::monitoring", "busy_rooms linked_bridges metrics"),
     (
         "node::jobs",
-        "supervision apps erasing files retention import forwarding notifying calls publish housekeeping unused_rooms room_changes restore_record external_members standing health",
+        "supervision apps erasing files retention import forwarding notifying on_call calls publish housekeeping unused_rooms room_changes restore_record external_members standing health",
     ),
     (
         "node::transport",

@@ -30,6 +30,7 @@ pub mod health;
 pub(crate) mod jobs;
 pub(crate) mod monitoring;
 pub mod notify;
+mod on_call;
 pub mod online;
 pub mod practice;
 pub mod replicator;

@@ -26,8 +26,8 @@ use super::files::FileSettings;
 use super::health::HealthOptions;
 use super::jobs::supervision::start_job;
 use super::jobs::{
-    calls, erasing, external_members, files, forwarding, health, housekeeping, notifying, publish,
-    restore_record, retention, room_changes, unused_rooms,
+    calls, erasing, external_members, files, forwarding, health, housekeeping, notifying, on_call,
+    publish, restore_record, retention, room_changes, unused_rooms,
 };
 use super::notify::NotifyOptions;
 use super::online::names::Names;
@@ -181,6 +181,8 @@ fn start_upkeep(shared: &Arc<Shared>) {
     start_job(shared, "restore record", restore_record::run);
     start_job(shared, "external members", external_members::run);
     start_job(shared, "standing", standing::run);
+    start_job(shared, "on call", on_call::run);
+    start_job(shared, "heartbeats", on_call::heartbeats::run);
     start_job(shared, "retention", retention::run);
     start_job(shared, "erasing", erasing::run);
     start_job(shared, "files", files::run);

@@ -8,6 +8,7 @@
 pub mod extensions;
 pub mod imports;
 pub mod index;
+pub mod on_call;
 pub mod targets;
 
 use serde::{Deserialize, Serialize};

@@ -5,6 +5,7 @@
 //! is a number, of which the greater wins. Only this module knows the encoding.
 
 mod message_marks;
+mod monitoring;
 mod notifications;
 mod unread_marks;
 
@@ -15,6 +16,7 @@ pub use self::message_marks::{
     FOLLOWER_PREFIX, FollowingSince, MarkKind, MarkName, MarkTimes, MessageKey, PagedRounds,
     ReadAlone, SavedMarks, ThreadMarks,
 };
+pub use self::monitoring::{AlertGroup, LastBeat, RecordedAlert};
 pub use self::notifications::{Preference, RoomFlag, Sent, Stamped};
 use self::notifications::{ROOM_FLAGS_PREFIX, first_room};
 pub use self::unread_marks::UnreadMarks;

@@ -61,6 +61,8 @@ pub fn router(app: Arc<App>) -> Router {
         .route("/hook/{token}", post(hooks::receive))
         // Clients of Mattermost build this path themselves.
         .route("/hooks/{token}", post(hooks::receive))
+        .route("/hook/{token}/alive", post(hooks::heartbeat::receive))
+        .route("/hooks/{token}/alive", post(hooks::heartbeat::receive))
         .route("/files/{*path}", any(files::handle))
         .route("/bridge", get(addresses::describe))
         .route("/health", get(health::health))

@@ -194,7 +194,11 @@ async fn report_uncalled(script: &mut ScriptClient, ids: Vec<MessageId>) -> Resu
 }
 
 async fn make_urgent(script: &mut ScriptClient, id: MessageId) -> Result<(), ExitError> {
-    let asking = script.ask(request::Urgent { id, on: None });
+    let asking = script.ask(request::Urgent {
+        id,
+        on: None,
+        continued: None,
+    });
     let why = match timeout(SEND_TIMEOUT, asking).await {
         Ok(Ok(Err(error))) => error.message,
         Ok(answer) => return answer.map(drop),

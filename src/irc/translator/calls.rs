@@ -20,6 +20,7 @@ impl Translator {
         self.ask(send, |this, answer| match answer {
             Ok(sent) => {
                 let request = request::Urgent {
+                    continued: None,
                     id: sent.id.clone(),
                     on: None,
                 };
@@ -31,8 +32,10 @@ impl Translator {
         Ok(())
     }
 
-    pub(super) fn acknowledge(&mut self, _: &str) -> Result<(), Refusal> {
-        self.ask_extension(self.printed_urgent.acknowledge()?, "");
+    pub(super) fn acknowledge(&mut self, arguments: &str) -> Result<(), Refusal> {
+        for request in self.printed_urgent.acknowledge(arguments)? {
+            self.ask_extension(request, "");
+        }
         Ok(())
     }
 

@@ -34,7 +34,7 @@ const COMMANDS: &[Row] = &[
     Row("pins ROOM|NICK", Translator::show_pins, "shows the pinned messages"),
     Row("search WORDS", Translator::search, "finds messages; from:NICK, in:ROOM and before:DATE narrow it"),
     Row("urgent ROOM|NICK TEXT", Translator::send_urgent, "notifies the people it mentions until one of them acknowledges it"),
-    Row("ack", Translator::acknowledge, "acknowledges the urgent message that was shown last"),
+    Row("ack [all]", Translator::acknowledge, "acknowledges the urgent message that was shown last, or all"),
     Row("group [NAME NICK…|NAME off]", Translator::group, "lists the groups such as @oncall; administrators set one"),
     Row("silence NICK MINUTES [ROOM] [REASON]", Translator::silence, "stops somebody from writing; 0 minutes lifts the silence"),
     Row("ban NICK [REASON]", Translator::ban, "bans (deactivates) an account"),

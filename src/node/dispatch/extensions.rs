@@ -11,7 +11,7 @@ use futures_util::future::BoxFuture;
 
 use super::accounts::admin::Admin;
 use super::accounts::{audit, external_members, room_states, second_factor, team, ways_in};
-use super::calls::{groups, uncalled, urgent};
+use super::calls::{acknowledging, groups, monitoring, uncalled, urgent};
 use super::team::{
     conversations, directory, offline_copy, preferences, receipts, room_members, saved, settings,
     targets,
@@ -121,9 +121,14 @@ async fn run_handler(
             Groups(_) => shared.groups(),
             SetGroup(it) => groups::set(shared, actor, &it.name, &it.users).await?,
             Uncalled(it) => uncalled::words(context()?, it.id).await?,
-            Urgent(it) => urgent::change(context()?, it.id, it.on != Some(false)).await?,
+            Urgent(it) => urgent::change(context()?, it).await?,
             UrgentMessages(_) => urgent::list(context()?).await?,
-            Acknowledge(it) => urgent::acknowledge(context()?, it.id).await?,
+            Acknowledge(it) => acknowledging::acknowledge(context()?, it.id).await?,
+            Unpageable(it) => monitoring::unpageable(context()?, it)?,
+            OpenAlerts(it) => monitoring::open_alerts(context()?, it).await?,
+            RecordAlerts(it) => monitoring::record_alerts(context()?, it).await?,
+            EndAlerts(it) => monitoring::end_alerts(context()?, it).await?,
+            Alive(_) => monitoring::alive(context()?).await?,
 
             Directory(it) => directory::page(context()?, it).await?,
             FindUsers(it) => directory::find(context()?, &it.users, it.watch == Some(true))?,

@@ -11,6 +11,7 @@ pub mod health;
 pub(super) mod housekeeping;
 pub(super) mod import;
 pub(super) mod notifying;
+pub(super) mod on_call;
 pub(crate) mod publish;
 pub(super) mod restore_record;
 pub(super) mod retention;

@@ -21,7 +21,7 @@ pub struct Audience {
 }
 
 pub struct Recipient {
-    /// The targets that are confirmed.
+    /// The targets that are confirmed, and not only for urgent messages.
     pub targets: Vec<(TargetId, Arc<Target>)>,
     pub settings: PersonalSettings,
     /// The present name, and the former one while it is reserved.
@@ -48,7 +48,9 @@ impl Recipient {
     pub fn all(accounts: &Accounts, now: Ts) -> Vec<(Uid, Recipient)> {
         let recipient = |(uid, settings): (&Uid, &PersonalSettings)| {
             let mut targets = accounts.targets(uid);
-            targets.retain(|(_, target)| target.address.awaited_code().is_none());
+            targets.retain(|(_, target)| {
+                target.address.awaited_code().is_none() && !target.only_urgent
+            });
             let account = accounts.get(uid).filter(|_| !targets.is_empty())?;
             let names = account.name.iter().chain(accounts.former_name(uid, now));
             let former = accounts.former_users().former(uid, |_| false);

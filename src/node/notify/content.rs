@@ -1,6 +1,7 @@
 //! What a notification says. A target that may not read a message learns neither its room, its author nor its text.
 
 use chat_markup::plain_text;
+use chat_protocol::health::is_alarm_message;
 use chat_protocol::notify::TargetText;
 use chat_protocol::text::clean;
 use chat_protocol::{MessageId, RoomKey, Uid};
@@ -13,6 +14,9 @@ const TEXT_CHARS_MAX: usize = 200;
 
 /// The characters that the page escapes in a room's address, by `encodeURIComponent`.
 const ESCAPED: &AsciiSet = &NON_ALPHANUMERIC.remove(b'-').remove(b'_').remove(b'.');
+
+/// The tag of all pages, here and in the web app. No ordinary message may replace a page.
+const URGENT_TAG: &str = "urgent";
 
 pub enum Content {
     Test,
@@ -27,7 +31,10 @@ pub enum Content {
     },
     /// The oldest first.
     Messages(Vec<Excerpt>),
-    Urgent(Excerpt),
+    /// All open pages of one device, the newest last.
+    Urgent(Vec<Excerpt>),
+    /// Pages that have ended. This makes no sound.
+    Resolved(Vec<Excerpt>),
 }
 
 pub struct Excerpt {
@@ -59,28 +66,30 @@ impl Content {
 
     /// Returns the newest message, with the number of the others.
     pub fn alert(&self, allowed: TargetText) -> Alert {
-        if let Content::Urgent(excerpt) = self {
-            let alert = excerpt.alert(allowed);
-            let title = alert
-                .body
-                .as_ref()
-                .map_or("Urgent message".to_owned(), |_| {
-                    format!("Urgent: {}", alert.title)
-                });
-            return Alert { title, ..alert };
-        }
-        let Content::Messages(all) = self else {
-            return Alert {
-                title: "Test".to_owned(),
-                body: Some("Notifications from the chat reach this device.".to_owned()),
-                tag: "test".to_owned(),
-                label: None,
-            };
+        let (all, word) = match self {
+            Content::Messages(all) => (all, None),
+            Content::Urgent(all) => (all, Some("Urgent")),
+            Content::Resolved(all) => (all, Some("Resolved")),
+            Content::Test | Content::Code(_) | Content::Claim { .. } => {
+                return Alert {
+                    title: "Test".to_owned(),
+                    body: Some("Notifications from the chat reach this device.".to_owned()),
+                    tag: "test".to_owned(),
+                    label: None,
+                };
+            }
         };
         let newest = all.last().map(|newest| newest.alert(allowed));
         let mut alert = newest.unwrap_or_else(Alert::hidden);
         if let Some(body) = alert.body.as_mut().filter(|_| all.len() > 1) {
             *body += &format!("\nand {} more", all.len() - 1);
+        }
+        if let Some(word) = word {
+            alert.tag = URGENT_TAG.to_owned();
+            alert.title = match alert.body {
+                Some(_) => format!("{word}: {}", alert.title),
+                None => format!("{word} message"),
+            };
         }
         alert
     }
@@ -89,7 +98,8 @@ impl Content {
 impl Excerpt {
     pub fn alert(&self, allowed: TargetText) -> Alert {
         // An alarm is no private conversation, and the phone should say what it is about.
-        let is_open = self.is_in_open_room || self.author_uid == *ALARMS_APP;
+        let is_notice = self.author_uid == *ALARMS_APP && matches!(self.room, RoomKey::Direct(..));
+        let is_open = self.is_in_open_room || is_notice || is_alarm_message(&self.id);
         if allowed == TargetText::None || (allowed == TargetText::Open && !is_open) {
             return Alert::hidden();
         }

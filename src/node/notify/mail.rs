@@ -275,8 +275,8 @@ fn compose(
     // Each attempt of each node has the same id for the same messages, so mail programs show one of them.
     let about = match content {
         Content::Messages(all) => String::from_iter(all.iter().map(|it| format!("{} ", it.id))),
-        Content::Urgent(excerpt) => format!("urgent {}", excerpt.id),
-        Content::Code(_) | Content::Claim { .. } | Content::Test => {
+        Content::Urgent(all) => String::from_iter(all.iter().map(|it| format!("urgent {}", it.id))),
+        Content::Resolved(_) | Content::Code(_) | Content::Claim { .. } | Content::Test => {
             getrandom::u64().map_err(|it| it.to_string())?.to_string()
         }
     };
@@ -309,8 +309,7 @@ fn compose(
 
 fn subject_and_text(content: &Content, (allowed, page): Shown<'_>) -> (String, String) {
     let all = match content {
-        Content::Messages(all) => all,
-        Content::Urgent(excerpt) => std::slice::from_ref(excerpt),
+        Content::Messages(all) | Content::Urgent(all) | Content::Resolved(all) => all,
         // The address is not confirmed, so the mail has nothing that the member has chosen.
         Content::Code(code) => {
             let text = format!(
@@ -353,7 +352,8 @@ fn subject_and_text(content: &Content, (allowed, page): Shown<'_>) -> (String, S
     }
     parts.push("To stop these mails, type /notify in the chat.\n".to_owned());
     let subject = match all.len() {
-        _ if content.is_urgent() => "An urgent message in the chat".to_owned(),
+        1 if content.is_urgent() => "An urgent message in the chat".to_owned(),
+        count if content.is_urgent() => format!("{count} urgent messages in the chat"),
         1 => "An unread message in the chat".to_owned(),
         count => format!("{count} unread messages in the chat"),
     };

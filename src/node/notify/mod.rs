@@ -41,7 +41,7 @@ pub(crate) use self::delivery::{Failure, FailureKind, Sending};
 pub use self::mail::MailServer;
 pub(crate) use self::mail::{check_mail_address, check_server, send_now};
 pub use self::options::{MailOptions, NotifyOptions, Waits};
-pub(crate) use self::pager::{Page, Pager, end_of_rounds, round_at};
+pub(crate) use self::pager::{Bundle, Page, Pager, end_of_rounds, round_at};
 pub(crate) use self::preferences::Preferences;
 pub(crate) use self::recent_mentions::RecentMentions;
 pub(crate) use self::rejected_pages::nobody_paged;

@@ -5,6 +5,7 @@ use chat_common::outbound::{self, BoxError, Destination};
 use http::Request;
 use http::header::CONTENT_TYPE;
 
+use super::content::Content;
 use super::delivery::Sending;
 
 /// The title and the link go into the query, because headers cannot carry all names.
@@ -19,10 +20,11 @@ pub fn request(
         .page
         .as_ref()
         .map(|page| ("click", alert.link(page)));
-    let priority = sending
-        .content
-        .is_urgent()
-        .then(|| ("priority", "5".to_owned()));
+    let priority = match sending.content {
+        Content::Urgent(_) => Some(("priority", "5".to_owned())),
+        Content::Resolved(_) => Some(("priority", "2".to_owned())),
+        _ => None,
+    };
     for (name, value) in title.into_iter().chain(click).chain(priority) {
         destination.url.query_pairs_mut().append_pair(name, &value);
     }

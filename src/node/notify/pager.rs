@@ -1,8 +1,13 @@
-//! Decides when this node sends a round of an urgent message. It does no I/O and reads no clock.
+//! Decides when this node pages a device. It does no I/O and reads no clock.
+//!
+//! One notification stands for all of the device's open pages, and counts as the present round of each. So a storm of alerts
+//! costs one notification in a round, also beside nodes of version 0.5.0, which go by those rounds.
 //!
 //! It remembers what was sent and acknowledged, and the nodes tell each other that directly. So the rounds keep their
 //! pace, and stop, whatever happens to a disk. The registers serve a node that restarts, and nodes of version 0.4.0.
 
+#[cfg(test)]
+mod month_simulation;
 #[cfg(test)]
 mod simulation;
 
@@ -21,40 +26,57 @@ use crate::rota::{Order, Rota, after};
 #[derive(Default)]
 pub(crate) struct Pager {
     messages: HashMap<MessageId, Paged>,
+    devices: HashMap<TargetId, Device>,
+    /// The time of the last call of [`Pager::begin`].
+    looked_at: Ts,
 }
 
-/// An urgent message for one target.
+/// The open pages of one device, the oldest first.
+#[derive(Clone)]
+pub(crate) struct Bundle {
+    pub target: TargetId,
+    /// Each page is mailed only once.
+    pub is_mail: bool,
+    pub pages: Vec<Page>,
+}
+
 #[derive(Clone)]
 pub(crate) struct Page {
     pub id: MessageId,
     pub since: Ts,
-    pub target: TargetId,
-    /// A mail comes only once.
-    pub is_mail: bool,
+    /// The time from which it pages this device's owner.
+    pub from: Ts,
+    /// It continues an unanswered page, and so is no news.
+    pub is_continued: bool,
 }
 
 #[derive(Default)]
 struct Paged {
     known_since: Ts,
-    /// The time of the last call of [`Pager::begin`].
-    looked_at: Ts,
     /// An acknowledgement that this node's database may lack.
     acknowledged_by: Option<Uid>,
     is_resolved: bool,
-    targets: HashMap<TargetId, Progress>,
+    targets: HashMap<TargetId, PagedTarget>,
 }
 
 #[derive(Default)]
-struct Progress {
-    by_all: PagedTarget,
+struct Device {
+    /// When this node has last learned that a page got through.
+    reached_at: Ts,
+    next_repeat: Ts,
+    /// When this node began its last attempt.
+    tried_at: Ts,
     is_sending: bool,
     retry: Option<Retry>,
+    /// The pages that were resolved at this node since the last round, and when the device may be told.
+    resolved: Vec<MessageId>,
+    tell_resolved_at: Ts,
 }
 
 /// This node's failures in one round.
 #[derive(Clone, Copy)]
 struct Retry {
-    round: u32,
+    round_ends: Ts,
     backoff: Backoff,
     at: Ts,
 }
@@ -62,15 +84,23 @@ struct Retry {
 impl Pager {
     /// Takes what another node, the database or a request says.
     pub(crate) fn hear(&mut self, news: PagingNews, now: Ts) {
-        let paged = self.entry(&news.id, now);
+        let paged = self.messages.entry(news.id).or_insert_with(|| Paged {
+            known_since: now,
+            ..Paged::default()
+        });
         paged.acknowledged_by = paged.acknowledged_by.take().or(news.acknowledged_by);
         paged.is_resolved |= news.is_resolved;
         for (target, heard) in news.paged {
-            let known = &mut paged.targets.entry(target).or_default().by_all;
-            known.rounds = known.rounds.max(heard.rounds);
+            let device = self.devices.entry(target.clone()).or_default();
+            let known = paged.targets.entry(target).or_default();
+            if heard.rounds > known.rounds {
+                (known.rounds, device.reached_at) = (heard.rounds, now);
+                device.resolved.clear();
+            }
             known.not_before = known
                 .not_before
                 .max(unless_future(heard.not_before, after(now, ASKED_MAX)));
+            device.next_repeat = device.next_repeat.max(known.not_before);
         }
     }
 
@@ -80,8 +110,7 @@ impl Pager {
         if let Some(paged) = self.messages.get(id) {
             (news.acknowledged_by, news.is_resolved) =
                 (paged.acknowledged_by.clone(), paged.is_resolved);
-            news.paged
-                .extend(paged.targets.iter().map(|(id, it)| (id.clone(), it.by_all)));
+            news.paged.extend(paged.targets.clone());
         }
         news
     }
@@ -95,88 +124,193 @@ impl Pager {
 
     pub(crate) fn forget_before(&mut self, time: Ts) {
         self.messages.retain(|_, it| it.known_since >= time);
+        self.devices
+            .retain(|_, it| it.is_sending || it.reached_at.max(it.tried_at) >= time);
     }
 
-    /// Returns the round that this node has to send now. The caller then reports by [`Pager::finish`].
-    pub(crate) fn begin(&mut self, page: &Page, rota: &Rota, waits: Waits, now: Ts) -> Option<u32> {
-        let paged = self.entry(&page.id, now);
-        paged.follow_clock(now);
-        let since = page.since;
-        let round = round_at(since, waits, now)?;
-        let is_over = paged.acknowledged_by.is_some() || paged.is_resolved;
-        let progress = paged.targets.entry(page.target.clone()).or_default();
-        let wanted = if page.is_mail { 1 } else { round + 1 };
-        if is_over || progress.is_sending || progress.by_all.rounds >= wanted {
+    /// Returns the pages that this node has to send now. The caller then reports by [`Pager::finish`].
+    pub(crate) fn begin(
+        &mut self,
+        mut bundle: Bundle,
+        rota: &Rota,
+        waits: Waits,
+        now: Ts,
+    ) -> Option<Bundle> {
+        self.follow_clock(now);
+        let (messages, target) = (&self.messages, &bundle.target);
+        let progress = |page: &Page| {
+            messages
+                .get(&page.id)
+                .and_then(|it| it.targets.get(target).copied())
+                .unwrap_or_default()
+        };
+        bundle.pages.retain(|page| {
+            let is_over = messages
+                .get(&page.id)
+                .is_some_and(|it| it.acknowledged_by.is_some() || it.is_resolved);
+            !is_over && round_at(page.since, waits, now).is_some()
+        });
+        // The first page goes out at once. The more pages the person has left open, the longer new ones are collected.
+        let open = bundle
+            .pages
+            .iter()
+            .filter(|it| progress(it).rounds > 0)
+            .count();
+        let collecting = (waits.idle * open as u32)
+            .min(waits.room)
+            .min(waits.urgent / 2);
+        bundle
+            .pages
+            .retain(|it| !bundle.is_mail || progress(it).rounds == 0);
+
+        let (device, turns) = (
+            self.devices.entry(target.clone()).or_default(),
+            rota.turns(Order::ByName, waits.turn)?,
+        );
+        device.retry.take_if(|it| it.round_ends <= now);
+        let is_new = |page: &Page| progress(page).rounds == 0 && !page.is_continued;
+        let is_due = |page: &Page| {
+            let (round, done) = (
+                round_at(page.since, waits, now).unwrap_or_default(),
+                progress(page),
+            );
+            let pace = if is_new(page) {
+                after(device.reached_at, collecting)
+            } else {
+                device.next_repeat
+            };
+            let due = after(page.since, waits.urgent * round)
+                .max(page.from)
+                .max(done.not_before)
+                .max(pace);
+            let first_turn = match rota.is_unchanged_since(page.since) {
+                true => due,
+                false => rota.first_turn(due, waits.turn),
+            };
+            let mut retry_at = device.retry.map_or(Ts(0), |it| it.at);
+            if is_new(page) && page.from > device.tried_at {
+                retry_at = retry_at.min(after(device.tried_at, waits.retry));
+            }
+            done.rounds <= round && turns.next(first_turn, retry_at) <= now
+        };
+        if device.is_sending || !bundle.pages.iter().any(is_due) {
             return None;
         }
-        let due = after(since, waits.urgent * round).max(progress.by_all.not_before);
-        let first_turn = match rota.is_unchanged_since(since) {
-            true => due,
-            false => rota.first_turn(due, waits.turn),
-        };
-        progress.retry.take_if(|it| it.round != round);
-        let retry_at = progress.retry.map_or(Ts(0), |it| it.at);
-        progress.is_sending = rota
-            .turns(Order::ByName, waits.turn)?
-            .next(first_turn, retry_at)
-            <= now;
-        progress.is_sending.then_some(round)
+        (device.is_sending, device.tried_at) = (true, now);
+        // The notification shows the text of the last page.
+        bundle.pages.sort_by_key(is_new);
+        Some(bundle)
     }
 
     /// Returns what the other nodes have to learn: a success, or a pause that the service has asked for.
     pub(crate) fn finish(
         &mut self,
-        (page, round): (&Page, u32),
+        sent: &Bundle,
         result: Result<(), FailureKind>,
         waits: Waits,
         now: Ts,
-    ) -> Option<PagedTarget> {
-        let progress = self
-            .messages
-            .get_mut(&page.id)?
-            .targets
-            .get_mut(&page.target)?;
-        progress.is_sending = false;
-        let retry = progress.retry.get_or_insert(Retry {
-            round,
+    ) -> Vec<PagingNews> {
+        let (device, oldest) = (
+            self.devices.entry(sent.target.clone()).or_default(),
+            &sent.pages[0],
+        );
+        let tried_at = device.tried_at;
+        let rounds =
+            |page: &Page| round_at(page.since, waits, tried_at).map_or(URGENT_ROUNDS, |it| it + 1);
+        let round_ends = after(oldest.since, waits.urgent * rounds(oldest));
+        device.is_sending = false;
+        let mut retry = device.retry.take().unwrap_or(Retry {
+            round_ends,
             backoff: Backoff::new(waits.retry),
             at: Ts(0),
         });
-        let pause = match result {
-            Ok(()) => {
-                progress.by_all.rounds = progress.by_all.rounds.max(round + 1);
-                // A round that has come late is not followed by the next one at once.
-                waits.urgent / 2
+        let pause_ends = match result {
+            // A single page keeps to its own rounds, but one that has come late is not followed by the next at once.
+            Ok(()) if sent.pages.len() == 1 && !oldest.is_continued => {
+                round_ends.max(after(now, waits.urgent / 2))
             }
-            Err(FailureKind::Passing(Some(asked))) => retry.backoff.fail(Some(asked)),
-            Err(FailureKind::Passing(None)) => {
-                retry.at = after(now, retry.backoff.fail(None));
-                return None;
-            }
+            Ok(()) => after(tried_at, waits.urgent),
+            Err(FailureKind::Passing(asked)) => after(now, retry.backoff.fail(asked)),
             Err(FailureKind::Gone | FailureKind::Unauthorized | FailureKind::Rejected) => {
-                retry.at = after(now, waits.urgent);
-                return None;
+                after(now, waits.urgent)
             }
         };
-        progress.by_all.not_before = progress.by_all.not_before.max(after(now, pause));
-        Some(progress.by_all)
+        device.retry = result.is_err().then_some(Retry {
+            at: pause_ends,
+            ..retry
+        });
+        if !matches!(result, Ok(()) | Err(FailureKind::Passing(Some(_)))) {
+            return Vec::new();
+        }
+        let news = Vec::from_iter(sent.pages.iter().map(|page| {
+            let paged = PagedTarget {
+                rounds: result.map_or(0, |()| rounds(page)),
+                not_before: pause_ends,
+            };
+            PagingNews {
+                paged: vec![(sent.target.clone(), paged)],
+                ..PagingNews::about(&page.id)
+            }
+        }));
+        news.iter().for_each(|it| self.hear(it.clone(), now));
+        news
     }
 
-    fn entry(&mut self, id: &MessageId, now: Ts) -> &mut Paged {
-        let new = || Paged {
-            known_since: now,
-            ..Paged::default()
-        };
-        self.messages.entry(id.clone()).or_insert_with(new)
+    /// Returns whether a page has reached the device since that time, and this node's last attempt has not failed.
+    pub(crate) fn reaches(&self, target: &TargetId, since: Ts) -> bool {
+        self.devices
+            .get(target)
+            .is_some_and(|it| it.reached_at >= since && it.retry.is_none())
     }
-}
 
-impl Paged {
+    pub(crate) fn note_resolved(&mut self, id: &MessageId, now: Ts) {
+        for (target, _) in self
+            .news(id)
+            .paged
+            .into_iter()
+            .filter(|(_, it)| it.rounds > 0)
+        {
+            let device = self.devices.entry(target).or_default();
+            device.resolved.push(id.clone());
+            device.tell_resolved_at = device.tell_resolved_at.max(now);
+        }
+    }
+
+    /// Returns the devices that should hear of their resolved pages now: once none is open, and once in a round at most.
+    pub(crate) fn take_resolved(
+        &mut self,
+        has_pages: impl Fn(&TargetId) -> bool,
+        waits: Waits,
+        now: Ts,
+    ) -> Vec<(TargetId, Vec<MessageId>)> {
+        let due = self.devices.iter_mut().filter(|(target, it)| {
+            !it.resolved.is_empty()
+                && !has_pages(target)
+                && after(it.tell_resolved_at, waits.idle) <= now
+        });
+        let taken = due.map(|(target, device)| {
+            device.tell_resolved_at = after(now, waits.urgent);
+            (target.clone(), std::mem::take(&mut device.resolved))
+        });
+        taken.collect()
+    }
+
     /// Ends the pauses if the clock was set back, which would otherwise lengthen them by the size of the step.
     fn follow_clock(&mut self, now: Ts) {
-        if std::mem::replace(&mut self.looked_at, now).0 - now.0 > AGREEMENT_US {
-            for progress in self.targets.values_mut() {
-                (progress.by_all.not_before, progress.retry) = (Ts(0), None);
+        let latest = self
+            .devices
+            .values()
+            .map(|it| it.reached_at)
+            .fold(self.looked_at, Ts::max);
+        self.looked_at = now;
+        if latest.0 - now.0 > AGREEMENT_US {
+            self.devices.clear();
+            for paged in self
+                .messages
+                .values_mut()
+                .flat_map(|it| it.targets.values_mut())
+            {
+                paged.not_before = Ts(0);
             }
         }
     }

@@ -22,11 +22,14 @@ use ring::signature::{ECDSA_P256_SHA256_FIXED_SIGNING as ES256, EcdsaKeyPair, Ke
 use serde_json::json;
 
 use super::Notifier;
-use super::content::Alert;
+use super::content::{Alert, Content};
 use super::delivery::Sending;
 
 /// Seconds for which a service keeps a push while the device is off: a day.
 const TTL_S: u32 = 86_400;
+
+/// The same for a page: two rounds. A phone that comes back later gets the next round, if the page is still open.
+const PAGE_TTL_S: u32 = 600;
 
 /// Maximum bytes of a payload. Services must take 3,993, but Firefox on Android gets less through its relay.
 const PAYLOAD_BYTES_MAX: usize = 2_000;
@@ -90,7 +93,7 @@ pub fn request(
         sending.content.alert(sending.target.text),
         page,
         sending.unread,
-        sending.content.is_urgent(),
+        sending.content,
     );
     let body = subscription.encrypt(payload.as_bytes());
     // There is no `Topic`, with which a service would replace a waiting push by the next: Google delays replaceable
@@ -98,20 +101,27 @@ pub fn request(
     let request = outbound::post(destination)
         .header(CONTENT_TYPE, "application/octet-stream")
         .header(CONTENT_ENCODING, "aes128gcm")
-        .header("ttl", TTL_S)
+        .header(
+            "ttl",
+            if sending.content.is_urgent() {
+                PAGE_TTL_S
+            } else {
+                TTL_S
+            },
+        )
         .header("urgency", "high");
     Ok(request.body(body.map_err(|_| "cannot encrypt for the device")?.into())?)
 }
 
 /// Returns the payload in the declarative form, which Safari shows without the page's service worker.
-fn payload(mut alert: Alert, page: Option<&str>, unread: Option<u32>, is_urgent: bool) -> String {
+fn payload(mut alert: Alert, page: Option<&str>, unread: Option<u32>, content: &Content) -> String {
     loop {
         // Safari on macOS plays a sound only if `silent` is given.
-        let mut shown = json!({"title": alert.title, "tag": alert.tag, "silent": false});
+        let mut shown = json!({"title": alert.title, "tag": alert.tag, "silent": matches!(content, Content::Resolved(_))});
         if let Some(body) = &alert.body {
             shown["body"] = json!(body);
         }
-        if is_urgent {
+        if content.is_urgent() {
             (shown["requireInteraction"], shown["renotify"]) = (json!(true), json!(true));
         }
         if let Some(page) = page {
@@ -301,7 +311,12 @@ mod tests {
         let mut longest = excerpt(&"𠀀".repeat(48), &"𠀀".repeat(300));
         longest.author = "𠀀".repeat(32);
         let page = format!("https://chat.example/{}/", "a".repeat(178));
-        let payload = payload(longest.alert(TargetText::All), Some(&page), None, true);
+        let payload = payload(
+            longest.alert(TargetText::All),
+            Some(&page),
+            None,
+            &Content::Urgent(Vec::new()),
+        );
         assert!(payload.len() <= PAYLOAD_BYTES_MAX && payload.contains("𠀀…"));
     }
 }

@@ -12,7 +12,7 @@ mod health;
 mod marked;
 mod named_people;
 mod notifications;
-mod own_messages;
+pub(super) mod own_messages;
 pub(super) mod own_rooms;
 pub(super) mod replicator_trait;
 mod retention;

@@ -79,6 +79,10 @@ impl Shared {
             .then_some(uid)
     }
 
+    pub(crate) fn is_public(&self, room: &RoomKey) -> bool {
+        matches!(room, RoomKey::Room(name) if !self.is_private(name))
+    }
+
     /// Returns whether a mention in the room reaches the user.
     pub(crate) fn can_be_called(&self, uid: &Uid, room: &RoomKey) -> bool {
         self.accounts

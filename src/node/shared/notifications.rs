@@ -53,6 +53,7 @@ impl Shared {
             kind: target.address.kind(),
             name: target.address.short_name(),
             text: target.text,
+            only_urgent: target.only_urgent,
             this_device: device == Some(target.signed_in_at),
             unconfirmed: target.address.awaited_code().is_some(),
             problem: notifier.health.problem(id),

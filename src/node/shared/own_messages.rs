@@ -4,10 +4,8 @@ use std::sync::LazyLock;
 
 use chat_protocol::fact::{Author, Change};
 use chat_protocol::presence::UserRecord;
-use chat_protocol::requests::PIN;
-use chat_protocol::server::Message;
 use chat_protocol::{
-    Body, ErrorCode, MessageId, Nonce, Refusal, RoomKey, Text, Uid, UserName, message_link,
+    Body, ErrorCode, MessageId, Nonce, Refusal, RoomKey, Text, Ts, Uid, UserName, message_link,
 };
 
 use super::Shared;
@@ -44,20 +42,25 @@ impl Shared {
     ) -> Result<(), Refusal> {
         self.post_own_reply(
             room.clone(),
-            nonce_of(&format!("{to} {topic}"))?,
+            reply_id(to, topic).nonce(),
             text,
             Some(to.clone()),
         )
         .await
     }
 
-    pub(crate) async fn has_replied(&self, to: &MessageId, topic: &str) -> Result<bool, Refusal> {
-        let id = MessageId::new(&ALARMS_APP, &nonce_of(&format!("{to} {topic}"))?);
+    /// Returns the time of the reply with this `topic`, if one was sent.
+    pub(crate) async fn replied_at(
+        &self,
+        to: &MessageId,
+        topic: &str,
+    ) -> Result<Option<Ts>, Refusal> {
+        let id = reply_id(to, topic);
         Ok(self
             .store
             .read(move |reader| reader.message(&id))
             .await?
-            .is_some())
+            .map(|it| it.ts))
     }
 
     /// Returns a link to a message, for the text of another.
@@ -77,14 +80,18 @@ impl Shared {
             .await
     }
 
-    pub(crate) async fn pin_as_chat(&self, message: Message) -> Result<(), Refusal> {
-        let nonce = nonce_of(&format!("{} pin {}", message.id, self.now().0))?;
-        let pin = Body::React {
-            id: message.id,
-            emoji: PIN.to_owned(),
-            on: true,
-        };
-        self.store_own_event(RoomKey::try_from(message.room)?, nonce, pin)
+    pub(crate) async fn react_as_chat(
+        &self,
+        room: RoomKey,
+        id: MessageId,
+        emoji: &str,
+        on: bool,
+    ) -> Result<(), Refusal> {
+        let (nonce, emoji) = (
+            nonce_of(&format!("{id} {emoji} {}", self.now().0)),
+            emoji.to_owned(),
+        );
+        self.store_own_event(room, nonce, Body::React { id, emoji, on })
             .await
     }
 
@@ -113,14 +120,19 @@ impl Shared {
         topic: &str,
         text: &str,
     ) -> Result<(), Refusal> {
-        let nonce = nonce_of(&format!("{uid} {topic}"))?;
+        let nonce = nonce_of(&format!("{uid} {topic}"));
         self.post_own_message(RoomKey::direct(&ALARMS_APP, uid), nonce, text)
             .await
     }
 }
 
-fn nonce_of(topic: &str) -> Result<Nonce, Refusal> {
+pub(crate) fn reply_id(to: &MessageId, topic: &str) -> MessageId {
+    MessageId::new(&ALARMS_APP, &nonce_of(&format!("{to} {topic}")))
+}
+
+pub(crate) fn nonce_of(topic: &str) -> Nonce {
     Nonce::parse(&blake3::hash(topic.as_bytes()).to_hex()[..24])
+        .expect("hexadecimal digits are a nonce")
 }
 
 /// Creates the app at its first message. It has no token, and its name is reserved like that of any app.

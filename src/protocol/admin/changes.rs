@@ -41,11 +41,21 @@ pub enum Action {
     SetGroup { name: String, members: Vec<String> },
     ChangeGroup { name: String, #[serde(default)] add: Vec<String>, #[serde(default)] remove: Vec<String> },
     DeleteGroup { name: String },
+    /// Empty texts keep the values of a group that rotates already.
+    RotateGroup {
+        name: String, people: Vec<String>, #[serde(default)] every: String, #[serde(default)] from: String,
+        #[serde(default)] zone: String, #[serde(default)] escalate: String,
+    },
+    StopRotation { name: String },
+    Cover { name: String, person: String, #[serde(default)] from: String, #[serde(default)] until: String },
+    Uncover { name: String, number: String },
 
     CreateApp { name: String, rooms: Vec<String>, kind: AppKind },
     ReplaceToken { name: String },
     ChangeAppRooms { name: String, #[serde(default)] add: Vec<String>, #[serde(default)] remove: Vec<String> },
     RevokeApp { name: String },
+    /// `every` is a duration or `off`. `urgent` has names of groups and people, separated by commas.
+    ExpectHeartbeat { name: String, every: String, #[serde(default)] urgent: String },
 
     SetTeamName { name: String },
     SetTeamRooms { rooms: Vec<String> },

@@ -20,6 +20,8 @@ pub enum ListName {
     AuditLog,
     Settings,
     Status,
+    /// Who is on call. All full members may read it.
+    Shifts,
 }
 
 #[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]

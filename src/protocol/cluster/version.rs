@@ -25,6 +25,12 @@ pub const FOR_APP_ROOMS: Requirement = Requirement {
     format: 7,
 };
 
+/// Older nodes would neither hand over nor escalate, and older bridges reject heartbeats.
+pub const FOR_ON_CALL: Requirement = Requirement {
+    version: Version(0, 6, 0),
+    format: 8,
+};
+
 /// Servers answer the request `fitness` from this version on.
 pub const WITH_FITNESS: Version = Version(0, 5, 0);
 
@@ -32,7 +38,7 @@ pub const WITH_FITNESS: Version = Version(0, 5, 0);
 pub const WITH_THREAD_INDEX: Version = Version(0, 5, 0);
 
 /// The newest data format that this version reads.
-pub const NEWEST_FORMAT: u8 = FOR_APP_ROOMS.format;
+pub const NEWEST_FORMAT: u8 = FOR_ON_CALL.format;
 
 /// The default is older than all others, and stands for a program that does not say its version.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq, PartialOrd, Ord, Serialize, Deserialize)]

@@ -4,6 +4,7 @@
 use serde::{Deserialize, Serialize};
 
 use super::imports::{ImportedProfile, ImportedRoom};
+use super::on_call::{Expectation, OverdueHeartbeat, ScheduleChange};
 use super::targets::{PushKey, Target, TargetId};
 use super::{Change, Fact, TicketId};
 use crate::bridge::ssh_session::KeyFingerprint;
@@ -168,6 +169,19 @@ pub enum ExtensionChange {
     Group {
         name: String,
         members: Vec<Uid>,
+        /// Whether a rotation has set them.
+        #[serde(default, skip_serializing_if = "std::ops::Not::not")]
+        handover: bool,
+    },
+    /// The group is used for paging, so somebody in it should have a notification device.
+    GroupPaged {
+        name: String,
+    },
+    Schedule(Box<ScheduleChange>),
+    /// `None` ends the app's heartbeat.
+    HeartbeatExpected {
+        app: Uid,
+        expectation: Option<Expectation>,
     },
     /// The message notifies these people again and again.
     Urgent {
@@ -177,6 +191,8 @@ pub enum ExtensionChange {
         /// The node's time. That of the fact may be later, after a clock has been ahead.
         #[serde(default, skip_serializing_if = "Option::is_none")]
         since: Option<Ts>,
+        #[serde(flatten)]
+        cause: PageCause,
     },
     UrgentResolved {
         id: MessageId,
@@ -239,6 +255,20 @@ pub enum ExtensionChange {
     SignedOutByAdministrator {
         uid: Uid,
     },
+}
+
+/// The reason for an urgent message. Nodes up to version 0.5.0 ignore it.
+#[derive(Clone, Debug, Default, PartialEq, Serialize, Deserialize)]
+#[serde(default)]
+pub struct PageCause {
+    /// The groups that it names. It also pages the people who join them later.
+    #[serde(skip_serializing_if = "Vec::is_empty")]
+    pub groups: Vec<String>,
+    /// It continues a message that nobody has answered, so it waits for each phone's next round.
+    #[serde(skip_serializing_if = "std::ops::Not::not")]
+    pub continued: bool,
+    #[serde(skip_serializing_if = "Option::is_none")]
+    pub overdue: Option<OverdueHeartbeat>,
 }
 
 /// The rooms and the end date of the people who use an invitation for external members.

@@ -13,6 +13,9 @@ pub type TargetId = Uid;
 pub struct Target {
     pub address: TargetAddress,
     pub text: TargetText,
+    /// Whether it gets nothing but urgent messages. Nodes up to version 0.5.0 ignore this.
+    #[serde(default, skip_serializing_if = "std::ops::Not::not")]
+    pub only_urgent: bool,
     /// The address of the chat's page, for links.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub page: Option<String>,

@@ -88,6 +88,8 @@ pub enum AlarmKind {
     CertificateNotRenewed,
     SignOnFails,
     GroupEmpty,
+    OnCallUnreachable,
+    UnknownTimeZone,
     NobodyPaged,
     NotificationsFail,
     WebhookStopped,
@@ -214,6 +216,8 @@ impl AlarmKind {
             K::StoreStalled => "disk stalled",
             K::JobCrashed => "background job crashed",
             K::GroupEmpty => "group is empty",
+            K::OnCallUnreachable => "on-call person cannot be paged",
+            K::UnknownTimeZone => "unknown time zone",
             K::NobodyPaged => "nobody was paged",
             K::NodeDown => "node down",
             K::BridgeDown => "bridge down",
@@ -309,7 +313,10 @@ impl AlarmKind {
                 "journalctl -u chat-node -u chat-web     # on that machine, has the details for a bug report\n\
                  systemctl restart chat-node chat-web     # clears the alarm"
             }
-            K::NobodyPaged | K::GroupEmpty => {
+            K::UnknownTimeZone => {
+                "install or upgrade the package tzdata on that machine, and restart its node"
+            }
+            K::NobodyPaged | K::GroupEmpty | K::OnCallUnreachable => {
                 "chat group     # shows who is on call\n\
                  put somebody on call whose /notify test works"
             }

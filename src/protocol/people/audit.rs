@@ -154,6 +154,22 @@ pub enum Decision {
         name: String,
         members: Vec<String>,
     },
+    /// Without people, the rotation has ended. `terms` is a text for people.
+    RotationSet {
+        group: String,
+        people: Vec<String>,
+        terms: String,
+    },
+    /// `period` is a text for people. Without it, the user's cover is removed.
+    CoverSet {
+        group: String,
+        period: Option<String>,
+    },
+    /// Without `every_s`, the app's heartbeat is no longer expected.
+    HeartbeatSet {
+        every_s: Option<u32>,
+        paged: Vec<String>,
+    },
     /// `version` is such as `version 0.4.0`.
     VersionRequired {
         version: String,
@@ -364,6 +380,41 @@ impl Decision {
             Decision::EverybodySignedOut => "set everybody to be signed out".to_owned(),
             Decision::TeamStarted { name } => format!("set up the team {name}"),
             Decision::TeamSet { name, rooms } => team_phrase(name.as_deref(), rooms.as_deref()),
+            _ => self.on_call_phrase(user),
+        }
+    }
+
+    fn on_call_phrase(&self, user: &str) -> String {
+        match self {
+            Decision::RotationSet { group, people, .. } if people.is_empty() => {
+                format!("set the group @{group} to stop rotating")
+            }
+            Decision::RotationSet {
+                group,
+                people,
+                terms,
+            } => format!(
+                "set the group @{group} to rotate among {}, {terms}",
+                people.join(", ")
+            ),
+            Decision::CoverSet {
+                group,
+                period: Some(period),
+            } => format!("set {user} to cover @{group} {period}"),
+            Decision::CoverSet {
+                group,
+                period: None,
+            } => format!("set a cover of @{group} by {user} to be removed"),
+            Decision::HeartbeatSet {
+                every_s: Some(seconds),
+                paged,
+            } => format!(
+                "set {user} to page @{} after {seconds} s without a heartbeat",
+                paged.join(", @")
+            ),
+            Decision::HeartbeatSet { every_s: None, .. } => {
+                format!("set {user} to need no heartbeat")
+            }
             _ => self.room_access_phrase(user),
         }
     }

@@ -85,6 +85,9 @@ pub struct TargetInfo {
     /// The service's host, or a shortened mail address.
     pub name: String,
     pub text: TargetText,
+    #[serde(skip_serializing_if = "Not::not", default)]
+    #[cfg_attr(test, ts(optional, as = "Option<bool>"))]
+    pub only_urgent: bool,
     /// Whether the asking device has added the target. Only answers have it.
     #[serde(skip_serializing_if = "Not::not", default)]
     #[cfg_attr(test, ts(optional, as = "Option<bool>"))]

@@ -232,6 +232,8 @@ extension_frames! {
     },
     /// Answers `urgent`, `urgent_messages` and `acknowledge`. Without `re`, it has those that have changed.
     UrgentMessages { messages: Vec<UrgentMessage> },
+    Unpageable { names: Vec<String> },
+    OpenAlerts { messages: Vec<super::AlertMessage> },
     /// Answers `find`, the newest first.
     Found {
         messages: Vec<Message>,

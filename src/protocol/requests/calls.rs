@@ -76,6 +76,9 @@ pub struct UrgentMessage {
     /// Nodes up to version 0.4.0 do not tell it.
     #[serde(skip_serializing_if = "Option::is_none", default)]
     pub alert: Option<UrgentAlert>,
+    /// Set if the user is in the rotation and so may acknowledge it, although it does not page them yet.
+    #[serde(skip_serializing_if = "Option::is_none", default)]
+    pub may_acknowledge: Option<bool>,
 }
 
 /// How a client alerts its user to an urgent message.
@@ -85,7 +88,7 @@ pub struct UrgentMessage {
 pub enum UrgentAlert {
     /// The message is over or for others, or the user ignores its author.
     None,
-    /// It waits for the user, who does not want to be disturbed.
+    /// It waits for the user, but its hour is over, or they do not want to be disturbed.
     Show,
     Notify,
 }
@@ -121,16 +124,31 @@ impl PrintedUrgent {
         self.0.last().map(|message| message.id.clone())
     }
 
-    /// Returns the request that acknowledges the last printed message.
+    /// Returns the requests that acknowledge the last printed message, or with the argument `all` each of them.
     ///
     /// # Errors
     /// If there is none.
-    pub fn acknowledge(&self) -> Result<ExtensionRequest, Refusal> {
-        let none = || Refusal::new(ErrorCode::NoSuchMessage, "no urgent message waits for you");
-        Ok(request::Acknowledge {
-            id: Some(self.last().ok_or_else(none)?),
+    pub fn acknowledge(&self, arguments: &str) -> Result<Vec<ExtensionRequest>, Refusal> {
+        if self.0.is_empty() {
+            return Err(Refusal::new(
+                ErrorCode::NoSuchMessage,
+                "no urgent message waits for you",
+            ));
         }
-        .into())
+        let first = if arguments.trim().eq_ignore_ascii_case("all") {
+            0
+        } else {
+            self.0.len() - 1
+        };
+        Ok(self.0[first..]
+            .iter()
+            .map(|it| {
+                request::Acknowledge {
+                    id: Some(it.id.clone()),
+                }
+                .into()
+            })
+            .collect())
     }
 }
 
@@ -145,6 +163,13 @@ pub enum Urgency {
     Resolved,
     /// Its hour is over.
     Unanswered,
+}
+
+impl Urgency {
+    /// Returns whether somebody still has to acknowledge the message.
+    pub fn waits(self) -> bool {
+        matches!(self, Urgency::Open | Urgency::Unanswered)
+    }
 }
 
 impl ExtensionRequest {

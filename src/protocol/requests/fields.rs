@@ -5,7 +5,8 @@ use std::collections::BTreeMap;
 use serde_json::value::RawValue;
 
 use super::{
-    AppDelivery, FactorAction, Hidden, InvitationAction, RoomCounts, RoomReceipts, TurnState,
+    AlertKey, AppDelivery, FactorAction, Firing, Hidden, InvitationAction, RoomCounts,
+    RoomReceipts, TurnState,
 };
 use crate::accounts::UserRef;
 use crate::admin::{ClientZone, FormValues, ListName};
@@ -77,6 +78,8 @@ fields! {
     InvitationAction: |name, value| required(name, value);
     FactorAction: |name, value| required(name, value);
     AppDelivery: |name, value| required(name, value);
+    AlertKey: |name, value| required(name, value);
+    Firing: |name, value| required(name, value);
     TurnState: |name, value| required(name, value);
     Nonce: |name, value| Nonce::parse(&required::<String>(name, value)?);
     Hidden: |name, value| required(name, value);

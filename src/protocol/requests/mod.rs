@@ -19,6 +19,7 @@
 
 #[macro_use]
 mod answer_macros;
+mod alerts;
 pub mod answer;
 mod apps;
 mod calls;
@@ -41,6 +42,7 @@ mod ways_in;
 
 use serde::Serialize;
 
+pub use self::alerts::*;
 pub use self::answer::ExtensionBody;
 pub use self::apps::*;
 pub use self::calls::*;

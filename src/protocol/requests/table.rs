@@ -8,8 +8,8 @@ use super::Relay::Forward;
 use super::RoomUse::{Joined, Names, NoRoom};
 use super::fields::{Field, Fields};
 use super::{
-    AnyRequest, AppDelivery, Either, FactorAction, Hidden, InvitationAction, Page, Paged, Rate,
-    Relay, Right, RoomCounts, RoomReceipts, Rule, TurnState, TypedRequest,
+    AlertKey, AnyRequest, AppDelivery, Either, FactorAction, Firing, Hidden, InvitationAction,
+    Page, Paged, Rate, Relay, Right, RoomCounts, RoomReceipts, Rule, TurnState, TypedRequest,
 };
 use crate::accounts::{self, AccountRequest, SessionToken, TicketCode, UserRef};
 use crate::admin::{ClientZone, FormValues, ListName};
@@ -129,7 +129,7 @@ requests! {
         "notify_target" NotifyTarget {
             kind: Option<TargetKind>, url: Option<String>, p256dh: Option<String>, auth: Option<String>, key: Option<String>,
             page: Option<String>, token: Option<String>, to: Option<String>, text: Option<TargetText>, id: Option<String>,
-            code: Option<String>, on: Option<bool>, test: Option<bool>
+            code: Option<String>, on: Option<bool>, test: Option<bool>, only_urgent: Option<bool>
         } -> Notify => Person, Other, NoRoom, Forward;
         /// Says that the user has seen the alerts of these messages, so that no target gets them.
         "seen" Seen { room: RoomRef, since: VersionVector } -> Done => Person, Other, NoRoom, Forward;
@@ -200,8 +200,21 @@ requests! {
         "set_group" SetGroup { name: String, users: Vec<UserRef> } -> Groups => Person, Other, NoRoom, Forward;
         /// Lists the words with `@` that call nobody in a message of the user.
         "uncalled" Uncalled { id: MessageId } -> Uncalled => AppSends, Other, NoRoom, Forward;
-        /// Makes the user's own message urgent; with `on` false, resolves it.
-        "urgent" Urgent { id: MessageId, on: Option<bool> } -> UrgentMessages => AppSends, Other, NoRoom, Forward;
+        /// Makes the user's own message urgent; with `on` false, resolves it. `continued` says that it replaces an unanswered one.
+        "urgent" Urgent { id: MessageId, on: Option<bool>, continued: Option<bool> } -> UrgentMessages => AppSends, Other, NoRoom, Forward;
+        /// Finds those of these people and groups that would page nobody in the room.
+        "unpageable" Unpageable { room: RoomRef, names: Vec<String> } -> Unpageable => AppSends, Other, Joined(room), Forward;
+        /// Lists an app's messages that have open alerts of this group, the oldest first.
+        "open_alerts" OpenAlerts { room: RoomRef, group: AlertKey } -> OpenAlerts => AppSends, Other, Joined(room), Forward;
+        /// Records that the app's message with this nonce shows these alerts; with `on` false, that they have ended.
+        "record_alerts" RecordAlerts { room: RoomRef, group: AlertKey, message: Nonce, alerts: Vec<Firing>, on: bool }
+            -> Done => AppSends, Other, Joined(room), Forward;
+        /// Gives such a message its last text by an edit with this `nonce`, resolves it, and ends its alerts. `continued` says
+        /// that they go on in another message.
+        "end_alerts" EndAlerts { room: RoomRef, group: AlertKey, message: Nonce, text: String, nonce: Nonce, continued: bool }
+            -> Done => AppSends, Other, Joined(room), Forward;
+        /// Records a heartbeat of the app.
+        "alive" Alive {} -> Done => AppSends, Other, NoRoom, Forward;
         /// Lists the urgent messages of the last day.
         "urgent_messages" UrgentMessages {} -> UrgentMessages => Person, Other, NoRoom, Forward;
         /// Acknowledges an urgent message that names the user; without `id`, all that are open.

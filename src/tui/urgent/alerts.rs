@@ -1,7 +1,7 @@
 //! Keeps the states of urgent messages, alerts the user whom one names, and ends one.
 
 use chat_protocol::requests::{ACKNOWLEDGED, URGENT_SIGN};
-use chat_protocol::requests::{Urgency, UrgentAlert, UrgentMessage};
+use chat_protocol::requests::{UrgentAlert, UrgentMessage};
 use chat_protocol::{MessageId, request};
 
 use crate::model::event::Effect;
@@ -31,10 +31,17 @@ pub fn apply(state: &mut State, messages: Vec<UrgentMessage>) -> Vec<Effect> {
     let mut effects = Vec::new();
     for urgent in messages {
         let known = state.urgent_message(&urgent.id);
+        // The rounds of the shown page stand for those of all others.
+        let leads = state
+            .awaiting_me()
+            .next()
+            .is_some_and(|it| it.id == urgent.id);
         if may_alert
             && urgent.alert != Some(UrgentAlert::Show)
             && state.is_awaited_by(&urgent)
-            && known.is_none_or(|known| known.round < urgent.round)
+            && known.is_none_or(|known| {
+                (leads && known.round < urgent.round) || known.alert == Some(UrgentAlert::None)
+            })
         {
             let title = format!("Urgent: {}", origin(state, &urgent));
             effects = attention::alert(state, &title, &urgent.text);
@@ -48,7 +55,7 @@ pub fn apply(state: &mut State, messages: Vec<UrgentMessage>) -> Vec<Effect> {
         if all.len() > KEPT_MAX {
             all.remove(
                 all.iter()
-                    .position(|known| known.state != Urgency::Open)
+                    .position(|known| !known.state.waits())
                     .unwrap_or(0),
             );
         }
@@ -67,8 +74,13 @@ pub fn origin(state: &State, urgent: &UrgentMessage) -> String {
 /// Acknowledges this message, or else the one that is shown above the room.
 pub fn acknowledge(state: &mut State, id: Option<MessageId>) -> Outcome {
     state.check_has_calls()?;
+    let not_yet_mine = state.calls.urgent.iter().filter(|it| {
+        it.may_acknowledge == Some(true)
+            && (id.is_some() || state.room().is_some_and(|room| room.name == it.room))
+    });
     let waiting = state
         .awaiting_me()
+        .chain(not_yet_mine)
         .find(|urgent| id.as_ref().is_none_or(|id| urgent.id == *id));
     // A client that has started without a server knows an urgent message only by its sign.
     let copied = id
@@ -116,11 +128,10 @@ fn acknowledge_later(state: &mut State, room: String, id: MessageId) -> Vec<Effe
     outbox::submit_in(state, room, OutboxContent::Change { change })
 }
 
-/// Ends this urgent message of the user, or else the newest that is open.
+/// Ends this urgent message, or else the user's newest that waits. The node lets administrators end those of others.
 pub fn resolve(state: &mut State, id: Option<MessageId>) -> Outcome {
     state.check_has_calls()?;
-    let is_own =
-        |urgent: &&UrgentMessage| urgent.state == Urgency::Open && state.is_me(&urgent.id.uid());
+    let is_own = |urgent: &&UrgentMessage| urgent.state.waits() && state.is_me(&urgent.id.uid());
     let newest = state
         .calls
         .urgent
@@ -130,7 +141,11 @@ pub fn resolve(state: &mut State, id: Option<MessageId>) -> Outcome {
     let id = id.or(newest).ok_or("you have no open urgent message")?;
     let on = Some(false);
     state
-        .ask_node(request::Urgent { id, on })
+        .ask_node(request::Urgent {
+            id,
+            on,
+            continued: None,
+        })
         .then(|state, it| {
             state.show_flash("resolved");
             apply(state, it.messages)

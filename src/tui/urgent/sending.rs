@@ -63,7 +63,11 @@ pub fn request(state: &mut State) {
         let id = MessageId::new(&me.uid, &nonce);
         let same = nonce.clone();
         let _ = state
-            .ask_node(request::Urgent { id, on: Some(true) })
+            .ask_node(request::Urgent {
+                id,
+                on: Some(true),
+                continued: None,
+            })
             .about(Topic::Urgency)
             .on_failure(move |state, it| failed(state, &same, it.code, &it.why))
             .then(move |state, it| {

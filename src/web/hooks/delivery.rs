@@ -6,11 +6,11 @@
 
 use axum::http::HeaderMap;
 use blake3::Hash;
-use chat_protocol::{ErrorCode, MessageId, Nonce, RoomRef, Text, Ts, request};
+use chat_protocol::{ErrorCode, MessageId, Nonce, RoomRef, Text, request};
 use tokio::time::Instant;
 
-use super::memory::Memory;
-use super::urgency::Paged;
+use super::memory::{Memory, random_number};
+use super::urgency::{Paged, Paging};
 use super::{HookNotice, incidents};
 use crate::app::App;
 use crate::app_session::{AppSession, Presence, bot_names};
@@ -34,15 +34,13 @@ const NONCE_CHARS: usize = 24;
 /// The session of an app, for one request.
 pub(super) struct Hook<'a> {
     pub(super) memory: &'a Memory,
-    /// When the session was opened, by the clock of the web bridge.
-    pub(super) opened: Ts,
     pub(super) paged: Paged,
     pub(super) session: AppSession,
     /// The names that quoted text must not mention.
     pub(super) bots: Vec<String>,
     token: &'a str,
     /// The first of the rooms that were assigned to the app at its creation.
-    room: RoomRef,
+    pub(super) room: RoomRef,
 }
 
 impl<'a> Hook<'a> {
@@ -54,7 +52,6 @@ impl<'a> Hook<'a> {
         token: &'a str,
         paged: Paged,
     ) -> Result<Hook<'a>, HttpError> {
-        let opened = Ts(jiff::Timestamp::now().as_microsecond());
         let session = AppSession::sign_in(app, caller, token, Presence::Hidden).await?;
         let room = session.user.rooms.first().cloned();
         let room = room.ok_or_else(|| {
@@ -66,7 +63,6 @@ impl<'a> Hook<'a> {
         Ok(Hook {
             memory: &app.hooks.memory,
             bots: bot_names(&session.session).await?,
-            opened,
             paged,
             session,
             token,
@@ -87,17 +83,22 @@ impl<'a> Hook<'a> {
         self.session.ask(joining(self.room.clone())).await?;
         let key = self.hash(&[]);
         let attempt = self.memory.attempt(key, body, Instant::now());
-        let is_urgent = matches!(notice, HookNotice::Urgent(_));
+        let (is_urgent, surprise) = (
+            self.paged.pages_for_text(&notice),
+            self.paged.surprise(&notice),
+        );
         match notice {
-            HookNotice::Text(parts) | HookNotice::Urgent(parts) => {
+            HookNotice::Text(parts)
+            | HookNotice::Urgent(parts)
+            | HookNotice::UndatedAlerts(parts, _) => {
                 let id = REQUEST_IDS.iter().find_map(|name| headers.get(*name));
                 let number = attempt.number.to_le_bytes();
                 let id = id.map_or(&number[..], |id| id.as_bytes());
                 for (at, part) in (0_u32..).zip(&parts) {
-                    let nonce = self.hash(&[id, body.as_bytes(), &at.to_le_bytes()]);
+                    let nonce = &self.nonce(&[id, body.as_bytes(), &at.to_le_bytes()]);
                     if is_urgent && at == 0 {
                         self.send(nonce, &self.paged.before(part.as_str())).await?;
-                        self.set_urgent(nonce, true).await?;
+                        self.set_urgent(nonce, Paging::Begin).await?;
                     } else {
                         self.send(nonce, part.as_str()).await?;
                     }
@@ -106,34 +107,39 @@ impl<'a> Hook<'a> {
             HookNotice::Alerts(report) => incidents::show(self, report).await?,
         }
         self.memory.note_delivered(key, attempt);
+        // The post is stored, so a failure here must not make its sender repeat it.
+        if let Err(error) = self.warn_of_mistakes(surprise).await {
+            tracing::debug!(error = %error.refusal(), "cannot check a webhook's URL");
+        }
         Ok(())
     }
 
-    /// Sends a message, unless one with this nonce exists or has existed. Returns the time of that message.
-    pub(super) async fn send(&self, nonce: Hash, text: &str) -> Result<Ts, HttpError> {
+    /// Sends a message, unless one with this nonce exists or has existed.
+    pub(super) async fn send(&self, nonce: &Nonce, text: &str) -> Result<(), HttpError> {
         let send = request::Send {
             room: self.room.clone(),
             text: Text::parse(text)?,
-            nonce: Some(as_nonce(nonce)),
+            nonce: Some(nonce.clone()),
             reply_to: None,
             after: None,
         };
-        Ok(self.session.ask(send).await?.ts)
+        self.session.ask(send).await?;
+        Ok(())
     }
 
     /// Replaces the text of the message that was sent with the nonce `message`. Returns false if the room does not have
     /// that message. If an edit with `nonce` was stored before, nothing changes and the result is true.
     pub(super) async fn edit(
         &self,
-        message: Hash,
-        nonce: Hash,
+        message: &Nonce,
+        nonce: &Nonce,
         text: &str,
     ) -> Result<bool, HttpError> {
         let edit = request::Edit {
             room: self.room.clone(),
             id: self.id_of(message),
             text: Text::parse(text)?,
-            nonce: Some(as_nonce(nonce)),
+            nonce: Some(nonce.clone()),
             after: None,
         };
         match self.session.ask(edit).await {
@@ -143,12 +149,21 @@ impl<'a> Hook<'a> {
     }
 
     /// Returns whether a message with this nonce exists or has existed.
-    pub(super) async fn has_sent(&self, message: Hash) -> Result<bool, HttpError> {
+    pub(super) async fn has_sent(&self, message: &Nonce) -> Result<bool, HttpError> {
         Ok(self.session.has_sent(self.id_of(message)).await?)
     }
 
-    pub(super) fn id_of(&self, message: Hash) -> MessageId {
-        MessageId::new(&self.session.user.uid, &as_nonce(message))
+    pub(super) fn id_of(&self, message: &Nonce) -> MessageId {
+        MessageId::new(&self.session.user.uid, message)
+    }
+
+    pub(super) fn nonce(&self, parts: &[&[u8]]) -> Nonce {
+        Nonce::parse(&self.hash(parts).to_hex()[..NONCE_CHARS])
+            .expect("hexadecimal digits are a nonce")
+    }
+
+    pub(super) fn random_nonce(&self) -> Nonce {
+        self.nonce(&[&random_number().to_le_bytes()])
     }
 
     /// Returns a hash of these parts and the hook's token. Thanks to the token, two hooks never use the same nonce.
@@ -166,8 +181,4 @@ impl<'a> Hook<'a> {
 /// Returns whether an app's message with this nonce has come from a webhook.
 pub fn is_hook_nonce(nonce: &Nonce) -> bool {
     nonce.as_str().len() == NONCE_CHARS && nonce.as_str().bytes().all(|it| it.is_ascii_hexdigit())
-}
-
-fn as_nonce(hash: Hash) -> Nonce {
-    Nonce::parse(&hash.to_hex()[..NONCE_CHARS]).expect("hexadecimal digits are a nonce")
 }

@@ -12,8 +12,6 @@ use futures_util::StreamExt;
 use tokio::sync::{OwnedSemaphorePermit, Semaphore};
 use tokio::time::timeout;
 
-use super::HookNotice;
-use super::formats::{self, Markup};
 use crate::body;
 use crate::http_error::HttpError;
 
@@ -67,17 +65,16 @@ impl<'a> Upload<'a> {
         Ok(upload)
     }
 
-    /// Reads the rest. Returns what the body says, and its hash.
-    pub(super) async fn finish(
+    /// Reads the rest. Returns what `read` makes of the body.
+    pub(super) async fn finish<T: Send + 'static>(
         mut self,
         budget: &Budget,
-        markup: Markup,
-        bots: Vec<String>,
-    ) -> Result<(HookNotice, blake3::Hash), HttpError> {
+        read: impl FnOnce(&HeaderMap, String) -> Result<T, HttpError> + Send + 'static,
+    ) -> Result<T, HttpError> {
         let is_whole = self.bytes.len() <= LINE_BYTES_MAX;
         let is_packed = self.headers.contains_key(header::CONTENT_ENCODING);
         if is_whole && !is_packed {
-            return self.convert(markup, bots, None).await;
+            return self.convert(read, None).await;
         }
         let length = self.announced_length().unwrap_or(BODY_BYTES_MAX);
         let share = if is_packed {
@@ -97,23 +94,20 @@ impl<'a> Upload<'a> {
             let deadline = self.deadline * length.div_ceil(SHARE_BYTES) as u32;
             self.read_past(BODY_BYTES_MAX, deadline).await?;
         }
-        self.convert(markup, bots, Some(turn)).await
+        self.convert(read, Some(turn)).await
     }
 
     /// Converts the body on a blocking thread, because even a small one can take long enough to delay other requests.
-    async fn convert(
+    async fn convert<T: Send + 'static>(
         self,
-        markup: Markup,
-        bots: Vec<String>,
+        read: impl FnOnce(&HeaderMap, String) -> Result<T, HttpError> + Send + 'static,
         turn: Option<OwnedSemaphorePermit>,
-    ) -> Result<(HookNotice, blake3::Hash), HttpError> {
+    ) -> Result<T, HttpError> {
         let (headers, bytes) = (self.headers.clone(), self.bytes);
         let parsed = tokio::task::spawn_blocking(move || {
             // The turn lasts as long as the memory is in use, even if the sender hangs up.
             let _turn = turn;
-            let text = body::text(BODY_BYTES_MAX, &headers, bytes)?;
-            let hash = blake3::hash(text.as_bytes());
-            Ok((formats::notice(&headers, text, markup, &bots)?, hash))
+            read(&headers, body::text(BODY_BYTES_MAX, &headers, bytes)?)
         });
         let failed = |_| HttpError::new(ErrorCode::Internal, "the body could not be read");
         parsed.await.map_err(failed)?

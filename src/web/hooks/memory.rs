@@ -1,5 +1,6 @@
 //! What the web bridge remembers of earlier requests. A restart loses it, and a second bridge does not share it. Then a
-//! retry may be shown twice, and an alert whose silence has ended may only be added to its group's message.
+//! retry may be shown twice, a message no longer names the alerts that have left it, and a report that leaves out
+//! alerts gets a new message.
 
 use std::collections::HashMap;
 use std::sync::Mutex;
@@ -7,12 +8,13 @@ use std::time::Duration;
 
 use blake3::Hash;
 use chat_common::lock::lock;
+use chat_protocol::Nonce;
 use tokio::time::Instant;
 
 /// How long after a request that did not get `ok` the same body counts as its retry.
 const RETRY_WITHIN: Duration = Duration::from_secs(60);
 
-/// The web bridge remembers at least this many hooks and this many alerts, and at most twice as many.
+/// The web bridge remembers at least this many hooks, and at most twice as many.
 const REMEMBERED_MIN: usize = 20_000;
 
 /// The same for groups of alerts, and for the messages whose alerts are remembered by name.
@@ -25,22 +27,10 @@ const NAMES_MAX: usize = 50;
 pub(super) struct Memory {
     /// Each hook's last request, until it is delivered. The key is the hash of the hook's token.
     last_requests: Mutex<Recent<Attempt, REMEMBERED_MIN>>,
-    /// The firing alerts that the room has been told of. The value is true if a message was sent for this very alert.
-    alerts: Mutex<Recent<bool, REMEMBERED_MIN>>,
-    /// For an alert that has a message, the ids and names of the other alerts that have stood in it.
+    /// For a message, the ids and names of the other alerts that have stood in it.
     other_alerts: Mutex<Recent<Vec<(Hash, String)>, MESSAGES_MIN>>,
-    groups: Mutex<Recent<FiringGroup, MESSAGES_MIN>>,
-}
-
-/// What the earlier reports of a group have said that a report with left-out alerts cannot say.
-#[derive(Clone, Debug, Default)]
-pub(super) struct FiringGroup {
-    /// The number of alerts that the last report left out.
-    pub(super) left_out: usize,
-    /// Whether any report has left out alerts since the group began to fire.
-    pub(super) was_truncated: bool,
-    /// The alerts whose messages say "firing", the latest last.
-    pub(super) with_message: Vec<Hash>,
+    /// For a group, the number of alerts that its last report left out.
+    left_out: Mutex<Recent<usize, MESSAGES_MIN>>,
 }
 
 /// A request and its retries.
@@ -78,54 +68,37 @@ impl Memory {
         }
     }
 
-    pub(super) fn was_shown(&self, alert: &Hash) -> bool {
-        lock(&self.alerts).get(alert).is_some()
-    }
-
-    pub(super) fn has_message(&self, alert: &Hash) -> bool {
-        lock(&self.alerts).get(alert) == Some(true)
-    }
-
-    pub(super) fn note_shown(&self, alert: Hash, has_message: bool) {
-        let mut alerts = lock(&self.alerts);
-        let had_message = alerts.get(&alert) == Some(true);
-        alerts.insert(alert, has_message || had_message);
-    }
-
-    pub(super) fn other_alerts(&self, alert: &Hash) -> Vec<(Hash, String)> {
-        lock(&self.other_alerts).get(alert).unwrap_or_default()
+    pub(super) fn other_alerts(&self, message: &Nonce) -> Vec<(Hash, String)> {
+        lock(&self.other_alerts)
+            .get(&key_of(message))
+            .unwrap_or_default()
     }
 
     pub(super) fn note_other_alerts(
         &self,
-        alert: Hash,
+        message: &Nonce,
         others: impl Iterator<Item = (Hash, String)>,
     ) {
-        let mut known = self.other_alerts(&alert);
+        let mut known = self.other_alerts(message);
         for other in others.take(NAMES_MAX) {
-            if known.len() < NAMES_MAX && !known.contains(&other) {
+            if known.len() < NAMES_MAX && known.iter().all(|(id, _)| *id != other.0) {
                 known.push(other);
             }
         }
-        lock(&self.other_alerts).insert(alert, known);
+        lock(&self.other_alerts).insert(key_of(message), known);
     }
 
-    pub(super) fn group(&self, group: &Hash) -> FiringGroup {
-        lock(&self.groups).get(group).unwrap_or_default()
+    pub(super) fn left_out(&self, group: &Hash) -> usize {
+        lock(&self.left_out).get(group).unwrap_or_default()
     }
 
-    pub(super) fn note_group(&self, group: Hash, state: FiringGroup) {
-        lock(&self.groups).insert(group, state);
+    pub(super) fn note_left_out(&self, group: Hash, count: usize) {
+        lock(&self.left_out).insert(group, count);
     }
+}
 
-    pub(super) fn forget_group(&self, group: &Hash) {
-        lock(&self.groups).remove(group);
-    }
-
-    pub(super) fn forget(&self, alert: &Hash) {
-        lock(&self.other_alerts).remove(alert);
-        lock(&self.alerts).remove(alert);
-    }
+fn key_of(message: &Nonce) -> Hash {
+    blake3::hash(message.as_str().as_bytes())
 }
 
 pub(super) fn random_number() -> u64 {
@@ -184,10 +157,12 @@ mod tests {
     }
 
     #[test]
-    fn alerts_that_are_no_longer_reported_are_forgotten() {
-        let (memory, alert) = (Memory::default(), |n: usize| blake3::hash(&n.to_le_bytes()));
-        (0..=2 * REMEMBERED_MIN).for_each(|n| memory.note_shown(alert(n), false));
-        assert!(!memory.was_shown(&alert(0)));
-        assert!(memory.was_shown(&alert(REMEMBERED_MIN)));
+    fn groups_that_are_no_longer_reported_are_forgotten() {
+        let (memory, group) = (Memory::default(), |n: usize| blake3::hash(&n.to_le_bytes()));
+        (0..=2 * MESSAGES_MIN).for_each(|n| memory.note_left_out(group(n), 7));
+        assert_eq!(
+            [0, MESSAGES_MIN].map(|n| memory.left_out(&group(n))),
+            [0, 7]
+        );
     }
 }

@@ -7,6 +7,7 @@
 
 mod delivery;
 mod formats;
+pub mod heartbeat;
 mod incidents;
 mod intake;
 mod json;
@@ -50,6 +51,8 @@ enum HookNotice {
     Urgent(Vec<Text>),
     /// The state of a group of alerts, which may change earlier messages.
     Alerts(Report),
+    /// Alerts without a start, which later reports cannot be matched with, and their text.
+    UndatedAlerts(Vec<Text>, Report),
 }
 
 /// Handles `POST /hook/TOKEN`, and Mattermost's `/hooks/TOKEN`. Like Slack, it responds in plain text: `ok`, or an
@@ -70,9 +73,12 @@ pub async fn receive(
         // The token is checked before a large body is read, so that only a hook's own senders can use up the budget.
         let upload = Upload::begin(&headers, body, app.tuning.body).await?;
         let hook = Hook::sign_in(&app, &caller, &token, Paged::of_query(uri.query())?).await?;
-        let (notice, body_hash) = upload
-            .finish(&app.hooks.budget, markup, hook.bots.clone())
-            .await?;
+        let bots = hook.bots.clone();
+        let read = move |headers: &HeaderMap, text: String| {
+            let hash = blake3::hash(text.as_bytes());
+            Ok((formats::notice(headers, text, markup, &bots)?, hash))
+        };
+        let (notice, body_hash) = upload.finish(&app.hooks.budget, read).await?;
         hook.deliver(&headers, body_hash, notice).await
     };
     // Clients of Discord add `wait`, and then parse the answer.

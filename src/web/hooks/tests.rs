@@ -17,7 +17,9 @@ fn parts(headers: &[(&'static str, &str)], body: &str) -> Option<Vec<String>> {
     let headers: HeaderMap = headers.iter().map(header).collect();
     Some(
         match notice(&headers, body.to_owned(), Markup::Slack, &[]).ok()? {
-            HookNotice::Text(parts) | HookNotice::Urgent(parts) => {
+            HookNotice::Text(parts)
+            | HookNotice::UndatedAlerts(parts, _)
+            | HookNotice::Urgent(parts) => {
                 parts.iter().map(|part| part.as_str().to_owned()).collect()
             }
             HookNotice::Alerts(report) => vec![report.message(None, &[])],

@@ -169,6 +169,20 @@ export type AlarmCount = { kind: string, level: AlarmLevel, count: number, };
 export type AlarmLevel = "alarm" | "warning" | "advice";
 
 /**
+ * A hash that identifies a group of alerts, or the labels of one alert.
+ */
+export type AlertKey = string;
+
+/**
+ * A message with the alerts that it has announced, as far as they have not ended.
+ */
+export type AlertMessage = { nonce: Nonce, alerts: Array<Firing>, 
+/**
+ * Absent if the message is not urgent. Any deleted message is resolved.
+ */
+urgency?: Urgency, };
+
+/**
  * How often an app was sent an event, and whether it has confirmed it.
  */
 export type AppDelivery = { position: EventPosition, 
@@ -660,7 +674,7 @@ thread: MessageId, message: Message, } | { "type": "threads_changed", } | { "typ
 /**
  * Names the banned people whom `set_group` has left out.
  */
-warning?: string, } | { "type": "uncalled", room: string, id: MessageId, words: Array<UncalledWord>, } | { "type": "urgent_messages", messages: Array<UrgentMessage>, } | { "type": "found", messages: Array<Message>, more: boolean, 
+warning?: string, } | { "type": "uncalled", room: string, id: MessageId, words: Array<UncalledWord>, } | { "type": "urgent_messages", messages: Array<UrgentMessage>, } | { "type": "unpageable", names: Array<string>, } | { "type": "open_alerts", messages: Array<AlertMessage>, } | { "type": "found", messages: Array<Message>, more: boolean, 
 /**
  * False while the search index lacks a part of the log.
  */
@@ -705,7 +719,7 @@ url?: string, };
 /**
  * A request that came after version 0.2.0. An older node answers it with `unknown_type`.
  */
-export type ExtensionRequest = { "type": "list_rooms", after?: string, } | { "type": "browse_rooms", counts: RoomCounts, after?: string, bounded?: boolean, prefix?: string, } | { "type": "list_people", after?: string, guests?: boolean, } | { "type": "list_devices", after?: string, } | { "type": "keep_alive", } | { "type": "fitness", } | { "type": "node_state", } | { "type": "erase", user: UserRef, confirm?: boolean, } | { "type": "unread", room?: RoomRef, after?: string, words?: Array<string>, ignore?: Array<UserRef>, } | { "type": "mark_unread", room: RoomRef, id: MessageId, } | { "type": "mark_read", room?: RoomRef, } | { "type": "mentions", before?: Ts, words?: Array<string>, ignore?: Array<UserRef>, } | { "type": "notify", words?: Array<string>, ignore?: Array<UserRef>, room?: RoomRef, level?: NotifyLevel, pause?: number, quiet?: string, zone?: string, } | { "type": "notify_target", kind?: TargetKind, url?: string, p256dh?: string, auth?: string, key?: string, page?: string, token?: string, to?: string, text?: TargetText, id?: string, code?: string, on?: boolean, test?: boolean, } | { "type": "seen", room: RoomRef, since: VersionVector, } | { "type": "team", } | { "type": "set_team", name?: string, rooms?: Array<RoomRef>, welcomed?: boolean, } | { "type": "team_invitation", action?: InvitationAction, } | { "type": "directory", after?: string, bounded?: boolean, prefix?: string, } | { "type": "profile", full_name?: string, status?: string, } | { "type": "room_members", room: RoomRef, after?: string, bounded?: boolean, } | { "type": "add_member", room: RoomRef, user?: UserRef, } | { "type": "conversation", users: Array<UserRef>, } | { "type": "rename_room", room: RoomRef, name: string, } | { "type": "archive_room", room: RoomRef, on?: boolean, confirm?: boolean, } | { "type": "archived_rooms", after?: string, } | { "type": "invite_external", rooms: Array<RoomRef>, days?: number, uses?: number, until?: Ts, } | { "type": "external_members", after?: string, } | { "type": "set_external", user: UserRef, on?: boolean, until?: Ts, add?: Array<RoomRef>, remove?: Array<RoomRef>, } | { "type": "threads", room: RoomRef, ids: Array<MessageId>, } | { "type": "thread", room: RoomRef, id: MessageId, after?: Ts, } | { "type": "thread_state", id: MessageId, } | { "type": "follow_thread", id: MessageId, on: boolean, } | { "type": "read_thread", id: MessageId, } | { "type": "followed_threads", before?: Ts, unread?: boolean, } | { "type": "read_up_to", room: RoomRef, id: MessageId, folded?: boolean, } | { "type": "read_message", id: MessageId, } | { "type": "groups", } | { "type": "set_group", name: string, users: Array<UserRef>, } | { "type": "uncalled", id: MessageId, } | { "type": "urgent", id: MessageId, on?: boolean, } | { "type": "urgent_messages", } | { "type": "acknowledge", id?: MessageId, } | { "type": "find", query: string, room?: RoomRef, before?: Ts, limit?: number, } | { "type": "preferences", room?: RoomRef, favourite?: boolean, muted?: boolean, bare_names?: boolean, urgent_when_quiet?: boolean, alarms_when_quiet?: boolean, } | { "type": "save", id: MessageId, on?: boolean, remind_at?: Ts, } | { "type": "saved", before?: Ts, } | { "type": "set_picture", data?: string, } | { "type": "picture", user: UserRef, } | { "type": "pins", room: RoomRef, before?: Ts, } | { "type": "unpin", room: RoomRef, id: MessageId, } | { "type": "locate", id: MessageId, } | { "type": "linked_message", id: MessageId, } | { "type": "offline_copy", rooms: Array<string>, have?: Array<string>, since?: VersionVector, after?: string, } | { "type": "message_at", room: RoomRef, ts: Ts, deleted?: boolean, } | { "type": "find_users", users: Array<UserRef>, watch?: boolean, } | { "type": "app_rooms", } | { "type": "app_events", after?: Ts, since?: VersionVector, done?: VersionVector, } | { "type": "app_turn", connection: Nonce, state: TurnState, done: VersionVector, deliveries: Array<AppDelivery>, } | { "type": "app_conversations", after?: string, } | { "type": "find_roles", users: Array<UserRef>, } | { "type": "bots", } | { "type": "room_files", room: RoomRef, before?: Ts, } | { "type": "extra_figures", } | { "type": "receipts", client: string, rooms?: { [key in string]: VersionVector }, } | { "type": "health", } | { "type": "load_history", node: string, } | { "type": "audit_log", room?: RoomRef, before?: Ts, limit?: number, } | { "type": "alarm_counts", } | { "type": "ban", user: UserRef, why?: string, } | { "type": "rename", user: UserRef, name: string, keep_former: boolean, } | { "type": "ways_in", after?: string, } | { "type": "end_access", id?: string, } | { "type": "second_factor", action?: FactorAction, setup?: string, code?: Hidden, password?: Hidden, } | { "type": "one_time_code", code: Hidden, setup?: string, } | { "type": "second_factor_policy", required?: boolean, reset?: UserRef, } | { "type": "admin_list", list: ListName, filter?: string, after?: string, limit?: number, zone?: ClientZone, } | { "type": "admin_item", list: ListName, id: string, zone?: ClientZone, } | { "type": "admin_change", change: FormValues, confirm?: boolean, zone?: ClientZone, };
+export type ExtensionRequest = { "type": "list_rooms", after?: string, } | { "type": "browse_rooms", counts: RoomCounts, after?: string, bounded?: boolean, prefix?: string, } | { "type": "list_people", after?: string, guests?: boolean, } | { "type": "list_devices", after?: string, } | { "type": "keep_alive", } | { "type": "fitness", } | { "type": "node_state", } | { "type": "erase", user: UserRef, confirm?: boolean, } | { "type": "unread", room?: RoomRef, after?: string, words?: Array<string>, ignore?: Array<UserRef>, } | { "type": "mark_unread", room: RoomRef, id: MessageId, } | { "type": "mark_read", room?: RoomRef, } | { "type": "mentions", before?: Ts, words?: Array<string>, ignore?: Array<UserRef>, } | { "type": "notify", words?: Array<string>, ignore?: Array<UserRef>, room?: RoomRef, level?: NotifyLevel, pause?: number, quiet?: string, zone?: string, } | { "type": "notify_target", kind?: TargetKind, url?: string, p256dh?: string, auth?: string, key?: string, page?: string, token?: string, to?: string, text?: TargetText, id?: string, code?: string, on?: boolean, test?: boolean, only_urgent?: boolean, } | { "type": "seen", room: RoomRef, since: VersionVector, } | { "type": "team", } | { "type": "set_team", name?: string, rooms?: Array<RoomRef>, welcomed?: boolean, } | { "type": "team_invitation", action?: InvitationAction, } | { "type": "directory", after?: string, bounded?: boolean, prefix?: string, } | { "type": "profile", full_name?: string, status?: string, } | { "type": "room_members", room: RoomRef, after?: string, bounded?: boolean, } | { "type": "add_member", room: RoomRef, user?: UserRef, } | { "type": "conversation", users: Array<UserRef>, } | { "type": "rename_room", room: RoomRef, name: string, } | { "type": "archive_room", room: RoomRef, on?: boolean, confirm?: boolean, } | { "type": "archived_rooms", after?: string, } | { "type": "invite_external", rooms: Array<RoomRef>, days?: number, uses?: number, until?: Ts, } | { "type": "external_members", after?: string, } | { "type": "set_external", user: UserRef, on?: boolean, until?: Ts, add?: Array<RoomRef>, remove?: Array<RoomRef>, } | { "type": "threads", room: RoomRef, ids: Array<MessageId>, } | { "type": "thread", room: RoomRef, id: MessageId, after?: Ts, } | { "type": "thread_state", id: MessageId, } | { "type": "follow_thread", id: MessageId, on: boolean, } | { "type": "read_thread", id: MessageId, } | { "type": "followed_threads", before?: Ts, unread?: boolean, } | { "type": "read_up_to", room: RoomRef, id: MessageId, folded?: boolean, } | { "type": "read_message", id: MessageId, } | { "type": "groups", } | { "type": "set_group", name: string, users: Array<UserRef>, } | { "type": "uncalled", id: MessageId, } | { "type": "urgent", id: MessageId, on?: boolean, continued?: boolean, } | { "type": "unpageable", room: RoomRef, names: Array<string>, } | { "type": "open_alerts", room: RoomRef, group: AlertKey, } | { "type": "record_alerts", room: RoomRef, group: AlertKey, message: Nonce, alerts: Array<Firing>, on: boolean, } | { "type": "end_alerts", room: RoomRef, group: AlertKey, message: Nonce, text: string, nonce: Nonce, continued: boolean, } | { "type": "alive", } | { "type": "urgent_messages", } | { "type": "acknowledge", id?: MessageId, } | { "type": "find", query: string, room?: RoomRef, before?: Ts, limit?: number, } | { "type": "preferences", room?: RoomRef, favourite?: boolean, muted?: boolean, bare_names?: boolean, urgent_when_quiet?: boolean, alarms_when_quiet?: boolean, } | { "type": "save", id: MessageId, on?: boolean, remind_at?: Ts, } | { "type": "saved", before?: Ts, } | { "type": "set_picture", data?: string, } | { "type": "picture", user: UserRef, } | { "type": "pins", room: RoomRef, before?: Ts, } | { "type": "unpin", room: RoomRef, id: MessageId, } | { "type": "locate", id: MessageId, } | { "type": "linked_message", id: MessageId, } | { "type": "offline_copy", rooms: Array<string>, have?: Array<string>, since?: VersionVector, after?: string, } | { "type": "message_at", room: RoomRef, ts: Ts, deleted?: boolean, } | { "type": "find_users", users: Array<UserRef>, watch?: boolean, } | { "type": "app_rooms", } | { "type": "app_events", after?: Ts, since?: VersionVector, done?: VersionVector, } | { "type": "app_turn", connection: Nonce, state: TurnState, done: VersionVector, deliveries: Array<AppDelivery>, } | { "type": "app_conversations", after?: string, } | { "type": "find_roles", users: Array<UserRef>, } | { "type": "bots", } | { "type": "room_files", room: RoomRef, before?: Ts, } | { "type": "extra_figures", } | { "type": "receipts", client: string, rooms?: { [key in string]: VersionVector }, } | { "type": "health", } | { "type": "load_history", node: string, } | { "type": "audit_log", room?: RoomRef, before?: Ts, limit?: number, } | { "type": "alarm_counts", } | { "type": "ban", user: UserRef, why?: string, } | { "type": "rename", user: UserRef, name: string, keep_former: boolean, } | { "type": "ways_in", after?: string, } | { "type": "end_access", id?: string, } | { "type": "second_factor", action?: FactorAction, setup?: string, code?: Hidden, password?: Hidden, } | { "type": "one_time_code", code: Hidden, setup?: string, } | { "type": "second_factor_policy", required?: boolean, reset?: UserRef, } | { "type": "admin_list", list: ListName, filter?: string, after?: string, limit?: number, zone?: ClientZone, } | { "type": "admin_item", list: ListName, id: string, zone?: ClientZone, } | { "type": "admin_change", change: FormValues, confirm?: boolean, zone?: ClientZone, };
 
 export type ExternalInvitation = { ticket: TicketInfo, rooms: Array<string>, until?: Ts, };
 
@@ -799,6 +813,19 @@ has_password: boolean,
 setup?: FactorSetup, };
 
 export type FieldKind = "flag" | "date" | "one_of" | "some_of" | "rooms" | "people" | "text";
+
+/**
+ * One firing of an alert.
+ */
+export type Firing = { labels: AlertKey, 
+/**
+ * In whole milliseconds, and no later than [`Firing::START_MAX`].
+ */
+start: Ts, 
+/**
+ * A hash of the sender's address. Two senders may have groups with the same key.
+ */
+sender: number, };
 
 export type FirstUnread = { id: MessageId, ts: Ts, };
 
@@ -912,7 +939,7 @@ room: number,
  */
 history: number, };
 
-export type ListName = "people" | "invitations" | "rooms" | "groups" | "apps" | "audit_log" | "settings" | "status";
+export type ListName = "people" | "invitations" | "rooms" | "groups" | "apps" | "audit_log" | "settings" | "status" | "shifts";
 
 /**
  * A node's load at one moment. The fields are those of [`NodeFigures`].
@@ -1579,7 +1606,7 @@ export type TargetInfo = { id: string, kind: TargetKind,
 /**
  * The service's host, or a shortened mail address.
  */
-name: string, text: TargetText, 
+name: string, text: TargetText, only_urgent?: boolean, 
 /**
  * Whether the asking device has added the target. Only answers have it.
  */
@@ -1806,7 +1833,11 @@ round: number, acknowledged_by?: NamedUser,
 /**
  * Nodes up to version 0.4.0 do not tell it.
  */
-alert?: UrgentAlert, };
+alert?: UrgentAlert, 
+/**
+ * Set if the user is in the rotation and so may acknowledge it, although it does not page them yet.
+ */
+may_acknowledge?: boolean, };
 
 /**
  * A user in a list.
@@ -1908,6 +1939,7 @@ export type AnswerTypes = {
   admin_item: "admin_details";
   admin_list: "admin_table";
   alarm_counts: "alarm_counts";
+  alive: "done";
   app: "app" | "ok";
   app_conversations: "app_conversations";
   app_events: "app_events";
@@ -1928,6 +1960,7 @@ export type AnswerTypes = {
   directory: "directory";
   edit: "ok";
   end_access: "access_ended";
+  end_alerts: "done";
   erase: "erased";
   external_members: "external_members";
   extra_figures: "extra_figures";
@@ -1964,6 +1997,7 @@ export type AnswerTypes = {
   notify_target: "notify";
   offline_copy: "offline_copy";
   one_time_code: "done";
+  open_alerts: "open_alerts";
   password: "ok" | "session";
   people: "people";
   picture: "picture";
@@ -1979,6 +2013,7 @@ export type AnswerTypes = {
   read_thread: "thread_state";
   read_up_to: "done";
   receipts: "done" | "receipts";
+  record_alerts: "done";
   remove: "removed";
   remove_room: "ok";
   rename: "done";
@@ -2010,6 +2045,7 @@ export type AnswerTypes = {
   topic: "topic";
   typing: "error";
   uncalled: "uncalled";
+  unpageable: "unpageable";
   unpin: "done";
   unread: "unread";
   urgent: "urgent_messages";
@@ -2040,7 +2076,7 @@ const isFirstUnread = check.objectOf({ id: check.text, ts: check.number });
 const isNamedUser = check.objectOf({ name: check.text, uid: check.text });
 const isRoomUnread = check.objectOf({ room: check.text, membership: check.text, count: check.number, mentions: check.number, first: check.optional(isFirstUnread), last: check.number, people: check.optional(check.arrayOf(isNamedUser)) });
 const isIgnoredUser = check.objectOf({ name: check.text, uid: check.text, by_name: check.optional(check.boolean) });
-const isTargetInfo = check.objectOf({ id: check.text, kind: check.text, name: check.text, text: check.text, this_device: check.optional(check.boolean), unconfirmed: check.optional(check.boolean), problem: check.optional(check.text) });
+const isTargetInfo = check.objectOf({ id: check.text, kind: check.text, name: check.text, text: check.text, only_urgent: check.optional(check.boolean), this_device: check.optional(check.boolean), unconfirmed: check.optional(check.boolean), problem: check.optional(check.text) });
 const isTestResult = check.objectOf({ id: check.text, ok: check.boolean, answer: check.text });
 const isTrial = check.objectOf({ command: check.text, node: check.text });
 const isPerson = check.objectOf({ name: check.text, uid: check.text, presence: check.text, guest: check.optional(check.boolean), external: check.optional(check.boolean), full_name: check.optional(check.text), status: check.optional(check.text), dnd_until: check.optional(check.number), picture: check.optional(check.number) });
@@ -2048,7 +2084,9 @@ const isThreadSummary = check.objectOf({ id: check.text, replies: check.number, 
 const isThreadState = check.objectOf({ room: check.text, id: check.text, from: check.text, text: check.text, replies: check.number, last: check.number, following: check.boolean, unread: check.number, first_unread: check.optional(check.text) });
 const isGroup = check.objectOf({ name: check.text, members: check.arrayOf(isNamedUser) });
 const isUncalledWord = check.objectOf({ word: check.text, likely: check.optional(check.text), text: check.text });
-const isUrgentMessage = check.objectOf({ room: check.text, id: check.text, from: check.text, text: check.text, people: check.arrayOf(isNamedUser), since: check.number, state: check.text, round: check.number, acknowledged_by: check.optional(isNamedUser), alert: check.optional(check.text) });
+const isUrgentMessage = check.objectOf({ room: check.text, id: check.text, from: check.text, text: check.text, people: check.arrayOf(isNamedUser), since: check.number, state: check.text, round: check.number, acknowledged_by: check.optional(isNamedUser), alert: check.optional(check.text), may_acknowledge: check.optional(check.boolean) });
+const isFiring = check.objectOf({ labels: check.text, start: check.number, sender: check.number });
+const isAlertMessage = check.objectOf({ nonce: check.text, alerts: check.arrayOf(isFiring), urgency: check.optional(check.text) });
 const isSavedMessage = check.objectOf({ message: isMessage, saved_at: check.number, remind_at: check.optional(check.number) });
 const isNotifyFigures = check.objectOf({ sent: check.number, failed: check.number, dropped: check.number, waiting: check.number, failing_targets: check.number });
 const isExtraFigures = check.objectOf({ node: check.text, files: check.number, bytes: check.number, wanted: check.number, free_bytes: check.number, notifications: isNotifyFigures });
@@ -2159,6 +2197,8 @@ export const FRAME_CHECKS = {
   groups: check.objectOf({ groups: check.arrayOf(isGroup), warning: check.optional(check.text), re: check.optional(isRe) }),
   uncalled: check.objectOf({ room: check.text, id: check.text, words: check.arrayOf(isUncalledWord), re: check.optional(isRe) }),
   urgent_messages: check.objectOf({ messages: check.arrayOf(isUrgentMessage), re: check.optional(isRe) }),
+  unpageable: check.objectOf({ names: check.arrayOf(check.text), re: check.optional(isRe) }),
+  open_alerts: check.objectOf({ messages: check.arrayOf(isAlertMessage), re: check.optional(isRe) }),
   found: check.objectOf({ messages: check.arrayOf(isMessage), more: check.boolean, indexed: check.boolean, re: check.optional(isRe) }),
   preferences: check.objectOf({ favourites: check.arrayOf(check.text), muted: check.arrayOf(check.text), bare_names: check.boolean, urgent_when_quiet: check.boolean, alarms_when_quiet: check.optional(check.boolean), re: check.optional(isRe) }),
   saved: check.objectOf({ entries: check.arrayOf(isSavedMessage), next: check.optional(check.number), re: check.optional(isRe) }),

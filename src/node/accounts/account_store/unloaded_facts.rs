@@ -175,6 +175,7 @@ mod tests {
         let running = AccountStore::load_recent(&store, START).unwrap();
         let [open, resolved] = ["uidapp.1", "uidapp.2"].map(|id| MessageId::parse(id).unwrap());
         let raise = |id: &MessageId| ExtensionChange::Urgent {
+            cause: Default::default(),
             id: id.clone(),
             room: RoomKey::Room(RoomName::parse("ops").unwrap()),
             people: vec![id.uid()],

@@ -9,6 +9,7 @@ use std::sync::Arc;
 use chat_protocol::AccessExt;
 use chat_protocol::accounts::Access;
 use chat_protocol::fact::extensions::ExtensionChange;
+use chat_protocol::fact::on_call::Expectation;
 use chat_protocol::fact::targets::PushKey;
 use chat_protocol::fact::{Author, Change, Fact, Forward, PasswordHash, Rank, TicketId, TokenId};
 use chat_protocol::{NameKey, RoomName, Ts, Uid, UserName};
@@ -162,6 +163,7 @@ pub struct Accounts {
     pub(crate) secrets: Secrets,
     pub(crate) groups: Groups,
     pub(crate) urgent: UrgentMessages,
+    pub(crate) heartbeats: BTreeMap<Uid, Expectation>,
     pub(crate) second_factors: SecondFactors,
     /// For each app, all rooms to which it could ever send.
     pub(super) rooms_of_apps: BTreeMap<Uid, BTreeSet<RoomName>>,

@@ -1,4 +1,5 @@
-//! The decisions about whom messages call: the groups with all their earlier members, and the urgent messages.
+//! The decisions about whom messages call: the groups with all their earlier members and their schedules, the urgent
+//! messages, and the expected heartbeats.
 
 mod unloading;
 
@@ -6,8 +7,9 @@ use std::collections::BTreeMap;
 use std::ops::Range;
 
 use chat_markup::fold_name;
-use chat_protocol::fact::Change;
-use chat_protocol::fact::extensions::ExtensionChange;
+use chat_protocol::fact::extensions::{ExtensionChange, PageCause};
+use chat_protocol::fact::on_call::{Expectation, ScheduleChange, ScheduleEdit};
+use chat_protocol::fact::{Change, Fact};
 use chat_protocol::{ChangeExt, MessageId, RoomKey, Ts, Uid};
 
 use super::Accounts;
@@ -22,6 +24,10 @@ struct GroupHistory {
     name: String,
     /// The members from each time on, the oldest first. A group without members is gone.
     versions: Vec<(Ts, Vec<Uid>)>,
+    schedule: Vec<ScheduleChange>,
+    /// Whether the node that set the present members knew all of `schedule`.
+    follows_schedule: bool,
+    was_paged: bool,
 }
 
 #[derive(Debug, Default, PartialEq)]
@@ -33,18 +39,38 @@ pub(crate) struct Urgent {
     pub room: RoomKey,
     pub people: Vec<Uid>,
     pub since: Ts,
-    pub is_resolved: bool,
+    pub cause: PageCause,
+    pub resolved_at: Option<Ts>,
 }
 
 impl Groups {
     pub(super) fn update(&mut self, key: &str, decisions: &Decisions) {
-        let mut group = GroupHistory::default();
+        let (mut group, mut scheduling) = (GroupHistory::default(), Vec::new());
+        let (mut last_set, mut last_stop) = (None, None::<&Fact>);
         for decision in &decisions.additions {
-            if let Some(ExtensionChange::Group { name, members }) = decision.change().extension() {
-                group.name = name;
-                group.versions.push((decision.fact.ts, members));
+            match decision.change().extension() {
+                // A node that was cut off has gone on rotating, and no job would correct that.
+                Some(ExtensionChange::Group { handover: true, .. })
+                    if last_stop.is_some_and(|stop| !decision.fact.knew(stop)) => {}
+                Some(ExtensionChange::Group { name, members, .. }) => {
+                    group.name = name;
+                    group.was_paged &= !members.is_empty();
+                    group.versions.push((decision.fact.ts, members));
+                    last_set = Some(&decision.fact);
+                }
+                Some(ExtensionChange::Schedule(change)) => {
+                    if change.edit == ScheduleEdit::Stop {
+                        last_stop = Some(&decision.fact);
+                    }
+                    group.schedule.push(*change);
+                    scheduling.push(&decision.fact);
+                }
+                Some(ExtensionChange::GroupPaged { .. }) => group.was_paged = true,
+                _ => {}
             }
         }
+        group.follows_schedule =
+            last_set.is_some_and(|set| scheduling.iter().all(|it| set.knew(it)));
         self.0.insert(key.to_owned(), group);
     }
 
@@ -65,16 +91,43 @@ impl Groups {
 
     /// Returns everybody who has been in the group at this time or later.
     pub(crate) fn members_since(&self, name: &str, ts: Ts) -> Vec<Uid> {
-        let versions = self
+        let later = self.set_after(name, ts).map(|(uid, _)| uid);
+        later.chain(self.members_at(name, ts).to_vec()).collect()
+    }
+
+    /// Returns the members of each later version of the group, with its time.
+    pub(crate) fn set_after(&self, name: &str, ts: Ts) -> impl Iterator<Item = (Uid, Ts)> {
+        let versions = self.get(name).into_iter().flat_map(|it| &it.versions);
+        let later = versions.rev().take_while(move |(since, _)| *since > ts);
+        later.flat_map(|(since, members)| members.iter().map(|uid| (uid.clone(), *since)))
+    }
+
+    pub(crate) fn schedule(&self, name: &str) -> &[ScheduleChange] {
+        self.get(name).map_or(&[], |it| &it.schedule)
+    }
+
+    /// Returns when the members were set, unless the node that did so lacked a change of the schedule.
+    pub(crate) fn handed_over_at(&self, name: &str) -> Option<Ts> {
+        self.get(name)?
+            .follows_schedule
+            .then(|| self.changed_at(name))?
+    }
+
+    pub(crate) fn was_paged(&self, name: &str) -> bool {
+        self.get(name).is_some_and(|it| it.was_paged)
+    }
+
+    /// Returns the names of the groups that have been paged or have ever rotated.
+    pub(crate) fn for_paging(&self) -> Vec<String> {
+        let used = self
             .0
-            .get(&fold_name(name))
-            .into_iter()
-            .flat_map(|it| &it.versions);
-        let later = versions
-            .rev()
-            .take_while(|(since, _)| *since > ts)
-            .flat_map(|(_, members)| members);
-        later.chain(self.members_at(name, ts)).cloned().collect()
+            .values()
+            .filter(|it| it.was_paged || !it.schedule.is_empty());
+        used.map(|it| it.name.clone()).collect()
+    }
+
+    fn get(&self, name: &str) -> Option<&GroupHistory> {
+        self.0.get(&fold_name(name))
     }
 
     /// Returns when the group's members last changed.
@@ -98,6 +151,25 @@ impl Groups {
 }
 
 impl Accounts {
+    /// Returns the rooms in which the group is paged by a heartbeat, or was last paged by an app.
+    pub(crate) fn alert_rooms(&self, group: &str) -> Vec<RoomKey> {
+        let key = fold_name(group);
+        let pages = self
+            .urgent
+            .0
+            .values()
+            .filter(|it| it.cause.groups.contains(&key) && self.is_app(&it.id.uid()));
+        let apps = self
+            .heartbeats
+            .iter()
+            .filter(|(_, it)| it.groups.contains(&key));
+        let rooms = apps.filter_map(|(app, _)| self.app_account(app)?.rooms.first().cloned());
+        rooms
+            .map(RoomKey::Room)
+            .chain(pages.max_by_key(|it| it.since).map(|it| it.room.clone()))
+            .collect()
+    }
+
     /// Returns the groups whose members are all banned, with those members.
     pub(crate) fn empty_groups(&self) -> impl Iterator<Item = (&str, &[Uid])> {
         self.groups
@@ -121,28 +193,48 @@ impl Urgent {
         id: &MessageId,
         changes: impl Iterator<Item = (Ts, &'a Change)>,
     ) -> Option<Urgent> {
-        let (mut first, mut is_resolved) = (None, false);
+        let (mut first, mut resolved_at) = (None, None);
         for (ts, change) in changes {
             match change.extension() {
                 Some(ExtensionChange::Urgent {
                     room,
                     people,
                     since,
+                    cause,
                     ..
                 }) => {
-                    first = first.or(Some((room, people, since.unwrap_or(ts))));
+                    first = first.or(Some((room, people, since.unwrap_or(ts), cause)));
                 }
-                _ => is_resolved = true,
+                _ => resolved_at = resolved_at.or(Some(ts)),
             }
         }
-        first.map(|(room, people, since)| Urgent {
+        first.map(|(room, people, since, cause)| Urgent {
             id: id.clone(),
             room,
             people,
             since,
-            is_resolved,
+            cause,
+            resolved_at,
         })
     }
+
+    pub(crate) fn is_resolved(&self) -> bool {
+        self.resolved_at.is_some()
+    }
+}
+
+/// Returns the apps whose heartbeats are expected.
+pub(super) fn heartbeats(decisions: &Decisions) -> BTreeMap<Uid, Expectation> {
+    let mut all = BTreeMap::new();
+    for decision in &decisions.additions {
+        if let Some(ExtensionChange::HeartbeatExpected { app, expectation }) =
+            decision.change().extension()
+        {
+            all.remove(&app);
+            all.extend(expectation.map(|it| (app, it)));
+        }
+    }
+    all
 }
 
 impl UrgentMessages {
@@ -159,6 +251,15 @@ impl UrgentMessages {
 
     pub(crate) fn get(&self, id: &MessageId) -> Option<&Urgent> {
         self.0.get(id)
+    }
+
+    /// Returns the unresolved messages about overdue heartbeats, of any age.
+    pub(crate) fn about_heartbeats(&self) -> Vec<Urgent> {
+        let about = self
+            .0
+            .values()
+            .filter(|it| it.cause.overdue.is_some() && !it.is_resolved());
+        about.cloned().collect()
     }
 
     /// Returns those that have become urgent after this time, the oldest first.

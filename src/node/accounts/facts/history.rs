@@ -32,6 +32,7 @@ pub(super) enum Subject {
     /// The name is folded.
     Group(String),
     Urgent(MessageId),
+    Heartbeats,
     Successors,
     Imports,
     Erasures,
@@ -233,7 +234,9 @@ fn subject_of_extension(change: ExtensionChange) -> Option<Subject> {
         | E::Restored(_)
         | E::TeamInvitation { .. }
         | E::RoomCreated { .. } => Subject::Team,
-        E::Group { name, .. } => Subject::Group(fold_name(&name)),
+        E::Group { name, .. } | E::GroupPaged { name } => Subject::Group(fold_name(&name)),
+        E::Schedule(it) => Subject::Group(fold_name(&it.group)),
+        E::HeartbeatExpected { .. } => Subject::Heartbeats,
         E::Urgent { id, .. } | E::UrgentResolved { id } => Subject::Urgent(id),
         E::SshKey { uid, .. } => Subject::SshKeys(uid),
         E::PushKey(_) => Subject::PushKeys,

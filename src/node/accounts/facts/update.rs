@@ -11,6 +11,7 @@ use chat_protocol::fact::{Change, Rank};
 use chat_protocol::{ChangeExt, FactExt, Ts, Uid, UserName};
 
 use super::accounts::{Account, Accounts, AppAccount};
+use super::calls::heartbeats;
 use super::decide::{Decision, Decisions, author_of};
 use super::erasures::Erasures;
 use super::former_users::FormerUserRecords;
@@ -50,9 +51,7 @@ impl Accounts {
                     self.apply_chat_decisions(&decisions);
                     self.find_invitation_endings(history.counted(&subject));
                 }
-                Subject::Ticket(_) | Subject::Mutes(_) => {
-                    self.apply_chat_decisions(&decisions);
-                }
+                Subject::Ticket(_) | Subject::Mutes(_) => self.apply_chat_decisions(&decisions),
                 Subject::Settings(uid) => {
                     let settings = PersonalSettings::new(&decisions);
                     self.settings.insert(uid.clone(), settings);
@@ -63,6 +62,7 @@ impl Accounts {
                 Subject::SecondFactorRequired => self.second_factors.update_requirement(&decisions),
                 Subject::Group(key) => self.groups.update(key, &decisions),
                 Subject::Urgent(id) => self.urgent.update(id, &decisions),
+                Subject::Heartbeats => self.heartbeats = heartbeats(&decisions),
                 Subject::Secrets => self.secrets.update(&decisions),
                 Subject::PushKeys => self.push_keys = push_keys(&decisions),
                 Subject::Team => self.team = Team::new(history.counted(&subject)),

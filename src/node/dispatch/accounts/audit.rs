@@ -1,5 +1,7 @@
 //! The audit log: who decided what about whom, when, where and why.
 
+mod on_call;
+
 use std::collections::HashMap;
 use std::sync::Arc;
 
@@ -520,11 +522,11 @@ fn describe_extension(
         }
         ExtensionChange::SignedOutByAdministrator { uid } => Some((Decision::SignedOut, Some(uid))),
         ExtensionChange::SecretsRetired {} => Some((Decision::EverybodySignedOut, None)),
-        ExtensionChange::Group { name, members } => {
-            let members = members.iter().map(name_of).collect();
-            Some((Decision::GroupSet { name, members }, None))
-        }
-        ExtensionChange::SignOn(_)
+        ExtensionChange::Group { .. }
+        | ExtensionChange::Schedule(_)
+        | ExtensionChange::HeartbeatExpected { .. } => on_call::describe(change, name_of),
+        ExtensionChange::GroupPaged { .. }
+        | ExtensionChange::SignOn(_)
         | ExtensionChange::ImportedProfile(_)
         | ExtensionChange::ImportedRoom(_)
         | ExtensionChange::RoomRenamed { .. }

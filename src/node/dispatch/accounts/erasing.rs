@@ -92,14 +92,21 @@ async fn keep_pins_and_acknowledgements(shared: &Shared, people: &[Uid]) -> Resu
             .read(move |reader| reader.others_messages_with(emoji, &people))
     };
     for message in marked_with(PIN).await? {
-        shared.pin_as_chat(message).await?;
+        shared
+            .react_as_chat(message.room.try_into()?, message.id, PIN, true)
+            .await?;
     }
     let mut resolved = Vec::new();
     for message in marked_with(ACKNOWLEDGED).await? {
         let urgent = shared.accounts.urgent(&message.id).await?;
-        if urgent
-            .is_some_and(|it| !it.is_resolved && it.people.iter().any(|uid| people.contains(uid)))
-        {
+        if urgent.is_some_and(|it| {
+            !it.is_resolved()
+                && shared
+                    .responders(&it)
+                    .may_acknowledge
+                    .iter()
+                    .any(|uid| people.contains(uid))
+        }) {
             resolved.push(ExtensionChange::UrgentResolved { id: message.id }.into_change());
         }
     }

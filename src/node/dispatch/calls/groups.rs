@@ -13,7 +13,7 @@ use crate::shared::Shared;
 
 /// With these limits, all groups fit into one frame.
 const GROUPS_MAX: usize = 100;
-const MEMBERS_MAX: usize = 50;
+pub(in crate::dispatch) const MEMBERS_MAX: usize = 50;
 
 pub(in crate::dispatch) async fn set(
     shared: &Shared,
@@ -23,6 +23,7 @@ pub(in crate::dispatch) async fn set(
 ) -> Result<answer::Groups, Refusal> {
     actor.require(Rank::Administrator, "change groups")?;
     let name = UserName::parse(name.strip_prefix('@').unwrap_or(name))?.to_string();
+    check_not_rotating(shared, &name)?;
     if users.len() > MEMBERS_MAX {
         return Err(Refusal::field(
             "users",
@@ -42,18 +43,48 @@ pub(in crate::dispatch) async fn set(
     if present.is_empty() {
         check_new(shared, &name, members.is_empty(), groups)?;
     }
+    let mut warnings = Vec::from_iter(
+        (!banned.is_empty()).then(|| format!("left out, because banned: {}", banned.join(", "))),
+    );
+    if shared.accounts.look(|it| it.groups.was_paged(&name)) {
+        warnings.extend(device_warnings(shared, &members));
+    }
     // A job of cron may set the same members every minute.
     if members != present {
         shared.check_facts_possible()?;
-        let change = ExtensionChange::Group { name, members }.into_change();
+        let change = ExtensionChange::Group {
+            name,
+            members,
+            handover: false,
+        }
+        .into_change();
         shared.decide(actor.author(), "", vec![change]).await?;
     }
-    let warning =
-        (!banned.is_empty()).then(|| format!("left out, because banned: {}", banned.join(", ")));
     Ok(answer::Groups {
-        warning,
+        warning: (!warnings.is_empty()).then(|| warnings.join("; ")),
         ..shared.groups()
     })
+}
+
+pub(in crate::dispatch) fn check_not_rotating(shared: &Shared, name: &str) -> Result<(), Refusal> {
+    let name = name.trim().trim_start_matches('@');
+    match shared.schedule(name).rotation() {
+        None => Ok(()),
+        Some(_) => Err(Refusal::new(
+            ErrorCode::Forbidden,
+            format!(
+                "@{name} rotates. To put somebody else on call, use /oncall or `chat group cover {name} PERSON`. \
+             To end the rotation, run `chat group rotate {name} off`"
+            ),
+        )),
+    }
+}
+
+pub(in crate::dispatch) fn device_warnings(shared: &Shared, people: &[Uid]) -> Vec<String> {
+    let lacking = people.iter().filter(|uid| !shared.has_device(uid));
+    lacking
+        .map(|uid| format!("{} has no notification device", shared.named_user(uid).name))
+        .collect()
 }
 
 /// Also returns the names of the banned people, whom it leaves out. An on-call schedule that still names one of them must
@@ -72,7 +103,12 @@ fn find_members(shared: &Shared, users: &[UserRef]) -> Result<(Vec<Uid>, Vec<Str
     Ok((members, banned))
 }
 
-fn check_new(shared: &Shared, name: &str, is_empty: bool, groups: usize) -> Result<(), Refusal> {
+pub(in crate::dispatch) fn check_new(
+    shared: &Shared,
+    name: &str,
+    is_empty: bool,
+    groups: usize,
+) -> Result<(), Refusal> {
     let (code, message) = if is_empty {
         (ErrorCode::NoSuchUser, format!("there is no group {name}"))
     } else if group_words().any(|word| word == fold_name(name)) || shared.user_named(name).is_some()

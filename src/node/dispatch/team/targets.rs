@@ -98,6 +98,9 @@ async fn add(
             .text
             .or(known.map(|known| known.text))
             .unwrap_or(usual_text),
+        only_urgent: change
+            .only_urgent
+            .unwrap_or(known.is_some_and(|it| it.only_urgent)),
         page: page
             .map(|page| page.to_string())
             .or_else(|| known?.page.clone()),
@@ -243,6 +246,7 @@ async fn update(
     let (shared, uid) = (&context.shared, &context.user.uid);
     let mut target = Target::clone(&known);
     target.text = change.text.unwrap_or(target.text);
+    target.only_urgent = change.only_urgent.unwrap_or(target.only_urgent);
     if let TargetAddress::Mail { code, .. } = &mut target.address
         && let Some(given) = &change.code
         && let Some(awaited) = code.take()

@@ -29,6 +29,11 @@ async fn requests_are_guarded_and_store_their_facts() {
     play("requests").await;
 }
 
+#[tokio::test]
+async fn rotations_covers_and_heartbeats_are_guarded() {
+    play("on_call").await;
+}
+
 async fn play(name: &str) {
     let folder = env!("CARGO_MANIFEST_DIR");
     let path = format!("{folder}/dispatch/tests/stories/{name}.txt");
@@ -152,7 +157,7 @@ impl SmallTeam {
             for name in ["adam", "bob"] {
                 let room = RoomKey::direct(&ALARMS_APP, &uid(name));
                 reader.scan_forward(&room, Ts(0)..Ts(i64::MAX), |it| {
-                    notices.push((it.ts, format!("to {name}: {}", it.text)));
+                    notices.push((it.ts, format!("to {name}: {}", it.text.replace('\n', " "))));
                     Ok(ControlFlow::Continue(()))
                 })?;
             }

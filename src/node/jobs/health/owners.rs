@@ -155,7 +155,8 @@ async fn push_unstored(shared: &Shared, owner: &Uid, id: MessageId, text: String
         text,
     }]);
     let mut targets = shared.confirmed_targets(owner);
-    targets.retain(|(_, it)| shared.notifier.options().offers(it.address.kind()));
+    targets
+        .retain(|(_, it)| !it.only_urgent && shared.notifier.options().offers(it.address.kind()));
     let attempts = targets.iter().map(|(id, target)| {
         timeout(
             POST_WAIT_MAX,

@@ -10,6 +10,7 @@ mod paging;
 mod recording;
 mod reminding;
 mod sending;
+mod slots;
 
 use std::collections::BTreeSet;
 use std::sync::Arc;

@@ -11,6 +11,7 @@ use chat_protocol::{
     Body, BodyErasure, Event, MessageId, RoomKey, RoomNameExt, Tombstone, Ts, Uid,
 };
 
+use super::paging::is_unanswered_reply;
 use crate::clock::{is_future, unless_future};
 use crate::dispatch::{ReplyEffect, reply_effect};
 use crate::notify::{
@@ -156,6 +157,10 @@ impl Noting {
             .record(&id, event.ts, mentioned, self.shared.now());
         call(&mut called, self.followers(&event.room), Reason::Written);
         called.remove(&event.uid);
+        // The paged people have had twelve notifications about that message, and the owners get their own.
+        if let Some(page) = reply_to.filter(|page| is_unanswered_reply(&id, page)) {
+            called.retain(|uid, _| *uid == page.uid());
+        }
         called
     }
 
@@ -186,7 +191,7 @@ impl Noting {
         let is_guest = shared
             .accounts
             .look(|accounts| accounts.is_guest(&event.uid));
-        if is_guest && is_open(shared, &event.room) {
+        if is_guest && shared.is_public(&event.room) {
             return false;
         }
         let pause_us = shared.notifier.options().waits.everybody.as_micros() as i64;
@@ -300,10 +305,6 @@ pub(super) fn is_paused_at(shared: &Shared, uid: &Uid, ts: Ts) -> bool {
     let now = shared.now();
     let written = if is_future(ts, now) { now } else { ts };
     written < shared.pause_of(uid).end_of_pause()
-}
-
-pub(super) fn is_open(shared: &Shared, room: &RoomKey) -> bool {
-    matches!(room, RoomKey::Room(name) if !shared.is_private(name))
 }
 
 fn call(called: &mut BTreeMap<Uid, Reason>, users: impl IntoIterator<Item = Uid>, reason: Reason) {

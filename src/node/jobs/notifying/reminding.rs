@@ -3,7 +3,6 @@
 
 use std::sync::Arc;
 
-use super::noting::is_open;
 use chat_protocol::register::{MarkName, Register};
 use chat_protocol::{Refusal, RoomKey};
 use tokio::time::sleep;
@@ -65,7 +64,7 @@ async fn remind(shared: &Shared, (name, room): (MarkName, RoomKey)) -> Result<()
     if !shared.accounts.look(|it| it.is_banned(&uid)) {
         // Push services may read these messages, so a private room is not named. No text is copied, as it may be deleted.
         let text = match id {
-            Some(Some(id)) if is_open(shared, &room) && shared.may_see(&room, &uid) => {
+            Some(Some(id)) if shared.is_public(&room) && shared.may_see(&room, &uid) => {
                 let (author, room) = (
                     shared.named_user(&id.uid()).name,
                     shared.room_label(&room, &uid),

@@ -2,12 +2,11 @@
 
 use std::collections::HashMap;
 use std::panic::AssertUnwindSafe;
+use std::sync::Arc;
 use std::sync::atomic::Ordering::Relaxed;
-use std::sync::{Arc, Mutex, Weak};
 use std::time::Duration;
 
 use chat_common::crashes;
-use chat_common::lock::lock;
 use chat_protocol::notify::{NotifyLevel, TargetKind};
 use chat_protocol::register::Register;
 use chat_protocol::server::Message;
@@ -15,10 +14,11 @@ use chat_protocol::soft::SoftRow;
 use chat_protocol::{FIRST_ROOM, RoomKey, RoomNameExt, Ts, Uid, UserName, VersionVector};
 use futures_util::stream::FuturesUnordered;
 use futures_util::{FutureExt, StreamExt};
-use tokio::sync::{Semaphore, mpsc};
+use tokio::sync::mpsc;
 
-use super::noting::{is_open, is_paused_at};
+use super::noting::is_paused_at;
 use super::recording::Recording;
+use super::slots::Slots;
 use crate::accounts::facts::Accounts;
 use crate::clock::unless_future;
 use crate::dispatch::{count_calls, is_read_apart};
@@ -27,22 +27,11 @@ use crate::shared::Shared;
 use crate::shared::catching_up::Need;
 use crate::store::{Reader, StoreError};
 
-/// Maximum requests at a time, in all and to one host. So a host that hangs leaves room for the others.
-const REQUESTS_MAX: usize = 32;
-const HOST_REQUESTS_MAX: usize = 8;
-
 /// A stopping node waits this long for the answers to its requests, because it would otherwise send them again.
 const STOP_GRACE: Duration = Duration::from_secs(2);
 
 /// Maximum commits of results during one node's turn. A result so waits 200 ms at most, and the next node learns of it in time.
 const COMMITS_PER_TURN: u32 = 50;
-
-struct Slots {
-    requests: Semaphore,
-    by_host: Mutex<HashMap<String, Weak<Semaphore>>>,
-    /// Lets the checks take one of the store's readers, and leaves the others to people.
-    reading: Semaphore,
-}
 
 /// How far a user has come in a room.
 struct Position {
@@ -52,29 +41,6 @@ struct Position {
     member_since: Option<Ts>,
     /// Earlier messages do not count at all.
     dismissed: Ts,
-}
-
-impl Slots {
-    fn new() -> Slots {
-        Slots {
-            requests: Semaphore::new(REQUESTS_MAX),
-            by_host: Mutex::default(),
-            reading: Semaphore::new(1),
-        }
-    }
-
-    fn of_host(&self, host: String) -> Arc<Semaphore> {
-        let mut by_host = lock(&self.by_host);
-        by_host
-            .get(&host)
-            .and_then(Weak::upgrade)
-            .unwrap_or_else(|| {
-                let slots = Arc::new(Semaphore::new(HOST_REQUESTS_MAX));
-                by_host.retain(|_, slots| slots.strong_count() > 0);
-                by_host.insert(host, Arc::downgrade(&slots));
-                slots
-            })
-    }
 }
 
 /// Carries out the attempts that are due, and reports each with its result. They share one task, so that they take one
@@ -172,7 +138,7 @@ async fn send(
     let (checked, excerpts, unread) = shared.store.read(read).await?;
     drop(reading);
     *attempt = checked;
-    let Some(target) = find_target() else {
+    let Some(target) = find_target().filter(|it| !it.only_urgent) else {
         attempt.give_up();
         return Ok(Vec::new());
     };
@@ -275,7 +241,7 @@ fn check(
             author: message.from,
             author_uid: message.uid,
             label: shared.room_label(&note.room, &uid),
-            is_in_open_room: is_open(shared, &note.room),
+            is_in_open_room: shared.is_public(&note.room),
             room: note.room.clone(),
             text: message.text?,
         })

@@ -78,10 +78,10 @@ fn at(second: i64) -> Ts {
 fn page() -> Page {
     let id = MessageId::parse("p3x9q8hd72nb.5b1c").unwrap();
     Page {
-        target: id.uid(),
         id,
         since: at(0),
-        is_mail: false,
+        from: at(0),
+        is_continued: false,
     }
 }
 
@@ -177,10 +177,15 @@ impl Story {
         node.pager.hear(node.database.news(&page.id), now);
         let mut done = PagingNews::about(&page.id);
         if self.acknowledged == Some((second, own)) {
-            done.acknowledged_by = Some(page.target.clone());
+            done.acknowledged_by = Some(page.id.uid());
             node.pager.hear(done.clone(), now);
         }
-        if let Some(round) = node.pager.begin(&page, &node.rota, waits, now) {
+        let bundle = Bundle {
+            target: page.id.uid(),
+            is_mail: false,
+            pages: vec![page.clone()],
+        };
+        if let Some(sent) = node.pager.begin(bundle, &node.rota, waits, now) {
             let failure = if machine == Mute {
                 Some(FailureKind::Passing(None))
             } else {
@@ -189,16 +194,20 @@ impl Story {
             pushes.extend((machine != Mute).then_some(Push { second, node: own }));
             let told = node
                 .pager
-                .finish((&page, round), failure.map_or(Ok(()), Err), waits, now);
-            done.paged.extend(told.map(|it| {
-                (
-                    page.target.clone(),
-                    PagedTarget {
-                        not_before: Ts(0),
-                        ..it
-                    },
-                )
-            }));
+                .finish(&sent, failure.map_or(Ok(()), Err), waits, now);
+            done.paged.extend(
+                told.into_iter()
+                    .flat_map(|it| it.paged)
+                    .map(|(target, it)| {
+                        (
+                            target,
+                            PagedTarget {
+                                not_before: Ts(0),
+                                ..it
+                            },
+                        )
+                    }),
+            );
         }
         let has_news = has_changed || done != PagingNews::about(&page.id);
         if machine.stores() {

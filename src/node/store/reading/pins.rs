@@ -51,6 +51,24 @@ impl Reader {
         Page::fill(pinned.into_iter().map(Ok), HISTORY_MAX)
     }
 
+    /// Returns when the user has given the message this reaction.
+    pub(crate) fn reacted_at(
+        &self,
+        id: &MessageId,
+        emoji: &str,
+        by: &Uid,
+    ) -> Result<Option<Ts>, StoreError> {
+        let mut select = self.conn().prepare_cached(
+            "SELECT max(ts) FROM reactions WHERE uid = ?1 AND nonce = ?2 AND emoji = ?3 AND by = ?4 AND active",
+        )?;
+        let (uid, nonce) = (id.uid(), id.nonce());
+        let ts: Option<i64> = select
+            .query_row((uid.as_str(), nonce.as_str(), emoji, by.as_str()), |row| {
+                row.get(0)
+            })?;
+        Ok(ts.map(Ts))
+    }
+
     /// Returns the users who have given the message this reaction, each with their name at that time.
     pub(crate) fn reacted_by(
         &self,

@@ -3,6 +3,7 @@
 pub(super) mod device_rows;
 pub(super) mod mark_index;
 pub(super) mod mark_lists;
+mod open_alerts;
 pub(super) mod peer_revisions;
 pub(super) mod read_markers;
 pub(super) mod removed_rooms;

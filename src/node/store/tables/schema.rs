@@ -112,13 +112,14 @@ CREATE TABLE soft_reads (
   PRIMARY KEY (uid, rid, oid)) WITHOUT ROWID;
 ";
 
-/// The replies to each message, its edits that still have a text, the pins, and the users with a read marker in each room.
+/// The replies to each message, its edits that still have a text, the pins, the users with a read marker in each room, and the open alerts.
 /// SQLite keeps these indexes up to date for older programs too, so they need no version.
 const LATER_INDEXES: &str = "
 CREATE INDEX IF NOT EXISTS replies ON events (target) WHERE kind = 0 AND target IS NOT NULL;
 CREATE INDEX IF NOT EXISTS unerased_edits ON events (target) WHERE kind = 1 AND text <> ' ';
 CREATE INDEX IF NOT EXISTS pins ON reactions (emoji) WHERE emoji = '📌' AND active;
 CREATE INDEX IF NOT EXISTS readers ON soft_reads (rid);
+CREATE INDEX IF NOT EXISTS open_alerts ON soft_reads (uid) WHERE substr(uid, 1, 2) = '0a' AND length(uid) = 32 AND seq < 1 << 60;
 ";
 
 /// Opens the log for the writer's thread, and creates or upgrades its tables.

@@ -56,7 +56,14 @@ impl TextMode {
         if let (Some(ClientFrame::Send { nonce, .. }), Some(user)) = (queued, &self.user) {
             let id = MessageId::new(&user.uid, nonce.insert(own));
             self.last_urgent = Some(id.clone());
-            self.ask(COMMAND_RE, request::Urgent { id, on: None });
+            self.ask(
+                COMMAND_RE,
+                request::Urgent {
+                    id,
+                    on: None,
+                    continued: None,
+                },
+            );
         }
         Ok(())
     }
@@ -65,12 +72,21 @@ impl TextMode {
         let id = self.last_urgent.clone();
         let id = id.ok_or("you have sent no urgent message on this connection")?;
         let on = Some(false);
-        self.ask(COMMAND_RE, request::Urgent { id, on });
+        self.ask(
+            COMMAND_RE,
+            request::Urgent {
+                id,
+                on,
+                continued: None,
+            },
+        );
         Ok(())
     }
 
-    pub(super) fn acknowledge(&mut self) -> Result<(), Refusal> {
-        self.ask(COMMAND_RE, self.printed_urgent.acknowledge()?);
+    pub(super) fn acknowledge(&mut self, arguments: &str) -> Result<(), Refusal> {
+        for request in self.printed_urgent.acknowledge(arguments)? {
+            self.ask(COMMAND_RE, request);
+        }
         Ok(())
     }
 

@@ -181,7 +181,7 @@ fn run_command(
             send_text(mode, rest)?;
             mode.make_urgent()?;
         }
-        "ack" if mode.has_extensions => mode.acknowledge()?,
+        "ack" if mode.has_extensions => mode.acknowledge(rest)?,
         "resolve" if mode.has_extensions => mode.resolve()?,
         "group" if mode.has_extensions => mode.group(rest)?,
         "pins" if !rest.is_empty() => return Err(usage("pins")),

@@ -77,8 +77,16 @@ impl Report {
 
     /// Returns the last text of a message whose alerts now stand in another one.
     pub(in crate::hooks) fn continued_message(&self) -> String {
+        self.name_with(": continued in another message")
+    }
+
+    pub(in crate::hooks) fn vanished_message(&self) -> String {
+        self.name_with(": no longer reported, so resolved or silenced")
+    }
+
+    fn name_with(&self, words: &str) -> String {
         let mut text = short(&self.name, NAME_CHARS_MAX).bold();
-        text.push_str(": continued in another message");
+        text.push_str(words);
         text.into_markdown()
     }
 }

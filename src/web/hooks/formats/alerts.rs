@@ -4,6 +4,8 @@
 use std::collections::BTreeMap;
 
 use blake3::Hash;
+use chat_protocol::Ts;
+use chat_protocol::requests::{AlertKey, Firing};
 use jiff::Timestamp;
 use serde_json::Value;
 
@@ -28,8 +30,11 @@ pub(in crate::hooks) struct Report {
     /// The number of further alerts, which the sender or the parser has left out.
     pub(in crate::hooks) left_out: usize,
     pub(super) left_out_state: LeftOutState,
-    /// Identifies the group at its sender.
-    pub(in crate::hooks) group_id: Hash,
+    pub(in crate::hooks) group: AlertKey,
+    /// See [`Firing::sender`].
+    pub(in crate::hooks) sender: u16,
+    /// The group has no other firing alert that began by this time. `None` if the report leaves some out, or has no group.
+    pub(in crate::hooks) complete_until: Option<Ts>,
     /// The name that the alerts share, else the labels by which they are grouped.
     pub(super) name: String,
     /// The sender's page that lists these alerts.
@@ -51,6 +56,7 @@ pub(super) enum LeftOutState {
 pub(in crate::hooks) struct Alert {
     /// Identifies one firing of the alert. It leaves out the sender's address, because replicas have different ones.
     pub(in crate::hooks) id: Hash,
+    pub(in crate::hooks) firing: Firing,
     pub(super) start: Option<Timestamp>,
     /// `None` while the alert is firing.
     pub(super) end: Option<Timestamp>,
@@ -83,12 +89,15 @@ impl Report {
             _ => LeftOutState::Firing,
         };
         let group = blake3::hash(text(json, "/groupKey").as_bytes());
-        let group_at_sender = format!("{group} {}", text(json, "/externalURL"));
+        let [low, high, ..] = *blake3::hash(text(json, "/externalURL").as_bytes()).as_bytes();
+        let sender = u16::from_le_bytes([low, high]);
+        let is_complete = !text(json, "/groupKey").is_empty()
+            && (left_out == 0 || left_out_state != LeftOutState::Firing);
         let mut alerts: Vec<Alert> = listed
             .iter()
-            .map(|alert| Alert::read(alert, json, group))
+            .map(|alert| Alert::read(alert, json, group, sender))
             .collect();
-        alerts.sort_by(|one, other| (one.start, &one.labels).cmp(&(other.start, &other.labels)));
+        alerts.sort_by(|one, other| one.order().cmp(&other.order()));
         // Grafana's default templates only repeat the alerts.
         let is_default = |note: &str| {
             ["[FIRING", "[RESOLVED", "**Firing**", "**Resolved**"]
@@ -101,15 +110,21 @@ impl Report {
             name: group_name(json, &alerts),
             address: list_address(json),
             notes: notes.map(str::to_owned).collect(),
+            complete_until: alerts
+                .iter()
+                .map(Alert::last_time)
+                .max()
+                .filter(|_| is_complete),
             alerts,
             left_out,
             left_out_state,
-            group_id: blake3::hash(group_at_sender.as_bytes()),
+            group: AlertKey::of(text(json, "/groupKey")),
+            sender,
         })
     }
 
     /// Returns whether later reports about the same firing can be recognised.
-    pub(super) fn can_be_followed(&self) -> bool {
+    pub(in crate::hooks) fn can_be_followed(&self) -> bool {
         self.alerts.iter().all(|alert| alert.start.is_some())
     }
 
@@ -121,7 +136,7 @@ impl Report {
         }
     }
 
-    pub(in crate::hooks) fn newest_first(&self) -> impl Iterator<Item = &Alert> {
+    pub(in crate::hooks) fn newest_first(&self) -> impl DoubleEndedIterator<Item = &Alert> {
         self.alerts.iter().rev()
     }
 
@@ -137,7 +152,7 @@ impl Report {
 }
 
 impl Alert {
-    fn read(json: &Value, report: &Value, group: Hash) -> Alert {
+    fn read(json: &Value, report: &Value, group: Hash, sender: u16) -> Alert {
         // Go writes the year 1 for a time that is not set.
         let time = |pointer: &str| {
             text(json, pointer)
@@ -166,6 +181,11 @@ impl Alert {
         let identity = serde_json::json!([group.to_hex().as_str(), json["labels"], millisecond]);
         Alert {
             id: blake3::hash(identity.to_string().as_bytes()),
+            firing: Firing {
+                labels: AlertKey::of(&json["labels"].to_string()),
+                start: Ts(millisecond.unwrap_or_default().max(1) * 1000).min(Firing::START_MAX),
+                sender,
+            },
             start,
             end: (status == "resolved").then(|| time("/endsAt").unwrap_or_else(Timestamp::now)),
             labels,
@@ -175,10 +195,22 @@ impl Alert {
         }
     }
 
-    pub(in crate::hooks) fn is_critical(&self) -> bool {
+    /// In lower case; empty if it has none.
+    pub(in crate::hooks) fn severity(&self) -> String {
         self.labels
             .get("severity")
-            .is_some_and(|it| it.eq_ignore_ascii_case("critical"))
+            .map_or(String::new(), |it| it.to_lowercase())
+    }
+
+    pub(in crate::hooks) fn order(&self) -> impl Ord + '_ {
+        (self.start, &self.labels)
+    }
+
+    /// Returns its end, or its start while it fires.
+    pub(in crate::hooks) fn last_time(&self) -> Ts {
+        self.firing
+            .start
+            .max(Ts(self.end.map_or(0, Timestamp::as_millisecond) * 1000))
     }
 
     pub(in crate::hooks) fn is_firing(&self) -> bool {

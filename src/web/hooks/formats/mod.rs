@@ -69,10 +69,10 @@ pub(super) fn notice(
     if let Some(report) = alerts::Report::read(&parsed) {
         return match report.can_be_followed() {
             true => Ok(HookNotice::Alerts(report)),
-            false => text_notice(
-                &without_bot_mentions(&report.message(None, &[]), bots),
-                false,
-            ),
+            false => Ok(HookNotice::UndatedAlerts(
+                messages(&without_bot_mentions(&report.message(None, &[]), bots)),
+                report,
+            )),
         };
     }
     // Gitea sends its header with the formats of Slack, Discord and Teams too, and GitLab with any template.

@@ -19,7 +19,7 @@ impl Facts {
         state.accounts.urgent.0.retain(|id, urgent| {
             let subject = Subject::Urgent(id.clone());
             let mut decisions = state.history.counted(&subject).iter();
-            let is_over = urgent.is_resolved
+            let is_over = urgent.is_resolved()
                 && decisions.all(|it| it.fact.ts < before && it.fact.changes.len() == 1);
             if is_over {
                 unloaded.extend(

@@ -26,6 +26,7 @@ pub(super) fn second_factor(salt: &str) -> Vec<Change> {
 
 fn target(device: DeviceSignIn) -> Vec<Change> {
     let target = Target {
+        only_urgent: false,
         address: TargetAddress::Mail {
             to: "bob@example.org".to_owned(),
             code: None,

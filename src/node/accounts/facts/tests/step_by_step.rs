@@ -2,6 +2,7 @@
 
 use chat_protocol::fact::extensions::{ExtensionChange, UndoneImport, UsedCode};
 use chat_protocol::fact::imports::{ImportedAccess, ImportedRoom};
+use chat_protocol::fact::on_call::{Expectation, ScheduleChange, ScheduleEdit};
 use chat_protocol::fact::targets::{PushKey, Target, TargetAddress};
 use chat_protocol::fact::{ImportedPerson, TokenId};
 use chat_protocol::notify::TargetText;
@@ -183,6 +184,7 @@ fn imported_conversation((room, one, other): (RoomName, Uid, Uid)) -> Change {
 
 fn target((uid, id, device): (Uid, Uid, Option<Ts>)) -> Change {
     let target = |signed_in_at| Target {
+        only_urgent: false,
         address: TargetAddress::Ntfy {
             url: "https://ntfy.example/a".to_owned(),
             token: None,
@@ -201,6 +203,36 @@ fn target((uid, id, device): (Uid, Uid, Option<Ts>)) -> Change {
         mails_code,
     }
     .into_change()
+}
+
+fn change_of_paging() -> impl Strategy<Value = Change> {
+    (user(), 0..5).prop_map(|(uid, kind)| {
+        let (name, at) = ("oncall".to_owned(), Ts(1));
+        let expectation = Expectation {
+            at,
+            every_s: 60,
+            groups: vec![name.clone()],
+            people: Vec::new(),
+        };
+        let change = match kind {
+            0 => ExtensionChange::Group {
+                name,
+                members: vec![uid],
+                handover: true,
+            },
+            1 => ExtensionChange::GroupPaged { name },
+            2 => ExtensionChange::Schedule(Box::new(ScheduleChange {
+                group: name,
+                at,
+                edit: ScheduleEdit::Stop,
+            })),
+            _ => ExtensionChange::HeartbeatExpected {
+                app: uid,
+                expectation: (kind == 3).then_some(expectation),
+            },
+        };
+        change.into_change()
+    })
 }
 
 fn undone_import(uid: Uid) -> Change {
@@ -224,7 +256,7 @@ fn event() -> impl Strategy<Value = Event> {
         3 => (select(&USERS[..4]), select(&RANKS[1..]))
             .prop_map(|(name, rank)| Author::Rank { uid: uid(name), rank }),
     ];
-    let change = prop_oneof![3 => change_of_user(), 3 => change_of_chat(), 1 => change_of_access(), 1 => change_of_room_access()];
+    let change = prop_oneof![3 => change_of_user(), 3 => change_of_chat(), 1 => change_of_access(), 1 => change_of_room_access(), 1 => change_of_paging()];
     let changes = proptest::collection::vec(change, 1..3);
     prop_oneof![
         12 => (0..3usize, author, changes).prop_map(|(node, by, changes)| Event::Decide(node, by, changes)),

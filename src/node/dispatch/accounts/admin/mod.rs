@@ -4,6 +4,7 @@
 mod changes;
 mod filter;
 mod lists;
+mod on_call;
 
 use std::sync::Arc;
 

@@ -14,12 +14,15 @@ use chat_protocol::health::{NodeFrame, PagingNews};
 use chat_protocol::requests::{ExtensionBody, Urgency};
 use chat_protocol::{MessageId, Ts};
 
+use self::rounds::Rounds;
+pub(super) use self::unanswered::is_unanswered_reply;
+use super::slots::Slots;
 use crate::accounts::facts::Urgent;
 use crate::notify::end_of_rounds;
 use crate::rota::Rota;
 use crate::shared::Shared;
 use crate::shared::catching_up::Need;
-use crate::shared::urgent::{DAY_US, UrgentState};
+use crate::shared::urgent::{DAY_US, LISTED_MAX, UrgentState};
 use crate::store::StoreError;
 use crate::support::ticks;
 
@@ -33,6 +36,7 @@ const ALARMS_MAX: usize = 10;
 
 struct Paging {
     shared: Arc<Shared>,
+    rounds: Rounds,
     rota: Rota,
     revision: Option<u64>,
     /// The urgent messages of the last day that are not `over`. An unanswered message stays, because an acknowledgement
@@ -40,8 +44,8 @@ struct Paging {
     watched: Vec<Urgent>,
     over: HashSet<MessageId>,
     reported: HashSet<MessageId>,
-    /// The state and round that the watchers last got for each message.
-    told: HashMap<MessageId, (Urgency, u32)>,
+    /// The state, round and number of people that the watchers last got for each message.
+    told: HashMap<MessageId, (Urgency, u32, usize)>,
 }
 
 /// Never returns.
@@ -50,6 +54,10 @@ pub(super) async fn run(shared: Arc<Shared>) {
     let waits = shared.notifier.options().waits;
     let mut paging = Paging {
         rota: Rota::new(&shared.config.name, waits.settle, shared.now()),
+        rounds: Rounds {
+            shared: Arc::clone(&shared),
+            slots: Arc::new(Slots::new()),
+        },
         shared,
         revision: None,
         watched: Vec::new(),
@@ -76,35 +84,40 @@ impl Paging {
         let was_caught_up = shared.is_up_to_date(Need::CaughtUp);
         let has_other_nodes = self.rota.observe(shared.candidates(), now);
         self.update_watched(now);
-        let states = match self.watched.is_empty() {
-            true => Vec::new(),
-            false => {
-                Arc::clone(&shared)
-                    .urgent_states(self.watched.clone())
-                    .await?
-            }
+        // A resolved message cannot change, so until its hour is over, only a node that joins needs to hear of it.
+        let rests = |it: &&Urgent| {
+            let is_told = self.told.get(&it.id).is_some_and(|told| !told.0.waits());
+            it.is_resolved() && is_told && !has_other_nodes && now < end_of_rounds(it.since, waits)
         };
-        let mut alarms = Vec::new();
+        let changing = Vec::from_iter(self.watched.iter().filter(|it| !rests(it)).cloned());
+        let states = match changing.is_empty() {
+            true => Vec::new(),
+            false => Arc::clone(&shared).urgent_states(changing).await?,
+        };
+        let (mut open, is_caught_up) = (
+            Vec::new(),
+            was_caught_up && shared.is_up_to_date(Need::CaughtUp),
+        );
+        let mut changed = Vec::new();
         for it in states {
-            let is_new = self.told.insert(it.urgent.id.clone(), (it.state, it.round))
-                != Some((it.state, it.round));
-            if is_new {
-                tell_watchers(&shared, &it);
-            }
+            let shown = (it.state, it.round, it.people().len());
+            let is_new = self.told.insert(it.urgent.id.clone(), shown) != Some(shown);
+            changed.extend(is_new.then(|| it.clone()));
             let end = end_of_rounds(it.urgent.since, waits);
             if (is_new || has_other_nodes) && now < end {
                 tell_nodes(&shared, &it);
             }
-            if !was_caught_up || !shared.is_up_to_date(Need::CaughtUp) {
-                continue;
-            }
             if it.state == Urgency::Open {
-                alarms.extend(rounds::page(&shared, &self.rota, &it).await?);
-            } else if self.rota.has_turn(end, waits.turn, now) {
+                open.push(it);
+            } else if is_caught_up && self.rota.has_turn(end, waits.turn, now) {
                 self.close(it);
             }
         }
-        if was_caught_up {
+        changed
+            .chunks(LISTED_MAX)
+            .for_each(|it| tell_watchers(&shared, it));
+        if is_caught_up {
+            let alarms = self.rounds.page(&self.rota, &open).await?;
             let newest = alarms.into_iter().rev().take(ALARMS_MAX);
             shared.health.set_alarms("paging", newest);
         }
@@ -139,10 +152,10 @@ impl Paging {
     }
 }
 
-fn tell_watchers(shared: &Shared, it: &UrgentState) {
+fn tell_watchers(shared: &Shared, changed: &[UrgentState]) {
     for uid in shared.watchers.all() {
-        if let Some(shown) = shared.show_urgent(it, &uid) {
-            let messages = vec![shown];
+        let messages = Vec::from_iter(changed.iter().filter_map(|it| shared.show_urgent(it, &uid)));
+        if !messages.is_empty() {
             shared.tell_watchers([&uid], ExtensionBody::UrgentMessages { messages });
         }
     }

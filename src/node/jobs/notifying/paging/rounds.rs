@@ -1,18 +1,19 @@
-//! Sends the rounds of an open urgent message that are due, and finds out whether it has reached anybody.
+//! Sends each device its open pages when they are due, and finds the messages that have reached nobody.
 
+use std::collections::{BTreeMap, HashMap};
 use std::sync::Arc;
 
 use chat_common::lock::lock;
 use chat_common::spawn::SpawnBoxed;
-use chat_protocol::Uid;
 use chat_protocol::fact::targets::{Target, TargetId};
 use chat_protocol::health::{Alarm, NodeFrame, PagedTarget, PagingNews};
 use chat_protocol::notify::TargetKind;
-use chat_protocol::register::{MessageKey, Register};
+use chat_protocol::register::{MessageKey, PagedRounds, Register};
 use chat_protocol::requests::UrgentAlert;
+use chat_protocol::{MessageId, Ts, Uid};
 
-use crate::jobs::notifying::noting::is_open;
-use crate::notify::{Content, Excerpt, Page, nobody_paged};
+use crate::jobs::notifying::slots::Slots;
+use crate::notify::{Bundle, Content, Excerpt, FailureKind, Page, nobody_paged};
 use crate::rota::{Rota, after};
 use crate::shared::Shared;
 use crate::shared::urgent::UrgentState;
@@ -21,154 +22,273 @@ use crate::store::{Reader, StoreError};
 /// A message that has reached nobody after so many turns raises an alarm.
 const ALARM_AFTER_TURNS: u32 = 3;
 
-struct Recipient {
-    uid: Uid,
+#[derive(Clone)]
+pub(super) struct Rounds {
+    pub shared: Arc<Shared>,
+    pub slots: Arc<Slots>,
+}
+
+#[derive(Clone)]
+struct Device {
+    owner: Uid,
+    id: TargetId,
     target: Arc<Target>,
-    page: Page,
+}
+
+/// An open message, and the devices that it pages, each from a time on.
+type Open<'a> = (&'a UrgentState, Vec<(Device, Ts)>);
+
+impl Rounds {
+    /// Takes the open messages, the oldest first. Returns the alarms about those that have paged nobody.
+    pub(super) async fn page(
+        &self,
+        rota: &Rota,
+        open: &[UrgentState],
+    ) -> Result<Vec<Alarm>, StoreError> {
+        let (shared, options) = (&self.shared, self.shared.notifier.options());
+        let by_id: HashMap<_, _> = open.iter().map(|it| (&it.urgent.id, it)).collect();
+        let open = Vec::from_iter(open.iter().map(|it| (it, paged_devices(shared, it))));
+        hear_stored_progress(shared, &open).await?;
+        let (bundles, now) = (bundles(&open), shared.now());
+        let resolved = lock(&shared.notifier.pager).take_resolved(
+            |it| bundles.contains_key(it),
+            options.waits,
+            now,
+        );
+        for (target, ids) in resolved {
+            self.spawn(self.clone().tell_resolved(target, ids));
+        }
+        for (device, bundle) in bundles
+            .into_values()
+            .filter(|it| options.offers(it.0.target.address.kind()))
+        {
+            let Some(due) = lock(&shared.notifier.pager).begin(bundle, rota, options.waits, now)
+            else {
+                continue;
+            };
+            let excerpts = due
+                .pages
+                .iter()
+                .map(|it| excerpt(shared, by_id[&it.id], &device.owner))
+                .collect();
+            self.spawn(self.clone().send_pages(device, due, excerpts));
+        }
+        Ok(open
+            .iter()
+            .filter_map(|it| alarm(shared, rota, it))
+            .collect())
+    }
+
+    async fn send_pages(self, to: Device, bundle: Bundle, excerpts: Vec<Excerpt>) {
+        let registers = Vec::from_iter(
+            excerpts
+                .iter()
+                .map(|it| Register::paged(&to.id, it.room.clone(), &MessageKey::of(&it.id))),
+        );
+        let (shared, result) = (
+            &self.shared,
+            self.send(&to, Content::Urgent(excerpts)).await,
+        );
+        let (waits, now, mut rows) = (shared.notifier.options().waits, shared.now(), Vec::new());
+        let news = lock(&shared.notifier.pager).finish(&bundle, result, waits, now);
+        for (news, register) in news.into_iter().zip(registers) {
+            rows.extend(news.paged.iter().map(|(_, paged)| match result {
+                Ok(()) => register.rounds_row(paged.rounds),
+                Err(_) => Register::whole_target(&to.id).held_row(paged.not_before),
+            }));
+            shared.health.peers.send_to_all(&NodeFrame::Paging(news));
+        }
+        if !rows.is_empty() {
+            shared.remember_rows(rows).await;
+        }
+    }
+
+    /// It tries only once. Mail gets nothing, and neither does a device for urgent messages, which may be a phone call.
+    async fn tell_resolved(self, target: TargetId, ids: Vec<MessageId>) -> Option<()> {
+        let shared = &self.shared;
+        let pages = shared.accounts.look(|it| {
+            ids.iter()
+                .filter_map(|id| it.urgent.get(id).cloned())
+                .collect()
+        });
+        let pages = Arc::clone(shared).urgent_states(pages).await.ok()?;
+        let people = pages.last()?.responders.may_acknowledge.iter();
+        let to = people
+            .flat_map(|uid| devices_of(shared, uid))
+            .find(|it| it.id == target)?;
+        let readable = pages
+            .iter()
+            .filter(|it| !it.text.is_empty() && shared.may_see(&it.urgent.room, &to.owner));
+        let excerpts = Vec::from_iter(readable.map(|it| excerpt(shared, it, &to.owner)));
+        let kind = to.target.address.kind();
+        if excerpts.is_empty()
+            || to.target.only_urgent
+            || kind == TargetKind::Mail
+            || !shared.notifier.options().offers(kind)
+        {
+            return None;
+        }
+        self.send(&to, Content::Resolved(excerpts)).await.ok()
+    }
+
+    async fn send(&self, to: &Device, content: Content) -> Result<(), FailureKind> {
+        let of_host = self.slots.of_host(self.shared.notifier.host_of(&to.target));
+        let _permits = (of_host.acquire().await, self.slots.requests.acquire().await);
+        let sent = self
+            .shared
+            .send_to_target(&to.owner, (&to.id, &to.target), &content, None);
+        sent.await.map(drop).map_err(|failure| failure.kind)
+    }
+
+    fn spawn(&self, task: impl Future<Output: Send> + Send + 'static) {
+        self.shared
+            .tasks
+            .spawn_boxed(self.shared.stop.clone().run_until_cancelled_owned(task));
+    }
+}
+
+fn devices_of(shared: &Shared, uid: &Uid) -> Vec<Device> {
+    let targets = shared.confirmed_targets(uid).into_iter();
+    targets
+        .map(|(id, target)| Device {
+            owner: uid.clone(),
+            id,
+            target,
+        })
+        .collect()
+}
+
+fn paged_devices(shared: &Shared, it: &UrgentState) -> Vec<(Device, Ts)> {
+    let people = it
+        .responders
+        .paged
+        .iter()
+        .filter(|(uid, _)| shared.urgent_alert(it, uid) == UrgentAlert::Notify);
+    people
+        .flat_map(|(uid, from)| {
+            devices_of(shared, uid)
+                .into_iter()
+                .map(|device| (device, *from))
+        })
+        .collect()
+}
+
+fn bundles(open: &[Open<'_>]) -> BTreeMap<TargetId, (Device, Bundle)> {
+    let mut bundles = BTreeMap::new();
+    for (UrgentState { urgent, .. }, devices) in open {
+        for (device, from) in devices {
+            let (_, bundle) = bundles.entry(device.id.clone()).or_insert_with(|| {
+                let is_mail = device.target.address.kind() == TargetKind::Mail;
+                (
+                    device.clone(),
+                    Bundle {
+                        target: device.id.clone(),
+                        is_mail,
+                        pages: Vec::new(),
+                    },
+                )
+            });
+            bundle.pages.push(Page {
+                id: urgent.id.clone(),
+                since: urgent.since,
+                from: *from,
+                is_continued: urgent.cause.continued,
+            });
+        }
+    }
+    bundles
+}
+
+async fn hear_stored_progress(shared: &Shared, open: &[Open<'_>]) -> Result<(), StoreError> {
+    let pages = Vec::from_iter(
+        open.iter()
+            .flat_map(|(UrgentState { urgent, .. }, devices)| {
+                devices
+                    .iter()
+                    .map(|(device, _)| (urgent.id.clone(), urgent.room.clone(), device.clone()))
+            }),
+    );
+    if pages.is_empty() {
+        return Ok(());
+    }
+    // The nodes also remember the progress, so unreadable registers cost one page too many at most.
+    let read = move |reader: &Reader| {
+        let mut all = Vec::new();
+        for (id, room, device) in pages {
+            let PagedRounds(rounds) = reader.or_empty(reader.register(&Register::paged(
+                &device.id,
+                room,
+                &MessageKey::of(&id),
+            )))?;
+            // For mail, this register has the hour between two ordinary mails, which an urgent one does not wait for.
+            let not_before = match device.target.address.kind() {
+                TargetKind::Mail => Ts(0),
+                _ => reader
+                    .or_empty(reader.register(&Register::whole_target(&device.id)))?
+                    .held_until(),
+            };
+            all.push(PagingNews {
+                paged: vec![(device.id, PagedTarget { rounds, not_before })],
+                ..PagingNews::about(&id)
+            });
+        }
+        Ok(all)
+    };
+    let (stored, now) = (shared.store.read(read).await?, shared.now());
+    let mut pager = lock(&shared.notifier.pager);
+    stored.into_iter().for_each(|news| pager.hear(news, now));
+    Ok(())
 }
 
 /// Returns an alarm if no service has accepted a page for the message, or if nobody is left to page, as after a ban.
-pub(super) async fn page(
-    shared: &Arc<Shared>,
-    rota: &Rota,
-    it: &UrgentState,
-) -> Result<Option<Alarm>, StoreError> {
-    let (recipients, options, pager) = (
-        recipients(shared, it),
-        shared.notifier.options(),
-        &shared.notifier.pager,
-    );
-    let stored = stored_progress(shared, it, &recipients).await?;
-    let (now, waits, has_devices) = (shared.now(), options.waits, !recipients.is_empty());
-    lock(pager).hear(stored, now);
-    for to in recipients
-        .into_iter()
-        .filter(|to| options.offers(to.target.address.kind()))
-    {
-        let Some(round) = lock(pager).begin(&to.page, rota, waits, now) else {
-            continue;
-        };
-        let sending = send(Arc::clone(shared), excerpt(shared, it, &to.uid), to, round);
-        shared
-            .tasks
-            .spawn_boxed(shared.stop.clone().run_until_cancelled_owned(sending));
-    }
-    let is_paged = lock(pager)
-        .news(&it.urgent.id)
-        .paged
-        .iter()
-        .any(|(_, it)| it.rounds > 0);
-    let is_overdue = rota.has_turn(
-        after(it.urgent.since, waits.turn * ALARM_AFTER_TURNS),
-        Default::default(),
-        now,
-    );
-    Ok((!(is_paged && has_devices) && is_overdue).then(|| alarm(shared, it, has_devices)))
-}
-
-fn recipients(shared: &Shared, it: &UrgentState) -> Vec<Recipient> {
-    let people = it.urgent.people.iter();
-    let people = people.filter(|uid| shared.urgent_alert(it, uid) == UrgentAlert::Notify);
-    let all = people.flat_map(|uid| {
-        shared
-            .confirmed_targets(uid)
-            .into_iter()
-            .map(|(id, target)| Recipient {
-                uid: uid.clone(),
-                page: Page {
-                    id: it.urgent.id.clone(),
-                    since: it.urgent.since,
-                    target: id,
-                    is_mail: target.address.kind() == TargetKind::Mail,
-                },
-                target,
-            })
-    });
-    all.collect()
-}
-
-async fn stored_progress(
-    shared: &Shared,
-    it: &UrgentState,
-    recipients: &[Recipient],
-) -> Result<PagingNews, StoreError> {
-    let (mut news, room) = (PagingNews::about(&it.urgent.id), it.urgent.room.clone());
-    let targets: Vec<(TargetId, bool)> = recipients
-        .iter()
-        .map(|to| (to.page.target.clone(), to.page.is_mail))
-        .collect();
-    let read = move |reader: &Reader| {
-        for (target, is_mail) in targets {
-            let rounds = reader
-                .register(&Register::paged(
-                    &target,
-                    room.clone(),
-                    &MessageKey::of(&news.id),
-                ))?
-                .0;
-            // For mail, this register has the hour between two ordinary mails, which an urgent one does not wait for.
-            let not_before = match is_mail {
-                true => Default::default(),
-                false => reader
-                    .register(&Register::whole_target(&target))?
-                    .held_until(),
-            };
-            news.paged
-                .push((target, PagedTarget { rounds, not_before }));
-        }
-        Ok(news)
-    };
-    // The nodes also remember the progress, so unreadable registers cost one page too many at most.
-    let unknown = PagingNews::about(&it.urgent.id);
-    let read = move |reader: &Reader| reader.unless_damaged(read(reader));
-    Ok(shared.store.read(read).await?.unwrap_or(unknown))
-}
-
-async fn send(shared: Arc<Shared>, excerpt: Excerpt, to: Recipient, round: u32) {
-    let (page, room, content) = (&to.page, excerpt.room.clone(), Content::Urgent(excerpt));
-    let sent = shared.send_to_target(&to.uid, (&page.target, &to.target), &content, None);
-    let result = sent.await.map(drop).map_err(|failure| failure.kind);
-    let (waits, now) = (shared.notifier.options().waits, shared.now());
-    let Some(paged) = lock(&shared.notifier.pager).finish((page, round), result, waits, now) else {
-        return;
-    };
-    shared
-        .health
-        .peers
-        .send_to_all(&NodeFrame::Paging(PagingNews {
-            paged: vec![(page.target.clone(), paged)],
-            ..PagingNews::about(&page.id)
-        }));
-    let row = match result {
-        Ok(()) => {
-            Register::paged(&page.target, room, &MessageKey::of(&page.id)).rounds_row(paged.rounds)
-        }
-        Err(_) => Register::whole_target(&page.target).held_row(paged.not_before),
-    };
-    shared.remember_rows(vec![row]).await;
-}
-
 /// Administrators read alarms, so it names nothing of a private room.
-fn alarm(shared: &Shared, it: &UrgentState, has_devices: bool) -> Alarm {
-    let (room, author) = (&it.urgent.room, &it.author);
-    let names = it
-        .urgent
-        .people
-        .iter()
-        .map(|uid| shared.named_user(uid).name);
-    let which = match is_open(shared, room) {
-        true => format!(
-            "of {author} in {} for {}",
-            shared.room_label(room, &it.urgent.id.uid()),
-            Vec::from_iter(names).join(", ")
-        ),
+fn alarm(shared: &Shared, rota: &Rota, (it, devices): &Open<'_>) -> Option<Alarm> {
+    let (waits, now, urgent) = (shared.notifier.options().waits, shared.now(), &it.urgent);
+    let patience = waits.turn * ALARM_AFTER_TURNS;
+    let is_paged = {
+        let (pager, last_round) = (
+            lock(&shared.notifier.pager),
+            Ts(now.0 - (waits.urgent + patience).as_micros() as i64),
+        );
+        let waits_for_round = devices
+            .iter()
+            .any(|(device, _)| pager.reaches(&device.id, last_round));
+        waits_for_round
+            || pager
+                .news(&urgent.id)
+                .paged
+                .iter()
+                .any(|(_, it)| it.rounds > 0)
+    };
+    let why = match devices.is_empty() {
+        _ if !rota.has_turn(after(urgent.since, patience), Default::default(), now) => return None,
+        false if is_paged => return None,
+        false => "no push service or mail server has accepted it",
+        true => "they have no notification device, are banned, or have silenced it",
+    };
+    let is_public = shared.is_public(&urgent.room);
+    let which = match is_public {
+        true => {
+            let names = Vec::from_iter(
+                it.people()
+                    .into_iter()
+                    .map(|uid| shared.named_user(uid).name),
+            );
+            format!(
+                "of {} in {} for {}",
+                it.author,
+                shared.room_label(&urgent.room, &urgent.id.uid()),
+                names.join(", ")
+            )
+        }
         false => "for people in a private room or conversation".to_owned(),
     };
-    let why = match has_devices {
-        true => "no push service or mail server has accepted it",
-        false => "they have no notification device, are banned, or have silenced it",
-    };
-    nobody_paged(&it.urgent.id, &format!("an urgent message {which}"), why)
+    Some(nobody_paged(
+        &urgent.id,
+        is_public.then_some(&it.text),
+        &format!("an urgent message {which}"),
+        why,
+    ))
 }
 
 fn excerpt(shared: &Shared, it: &UrgentState, uid: &Uid) -> Excerpt {
@@ -178,7 +298,7 @@ fn excerpt(shared: &Shared, it: &UrgentState, uid: &Uid) -> Excerpt {
         author: it.author.clone(),
         author_uid: id.uid(),
         label: shared.room_label(room, uid),
-        is_in_open_room: is_open(shared, room),
+        is_in_open_room: shared.is_public(room),
         room: room.clone(),
         text: it.text.clone(),
     }

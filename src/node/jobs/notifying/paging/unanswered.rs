@@ -1,16 +1,20 @@
-//! Tells the room that nobody has acknowledged an urgent message, and corrects that after a late acknowledgement.
+//! Tells the room and the owners that nobody has acknowledged an urgent message, and corrects that after a late acknowledgement.
 
 use std::sync::Arc;
 
 use chat_common::backoff::Backoff;
-use chat_protocol::health::Fitness;
+use chat_protocol::fact::Rank;
+use chat_protocol::health::{ALARM_NONCE_PREFIX, Fitness};
 use chat_protocol::requests::Urgency;
-use chat_protocol::{Refusal, RoomKey, RoomNameExt};
+use chat_protocol::{MessageId, Nonce, Refusal, RoomKey, RoomNameExt, Ts};
 use tokio::time::sleep;
 
+use crate::accounts::ALARMS_APP;
 use crate::accounts::facts::Urgent;
 use crate::notify::end_of_rounds;
+use crate::rota::after;
 use crate::shared::Shared;
+use crate::shared::own_messages::{nonce_of, reply_id};
 use crate::shared::urgent::UrgentState;
 
 /// The topic of the reply which says that nobody has acknowledged a message.
@@ -41,8 +45,11 @@ async fn try_reply(shared: &Arc<Shared>, urgent: &Urgent) -> Result<(), Refusal>
     if !it.knows_reactions && end < shared.health.started() {
         return Ok(());
     }
+    let was_resolved_late = urgent
+        .resolved_at
+        .is_some_and(|at| at >= end && at < after(end, shared.notifier.options().waits.urgent));
     match &it.acknowledged_by {
-        Some(uid) if shared.has_replied(&urgent.id, UNANSWERED).await? => {
+        Some(uid) if shared.replied_at(&urgent.id, UNANSWERED).await?.is_some() => {
             let text = format!(
                 "`{}` has acknowledged it after all.",
                 shared.named_user(uid).name
@@ -51,7 +58,11 @@ async fn try_reply(shared: &Arc<Shared>, urgent: &Urgent) -> Result<(), Refusal>
                 .reply_once(&urgent.room, &urgent.id, "acknowledged", &text)
                 .await
         }
-        None if it.state == Urgency::Unanswered => report_unanswered(shared, &it).await,
+        // The next report of an alert may have replaced the message before this node's turn.
+        None if it.state == Urgency::Unanswered || was_resolved_late => {
+            report_unanswered(shared, &it).await?;
+            tell_owners(shared, &it, end).await
+        }
         _ => Ok(()),
     }
 }
@@ -82,4 +93,55 @@ async fn report_unanswered(shared: &Shared, it: &UrgentState) -> Result<(), Refu
                 .await
         }
     }
+}
+
+/// An owner gets one message in an hour about each sender, so that a storm does not page them too. It counts as an alarm,
+/// which they can let pass their quiet hours.
+async fn tell_owners(shared: &Shared, it: &UrgentState, end: Ts) -> Result<(), Refusal> {
+    let (
+        Urgent {
+            id,
+            room,
+            cause,
+            since,
+            ..
+        },
+        author,
+    ) = (&it.urgent, it.urgent.id.uid());
+    if cause.groups.is_empty() && !shared.accounts.look(|it| it.is_app(&author)) {
+        return Ok(());
+    }
+    let owners = shared.accounts.look(|accounts| {
+        let owners = accounts
+            .users()
+            .filter(|(uid, it)| it.rank == Rank::Owner && !it.removed && **uid != author);
+        Vec::from_iter(owners.map(|(uid, _)| uid.clone()))
+    });
+    let hour = end.0 / (end.0 - since.0).max(1);
+    for owner in owners {
+        // Push services get this text.
+        let text = match shared.is_public(room) {
+            true => format!(
+                "Nobody has acknowledged a page of `{}` in `{}` within an hour: {}",
+                it.author,
+                shared.room_label(room, &owner),
+                shared.link_to(id)
+            ),
+            false if shared.may_see(room, &owner) => format!(
+                "Nobody has acknowledged a page within an hour: {}",
+                shared.link_to(id)
+            ),
+            false => "Nobody has acknowledged a page in a private room within an hour.".to_owned(),
+        };
+        let hash = nonce_of(&format!("{owner} {UNANSWERED} {author} {hour}"));
+        let nonce = Nonce::parse(&format!("{ALARM_NONCE_PREFIX}{hash}"))?;
+        shared
+            .post_own_message(RoomKey::direct(&ALARMS_APP, &owner), nonce, &text)
+            .await?;
+    }
+    Ok(())
+}
+
+pub(in crate::jobs::notifying) fn is_unanswered_reply(reply: &MessageId, page: &MessageId) -> bool {
+    reply.uid() == *ALARMS_APP && *reply == reply_id(page, UNANSWERED)
 }

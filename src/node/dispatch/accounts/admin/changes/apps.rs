@@ -27,7 +27,7 @@ fn find(it: &Attempt<'_>, name: &UserName) -> Result<Option<(Uid, AppAccount)>, 
     }))
 }
 
-fn existing(it: &Attempt<'_>, name: &UserName) -> Result<(Uid, AppAccount), Refusal> {
+pub(super) fn existing(it: &Attempt<'_>, name: &UserName) -> Result<(Uid, AppAccount), Refusal> {
     find(it, name)?.ok_or_else(|| invalid(format!("there is no app or incoming webhook {name}")))
 }
 
@@ -174,12 +174,7 @@ pub(super) async fn change_rooms(
         effects +=
             "\nIts webhook URL keeps posting to the same room. To move it, also remove that room.";
     }
-    if shared.accounts.gate.required() < FOR_APP_ROOMS.version {
-        effects = format!(
-            "{effects}\nAfter this, the chat cannot be downgraded below {}.",
-            FOR_APP_ROOMS.version
-        );
-    }
+    effects += &it.downgrade_line(FOR_APP_ROOMS);
     it.confirm("Change rooms", &effects)?;
     shared
         .require_versions(FOR_APP_ROOMS, CHANGING_ROOMS)
@@ -231,8 +226,11 @@ pub(super) async fn revoke(it: &Attempt<'_>, name: &UserName) -> Outcome {
         None if is_outgoing => return Err(invalid(outgoing).into()),
         None => {}
     }
+    let is_expected = find(it, name)?
+        .is_some_and(|(uid, _)| shared.accounts.look(|it| it.heartbeats.contains_key(&uid)));
     apps::revoke(shared, actor, name).await?;
     let mut report = report(format!("The token of {name} is revoked."));
+    report.lines.extend(is_expected.then(|| format!("Its heartbeat is still expected. An administrator ends that with `chat app expect {name} off`.")));
     report
         .lines
         .extend(is_outgoing.then(|| format!("Another {outgoing}.")));

@@ -9,6 +9,7 @@ use crate::dispatch::accounts::admin::lists::find_group;
 use crate::dispatch::calls::groups;
 
 pub(super) async fn set(it: &Attempt<'_>, name: &str, members: &[String]) -> Outcome {
+    groups::check_not_rotating(it.admin.shared, name)?;
     let members = Vec::from_iter(it.find_people(members)?.into_iter().map(|it| it.0));
     if let Ok(group) = find_group(it.admin, name)
         && !members.is_empty()
@@ -32,6 +33,7 @@ pub(super) async fn change(
     add: &[String],
     remove: &[String],
 ) -> Outcome {
+    groups::check_not_rotating(it.admin.shared, name)?;
     let (added, removed) = (it.find_people(add)?, it.find_people(remove)?);
     // Without this lock, two changes of one group could overwrite each other.
     let _alone = it.admin.shared.redeeming.lock().await;
@@ -46,6 +48,7 @@ pub(super) async fn change(
 }
 
 pub(super) async fn delete(it: &Attempt<'_>, name: &str) -> Outcome {
+    groups::check_not_rotating(it.admin.shared, name)?;
     let group = find_group(it.admin, name)?;
     it.confirm(
         "Delete group",

@@ -3,16 +3,19 @@
 
 mod apps;
 mod groups;
+mod heartbeats;
 mod invitations;
 mod people;
 mod roles;
 mod rooms;
+mod rotations;
 mod team;
 
 use chat_protocol::accounts::{UnconfirmedNode, UserRef};
 use chat_protocol::admin::{Action, ChangeReport, Credential, FormValue, FormValues, Question};
 use chat_protocol::dates::parse_last_day;
 use chat_protocol::fact::Rank;
+use chat_protocol::version::Requirement;
 use chat_protocol::{Refusal, RoomRef, Ts, Uid, UserName, request};
 
 use super::{Admin, counted, invalid, parse_room};
@@ -61,6 +64,9 @@ impl Admin<'_> {
             | Action::UnarchiveRoom { .. }
             | Action::ChangeMembers { .. }
             | Action::SetRoomRetention { .. } => {}
+            Action::Cover { .. } | Action::Uncover { .. } => {
+                self.require_full_member("cover a shift")?
+            }
             _ => self.require_administrator()?,
         }
         if values
@@ -145,11 +151,18 @@ async fn run(it: &Attempt<'_>, action: Action) -> Outcome {
         Action::SetGroup { name, members } => groups::set(it, &name, &members).await,
         Action::ChangeGroup { name, add, remove } => groups::change(it, &name, &add, &remove).await,
         Action::DeleteGroup { name } => groups::delete(it, &name).await,
+        Action::RotateGroup { name, people, every, from, zone, escalate } => {
+            rotations::rotate(it, &name, &people, &rotations::Options { every, from, zone, escalate }).await
+        }
+        Action::StopRotation { name } => rotations::stop(it, &name).await,
+        Action::Cover { name, person, from, until } => rotations::cover(it, &name, &person, &from, &until).await,
+        Action::Uncover { name, number } => rotations::uncover(it, &name, &number).await,
 
         Action::CreateApp { name, rooms, kind } => apps::create(it, UserName::parse(name.trim())?, &rooms, kind).await,
         Action::ReplaceToken { name } => apps::replace(it, UserName::parse(&name)?).await,
         Action::ChangeAppRooms { name, add, remove } => apps::change_rooms(it, UserName::parse(&name)?, &add, &remove).await,
         Action::RevokeApp { name } => apps::revoke(it, &UserName::parse(&name)?).await,
+        Action::ExpectHeartbeat { name, every, urgent } => heartbeats::expect(it, &UserName::parse(&name)?, &every, &urgent).await,
 
         Action::SetTeamName { name } => team::set_name(it, name).await,
         Action::SetTeamRooms { rooms } => team::set_rooms(it, &rooms).await,
@@ -199,6 +212,17 @@ impl Attempt<'_> {
             .iter()
             .map(|it| find_person(self.admin.shared, &UserRef::parse(it)?))
             .collect()
+    }
+
+    /// Returns a further line for the effects of a change that is the first to need this version.
+    fn downgrade_line(&self, needs: Requirement) -> String {
+        match self.admin.shared.accounts.gate.required() < needs.version {
+            true => format!(
+                "\nAfter this, the chat cannot be downgraded below {}.",
+                needs.version
+            ),
+            false => String::new(),
+        }
     }
 
     /// Call it before a change that answers with a credential.

@@ -3,12 +3,12 @@
 use chat_common::lock::lock;
 use chat_common::outbound::Destination;
 use chat_protocol::admin::FieldKind::{OneOf, Rooms, SomeOf, Text};
-use chat_protocol::admin::{Action, AppKind, Cell, Form, Row, RowDetails, Table};
+use chat_protocol::admin::{Action, AppKind, Cell, Column, Form, Row, RowDetails, Table};
 use chat_protocol::fact::Forward;
 use chat_protocol::health::AlarmKind;
 use chat_protocol::{Refusal, Uid};
 
-use super::PRIVATE_ROOMS_NOTE;
+use super::{PRIVATE_ROOMS_NOTE, heartbeats};
 use crate::accounts::facts::{AppAccount, AppStop};
 use crate::dispatch::accounts::admin::filter::Query;
 use crate::dispatch::accounts::admin::{Admin, invalid};
@@ -96,9 +96,19 @@ pub(super) async fn list(admin: &Admin<'_>, mut query: Query) -> Result<Table, R
         });
     }
     let keyed = all.into_iter().map(|it| (it.id().to_lowercase(), it));
+    // Only a chat that uses heartbeats gets their column.
+    let has_heartbeats = admin.shared.accounts.look(|it| !it.heartbeats.is_empty());
+    table.columns.extend(has_heartbeats.then(|| Column {
+        key: "heartbeat".to_owned(),
+        title: "Heartbeat".to_owned(),
+    }));
     let entries = query.fill(&mut table, keyed.collect(), |it| row(admin, it))?;
     for (row, entry) in table.rows.iter_mut().zip(&entries) {
         row.cells[LAST_MESSAGE_COLUMN] = last_message(admin, entry).await?;
+        if has_heartbeats {
+            row.cells
+                .push(heartbeat(admin, entry).await?.unwrap_or(Cell::Empty));
+        }
         // Scripts read the column as names of rooms, so the others go into a note.
         if let EntryKind::App(_, app) = &entry.kind
             && app.rooms.len() > admin.room_labels(&app.rooms).len()
@@ -232,6 +242,13 @@ async fn last_message(admin: &Admin<'_>, entry: &Entry) -> Result<Cell, Refusal>
     }))
 }
 
+async fn heartbeat(admin: &Admin<'_>, entry: &Entry) -> Result<Option<Cell>, Refusal> {
+    match &entry.kind {
+        EntryKind::App(uid, _) => heartbeats::describe(admin, uid).await,
+        EntryKind::Outgoing(_) => Ok(None),
+    }
+}
+
 pub(super) async fn item(admin: &Admin<'_>, id: &str) -> Result<RowDetails, Refusal> {
     let found = entries(admin)
         .into_iter()
@@ -240,9 +257,7 @@ pub(super) async fn item(admin: &Admin<'_>, id: &str) -> Result<RowDetails, Refu
         .ok_or_else(|| invalid(format!("there is no app or webhook {id} that you may see")))?;
     let mut row = row(admin, &entry);
     row.cells[LAST_MESSAGE_COLUMN] = last_message(admin, &entry).await?;
-    let (mut item, name) = (Table::new(COLUMNS).details(&entry.name, row), || {
-        entry.name.clone()
-    });
+    let mut item = Table::new(COLUMNS).details(&entry.name, row);
     match &entry.kind {
         EntryKind::App(uid, app) => {
             let hidden = app.rooms.len() - admin.room_labels(&app.rooms).len();
@@ -258,37 +273,10 @@ pub(super) async fn item(admin: &Admin<'_>, id: &str) -> Result<RowDetails, Refu
                 "Token created",
                 Cell::time(app.token_made_at()),
             );
-            item.actions = vec![
-                Form::new(
-                    "Change rooms",
-                    &Action::ChangeAppRooms {
-                        name: name(),
-                        add: Vec::new(),
-                        remove: Vec::new(),
-                    },
-                )
-                .with(Rooms.field("add", "Add rooms"))
-                .with(
-                    SomeOf
-                        .field("remove", "Remove rooms")
-                        .choices(admin.room_labels(&app.rooms)),
-                ),
-                Form::new(
-                    "Replace token and URL",
-                    &Action::ReplaceToken { name: name() },
-                ),
-                Form::new("Revoke", &Action::RevokeApp { name: name() }),
-            ];
-            if admin.require_administrator().is_ok()
-                && admin.shared.accounts.look(|it| it.is_removed(uid))
-            {
-                item.actions.push(Form::new(
-                    "Unban",
-                    &Action::Unban {
-                        user: format!("={uid}"),
-                    },
-                ));
+            if let Some(heartbeat) = heartbeat(admin, &entry).await? {
+                item.add("heartbeat", "Heartbeat", heartbeat);
             }
+            item.actions = forms(admin, uid, app, &entry.name);
         }
         EntryKind::Outgoing(to) => {
             let origin =
@@ -311,4 +299,45 @@ pub(super) async fn item(admin: &Admin<'_>, id: &str) -> Result<RowDetails, Refu
         }
     }
     Ok(item)
+}
+
+fn forms(admin: &Admin<'_>, uid: &Uid, app: &AppAccount, name: &str) -> Vec<Form> {
+    let name = || name.to_owned();
+    let mut forms = vec![
+        Form::new(
+            "Change rooms",
+            &Action::ChangeAppRooms {
+                name: name(),
+                add: Vec::new(),
+                remove: Vec::new(),
+            },
+        )
+        .with(Rooms.field("add", "Add rooms"))
+        .with(
+            SomeOf
+                .field("remove", "Remove rooms")
+                .choices(admin.room_labels(&app.rooms)),
+        ),
+        Form::new(
+            "Replace token and URL",
+            &Action::ReplaceToken { name: name() },
+        ),
+        Form::new("Revoke", &Action::RevokeApp { name: name() }),
+    ];
+    if admin.require_administrator().is_ok() && admin.shared.accounts.look(|it| it.is_removed(uid))
+    {
+        forms.push(Form::new(
+            "Unban",
+            &Action::Unban {
+                user: format!("={uid}"),
+            },
+        ));
+    }
+    forms.extend(
+        admin
+            .require_administrator()
+            .is_ok()
+            .then(|| heartbeats::form(admin, uid, name())),
+    );
+    forms
 }

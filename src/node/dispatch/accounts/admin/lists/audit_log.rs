@@ -88,7 +88,10 @@ fn concerns(entry: &AuditRecord, name: &String) -> bool {
         || match &entry.decision {
             Decision::Joined { inviter: other, .. }
             | Decision::PasswordCodeUsed { creator: other } => other.as_ref() == Some(name),
-            Decision::GroupSet { members, .. } => members.contains(name),
+            Decision::GroupSet { members, .. }
+            | Decision::RotationSet {
+                people: members, ..
+            } => members.contains(name),
             Decision::Claimed { person, owner } | Decision::ClaimUndone { person, owner } => {
                 person == name || owner == name
             }
@@ -140,9 +143,9 @@ fn kind(decision: &Decision) -> &'static str {
         D::Named { .. } | D::PasswordCodeMade | D::SignedOut | D::SignOnLinked { .. } | D::SignOnUnlinked
         | D::SecondFactorReset | D::SecondFactorAdded | D::PasswordCodeUsed { .. } => "account",
         D::AppCreated { .. } | D::AppTokenMade { .. } | D::AppTokenRevoked | D::AppRoomSet { .. }
-        | D::OutgoingWebhookSet { .. } => "app",
+        | D::OutgoingWebhookSet { .. } | D::HeartbeatSet { .. } => "app",
         D::Banned | D::Unbanned | D::Erased => "ban",
-        D::GroupSet { .. } => "group",
+        D::GroupSet { .. } | D::RotationSet { .. } | D::CoverSet { .. } => "group",
         D::ImportUndone { .. } | D::ImportFinished { .. } | D::Claimed { .. } | D::ClaimUndone { .. } => "import",
         D::Invited | D::InvitedExternal { .. } | D::OwnerLinkMade | D::CodeRevoked | D::Joined { .. } => "invitation",
         D::MessageDeleted | D::Unpinned | D::Muted { .. } | D::Unmuted { .. } => "moderation",

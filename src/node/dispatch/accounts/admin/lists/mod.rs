@@ -3,9 +3,11 @@
 mod apps;
 mod audit_log;
 mod groups;
+mod heartbeats;
 mod invitations;
 mod people;
 mod rooms;
+mod shifts;
 mod team;
 
 use chat_protocol::admin::{Cell, FieldKind, FormField, ListName, RowDetails, Table};
@@ -37,6 +39,7 @@ impl Admin<'_> {
             ListName::Invitations => invitations::list(self, query),
             ListName::Rooms => rooms::list(self, &query).await,
             ListName::Groups => groups::list(self, &query),
+            ListName::Shifts => shifts::list(self, query),
             ListName::Apps => apps::list(self, query).await,
             ListName::AuditLog => audit_log::list(self, query),
             ListName::Settings => team::settings(self, &query),
@@ -55,6 +58,7 @@ impl Admin<'_> {
             ListName::Invitations => invitations::item(self, id),
             ListName::Rooms => rooms::item(self, id).await,
             ListName::Groups => groups::item(self, id),
+            ListName::Shifts => shifts::item(self, id),
             ListName::Apps => apps::item(self, id).await,
             ListName::Settings => team::setting(self, id),
             ListName::AuditLog | ListName::Status => {
@@ -68,6 +72,7 @@ impl Admin<'_> {
         match list {
             ListName::Apps => self.actor.require_password("have apps"),
             ListName::AuditLog => Ok(()),
+            ListName::Shifts => self.require_full_member("see who is on call"),
             _ => self.require_administrator(),
         }
     }

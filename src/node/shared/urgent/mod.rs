@@ -1,12 +1,18 @@
 //! The state of urgent messages, which follows from their facts, their reactions and the time.
 
+mod changes;
+pub(crate) mod forgotten_alerts;
+mod on_call;
+mod responders;
+
 use std::sync::Arc;
 
 use chat_common::lock::lock;
 use chat_markup::excerpt;
-use chat_protocol::Uid;
 use chat_protocol::requests::{ACKNOWLEDGED, Urgency, UrgentAlert, UrgentMessage};
+use chat_protocol::{RoomKey, Uid};
 
+pub(crate) use self::responders::{Addressees, Responders};
 use super::Shared;
 use crate::accounts::facts::Urgent;
 use crate::notify::round_at;
@@ -17,9 +23,14 @@ pub(crate) const DAY_US: i64 = 86_400_000_000;
 /// An unreadable message pages with this text, because its fact says who is needed, and where.
 const UNREADABLE: &str = "(This server cannot read the message, because its database is damaged.)";
 
+/// A frame holds so many messages, each with so many people.
+pub(crate) const LISTED_MAX: usize = 100;
+const NAMED_MAX: usize = 50;
+
 #[derive(Clone)]
 pub(crate) struct UrgentState {
     pub urgent: Urgent,
+    pub responders: Responders,
     pub author: String,
     pub text: String,
     pub state: Urgency,
@@ -29,12 +40,24 @@ pub(crate) struct UrgentState {
     pub knows_reactions: bool,
 }
 
+impl UrgentState {
+    /// Returns the people for whom the message waits; once it is over, those whom it has named.
+    pub(crate) fn people(&self) -> Vec<&Uid> {
+        match self.state.waits() {
+            true => self.responders.paged.iter().map(|(uid, _)| uid).collect(),
+            false => self.urgent.people.iter().collect(),
+        }
+    }
+}
+
 impl Shared {
     /// Returns the urgent messages of the last day. A forward step of the clock makes none of them older.
     pub(crate) fn recent_urgent(&self) -> Vec<Urgent> {
         let (now, earliest) = (self.now(), self.clock.earliest_date(DAY_US));
         let mut all = self.accounts.look(|it| it.urgent.after(earliest));
-        all.retain(|it| self.clock.beginning_of(&it.id, it.since).0 > now.0 - DAY_US);
+        all.retain(|it| {
+            it.is_resolved() || self.clock.beginning_of(&it.id, it.since).0 > now.0 - DAY_US
+        });
         all
     }
 
@@ -70,7 +93,8 @@ impl Shared {
         let reactions = reader.unless_damaged(reader.reacted_by(&urgent.id, ACKNOWLEDGED))?;
         let knows_reactions = reactions.is_some();
         let mut acknowledged = reactions.into_iter().flatten().map(|(uid, _)| uid);
-        let stored = acknowledged.find(|uid| urgent.people.contains(uid));
+        let responders = self.responders(&urgent);
+        let stored = acknowledged.find(|uid| responders.may_acknowledge.contains(uid));
         let heard = lock(&self.notifier.pager).news(&urgent.id);
         if stored.is_some() {
             lock(&self.notifier.pager).acknowledgement_is_stored(&urgent.id);
@@ -80,13 +104,14 @@ impl Shared {
         let is_deleted = text.is_none();
         let state = match round {
             _ if acknowledged_by.is_some() => Urgency::Acknowledged,
-            _ if urgent.is_resolved || heard.is_resolved || is_deleted => Urgency::Resolved,
+            _ if urgent.is_resolved() || heard.is_resolved || is_deleted => Urgency::Resolved,
             Some(_) => Urgency::Open,
             None => Urgency::Unanswered,
         };
         let round = round.filter(|_| state == Urgency::Open).unwrap_or_default();
         Ok(Some(UrgentState {
             urgent,
+            responders,
             author,
             text: text.unwrap_or_default(),
             state,
@@ -104,34 +129,42 @@ impl Shared {
             from: it.author.clone(),
             text: excerpt(&it.text),
             people: it
-                .urgent
-                .people
-                .iter()
+                .people()
+                .into_iter()
+                .take(NAMED_MAX)
                 .map(|uid| self.named_user(uid))
                 .collect(),
             since: it.urgent.since,
             state: it.state,
             round: it.round,
             alert: Some(self.urgent_alert(it, uid)),
+            may_acknowledge: (it.state.waits()
+                && it.responders.may_acknowledge.contains(uid)
+                && !it.responders.pages(uid))
+            .then_some(true),
             acknowledged_by: it.acknowledged_by.as_ref().map(|uid| self.named_user(uid)),
         })
     }
 
     /// Decides how the message alerts the user, in all clients and on all devices.
     pub(crate) fn urgent_alert(&self, it: &UrgentState, uid: &Uid) -> UrgentAlert {
-        if it.state != Urgency::Open
-            || !it.urgent.people.contains(uid)
-            || !self.can_be_called(uid, &it.urgent.room)
-        {
+        if !it.state.waits() || !it.responders.pages(uid) {
             return UrgentAlert::None;
         }
+        match self.alert_by_settings(uid, &it.urgent.id.uid(), &it.urgent.room) {
+            UrgentAlert::Notify if it.state == Urgency::Unanswered => UrgentAlert::Show,
+            alert => alert,
+        }
+    }
+
+    fn alert_by_settings(&self, uid: &Uid, author: &Uid, room: &RoomKey) -> UrgentAlert {
         let settings = self.accounts.look(|it| it.settings(uid));
-        if settings
+        let is_ignored = settings
             .ignore
             .iter()
             .flatten()
-            .any(|ignored| ignored.uid == it.urgent.id.uid())
-        {
+            .any(|ignored| ignored.uid == *author);
+        if is_ignored || uid == author || !self.can_be_called(uid, room) {
             UrgentAlert::None
         } else if settings.forbids_urgent_when_quiet && self.undisturbed_until(uid).is_some() {
             UrgentAlert::Show

@@ -1,0 +1,87 @@
+//! The audit log's entries about groups, rotations, covers and heartbeats.
+
+use chat_protocol::audit::Decision;
+use chat_protocol::fact::extensions::ExtensionChange;
+use chat_protocol::fact::on_call::{ScheduleChange, ScheduleEdit};
+use chat_protocol::{TsExt, Uid};
+use jiff::tz::TimeZone;
+
+pub(super) fn describe(
+    change: ExtensionChange,
+    name_of: impl Fn(&Uid) -> String,
+) -> Option<(Decision, Option<Uid>)> {
+    let names = |people: &[Uid]| Vec::from_iter(people.iter().map(&name_of));
+    Some(match change {
+        ExtensionChange::Group { name, members, .. } => (
+            Decision::GroupSet {
+                name,
+                members: names(&members),
+            },
+            None,
+        ),
+        ExtensionChange::Schedule(change) => of_schedule(*change, names),
+        ExtensionChange::HeartbeatExpected { app, expectation } => {
+            let (every_s, paged) = expectation
+                .map(|it| (it.every_s, [it.groups, names(&it.people)].concat()))
+                .unzip();
+            (
+                Decision::HeartbeatSet {
+                    every_s,
+                    paged: paged.unwrap_or_default(),
+                },
+                Some(app),
+            )
+        }
+        _ => return None,
+    })
+}
+
+fn of_schedule(
+    ScheduleChange { group, edit, .. }: ScheduleChange,
+    names: impl Fn(&[Uid]) -> Vec<String>,
+) -> (Decision, Option<Uid>) {
+    match edit {
+        ScheduleEdit::Rotate(it) => {
+            let escalation = it.escalate_s.map_or("no escalation".to_owned(), |seconds| {
+                format!("escalation after {seconds} s")
+            });
+            let terms = format!(
+                "every {} d from {} {}, with {escalation}",
+                it.days, it.from, it.zone
+            );
+            (
+                Decision::RotationSet {
+                    group,
+                    people: names(&it.people),
+                    terms,
+                },
+                None,
+            )
+        }
+        ScheduleEdit::Stop => (
+            Decision::RotationSet {
+                group,
+                people: Vec::new(),
+                terms: String::new(),
+            },
+            None,
+        ),
+        ScheduleEdit::Cover { uid, from, until } => {
+            let [from, until] = [from, until].map(|it| it.format(&TimeZone::UTC, "%Y-%m-%d %H:%M"));
+            (
+                Decision::CoverSet {
+                    group,
+                    period: Some(format!("from {from} until {until} UTC")),
+                },
+                Some(uid),
+            )
+        }
+        ScheduleEdit::Uncover { uid, .. } => (
+            Decision::CoverSet {
+                group,
+                period: None,
+            },
+            Some(uid),
+        ),
+    }
+}

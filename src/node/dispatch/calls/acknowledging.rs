@@ -1,0 +1,130 @@
+//! The request `acknowledge`. The repeats stop at once, even if the disk cannot store the reaction.
+
+use std::sync::Arc;
+
+use chat_common::backoff::Backoff;
+use chat_common::lock::lock;
+use chat_common::spawn::SpawnBoxed;
+use chat_protocol::health::{NodeFrame, PagingNews};
+use chat_protocol::requests::{ACKNOWLEDGED, Urgency};
+use chat_protocol::{ErrorCode, MessageId, Refusal, answer};
+
+use super::urgent::{answer, react};
+use crate::accounts::facts::Urgent;
+use crate::dispatch::{RequestContext, RequestError};
+
+pub(in crate::dispatch) async fn acknowledge(
+    context: &RequestContext,
+    id: Option<MessageId>,
+) -> Result<answer::UrgentMessages, RequestError> {
+    let mut own = context.shared.recent_urgent();
+    own.retain(|it| match &id {
+        Some(id) => {
+            *id == it.id
+                && context
+                    .shared
+                    .responders(it)
+                    .may_acknowledge
+                    .contains(&context.user.uid)
+        }
+        None => !it.is_resolved() && context.shared.responders(it).pages(&context.user.uid),
+    });
+    own.retain(|it| context.shared.may_see(&it.room, &context.user.uid));
+    // With an `id`, nothing is read first, so that the repeats stop even if the disk cannot be read.
+    if id.is_none() {
+        let states = Arc::clone(&context.shared)
+            .urgent_states(own)
+            .await?
+            .into_iter();
+        own = states
+            .filter(|it| it.state == Urgency::Open)
+            .map(|it| it.urgent)
+            .collect();
+    }
+    if own.is_empty() {
+        return Err(Refusal::new(
+            ErrorCode::NoSuchMessage,
+            "you have no urgent message to acknowledge",
+        )
+        .into());
+    }
+    let are_first = Vec::from_iter(own.iter().map(|it| stop_repeats(context, it)));
+    let mut outcome = Ok(());
+    for (urgent, is_first) in own.iter().zip(are_first) {
+        outcome = outcome.and(store_acknowledgement(context, urgent, is_first).await);
+    }
+    outcome?;
+    answer(context, own).await
+}
+
+/// Tells all nodes without waiting for the disk. Returns false if another acknowledgement is already waiting for it.
+fn stop_repeats(context: &RequestContext, urgent: &Urgent) -> bool {
+    let (shared, uid) = (&context.shared, &context.user.uid);
+    let is_first = lock(&shared.notifier.pager)
+        .news(&urgent.id)
+        .acknowledged_by
+        .is_none();
+    let news = PagingNews {
+        acknowledged_by: Some(uid.clone()),
+        ..PagingNews::about(&urgent.id)
+    };
+    shared
+        .health
+        .peers
+        .send_to_all(&NodeFrame::Paging(news.clone()));
+    let now = shared.now();
+    lock(&shared.notifier.pager).hear(news, now);
+    is_first
+}
+
+/// After a failure, the node keeps trying to store the message's first acknowledgement.
+async fn store_acknowledgement(
+    context: &RequestContext,
+    urgent: &Urgent,
+    is_first: bool,
+) -> Result<(), Refusal> {
+    let (shared, uid, urgent) = (
+        Arc::clone(&context.shared),
+        context.user.uid.clone(),
+        urgent.clone(),
+    );
+    let mut refusal = match react(&shared, &uid, &urgent.room, &urgent.id, ACKNOWLEDGED, true).await
+    {
+        // The repeats have stopped. A damaged store may never take the reaction, or find the message.
+        Err(refusal)
+            if shared.store.is_damaged()
+                && matches!(refusal.code, ErrorCode::Internal | ErrorCode::NoSuchMessage) =>
+        {
+            tracing::warn!(error = %refusal, "the damaged database cannot store an acknowledgement, so it lasts only until a restart");
+            return Ok(());
+        }
+        Err(refusal) if refusal.code.is_passing() => refusal,
+        result => {
+            lock(&shared.notifier.pager).acknowledgement_is_stored(&urgent.id);
+            return result;
+        }
+    };
+    let retrying = async move {
+        let mut backoff = Backoff::new(shared.notifier.options().waits.retry);
+        while react(&shared, &uid, &urgent.room, &urgent.id, ACKNOWLEDGED, true)
+            .await
+            .is_err_and(|it| it.code.is_passing())
+        {
+            tokio::time::sleep(backoff.fail(None)).await;
+        }
+    };
+    if is_first {
+        context.shared.tasks.spawn_boxed(
+            context
+                .shared
+                .stop
+                .clone()
+                .run_until_cancelled_owned(retrying),
+        );
+    }
+    refusal.message = format!(
+        "the repeats have stopped, but the acknowledgement is not saved yet: {}",
+        refusal.message
+    );
+    Err(refusal)
+}

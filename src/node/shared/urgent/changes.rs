@@ -1,0 +1,74 @@
+//! Stores the facts that make a message urgent and that resolve it, for a request or for a heartbeat.
+
+use chat_common::lock::lock;
+use chat_protocol::fact::Author;
+use chat_protocol::fact::extensions::{ExtensionChange, PageCause};
+use chat_protocol::{ErrorCode, MessageId, Refusal, RoomKey, Uid};
+
+use crate::shared::Shared;
+
+impl Shared {
+    pub(crate) fn check_may_page(&self, uid: &Uid, room: &RoomKey) -> Result<(), Refusal> {
+        let obstacle = self.accounts.look(|it| match it.app_account(uid).and_then(|app| app.maker.as_ref()) {
+        _ if it.is_guest(uid) => Some("a guest cannot send urgent messages: set a password, or use an app's token"),
+        Some(maker) if it.is_banned(maker) => Some("this app's creator is banned, so it cannot send urgent messages: create the app again"),
+        _ => None,
+    });
+        match obstacle {
+            Some(why) => Err(Refusal::new(ErrorCode::Forbidden, why)),
+            None => self.check_may_write(uid, room),
+        }
+    }
+
+    pub(crate) async fn make_urgent(
+        &self,
+        id: MessageId,
+        room: RoomKey,
+        people: Vec<Uid>,
+        cause: PageCause,
+    ) -> Result<(), Refusal> {
+        self.check_facts_possible()?;
+        self.mark_as_paged(&cause.groups).await?;
+        let urgent = ExtensionChange::Urgent {
+            id,
+            room,
+            people,
+            since: Some(self.now()),
+            cause,
+        };
+        self.decide(Author::Machine, "", vec![urgent.into_change()])
+            .await
+            .map(drop)
+    }
+
+    /// The phones that it has paged get a quiet notification, unless another message tells them what has happened.
+    pub(crate) async fn resolve_urgent(
+        &self,
+        id: &MessageId,
+        is_told_elsewhere: bool,
+    ) -> Result<(), Refusal> {
+        self.check_facts_possible()?;
+        let resolved = ExtensionChange::UrgentResolved { id: id.clone() };
+        self.decide(Author::Machine, "", vec![resolved.into_change()])
+            .await?;
+        if !is_told_elsewhere {
+            let now = self.now();
+            lock(&self.notifier.pager).note_resolved(id, now);
+        }
+        Ok(())
+    }
+
+    /// This is a fact of its own, because those of urgent messages leave the memory.
+    pub(crate) async fn mark_as_paged(&self, groups: &[String]) -> Result<(), Refusal> {
+        let new = groups
+            .iter()
+            .filter(|name| !self.accounts.look(|it| it.groups.was_paged(name)));
+        let changes = Vec::from_iter(
+            new.map(|name| ExtensionChange::GroupPaged { name: name.clone() }.into_change()),
+        );
+        if !changes.is_empty() {
+            self.decide(Author::Machine, "", changes).await?;
+        }
+        Ok(())
+    }
+}

@@ -1,0 +1,121 @@
+//! Finds the people whom an urgent message pages, at first and after handovers and escalation.
+
+use std::collections::{BTreeSet, HashSet};
+
+use chat_markup::fold_name;
+use chat_protocol::requests::UrgentAlert;
+use chat_protocol::{RoomKey, Ts, Uid};
+
+use super::DAY_US;
+use crate::accounts::facts::Urgent;
+use crate::on_call::NEVER;
+use crate::shared::Shared;
+
+/// The groups and the single people that a message names.
+#[derive(Default)]
+pub(crate) struct Addressees {
+    pub groups: Vec<String>,
+    pub people: Vec<Uid>,
+}
+
+#[derive(Clone)]
+pub(crate) struct Responders {
+    /// Each person, with the time from which the message pages them.
+    pub paged: Vec<(Uid, Ts)>,
+    /// These people, and all in its groups' rotations. Nobody leaves this set, so an acknowledgement stays valid.
+    pub may_acknowledge: HashSet<Uid>,
+}
+
+impl Responders {
+    pub(crate) fn pages(&self, uid: &Uid) -> bool {
+        self.paged.iter().any(|(paged, _)| paged == uid)
+    }
+}
+
+impl Shared {
+    /// Leaves out the names that nobody has.
+    pub(crate) fn addressees(&self, names: impl IntoIterator<Item = String>) -> Addressees {
+        let mut found = Addressees::default();
+        for name in BTreeSet::from_iter(names) {
+            match self
+                .accounts
+                .look(|it| it.groups.members_at(&name, NEVER).is_empty())
+            {
+                true => found.people.extend(self.user_named(&name)),
+                false => found.groups.push(fold_name(&name)),
+            }
+        }
+        found
+    }
+
+    /// Returns the people whom a new urgent message in the room would page at once.
+    pub(crate) fn first_paged(&self, to: &Addressees, room: &RoomKey, author: &Uid) -> Vec<Uid> {
+        let (mut people, now) = (BTreeSet::from_iter(to.people.clone()), self.now());
+        for group in &to.groups {
+            let on_call = self
+                .schedule(group)
+                .paged(now, now, |uid| self.can_be_paged(uid, author, room));
+            match on_call.is_empty() {
+                true => people.extend(
+                    self.accounts
+                        .look(|it| it.groups.members_at(group, NEVER).to_vec()),
+                ),
+                false => people.extend(on_call.into_iter().map(|(uid, _)| uid)),
+            }
+        }
+        people
+            .into_iter()
+            .filter(|uid| uid != author && self.can_be_called(uid, room))
+            .collect()
+    }
+
+    pub(crate) fn responders(&self, urgent: &Urgent) -> Responders {
+        let (since, room, author) = (urgent.since, &urgent.room, urgent.id.uid());
+        // After a day, no client lists the message.
+        let now = self.now().clamp(since, Ts(since.0 + DAY_US));
+        let (mut added, mut may_acknowledge) =
+            (Vec::new(), HashSet::from_iter(urgent.people.clone()));
+        for group in &urgent.cause.groups {
+            let schedule = self.schedule(group);
+            added.extend(schedule.paged(since, now, |uid| self.can_be_paged(uid, &author, room)));
+            self.accounts.look(|it| {
+                let present = it.groups.members_at(group, NEVER);
+                for (uid, from) in it.groups.set_after(group, since) {
+                    may_acknowledge.insert(uid.clone());
+                    // A wrong clock may have dated changes in the future. Of those, only the present members count.
+                    match from <= now {
+                        true => added.push((uid, from)),
+                        false => added.extend(present.contains(&uid).then_some((uid, since))),
+                    }
+                }
+            });
+            may_acknowledge.extend(schedule.people_since(since).cloned());
+        }
+        may_acknowledge.extend(added.iter().map(|(uid, _)| uid.clone()));
+        may_acknowledge.remove(&author);
+        let paged = urgent
+            .people
+            .iter()
+            .map(|uid| (uid.clone(), since))
+            .collect();
+        let mut responders = Responders {
+            paged,
+            may_acknowledge,
+        };
+        added.sort_by_key(|(_, from)| *from);
+        for (uid, from) in added {
+            if uid != author && !responders.pages(&uid) && self.can_be_called(&uid, room) {
+                responders.paged.push((uid, from));
+            }
+        }
+        responders
+    }
+
+    pub(crate) fn has_device(&self, uid: &Uid) -> bool {
+        !self.confirmed_targets(uid).is_empty()
+    }
+
+    fn can_be_paged(&self, uid: &Uid, author: &Uid, room: &RoomKey) -> bool {
+        self.alert_by_settings(uid, author, room) == UrgentAlert::Notify && self.has_device(uid)
+    }
+}

@@ -1,0 +1,73 @@
+//! The alerts that an app's messages show, as the node knows them. Their texts stay with the app.
+
+use serde::{Deserialize, Serialize};
+
+use super::Urgency;
+use crate::{Nonce, Refusal, Ts};
+
+/// Maximum alerts in one `record_alerts`, so that it fits into a line.
+pub const RECORDED_ALERTS_MAX: usize = 500;
+
+/// A hash that identifies a group of alerts, or the labels of one alert.
+#[derive(Clone, Debug, PartialEq, Eq, Hash, Serialize, Deserialize)]
+#[cfg_attr(test, derive(ts_rs::TS), ts(type = "string"))]
+#[serde(try_from = "String")]
+pub struct AlertKey(String);
+
+/// One firing of an alert.
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+#[cfg_attr(test, derive(ts_rs::TS))]
+pub struct Firing {
+    pub labels: AlertKey,
+    /// In whole milliseconds, and no later than [`Firing::START_MAX`].
+    pub start: Ts,
+    /// A hash of the sender's address. Two senders may have groups with the same key.
+    pub sender: u16,
+}
+
+/// A message with the alerts that it has announced, as far as they have not ended.
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+#[cfg_attr(test, derive(ts_rs::TS), ts(optional_fields))]
+pub struct AlertMessage {
+    pub nonce: Nonce,
+    pub alerts: Vec<Firing>,
+    /// Absent if the message is not urgent. Any deleted message is resolved.
+    #[serde(skip_serializing_if = "Option::is_none", default)]
+    pub urgency: Option<Urgency>,
+}
+
+impl AlertKey {
+    /// The number of its hexadecimal digits.
+    pub const DIGITS: usize = 10;
+
+    pub fn of(text: &str) -> AlertKey {
+        AlertKey(blake3::hash(text.as_bytes()).to_hex()[..AlertKey::DIGITS].to_owned())
+    }
+
+    pub fn as_str(&self) -> &str {
+        &self.0
+    }
+}
+
+impl TryFrom<String> for AlertKey {
+    type Error = Refusal;
+
+    fn try_from(text: String) -> Result<AlertKey, Refusal> {
+        match is_hex(&text, AlertKey::DIGITS) {
+            true => Ok(AlertKey(text)),
+            false => Err(Refusal::field("key", "needs 10 hexadecimal digits")),
+        }
+    }
+}
+
+impl Firing {
+    /// A time in the year 2248.
+    pub const START_MAX: Ts = Ts((1 << 43) * 1000);
+}
+
+pub(crate) fn is_hex(text: &str, digits: usize) -> bool {
+    text.len() == digits
+        && text
+            .bytes()
+            .all(|it| matches!(it, b'0'..=b'9' | b'a'..=b'f'))
+}

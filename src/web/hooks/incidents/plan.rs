@@ -1,0 +1,272 @@
+//! Compares a report with the group's open messages, and decides which of them end and which alerts are new.
+
+use std::collections::{HashMap, HashSet};
+
+use blake3::Hash;
+use chat_protocol::requests::{AlertKey, AlertMessage, Firing, Urgency};
+use chat_protocol::{Nonce, Ts};
+
+use crate::hooks::formats::alerts::{Alert, Report};
+
+/// A message whose alerts are all missing ends after a day, so that a group which always fires collects none.
+const STALE_US: i64 = 86_400_000_000;
+
+#[derive(Default)]
+pub(super) struct Plan<'a> {
+    /// The alert that the group's message lists in any case, and that decides whether it pages; `None` if none is to be shown.
+    pub leading: Option<&'a Alert>,
+    /// The message that shows the group; `None` for a new one.
+    pub current: Option<Nonce>,
+    /// The firing alerts that join that message.
+    pub news: Vec<&'a Alert>,
+    /// Whether it pages only for alerts whose last page went unanswered.
+    pub is_continued: bool,
+    pub is_firing: bool,
+    /// The messages that stay, each with those of its alerts that have ended.
+    pub partly_ended: Vec<(Nonce, Vec<Firing>)>,
+    /// The resolved messages first, and of those the newest.
+    pub ended: Vec<(AlertMessage, Ending)>,
+}
+
+#[derive(Clone)]
+pub(super) enum Ending {
+    /// With the newest of its resolved alerts.
+    Resolved(Box<Alert>),
+    Continued,
+    /// Its alerts were silenced, or their end was never reported.
+    Vanished,
+}
+
+/// The report's statement about one recorded alert.
+#[derive(Clone, Copy)]
+enum Verdict<'a> {
+    Firing(&'a Alert),
+    Resolved(&'a Alert),
+    /// It fires with a later start.
+    Replaced,
+    /// The report lacks it, although it is late enough and from the same sender.
+    Missing,
+    Unknown,
+}
+
+struct Comparison<'a> {
+    report: &'a Report,
+    /// The newest firing of each alert.
+    listed: HashMap<&'a AlertKey, &'a Alert>,
+    /// A resolved alert that counts as firing, because only alerts that the report leaves out still do.
+    stand_in: Option<&'a AlertKey>,
+    /// The report's sender, and its replicas, which are known by having sent the same alerts.
+    senders: HashSet<u16>,
+}
+
+/// A message that stays, with its firing alerts.
+struct Kept<'a, 'm> {
+    message: &'m AlertMessage,
+    firing: Vec<&'a Alert>,
+    leading: &'a Alert,
+}
+
+impl<'a> Plan<'a> {
+    /// `has_grown` says that the report leaves out more alerts than the last one, which is news too.
+    pub(super) fn new(
+        report: &'a Report,
+        open: &[AlertMessage],
+        pages: impl Fn(&Alert) -> bool,
+        mut has_grown: bool,
+    ) -> Plan<'a> {
+        let comparison = Comparison::new(report, open);
+        let news = Vec::from_iter(report.newest_first().filter(|it| comparison.fires(it)));
+        let mut plan = Plan {
+            is_firing: !news.is_empty(),
+            news,
+            ..Plan::default()
+        };
+        let (mut unanswered, mut kept) = (HashSet::new(), Vec::new());
+        for message in open.iter().rev() {
+            let verdicts = Vec::from_iter(message.alerts.iter().map(|it| comparison.verdict(it)));
+            let firing = Vec::from_iter(verdicts.iter().filter_map(Verdict::firing));
+            let leading = firing
+                .iter()
+                .copied()
+                .max_by_key(|it| (pages(it), it.firing.start));
+            let is_stale = message
+                .alerts
+                .iter()
+                .all(|it| report.complete_until > Some(Ts(it.start.0 + STALE_US)));
+            let ending = match (leading.map(&pages), message.urgency) {
+                (Some(_), urgency)
+                    if std::mem::take(&mut has_grown) || urgency == Some(Urgency::Resolved) =>
+                {
+                    Some(Ending::Continued)
+                }
+                (Some(true), Some(Urgency::Unanswered)) => {
+                    unanswered.extend(firing.iter().map(|it| it.id));
+                    Some(Ending::Continued)
+                }
+                (Some(true), _) => None,
+                _ => ending(
+                    message,
+                    &verdicts,
+                    !plan.is_firing || is_stale || leading.is_some(),
+                ),
+            };
+            if let Some(ending) = ending {
+                plan.ended.push((message.clone(), ending));
+                continue;
+            }
+            let ended = message
+                .alerts
+                .iter()
+                .zip(&verdicts)
+                .filter(|(_, it)| it.has_ended());
+            plan.partly_ended.push((
+                message.nonce.clone(),
+                ended.map(|(it, _)| it.clone()).collect(),
+            ));
+            kept.extend(leading.map(|leading| Kept {
+                message,
+                firing,
+                leading,
+            }));
+        }
+        plan.choose_message(kept, &unanswered, pages);
+        plan.ended
+            .sort_by_key(|(_, it)| !matches!(it, Ending::Resolved(_)));
+        plan
+    }
+
+    /// Leaves the alerts in `news` that no message has, and chooses the message that shows the group.
+    fn choose_message(
+        &mut self,
+        kept: Vec<Kept<'a, '_>>,
+        unanswered: &HashSet<Hash>,
+        pages: impl Fn(&Alert) -> bool,
+    ) {
+        let shown: HashSet<Hash> = kept
+            .iter()
+            .flat_map(|it| &it.firing)
+            .map(|it| it.id)
+            .collect();
+        self.news.retain(|it| !shown.contains(&it.id));
+        // The alerts that could not page so far share one message, which each report tries again.
+        let (mut rejected, mut kept): (Vec<_>, Vec<_>) = kept
+            .into_iter()
+            .partition(|it| pages(it.leading) && it.message.urgency.is_none());
+        if rejected.len() > 1 || self.news.iter().any(|it| pages(it)) {
+            for it in rejected.drain(..) {
+                self.news.extend(it.firing);
+                self.ended.push((it.message.clone(), Ending::Continued));
+            }
+        }
+        // Alerts of lower severity join a message that pages, but no page gets a text that has only those.
+        kept.retain(|it| {
+            pages(it.leading) || (it.message.urgency.is_none() && self.news.is_empty())
+        });
+        let paging = Vec::from_iter(self.news.iter().copied().filter(|it| pages(it)));
+        let current = rejected
+            .iter()
+            .chain(&kept)
+            .min_by_key(|it| !pages(it.leading))
+            .filter(|_| paging.is_empty());
+        let first_new = paging.iter().rfind(|it| !unanswered.contains(&it.id));
+        self.is_continued = !paging.is_empty() && first_new.is_none();
+        self.current = current.map(|it| it.message.nonce.clone());
+        self.leading = current
+            .map(|it| &it.leading)
+            .or(first_new)
+            .or(paging.last())
+            .or(self.news.first())
+            .copied();
+    }
+}
+
+/// Decides about a message none of whose firing alerts pages. An urgent one ends with its last paging alert, and its other
+/// alerts move to a new message. A missing alert may be silenced for a moment, so by itself it counts only with `ends_missing`.
+fn ending(message: &AlertMessage, verdicts: &[Verdict<'_>], ends_missing: bool) -> Option<Ending> {
+    let has_ended_alert = verdicts.iter().any(Verdict::has_ended);
+    let has_vanished_alert =
+        ends_missing && verdicts.iter().any(|it| matches!(it, Verdict::Missing));
+    let keeps_open = |it: &Verdict<'_>| match it {
+        Verdict::Firing(_) => message.urgency.is_none(),
+        Verdict::Unknown => true,
+        Verdict::Resolved(_) | Verdict::Replaced | Verdict::Missing => false,
+    };
+    if !(has_ended_alert || has_vanished_alert) || verdicts.iter().any(keeps_open) {
+        return None;
+    }
+    let resolved = verdicts.iter().filter_map(|it| match it {
+        Verdict::Resolved(alert) => Some(*alert),
+        _ => None,
+    });
+    Some(match resolved.max_by_key(|it| it.order()) {
+        Some(newest) => Ending::Resolved(Box::new(newest.clone())),
+        None if has_ended_alert => Ending::Continued,
+        None => Ending::Vanished,
+    })
+}
+
+impl<'a> Comparison<'a> {
+    fn new(report: &'a Report, open: &[AlertMessage]) -> Comparison<'a> {
+        let listed: HashMap<_, _> = report
+            .newest_first()
+            .rev()
+            .map(|it| (&it.firing.labels, it))
+            .collect();
+        let recorded = open.iter().flat_map(|it| &it.alerts);
+        let known = Vec::from_iter(recorded.filter_map(|it| Some((it, *listed.get(&it.labels)?))));
+        let needs_stand_in =
+            report.left_out_firing() > 0 && !report.newest_first().any(Alert::is_firing);
+        let stand_in = known
+            .last()
+            .map(|(_, alert)| *alert)
+            .or(report.newest_first().next());
+        let replicas = known
+            .iter()
+            .filter(|(it, alert)| it.start == alert.firing.start)
+            .map(|(it, _)| it.sender);
+        Comparison {
+            report,
+            stand_in: stand_in
+                .filter(|_| needs_stand_in)
+                .map(|it| &it.firing.labels),
+            senders: replicas.chain([report.sender]).collect(),
+            listed,
+        }
+    }
+
+    fn fires(&self, alert: &Alert) -> bool {
+        let labels = &alert.firing.labels;
+        self.listed[labels].id == alert.id && (alert.is_firing() || self.stand_in == Some(labels))
+    }
+
+    /// Alertmanager may move the start of an alert back, so only a later start is another firing.
+    fn verdict(&self, recorded: &Firing) -> Verdict<'a> {
+        match self.listed.get(&recorded.labels).copied() {
+            _ if !self.senders.contains(&recorded.sender) => Verdict::Unknown,
+            Some(alert) if self.fires(alert) && alert.firing.start > recorded.start => {
+                Verdict::Replaced
+            }
+            Some(alert) if self.fires(alert) => Verdict::Firing(alert),
+            Some(alert)
+                if alert.last_time() > recorded.start || alert.firing.start == recorded.start =>
+            {
+                Verdict::Resolved(alert)
+            }
+            None if self.report.complete_until >= Some(recorded.start) => Verdict::Missing,
+            Some(_) | None => Verdict::Unknown,
+        }
+    }
+}
+
+impl<'a> Verdict<'a> {
+    fn firing(&self) -> Option<&'a Alert> {
+        match self {
+            Verdict::Firing(alert) => Some(alert),
+            _ => None,
+        }
+    }
+
+    fn has_ended(&self) -> bool {
+        matches!(self, Verdict::Resolved(_) | Verdict::Replaced)
+    }
+}
