@@ -18,6 +18,7 @@ const EXAMPLES: &str = "Examples:
   chat app create deploybot --room ops --read
   chat app create archive --room ops --post-to https://example.org/in
   chat app rooms deploybot --add incident-42
+  chat app expect alerts 5m --urgent oncall
   chat app replace grafana
   chat app revoke grafana";
 
@@ -59,6 +60,20 @@ enum Verb {
         /// Rooms to remove
         #[arg(long, value_name = "ROOM,…", value_delimiter = ',')]
         remove: Vec<String>,
+    },
+    /// Page somebody if the app stops sending heartbeats (a dead man's switch)
+    ///
+    /// A heartbeat is a POST to the webhook's URL, followed by /alive. After the first use, the chat cannot be downgraded to 0.5.0.
+    #[command(alias = "heartbeat")]
+    Expect {
+        /// The name of the app or webhook
+        name: String,
+        /// The longest silence, such as 5m, or 25h for a nightly job; or off
+        #[arg(value_name = "DURATION")]
+        every: String,
+        /// The groups or people to page
+        #[arg(long, value_name = "NAME,…")]
+        urgent: Vec<String>,
     },
     /// Replace (rotate) the token, and print a webhook's new URL or a bot's new token
     #[command(alias = "rotate")]
@@ -147,6 +162,18 @@ pub(super) async fn run(it: &Context, arguments: Arguments) -> Result<(), ExitEr
         Verb::Rooms { name, add, remove } => {
             it.change(Action::ChangeAppRooms { name, add, remove })
                 .await
+        }
+        Verb::Expect {
+            name,
+            every,
+            urgent,
+        } => {
+            it.change(Action::ExpectHeartbeat {
+                name,
+                every,
+                urgent: urgent.join(","),
+            })
+            .await
         }
         Verb::Replace { name, token } => {
             let mut report = it.apply(Action::ReplaceToken { name }).await?;

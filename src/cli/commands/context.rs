@@ -201,10 +201,14 @@ impl Context {
         if let Some(question) = report.question {
             self.confirm(&report.lines, &question.button, question.severe)
                 .await?;
+            let shown = report.lines;
             report = node
                 .ask(request(question.change, true))
                 .await?
                 .map_err(refused)?;
+            if report.lines == shown && !self.options.json {
+                report.lines.truncate(1);
+            }
         }
         for it in report.credentials.iter_mut().filter(|it| it.url.is_none()) {
             it.url = web_app

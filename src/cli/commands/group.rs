@@ -10,9 +10,13 @@ const EXAMPLES: &str = "Examples:
   chat group set oncall ann bob
   chat group add oncall carol
   chat group drop oncall bob
-  chat group delete oncall";
+  chat group delete oncall
+  chat group rotate oncall ann bob carol --every 7d --from '2027-03-22 09:00' --zone Europe/Berlin
+  chat group cover oncall carol --until 'tomorrow 18:00'
+  chat group uncover oncall 1
+  chat group shifts oncall";
 
-/// List and change groups such as @oncall
+/// List and change groups such as @oncall, and their on-call rotations
 #[derive(Debug, Args)]
 #[command(after_help = EXAMPLES)]
 pub(in crate::cli) struct Arguments {
@@ -55,6 +59,58 @@ enum Verb {
         /// The group's name
         name: String,
     },
+    /// Put people on call in turn, or stop that with `off`
+    ///
+    /// Options that you leave out keep their values. After the first rotation, the chat cannot be downgraded to 0.5.0.
+    Rotate {
+        /// The group's name
+        name: String,
+        /// Their user names, in the order of their shifts; or off
+        #[arg(value_name = "PERSON", required = true)]
+        people: Vec<String>,
+        /// The length of a shift, in whole days [default: 7d]
+        #[arg(long, value_name = "DURATION")]
+        every: Option<String>,
+        /// The start of the first person's shift, such as '2027-03-22 09:00' [default: now, or keep the present shift]
+        #[arg(long, value_name = "TIME")]
+        from: Option<String>,
+        /// The time zone of the handovers, such as Europe/Berlin [default: this machine's]
+        #[arg(long)]
+        zone: Option<String>,
+        /// Also page the next person after this time, and everybody after twice that; or off [default: 10m]
+        #[arg(long, value_name = "DURATION")]
+        escalate: Option<String>,
+    },
+    /// Put somebody else on call for a while (an override)
+    #[command(alias = "override")]
+    Cover {
+        /// The group's name
+        name: String,
+        /// The user name of the person who takes over
+        person: String,
+        /// In the rotation's time zone, unless it has an offset [default: now]
+        #[arg(long, value_name = "TIME")]
+        from: Option<String>,
+        /// A time, or a duration such as 3h [default: the next handover]
+        #[arg(long, value_name = "TIME")]
+        until: Option<String>,
+    },
+    /// Remove a cover
+    Uncover {
+        /// The group's name
+        name: String,
+        /// Its number in `chat group shifts`
+        number: String,
+    },
+    /// Show who is on call, now and next
+    #[command(alias = "schedule")]
+    Shifts {
+        /// The group's name [default: all that rotate]
+        name: Option<String>,
+        /// Begin at this time, in the rotation's time zone
+        #[arg(long, value_name = "TIME")]
+        at: Option<String>,
+    },
 }
 
 pub(super) async fn run(it: &Context, arguments: Arguments) -> Result<(), ExitError> {
@@ -75,6 +131,47 @@ pub(super) async fn run(it: &Context, arguments: Arguments) -> Result<(), ExitEr
             remove: people,
         },
         Verb::Delete { name } => Action::DeleteGroup { name },
+        Verb::Rotate { name, people, .. } if people == ["off"] => Action::StopRotation { name },
+        Verb::Rotate {
+            name,
+            people,
+            every,
+            from,
+            zone,
+            escalate,
+        } => {
+            let [every, from, zone, escalate] =
+                [every, from, zone, escalate].map(Option::unwrap_or_default);
+            Action::RotateGroup {
+                name,
+                people,
+                every,
+                from,
+                zone,
+                escalate,
+            }
+        }
+        Verb::Cover {
+            name,
+            person,
+            from,
+            until,
+        } => Action::Cover {
+            name,
+            person,
+            from: from.unwrap_or_default(),
+            until: until.unwrap_or_default(),
+        },
+        Verb::Uncover { name, number } => Action::Uncover { name, number },
+        Verb::Shifts { name, at } => {
+            let at = at.map(|it| it.replace(' ', "_"));
+            return it
+                .list(
+                    ListName::Shifts,
+                    Filter::default().with([("group", name), ("at", at)]),
+                )
+                .await;
+        }
     };
     it.change(action).await
 }

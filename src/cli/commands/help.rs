@@ -30,7 +30,7 @@ pub(super) const GROUPS: &[(&str, &[(&str, &str)])] = &[
         ("user", "People: roles, bans, passwords, two-factor authentication"),
         ("invitation", "Invite members and external members; revoke invitations"),
         ("room", "Rooms: members, retention, renaming, archiving"),
-        ("group", "Groups such as @oncall"),
+        ("group", "Groups such as @oncall, and their rotations"),
         ("app", "Webhooks, bots, and tokens for scripts"),
         ("team", "The team's name, access, two-factor rule and retention"),
         ("signon", "Members who use single sign-on"),
