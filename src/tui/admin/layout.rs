@@ -52,6 +52,13 @@ pub(crate) fn screen<'a>(state: &'a State, panel: &'a AdminPanel) -> Layout<'a> 
         None => "↑↓ select · Enter opens · Tab next list · type to filter · Esc closes",
         Some(_) => "↑↓ select · Enter chooses · Esc goes back",
     };
+    footer.extend(state.awaiting_me().next().map(|page| {
+        let text = format!("URGENT (Esc leads back to it) {}: {}", page.from, page.text);
+        Line::styled(
+            truncate(&sanitize_text(&text, false), state.size.0.into()),
+            state.theme.wrong(),
+        )
+    }));
     footer.push(Line::styled(keys, state.theme.quiet()));
     let rows = usize::from(state.size.1).saturating_sub(footer.len());
     match panel.screens.last() {

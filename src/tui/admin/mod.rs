@@ -23,6 +23,7 @@ pub(crate) fn open(state: &mut State, arguments: &str) -> Outcome {
         "webhook" | "bot" => "app".to_owned(),
         "invite" => "invitation".to_owned(),
         "setting" => "team".to_owned(),
+        "oncall" | "shift" => "on".to_owned(),
         other => other.to_owned(),
     };
     let named = TABS.iter().find(|tab| {
@@ -33,13 +34,24 @@ pub(crate) fn open(state: &mut State, arguments: &str) -> Outcome {
             .is_some_and(|it| it.trim_end_matches('s') == word)
     });
     let (list, filter) = named.map_or((tabs(state)[0].0, arguments), |tab| {
-        (tab.0, if rest == "log" { "" } else { rest })
+        (
+            tab.0,
+            if ["log", "call"].contains(&rest) {
+                ""
+            } else {
+                rest
+            },
+        )
     });
     let mut panel = AdminPanel::new(Some(list));
     panel.filter.set_text(filter);
     state.panel = Some(Panel::Admin(Box::new(panel)));
     load(state);
     Ok(Vec::new())
+}
+
+pub(crate) fn open_shifts(state: &mut State, filter: &str) -> Outcome {
+    open(state, &format!("oncall {filter}"))
 }
 
 /// Makes the change of a slash command, and opens the panel with the node's question or result.
@@ -69,10 +81,12 @@ pub(crate) fn change_or(
         })
 }
 
-/// A member has only the list of their apps.
+/// A member has only their apps and the shifts.
 fn tabs(state: &State) -> Vec<(ListName, &'static str)> {
     TABS.into_iter()
-        .filter(|tab| state.rank >= Rank::Administrator || tab.0 == ListName::Apps)
+        .filter(|tab| {
+            state.rank >= Rank::Administrator || matches!(tab.0, ListName::Apps | ListName::Shifts)
+        })
         .collect()
 }
 

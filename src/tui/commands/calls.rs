@@ -40,8 +40,25 @@ pub(super) fn urgent(state: &mut State, arguments: &str) -> Outcome {
     sending::send(state, arguments)
 }
 
-pub(super) fn acknowledge(state: &mut State, _: &str) -> Outcome {
-    alerts::acknowledge(state, picked(state)?)
+/// A page that arrives while the user types the command keeps paging.
+pub(super) fn acknowledge(state: &mut State, arguments: &str) -> Outcome {
+    let mut pages = Vec::from_iter(state.awaiting_me().map(|it| it.id.clone()));
+    if let Some(seen) = state.intent.command.as_ref().filter(|_| !pages.is_empty()) {
+        pages = Vec::from_iter(seen.pages.iter().filter(|id| pages.contains(id)).cloned());
+        if pages.is_empty() {
+            return reject(
+                "a new page has arrived while you were typing: read it, and type /ack again",
+            );
+        }
+    }
+    if !arguments.eq_ignore_ascii_case("all") || pages.is_empty() {
+        return alerts::acknowledge(state, picked(state)?.or(pages.into_iter().next()));
+    }
+    let mut effects = Vec::new();
+    for id in pages {
+        effects.extend(alerts::acknowledge(state, Some(id))?);
+    }
+    Ok(effects)
 }
 
 pub(super) fn resolve(state: &mut State, _: &str) -> Outcome {

@@ -13,7 +13,7 @@ use crate::personal::preferences;
 use crate::text::sanitize::sanitize_text;
 
 const USAGE: &str = "/notify all|mentions|none, words WORD…, names on|off, urgent on|off, alarms on|off, ntfy URL [TOKEN], mail ADDRESS, code CODE, \
-    text NUMBER all|open|none, off NUMBER, or test";
+    text NUMBER all|open|none, only-urgent NUMBER on|off, off NUMBER, or test";
 
 /// The longest "do not disturb" that a node accepts: 30 days.
 const PAUSE_MINUTES_MAX: u32 = 30 * 24 * 60;
@@ -42,6 +42,9 @@ pub(super) fn notify(state: &mut State, arguments: &str) -> Outcome {
         ["text", number, "all"] => targets::set_text(state, number, TargetText::All),
         ["text", number, "open"] => targets::set_text(state, number, TargetText::Open),
         ["text", number, "none"] => targets::set_text(state, number, TargetText::None),
+        ["only-urgent", number, setting @ ("on" | "off")] => {
+            targets::set_only_urgent(state, number, setting == "on")
+        }
         ["off"] => reject(
             "/notify none silences this room, /dnd 1h all; /notify off NUMBER removes a phone",
         ),

@@ -47,6 +47,7 @@ fn capture(state: &State) -> Option<CommandTargets> {
             .filter_map(|kind| Some((kind, newest_now(state, kind).ok()??)))
             .collect(),
         shown: None,
+        pages: state.awaiting_me().map(|it| it.id.clone()).collect(),
     })
 }
 

@@ -144,8 +144,20 @@ fn find_candidates<'a>(
         Some("replies") => Some(word_candidates(&["fold", "show"], begun)),
         Some("notify") => {
             let words = [
-                "all", "mentions", "none", "words", "names", "urgent", "alarms", "ntfy", "mail",
-                "code", "text", "off", "test",
+                "all",
+                "mentions",
+                "none",
+                "words",
+                "names",
+                "urgent",
+                "alarms",
+                "only-urgent",
+                "ntfy",
+                "mail",
+                "code",
+                "text",
+                "off",
+                "test",
             ];
             Some(word_candidates(&words, begun))
         }

@@ -180,14 +180,14 @@ fn looks_up_full_name(state: &mut State, text: &str) -> bool {
     if state.is_asking(Topic::FullName) {
         return true;
     }
-    let text = text.to_owned();
+    let typed = (state.composer().text(), state.composer_place());
     let asking = state.ask_node(request::Directory {
         prefix: Some(name.trim_end_matches([',', ':', '.']).to_owned()),
         ..Default::default()
     });
     let asked = asking.about(Topic::FullName).then(move |state, found| {
         directory::update(state, found.people);
-        if state.composer().text() != text {
+        if (state.composer().text(), state.composer_place()) != typed {
             return Err("not sent, because the line has changed".to_owned());
         }
         state.intent.names_looked_up = done + 1;

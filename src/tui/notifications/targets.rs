@@ -45,6 +45,24 @@ pub fn confirm(state: &mut State, code: &str) -> Outcome {
     ask(state, change, added)
 }
 
+pub fn set_only_urgent(state: &mut State, number: &str, on: bool) -> Outcome {
+    let change = request::NotifyTarget {
+        only_urgent: Some(on),
+        ..change_of(numbered(state, number)?)
+    };
+    ask(state, change, move |settings| {
+        let target = settings
+            .targets
+            .iter()
+            .find(|it| Some(&it.id) == settings.target.as_ref())?;
+        Some(match (target.only_urgent, on) {
+            (true, _) => format!("{} gets only urgent messages", title(target)),
+            (false, false) => format!("{} gets all your notifications", title(target)),
+            (false, true) => "not changed: this setting needs a node of version 0.6.0".to_owned(),
+        })
+    })
+}
+
 pub fn set_text(state: &mut State, number: &str, text: TargetText) -> Outcome {
     let change = request::NotifyTarget {
         text: Some(text),
@@ -121,7 +139,12 @@ pub fn lines(state: &State) -> Vec<String> {
                 Some(problem) => format!("has failed: {problem}"),
                 None => what_it_gets(target).to_owned(),
             };
-            format!("{}. {} {detail}", at + 1, title(target))
+            let only = if target.only_urgent {
+                "; only urgent messages"
+            } else {
+                ""
+            };
+            format!("{}. {} {detail}{only}", at + 1, title(target))
         })
         .collect();
     if !lines.is_empty() {

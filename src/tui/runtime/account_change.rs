@@ -11,7 +11,10 @@ use crate::rooms::membership;
 impl Runtime {
     /// Replaces the drafts and unsent messages of another member by those of this one, or with `None` of a guest.
     pub(super) fn change_account(&mut self, member: Option<&Uid>) {
-        if self.account_files.is_none() || self.files_owner.as_ref() == member {
+        if self.account_files.is_none()
+            || self.files_owner.as_ref() == member
+            || self.notice_sign_out()
+        {
             return;
         }
         self.save_unsent(&self.state.unsent.clone());

@@ -58,7 +58,7 @@ impl Runtime {
 
     /// Saves the token of a new session, and says whom the SSH key stands for.
     pub(super) fn save_sign_in(&mut self, event: &ClientEvent) {
-        if let Some(session) = session_of(event) {
+        if let Some(session) = session_of(event).filter(|_| !self.notice_sign_out()) {
             let kept = (self.config.keep_session)(session);
             self.report_save_error("the session's token", kept);
             if !(self.config.monitor && session.guest) {

@@ -7,7 +7,7 @@ use chat_protocol::admin::{
 
 use crate::input::composer::Composer;
 
-pub(crate) const TABS: [(ListName, &str); 8] = [
+pub(crate) const TABS: [(ListName, &str); 9] = [
     (ListName::People, "People"),
     (ListName::Invitations, "Invitations"),
     (ListName::Rooms, "Rooms"),
@@ -16,6 +16,7 @@ pub(crate) const TABS: [(ListName, &str); 8] = [
     (ListName::AuditLog, "Audit log"),
     (ListName::Settings, "Team"),
     (ListName::Status, "Status"),
+    (ListName::Shifts, "On call"),
 ];
 
 #[derive(Clone, Debug)]

@@ -3,7 +3,7 @@
 use chat_markup::{Calls, fold_name, group_words, signed_names};
 use chat_protocol::Nonce;
 use chat_protocol::requests::ACKNOWLEDGED;
-use chat_protocol::requests::{Group, ThreadState, UrgentAlert, UrgentMessage};
+use chat_protocol::requests::{Group, ThreadState, Urgency, UrgentAlert, UrgentMessage};
 use chat_protocol::server::Message;
 use chat_protocol::{MessageId, Ts, Uid};
 
@@ -205,11 +205,14 @@ impl State {
         })
     }
 
-    /// Returns the urgent messages that wait for the user, the oldest first.
+    /// Returns the urgent messages that wait for the user: those that still page, then the unanswered ones, each the oldest first.
     pub(crate) fn awaiting_me(&self) -> impl Iterator<Item = &UrgentMessage> {
-        self.calls
-            .urgent
-            .iter()
-            .filter(|urgent| self.is_awaited_by(urgent))
+        let in_state = |state| {
+            self.calls
+                .urgent
+                .iter()
+                .filter(move |it| it.state == state && self.is_awaited_by(it))
+        };
+        in_state(Urgency::Open).chain(in_state(Urgency::Unanswered))
     }
 }

@@ -32,6 +32,8 @@ pub(crate) struct CommandTargets {
     /// The same, if it was on the screen.
     pub marked: Option<MessageId>,
     pub newest: HashMap<TargetKind, MessageId>,
+    /// The urgent messages that were waiting for the user.
+    pub pages: Vec<MessageId>,
     /// The message of the command that is typed now, which is shown above the composer.
     pub shown: Option<MessageId>,
 }

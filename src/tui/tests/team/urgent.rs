@@ -141,3 +141,33 @@ fn an_urgent_text_that_names_nobody_stays_in_the_composer() {
     alice.sees("must mention a person");
     assert!(alice.sent_writes().is_empty());
 }
+
+#[test]
+fn ack_all_takes_the_unanswered_page_too_but_none_that_arrives_during_typing() {
+    let mut alice = with_calls(vec![outage()]).holding(&["acknowledge"]);
+    let id = |number| json!(message(number, "bob", "").id);
+    let page = |number, state| {
+        let mut frame = urgent(state, 0);
+        (frame["messages"][0]["id"], frame["messages"][0]["alert"]) = (id(number), json!("show"));
+        frame
+    };
+    alice.hear(page(1, "unanswered"));
+    alice.hear(page(2, "open"));
+    alice.press(KeyCode::Char('/'));
+    alice.hear(page(3, "open"));
+    alice.submit("ack all");
+    let mut taken =
+        [(); 2].map(|()| alice.answer("acknowledge", urgent("acknowledged", 0))["id"].to_string());
+    taken.sort();
+    assert_eq!(taken, [1, 2].map(|it| id(it).to_string()));
+    assert_eq!(alice.request("acknowledge"), None);
+}
+
+#[test]
+fn a_page_stays_in_sight_while_the_shifts_fill_the_screen() {
+    let mut alice = with_calls(vec![outage()]).holding(&["admin_list"]);
+    alice.submit("/oncall");
+    assert_eq!(alice.request("admin_list").unwrap()["list"], "shifts");
+    alice.hear(urgent("open", 0));
+    alice.sees("URGENT (Esc");
+}
