@@ -2,7 +2,7 @@
 // their rooms, and replaces a subscription that the browser has lost. It stores no messages.
 
 /** The build replaces this line: see `listFilesInWorker` in vite.config.ts. */
-const BUILD = {"hash":"98dbe5db860e22cb","script":"assets/index-DQLjtNYh.js","assets":["assets/ClosedLinks-CZACzLZs.js","assets/CodeForm-tps5c2F_.js","assets/Dialogs-DUcQJXN5.js","assets/EmojiPicker-DBklF1wJ.js","assets/ListPanels-DzPMBf_T.js","assets/NewPersonForm-7ZyZWpRw.js","assets/SearchPanel-Eu4LVJiQ.js","assets/SetupSteps-CpKtsSCz.js","assets/ShortcutsHelp-C5Rc4kRA.js","assets/Switcher-BhlfsMGm.js","assets/TrialGuide-DzPxYe85.js","assets/codeHighlight-DIQW8qjk.js","assets/commandHelp-nmuzqxWu.js","assets/emoji-MtPuYtpJ.js","assets/index-B1rUDn2P.css","assets/index-DQLjtNYh.js","assets/qrCode-uTFMRd6U.js","assets/rolldown-runtime-XKyaHtl9.js"]};
+const BUILD = {"hash":"1c27fba1eb5d3639","script":"assets/index-euqgyjss.js","assets":["assets/ClosedLinks-CudhwODe.js","assets/CodeForm-BvhBWdT8.js","assets/Dialogs-DRxD0iEa.js","assets/EmojiPicker-JYw0PpiR.js","assets/ListPanels-DciVJlqg.js","assets/NewPersonForm-CqyOzL9b.js","assets/SearchPanel-Da-mZ0fF.js","assets/SetupSteps-NetMFhyq.js","assets/ShortcutsHelp-CONyDOvd.js","assets/Switcher-CyiV75el.js","assets/TrialGuide-l1JuSGEM.js","assets/codeHighlight-DIQW8qjk.js","assets/commandHelp-BPQrLR8b.js","assets/emoji-BoB8JvBQ.js","assets/index-B1rUDn2P.css","assets/index-euqgyjss.js","assets/qrCode-uTFMRd6U.js","assets/rolldown-runtime-XKyaHtl9.js"]};
 
 /** The page's address. A proxy may serve the chat below a path, beside other chats that share the browser's caches. */
 const PAGE = new URL("./", location.href);
@@ -135,6 +135,7 @@ function readPush(payload) {
     tag: text(notification?.tag) || "chat",
     room: text(notification?.data?.room),
     isRepeated: notification?.renotify === true,
+    silent: notification?.silent === true,
     requireInteraction: notification?.requireInteraction === true,
     count: Number.isSafeInteger(push?.app_badge) && push.app_badge >= 0 ? push.app_badge : undefined,
   };
@@ -145,7 +146,15 @@ function showPush(push) {
   return inTurn("notifications", () => replaceNotification(push));
 }
 
-async function replaceNotification({ title, body, tag, room, isRepeated, requireInteraction }) {
+async function replaceNotification({
+  title,
+  body,
+  tag,
+  room,
+  isRepeated,
+  requireInteraction,
+  silent = false,
+}) {
   // An open page may have alerted for the same message already. Its notification is then replaced without a sound.
   const shown = await registration.getNotifications({ tag }).catch(() => []);
   const renotify =
@@ -157,7 +166,7 @@ async function replaceNotification({ title, body, tag, room, isRepeated, require
     tag,
     renotify,
     ...(requireInteraction && { requireInteraction }),
-    silent: false,
+    silent,
     icon,
     data: { room, isPushed: true },
   });

@@ -135,6 +135,7 @@ function readPush(payload) {
     tag: text(notification?.tag) || "chat",
     room: text(notification?.data?.room),
     isRepeated: notification?.renotify === true,
+    silent: notification?.silent === true,
     requireInteraction: notification?.requireInteraction === true,
     count: Number.isSafeInteger(push?.app_badge) && push.app_badge >= 0 ? push.app_badge : undefined,
   };
@@ -145,7 +146,15 @@ function showPush(push) {
   return inTurn("notifications", () => replaceNotification(push));
 }
 
-async function replaceNotification({ title, body, tag, room, isRepeated, requireInteraction }) {
+async function replaceNotification({
+  title,
+  body,
+  tag,
+  room,
+  isRepeated,
+  requireInteraction,
+  silent = false,
+}) {
   // An open page may have alerted for the same message already. Its notification is then replaced without a sound.
   const shown = await registration.getNotifications({ tag }).catch(() => []);
   const renotify =
@@ -157,7 +166,7 @@ async function replaceNotification({ title, body, tag, room, isRepeated, require
     tag,
     renotify,
     ...(requireInteraction && { requireInteraction }),
-    silent: false,
+    silent,
     icon,
     data: { room, isPushed: true },
   });

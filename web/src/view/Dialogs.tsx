@@ -6,7 +6,7 @@ import { CloseRoomDialog } from "./rooms/CloseRoomDialog";
 import { DeviceDialog } from "./account/codeDialogs";
 import { CodeForm } from "./account/CodeForm";
 import { isSettings, SettingsView } from "./account/SettingsView";
-import { Administration, ChangeDialog, RoomAuditDialog } from "./admin/Administration";
+import { Administration, ChangeDialog, RoomAuditDialog, ShiftsDialog } from "./admin/Administration";
 import { MuteDialog } from "./people/MuteDialog";
 import { useChat } from "./context";
 import { CreateRoomDialog } from "./rooms/CreateRoomDialog";
@@ -100,6 +100,8 @@ function dialogFor(overlay: Overlay): JSX.Element {
       );
     case "change":
       return <ChangeDialog title={overlay.title} change={overlay.change} />;
+    case "shifts":
+      return <ShiftsDialog />;
     case "audit":
       return <RoomAuditDialog room={overlay.room} />;
     case "mute":

@@ -1,5 +1,6 @@
 import { expect, test } from "vitest";
 import type { UrgentMessage } from "../../protocol/generated";
+import { changeDraft } from "../messages/composer";
 import { TestClient } from "../testClient";
 import { MY_UID, newMessageFrame, only } from "../testFrames";
 import { acknowledgeUrgent } from "../messages/outbox";
@@ -125,4 +126,22 @@ test("a new session forgets those that the node no longer lists", () => {
   client.loseConnection();
   client.connect();
   expect(waitingUrgent(client.state)).toEqual([URGENT]);
+});
+
+test("somebody who takes over an open page is alerted within its round", () => {
+  const client = new TestClient();
+  client.startAsMember();
+  client.state.notify = "on";
+  expect([alertsOf(client, { alert: "none" }), alertsOf(client, { alert: "notify" })]).toEqual([0, 1]);
+});
+
+test("/ack all takes the unanswered page too, but none that arrives during typing", () => {
+  const client = new TestClient();
+  client.startAsMember();
+  alertsOf(client, { id: "bob.1", state: "unanswered", alert: "show" });
+  alertsOf(client, { id: "bob.2" });
+  client.run(changeDraft, "/ack");
+  alertsOf(client, { id: "bob.3" });
+  client.submitText("/ack all", "n1");
+  expect(waitingUrgent(client.state).map(({ id }) => id)).toEqual(["bob.3"]);
 });

@@ -17,9 +17,15 @@ export function awaitsUser(state: State, message: UrgentMessage): boolean {
   return waits && !isAcknowledging(state, message) && !isIgnored(state, message.from, authorOf(message));
 }
 
-/** Returns the urgent messages that wait for the user. The first is the one on the screen. */
+/** Returns the urgent messages that wait for the user. The first is on the screen, and those that still page come first. */
 export function waitingUrgent(state: State): UrgentMessage[] {
-  return state.calls.urgent.filter((message) => awaitsUser(state, message)).sort((a, b) => a.since - b.since);
+  return state.calls.urgent
+    .filter((message) => awaitsUser(state, message))
+    .sort((a, b) => Number(b.state === "open") - Number(a.state === "open") || a.since - b.since);
+}
+
+export function isWaiting({ state }: UrgentMessage): boolean {
+  return state === "open" || state === "unanswered";
 }
 
 export function isAcknowledging({ outbox }: State, { id }: { id: string }): boolean {
@@ -42,30 +48,44 @@ export function requestUrgentMessages(context: UpdateContext): void {
 
 export function onUrgentMessages(context: UpdateContext, { messages }: Frame<"urgent_messages">): void {
   const { state } = context;
+  let due: UrgentMessage | undefined;
   for (const message of messages) {
     const known = state.calls.urgent.find(({ id }) => id === message.id);
-    if (awaitsUser(state, message) && (known?.state !== "open" || message.round > known.round))
-      alert(context, message);
-    state.calls.urgent = [...state.calls.urgent.filter((other) => other !== known), message].slice(
-      -URGENT_KEPT,
-    );
+    // The rounds of the shown page stand for those of all others.
+    const isNews =
+      known?.state !== "open" ||
+      known.alert === "none" ||
+      (message.round > known.round && waitingUrgent(state)[0] === known);
+    if (isNews && awaitsUser(state, message) && message.alert !== "show") due = message;
+    const all = [...state.calls.urgent.filter((other) => other !== known), message];
+    if (all.length > URGENT_KEPT)
+      all.splice(
+        Math.max(
+          0,
+          all.findIndex((one) => !isWaiting(one)),
+        ),
+        1,
+      );
+    state.calls.urgent = all;
   }
+  if (due) alert(context, due);
 }
 
 function alert(context: UpdateContext, message: UrgentMessage): void {
   const { state } = context;
   // A pause may be set on this device only.
   const isPaused = !state.calls.urgentWhenQuiet && isSilenced(state, nodeTime(state));
-  if (!isActiveTab(state) || message.alert === "show" || isPaused) return;
+  if (!isActiveTab(state) || isPaused) return;
   context.addEffect({ type: "play_sound", isUrgent: true });
   if (state.notify !== "on") return;
+  const others = waitingUrgent(state).length - 1;
   context.addEffect({
     type: "notify",
-    // With the tag of the message's ordinary notification, this one replaces it.
-    tag: `${authorOf(message)} ${message.room}`,
+    // Pushed pages have the same tag, and no ordinary notification may replace one.
+    tag: "urgent",
     room: message.room,
     title: `Urgent from ${sanitizeLine(message.from)}`,
-    body: sanitizeLine(message.text),
+    body: sanitizeLine(message.text) + (others > 0 ? `\nand ${others} more` : ""),
     isUrgent: true,
   });
 }

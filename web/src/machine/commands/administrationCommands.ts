@@ -16,6 +16,7 @@ const LISTS: [RegExp, ListName][] = [
   [/^audit/, "audit_log"],
   [/^(team|settings)$/, "settings"],
   [/^status$/, "status"],
+  [/^(on.?call|shifts)$/, "shifts"],
   [/^(people|users)$/, "people"],
 ];
 

@@ -1,9 +1,9 @@
 /** The slash commands for urgent messages and groups. */
 import { findShownMessage } from "../messages/composer";
 import { isAdministrator } from "../people/personActions";
-import { authorOf, waitingUrgent } from "../attention/urgent";
+import { authorOf, isWaiting, waitingUrgent } from "../attention/urgent";
 import { goToNewest } from "../messages/history";
-import { acknowledgeUrgent, addToOutbox } from "../messages/outbox";
+import { acknowledgeAll, addToOutbox } from "../messages/outbox";
 import type { ComposerNote, Room } from "../model/state";
 import type { UpdateContext } from "../model/updateContext";
 import { setOverlay } from "../panels/ui";
@@ -39,21 +39,37 @@ export function pageAgain(context: UpdateContext, nonce: string): boolean {
   return true;
 }
 
+/** A page that arrives while the user types the command keeps paging. */
 export function acknowledge(
   context: UpdateContext,
-  _room: Room,
-  _argument: string,
+  room: Room,
+  argument: string,
   nonce: string,
 ): ComposerNote | null {
-  const [shown] = waitingUrgent(context.state);
-  if (!shown) return warningNote("No urgent message is waiting for you.");
-  acknowledgeUrgent(context, shown, nonce);
+  const waiting = waitingUrgent(context.state);
+  if (waiting.length === 0) {
+    // Anybody in the rotation may take a page in the shown room before it escalates to them.
+    const offered = context.state.calls.urgent.find(
+      (page) => page.may_acknowledge && page.room === room.name,
+    );
+    if (offered) acknowledgeAll(context, [offered], nonce);
+    return offered ? null : warningNote("No urgent message is waiting for you.");
+  }
+  const seen = waiting.filter(({ id }) => room.draft.targets?.pages?.includes(id) ?? true);
+  if (seen.length === 0)
+    return warningNote("A new page has arrived while you were typing. Read it, and type /ack again.");
+  acknowledgeAll(context, argument.toLowerCase() === "all" ? seen : seen.slice(0, 1), nonce);
+  return null;
+}
+
+export function onCall(context: UpdateContext): null {
+  setOverlay(context, { kind: "shifts" });
   return null;
 }
 
 export function resolve(context: UpdateContext): ComposerNote | null {
   const { calls, me } = context.state;
-  const own = calls.urgent.filter((message) => message.state === "open" && authorOf(message) === me?.uid);
+  const own = calls.urgent.filter((message) => isWaiting(message) && authorOf(message) === me?.uid);
   const [newest] = own.sort((a, b) => b.since - a.since);
   if (!newest) return warningNote("You have no open urgent message.");
   requestWithToast(context, { type: "urgent", id: newest.id, on: false }, "Resolved.");

@@ -40,7 +40,7 @@ import {
   topic,
   whoami,
 } from "./basicCommands";
-import { acknowledge, group, resolve, urgent } from "./callCommands";
+import { acknowledge, group, onCall, resolve, urgent } from "./callCommands";
 import type { RunCommand } from "./commandParts";
 import { lost } from "./lostCommand";
 import {
@@ -152,6 +152,7 @@ export const COMMANDS = [
   command(["urgent"], urgent),
   command(["ack"], acknowledge),
   command(["resolve"], resolve),
+  command(["oncall"], onCall),
   command(["resend"], onFailed(retryEntry)),
   command(["discard"], onFailed(discardEntry)),
   command(["settings"], showSettings),

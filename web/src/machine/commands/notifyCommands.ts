@@ -10,7 +10,7 @@ import { setOverlay } from "../panels/ui";
 import { infoNote, warningNote, wordsOf } from "./commandParts";
 
 const USAGE =
-  "/notify all|mentions|none, words WORD…, names on|off, urgent on|off, alarms on|off, ntfy URL [TOKEN], mail ADDRESS, code CODE, text NUMBER all|open|none, off NUMBER, or test";
+  "/notify all|mentions|none, words WORD…, names on|off, urgent on|off, alarms on|off, ntfy URL [TOKEN], mail ADDRESS, code CODE, text NUMBER all|open|none, only-urgent NUMBER on|off, off NUMBER, or test";
 const WHICH_TARGET = "Which one? /notify lists them with their numbers.";
 
 export function notify(context: UpdateContext, room: Room, argument: string): ComposerNote | null {
@@ -54,6 +54,10 @@ function changeTargets(
       if (second !== "all" && second !== "open" && second !== "none") return warningNote(USAGE);
       if (!numbered) return warningNote(WHICH_TARGET);
       return noteOf(room, "", (report) => changes.setTargetText(context, numbered, second, report));
+    case "only-urgent 2":
+      if (second !== "on" && second !== "off") return warningNote(USAGE);
+      if (!numbered) return warningNote(WHICH_TARGET);
+      return noteOf(room, "", (report) => changes.setOnlyUrgent(context, numbered, second === "on", report));
     case "off 0":
     case "off 1":
       if (!numbered) return warningNote(WHICH_TARGET);

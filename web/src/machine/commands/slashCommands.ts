@@ -20,10 +20,14 @@ export function submitComposer(context: UpdateContext, nonce: string, inThread =
   const question = fullNameQuestion(context.state, withRecipientSign(room.draft.text));
   if (question) return void (room.note = question);
   if (room.draft.editing !== null) return submitEdit(context, room, nonce);
-  if (messageTextOf(room.draft.text) === null) return runWithPeople(context, room, nonce);
-  const warning = takeReusedNameWarning(context.state, room.name);
-  if (warning) room.note = warning;
-  else submitDraft(context, nonce, inThread);
+  runWithPeople(context, room, nonce);
+}
+
+function submitMessage(context: UpdateContext, room: Room, nonce: string): void {
+  const note =
+    fullNameQuestion(context.state, room.draft.text) ?? takeReusedNameWarning(context.state, room.name);
+  if (note) room.note = note;
+  else submitDraft(context, nonce, room.threadId !== null);
 }
 
 /** Saves an edit, unless the user has typed a command without noticing that they are editing. */
@@ -37,25 +41,32 @@ function submitEdit(context: UpdateContext, room: Room, nonce: string): void {
   else submitDraft(context, nonce, room.threadId !== null);
 }
 
-/** In a large chat, first loads the people whom the command looks up in the directory. */
+/** In a large chat, first loads the people whom the command looks up in the directory, or whom a full name may mean. */
 function runWithPeople(context: UpdateContext, room: Room, nonce: string, lookedUp = 0): void {
   const { onDemand, connection } = context.state;
   const { text } = room.draft;
-  const names = namesToLookUp(text);
-  const namesPerson = ["msg", "urgent"].includes(parseCommand(text).command?.names[0] ?? "");
-  const fullNames = namesPerson ? [...withRecipientSign(text).matchAll(/@(\S+ \p{L}+)/gu)] : [];
+  const isCommand = messageTextOf(text) === null;
+  const names = isCommand ? namesToLookUp(text) : [];
+  const namesPerson = isCommand && ["msg", "urgent"].includes(parseCommand(text).command?.names[0] ?? "");
+  // An ordinary message waits only for words that look like a full name.
+  const fullNames = [
+    ...withRecipientSign(text).matchAll(namesPerson ? /@(\S+ \p{L}+)/gu : /@(\p{Lu}\S* \p{Lu}\p{L}*)/gu),
+  ];
   const wanted = (names.length > 0 ? [names] : fullNames.map((match) => match[1]))[lookedUp];
   if (!onDemand.lacksPeople || !wanted || connection.phase !== "up")
-    return runDraftCommand(context, room, nonce);
+    return (isCommand ? runDraftCommand : submitMessage)(context, room, nonce);
   const inThread = room.threadId !== null;
   loadNamed(context, wanted, (context, error) => {
     const shown = composerRoom(context.state, inThread);
     // After a second Enter, the command has run already.
     if (shown?.name === room.name && shown.draft.text === "") return;
     if (shown?.draft.text !== text)
-      context.showToast(`Not run, because the text or the room has changed: ${text}`, "warn");
+      context.showToast(
+        `Not ${isCommand ? "run" : "sent"}, because the text or the room has changed: ${text}`,
+        "warn",
+      );
     else if (error === undefined) runWithPeople(context, shown, nonce, lookedUp + 1);
-    else shown.note = warningNote(`Not run: ${error}`);
+    else shown.note = warningNote(`Not ${isCommand ? "run" : "sent"}: ${error}`);
   });
 }
 
@@ -72,7 +83,7 @@ function runDraftCommand(context: UpdateContext, room: Room, nonce: string): voi
   const { text } = room.draft;
   const isAboutMessage =
     targetKindOf(text) !== undefined ||
-    ["me", "urgent", "delete", "msg", "open"].includes(parseCommand(text).command?.names[0] ?? "");
+    ["me", "urgent", "ack", "delete", "msg", "open"].includes(parseCommand(text).command?.names[0] ?? "");
   const target = isAboutMessage ? room : (currentRoom(context.state) ?? room);
   const line = withMentions(context.state, withRecipientSign(text));
   room.note =

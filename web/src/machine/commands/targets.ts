@@ -3,6 +3,7 @@
  * jump, or else the newest when the user typed the slash. So a message that arrives during typing never takes its place.
  */
 import { isIgnored } from "../attention/ignoring";
+import { waitingUrgent } from "../attention/urgent";
 import { isSentBy, messageTextOf } from "../messages/composer";
 import { findMessage } from "../model/mergeMessages";
 import { currentRoom, type Message, type Room, type State, type TargetKind } from "../model/state";
@@ -30,7 +31,10 @@ export function holdTargets(state: State): void {
       room.timeline.findLast(
         (item): item is Message => item.kind === "message" && fits(state, room, item, kind),
       )?.id;
-    room.draft.targets = Object.fromEntries(COMMANDS_BY_KIND.map(([kind]) => [kind, newest(kind)]));
+    room.draft.targets = {
+      ...Object.fromEntries(COMMANDS_BY_KIND.map(([kind]) => [kind, newest(kind)])),
+      pages: waitingUrgent(state).map(({ id }) => id),
+    };
   }
 }
 

@@ -28,7 +28,11 @@ test.each(["/msg bob,nobody hi", "/msg nobody hi"])(
 
     client.submitText(line, "n1");
     client.answer();
-    expect([client.roomNames(), client.outbox(), client.lobby.draft.text]).toEqual([["lobby"], [], line]);
+    expect([client.roomNames(), client.outbox(), client.lobby.draft.text]).toEqual([
+      ["lobby"],
+      [],
+      `${line} `,
+    ]);
     expect(client.lobby.note).toEqual({ text: "no_such_user", tone: "warn" });
   },
 );

@@ -85,10 +85,19 @@ export function flushOutbox(context: UpdateContext): void {
 
 export function acknowledgeUrgent(
   context: UpdateContext,
-  { room, id }: Pick<UrgentMessage, "room" | "id">,
+  page: Pick<UrgentMessage, "room" | "id">,
   nonce: string,
 ): void {
-  addToOutbox(context, room, nonce, { kind: "acknowledge", id });
+  acknowledgeAll(context, [page], nonce);
+}
+
+export function acknowledgeAll(
+  context: UpdateContext,
+  pages: Pick<UrgentMessage, "room" | "id">[],
+  nonce: string,
+): void {
+  for (const [at, { room, id }] of pages.entries())
+    addToOutbox(context, room, at === 0 ? nonce : `${nonce}-${at}`, { kind: "acknowledge", id });
   if (!hasNode(context.state))
     context.showToast("Your acknowledgement will be sent when the connection is back.");
 }

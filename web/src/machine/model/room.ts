@@ -79,8 +79,8 @@ export interface Draft {
   textBeforeEdit: string;
   /** The links to the files of the edited message. The composer shows them apart from `text`. */
   links?: string[];
-  /** For a command: the ids of the newest messages of each kind when the user typed the slash. */
-  targets?: Partial<Record<TargetKind, string>> | undefined;
+  /** For a command: the ids of the newest messages of each kind, and of the waiting pages, when the user typed the slash. */
+  targets?: (Partial<Record<TargetKind, string>> & { pages?: string[] }) | undefined;
 }
 
 export type TargetKind = "any" | "ofOthers" | "own" | "pinned";

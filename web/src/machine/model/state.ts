@@ -98,6 +98,7 @@ export type Overlay =
   | { kind: "picture"; back?: Overlay }
   /** Lists the groups, such as `@oncall`. */
   | { kind: "groups" }
+  | { kind: "shifts" }
   /** Lists the messages that a restore from a backup has lost. */
   | { kind: "lost" }
   /** Asks when to remind the user of a message. */

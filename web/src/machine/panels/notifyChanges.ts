@@ -95,6 +95,14 @@ export function setTargetText(
   request(context, { type: "notify_target", id: target.id, text }, () => sentence, report);
 }
 
+export function setOnlyUrgent(context: UpdateContext, target: TargetInfo, on: boolean, report: Report): void {
+  const describe = ({ targets }: Frame<"notify">): string =>
+    targets.some(({ id, only_urgent }) => id === target.id && only_urgent) === on
+      ? `${targetName(target)} gets ${on ? "only urgent messages" : "all your notifications"}.`
+      : "Not changed: this setting needs a node of version 0.6.0.";
+  request(context, { type: "notify_target", id: target.id, only_urgent: on }, describe, report);
+}
+
 export function removeTarget(context: UpdateContext, target: TargetInfo, report: Report): void {
   const { id } = target;
   const text = `Removed ${targetName(target)}.`;

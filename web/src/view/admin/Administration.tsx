@@ -14,6 +14,7 @@ const TITLES: Record<ListName, string> = {
   invitations: "Invitations",
   rooms: "Rooms",
   groups: "Groups",
+  shifts: "On call",
   apps: "Apps and webhooks",
   audit_log: "Audit log",
   settings: "Team settings",
@@ -35,6 +36,14 @@ export function Administration(props: { overlay: Extract<Overlay, { kind: "admin
         )}
       </Show>
     </SectionsView>
+  );
+}
+
+export function ShiftsDialog(): JSX.Element {
+  return (
+    <AccountDialog title="On call" class="w-[52rem]">
+      <List list="shifts" title="On call" />
+    </AccountDialog>
   );
 }
 

@@ -2,11 +2,12 @@
 import { createMemo, Show, type JSX } from "solid-js";
 import { newNonce } from "../../browser/nonce";
 import { callsUser } from "../../machine/attention/mentions";
-import { authorOf, isAcknowledging, waitingUrgent } from "../../machine/attention/urgent";
-import { acknowledgeUrgent } from "../../machine/messages/outbox";
+import { authorOf, isAcknowledging, isWaiting, waitingUrgent } from "../../machine/attention/urgent";
+import { acknowledgeAll, acknowledgeUrgent } from "../../machine/messages/outbox";
 import { ACKNOWLEDGED } from "../../machine/model/reactionSigns";
 import { type Message, placeName, type Room } from "../../machine/model/state";
 import { requestWithToast } from "../../machine/people/accountRequests";
+import { isAdministrator } from "../../machine/people/personActions";
 import { jumpToMessage } from "../../machine/rooms/jump";
 import type { UrgentMessage } from "../../protocol/generated";
 import { sanitizeLine } from "../../text/sanitize";
@@ -16,7 +17,6 @@ import { joinNames } from "../parts/noticeText";
 
 export function UrgentLine(props: { urgent: UrgentMessage }): JSX.Element {
   const { state, run } = useChat();
-  const isOpen = () => props.urgent.state === "open";
   const text = () =>
     ({
       open: isAcknowledging(state, props.urgent)
@@ -27,12 +27,19 @@ export function UrgentLine(props: { urgent: UrgentMessage }): JSX.Element {
       unanswered: "nobody has acknowledged it",
     })[props.urgent.state];
   return (
-    <p
-      class={`remote text-xs ${isOpen() || props.urgent.state === "unanswered" ? "text-bad" : "text-muted"}`}
-    >
+    <p class={`remote text-xs ${isWaiting(props.urgent) ? "text-bad" : "text-muted"}`}>
       <Warning class="inline size-3.5 align-[-0.15em]" /> <strong class="font-semibold">Urgent:</strong>{" "}
       {text()}{" "}
-      <Show when={isOpen() && authorOf(props.urgent) === state.me?.uid}>
+      <Show when={props.urgent.may_acknowledge && !isAcknowledging(state, props.urgent)}>
+        <button class="text-button" onClick={() => run(acknowledgeUrgent, props.urgent, newNonce())}>
+          Acknowledge
+        </button>{" "}
+      </Show>
+      <Show
+        when={
+          isWaiting(props.urgent) && (authorOf(props.urgent) === state.me?.uid || isAdministrator(state.rank))
+        }
+      >
         <button
           class="text-button"
           onClick={() => run(requestWithToast, { type: "urgent", id: props.urgent.id, on: false })}
@@ -71,8 +78,8 @@ export function OfflineUrgentLine(props: { room: Room; message: Message }): JSX.
 export function UrgentBar(): JSX.Element {
   const { state, run } = useChat();
   const waiting = createMemo(() => waitingUrgent(state));
-  const acknowledge = (message: UrgentMessage) => {
-    run(acknowledgeUrgent, message, newNonce());
+  const acknowledge = (messages: UrgentMessage[]) => {
+    run(acknowledgeAll, messages, newNonce());
     if (waiting().length === 0) run((context) => context.addEffect({ type: "focus_composer" }));
   };
   return (
@@ -94,12 +101,23 @@ export function UrgentBar(): JSX.Element {
             </strong>
             <span class="line-clamp-2">{sanitizeLine(message().text)}</span>
           </button>
-          <button
-            class="rounded-lg bg-bad px-3 py-1.5 font-semibold text-paper hover:opacity-90 pointer-coarse:min-h-11"
-            onClick={() => acknowledge(message())}
-          >
-            Acknowledge
-          </button>
+          <div class="flex flex-none gap-2 max-sm:flex-col">
+            <button
+              class="rounded-lg bg-bad px-3 py-1.5 font-semibold text-paper hover:opacity-90 pointer-coarse:min-h-11"
+              onClick={() => acknowledge([message()])}
+            >
+              Acknowledge
+            </button>
+            <Show when={waiting().length > 1}>
+              <button
+                class="rounded-lg border border-bad px-3 py-1.5 font-semibold text-bad hover:opacity-90 pointer-coarse:min-h-11"
+                title="Acknowledge all"
+                onClick={() => acknowledge(waiting())}
+              >
+                All {waiting().length}
+              </button>
+            </Show>
+          </div>
         </div>
       )}
     </Show>

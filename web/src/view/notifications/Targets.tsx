@@ -89,6 +89,13 @@ function Target(props: { id: string; number: number; report: Report }): JSX.Elem
       report(note);
     });
   };
+  const setOnlyUrgent = (box: HTMLInputElement) => {
+    const [report, { id }] = [props.report, target()];
+    run(changes.setOnlyUrgent, target(), box.checked, (note, context) => {
+      box.checked = context.state.alerts.targets.some((it) => it.id === id && it.only_urgent);
+      report(note);
+    });
+  };
   const focusList = (inside: Element) => inside.closest("ol")?.focus();
   const confirm = (field: (name: string) => string, form: HTMLFormElement) => {
     const report = props.report;
@@ -148,6 +155,14 @@ function Target(props: { id: string; number: number; report: Report }): JSX.Elem
           <button class={SMALL_BUTTON}>Confirm</button>
         </form>
       </Show>
+      <label class="mt-1 flex items-center gap-2 text-xs pointer-coarse:min-h-11">
+        <input
+          type="checkbox"
+          checked={target().only_urgent === true}
+          onChange={(event) => setOnlyUrgent(event.currentTarget)}
+        />
+        Only urgent messages
+      </label>
     </li>
   );
 }

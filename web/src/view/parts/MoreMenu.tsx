@@ -79,6 +79,9 @@ export function UserMenu(): JSX.Element {
     ...(state.isMember ? [] : [dialogItem("Set a password", { kind: "password" })]),
     dialogItem("Sign in another device", { kind: "device" }),
     ...(isExternal(state) ? [dialogItem("Archived rooms", { kind: "archived_rooms" })] : []),
+    ...(state.isMember && !isExternal(state) && state.calls.groups.length > 0
+      ? [dialogItem("On call", { kind: "shifts" })]
+      : []),
     ...(isAdministrator(state.rank) ? [dialogItem("Administration", { kind: "admin", list: "people" })] : []),
     ...formerUserItems(),
     signOutItem,
