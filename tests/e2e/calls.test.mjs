@@ -77,3 +77,21 @@ test("an urgent message waits in a bar in any room, and its room sees who took i
   await bar.waitFor({ state: "detached" });
   await article(maya, "the shop is down").getByText("ivo has acknowledged it").waitFor();
 });
+
+test("an owner starts a rotation, and a member covers a shift and takes all its pages", async ({ browser, on_end }) => {
+  const team = await empty_team(browser, on_end);
+  const [owner] = [await team.member("maya"), await team.member("ivo")];
+  team.people("owner", "maya");
+  await owner.expect({ type: "set_group", name: "oncall", users: ["maya"] });
+  const [maya, ivo] = [await team.sign_in("maya"), await team.sign_in("ivo")];
+  await administer(maya, "Groups", "oncall", "Rotate", "+ ivo", "Continue");
+  await maya.getByText("maya: from now").waitFor();
+  await press(maya, "Rotate", "Done", "Close");
+
+  await say(ivo, "/oncall");
+  await table_row(ivo, "now").getByRole("button", { name: "maya" }).click();
+  await press(ivo, "Cover", "Continue", "Cover", "Done", "Close");
+  for (const text of ["the shop is down", "the disk is full"]) await say(maya, `/urgent @oncall ${text}`);
+  await ivo.getByRole("button", { name: "All 2" }).click();
+  await expect(maya.getByText("ivo has acknowledged it")).toHaveCount(2);
+});

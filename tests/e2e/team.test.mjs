@@ -137,7 +137,7 @@ test("picking people finds their conversation again, and the switcher finds who 
 
   await say(maya, "/msg ivo,nobody hello");
   await maya.getByTestId("note").getByText("nobody").waitFor();
-  await expect(composer(maya)).toHaveValue("/msg ivo,nobody hello");
+  await expect(composer(maya)).toHaveValue("/msg ivo,nobody hello ");
   await say(maya, "/msg ivo,noor hello");
   await heading(maya, "ivo, noor");
   await in_room(maya, "hello").and(maya.locator('[data-status="sent"]')).waitFor();

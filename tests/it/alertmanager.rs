@@ -15,7 +15,7 @@ use crate::web_support::{get, request};
 const NEVER: &str = "2999-01-01T00:00:00Z";
 
 /// Ends the process when the test ends.
-struct Alertmanager {
+pub struct Alertmanager {
     process: Child,
     address: SocketAddr,
     _folder: TempDir,
@@ -28,8 +28,12 @@ impl Alertmanager {
                 "group_wait": "0s", "group_interval": "1s", "repeat_interval": "2s"},
             "receivers": [{"name": "chat", "webhook_configs": [{"url": hook}]}],
         });
+        Alertmanager::with_settings(&settings.to_string()).await
+    }
+
+    pub async fn with_settings(settings: &str) -> Alertmanager {
         let (folder, address) = (tempfile::tempdir().unwrap(), reusable_address());
-        std::fs::write(folder.path().join("alertmanager.yml"), settings.to_string()).unwrap();
+        std::fs::write(folder.path().join("alertmanager.yml"), settings).unwrap();
         let process = Command::new("prometheus-alertmanager")
             .args([
                 "--config.file=alertmanager.yml",
@@ -53,7 +57,7 @@ impl Alertmanager {
         alertmanager
     }
 
-    async fn ask(&self, line: &str, body: Value) -> Vec<u8> {
+    pub async fn ask(&self, line: &str, body: Value) -> Vec<u8> {
         let headers = [("Content-Type", "application/json")];
         let answer = request(self.address, line, &headers, &body.to_string()).await;
         assert_eq!(answer.status, 200, "{line}");
@@ -132,10 +136,7 @@ async fn the_room_tells_the_story_of_the_real_alertmanager_across_a_silence_and_
     let [first, second] = &story[..] else {
         panic!("two firings are two messages: {story:#?}");
     };
-    assert!(
-        first.starts_with("🔥 firing") && first.contains("since 2020-01-01 08:00 UTC"),
-        "{first}"
-    );
+    assert!(first.ends_with("continued in another message"), "{first}");
     for part in [
         "✅ resolved",
         "DiskFull",

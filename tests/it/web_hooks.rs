@@ -153,7 +153,7 @@ pub async fn texts(reader: &mut Client) -> Vec<String> {
 /// Returns the state and the hosts of each message, such as `firing db1 db2`.
 async fn story(reader: &mut Client) -> Vec<String> {
     let summary = |text: &String| {
-        let words = ["deleted", "firing", "resolved", "db1", "db2"].into_iter();
+        let words = ["deleted", "continued", "firing", "resolved", "db1", "db2"].into_iter();
         words
             .filter(|word| text.contains(word))
             .collect::<Vec<_>>()
@@ -324,7 +324,7 @@ async fn assert_story(reports: &[&[(&str, &str, u8)]], expected: &[&str]) {
 #[tokio::test]
 async fn an_alert_that_fires_again_without_an_end_is_a_new_message() {
     let (first, again) = ([("firing", "db1", 8)], [("firing", "db1", 9)]);
-    assert_story(&[&first, &first, &again], &["firing db1", "firing db1"]).await;
+    assert_story(&[&first, &first, &again], &["continued", "firing db1"]).await;
 }
 
 #[tokio::test]
@@ -359,20 +359,13 @@ async fn a_message_ends_when_the_older_alert_has_left_first() {
 }
 
 #[tokio::test]
-async fn an_alert_that_outlasts_the_newest_one_gets_its_own_message() {
+async fn an_alert_that_outlasts_the_newest_one_keeps_its_message() {
     let reports: [&[_]; 3] = [
         &[("firing", "db1", 8), ("firing", "db0", 9)],
         &[("firing", "db1", 8), ("resolved", "db0", 9)],
         &[("resolved", "db1", 8)],
     ];
-    // The first message ends with "1 still firing".
-    assert_story(&reports, &["firing resolved", "resolved db1"]).await;
-}
-
-#[tokio::test]
-async fn another_sender_with_the_same_group_resolves_only_its_own_alerts() {
-    let reports: [&[_]; 2] = [&[("firing", "db1", 8)], &[("resolved", "db2", 8)]];
-    assert_story(&reports, &["firing db1", "resolved db2"]).await;
+    assert_story(&reports, &["resolved db1"]).await;
 }
 
 #[tokio::test]

@@ -37,9 +37,10 @@ rejects_strangers chat || fail "a stranger gets in"
 become_owner chat
 install -m 644 "$work/trial.volume/team.zip" "$work/team.volume/"
 in_container chat chat import slack /data/team.zip | grep "messages: 1 new" >/dev/null || fail "the import fails"
+in_container chat chat group rotate oncall ann --zone Europe/Berlin &>/dev/null || fail "the image knows no time zone"
 in_container chat chat backup --stdout >"$work/backup"
 stop_container chat
-echo "  with the Compose file's settings and any user id, it is invite-only, gets an owner, imports and backs up"
+echo "  with the Compose file's settings and any user id, it is invite-only, gets an owner, imports, rotates and backs up"
 
 start_container chat emptied "" '{"Env": ["CHAT_TEAM=Acme", "CHAT_EXPECT_DATA=true"]}'
 says_data_is_missing() { { in_container chat chat doctor || true; } | grep "is empty, but expect-data" >/dev/null; }

@@ -1,5 +1,5 @@
-# notifications to a real ntfy server: $CHAT_NTFY, or one that micromamba downloads
-need curl
+# notifications and pages from Alertmanager to a real ntfy server: $CHAT_NTFY, or one that micromamba downloads
+need curl prometheus-alertmanager
 if [ -z "${CHAT_NTFY:-}" ]; then
   conda_packages ntfy ntfy
   export CHAT_NTFY=$target/ntfy/bin/ntfy

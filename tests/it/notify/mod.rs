@@ -3,9 +3,12 @@
 //!
 //! To see that a message is not pushed, a test writes a later one, and expects that one next.
 
+mod alerts;
 mod clock_steps;
 pub mod cluster;
 mod failures;
+mod on_call;
+mod on_call_team;
 mod practice_restore;
 mod real_ntfy;
 mod rules;

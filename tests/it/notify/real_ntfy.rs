@@ -7,10 +7,14 @@ use base64::engine::general_purpose::STANDARD;
 use serde_json::{Value, json};
 use tokio::net::TcpStream;
 
+use super::cluster::wait_up;
+use super::on_call_team::operate;
 use super::service::get;
-use super::{AT_ONCE, AUTH, P256DH, Scene, add_topic};
+use super::{AT_ONCE, AUTH, P256DH, Scene, add_topic, member, start_node};
+use crate::alertmanager::Alertmanager;
 use crate::cluster::wait_until;
 use crate::people_support::accepted;
+use crate::programs::Workspace;
 use crate::support::reusable_address;
 
 /// UnifiedPush apps have topics of this form.
@@ -23,6 +27,27 @@ impl Drop for Server {
         let _ = self.0.kill();
         let _ = self.0.wait();
     }
+}
+
+async fn start_ntfy(space: &Workspace) -> (Server, String) {
+    let (address, config) = (reusable_address().to_string(), space.path("ntfy.yml"));
+    std::fs::write(
+        &config,
+        format!("listen-http: {address}\nvisitor-request-limit-burst: 100000\n"),
+    )
+    .unwrap();
+    let mut command = Command::new(std::env::var("CHAT_NTFY").unwrap_or("ntfy".to_owned()));
+    command
+        .args(["serve", "--config"])
+        .arg(config)
+        .stderr(Stdio::null());
+    let server = Server(command.spawn().expect("ntfy is installed"));
+    wait_until("ntfy listens", async || {
+        TcpStream::connect(&address).await.is_ok()
+    })
+    .await;
+
+    (server, address)
 }
 
 /// Waits for the topic's first message.
@@ -49,23 +74,7 @@ async fn ntfy_takes_a_plain_message_and_one_for_a_unified_push_app() {
         target,
         ..
     } = &mut Scene::new(AT_ONCE).await;
-    let (address, config) = (reusable_address().to_string(), space.path("ntfy.yml"));
-    std::fs::write(
-        &config,
-        format!("listen-http: {address}\nvisitor-request-limit-burst: 100000\n"),
-    )
-    .unwrap();
-    let mut command = Command::new(std::env::var("CHAT_NTFY").unwrap_or("ntfy".to_owned()));
-    command
-        .args(["serve", "--config"])
-        .arg(config)
-        .stderr(Stdio::null());
-    let _server = Server(command.spawn().expect("ntfy is installed"));
-    wait_until("ntfy listens", async || {
-        TcpStream::connect(&address).await.is_ok()
-    })
-    .await;
-
+    let (_server, address) = start_ntfy(space).await;
     accepted(
         ann,
         json!({"type": "notify_target", "id": target, "on": false}),
@@ -96,4 +105,95 @@ async fn ntfy_takes_a_plain_message_and_one_for_a_unified_push_app() {
         [&tested["tests"][0]["answer"], &tested["tests"][1]["answer"]],
         ["200 OK"; 2]
     );
+}
+
+/// Counts the topic's pages that have this word.
+async fn pages(address: &str, topic: &str, word: &str) -> usize {
+    let answer = get(address, &format!("/{topic}/json?poll=1&priority=5")).await;
+    answer.lines().filter(|line| line.contains(word)).count()
+}
+
+/// Returns the manual's configuration, with seconds in place of its times.
+fn settings_of_the_manual(hook: &str) -> String {
+    let block = include_str!("../../../docs/PAGING.md")
+        .split("```")
+        .find_map(|it| it.strip_prefix("yaml\n# Alertmanager"));
+    let settings = block
+        .unwrap()
+        .replace("https://chat.example.org/hook/app-…", hook);
+    let times = [
+        (": 10s", ": 0s"),
+        (": 15s", ": 1s"),
+        (": 5m", ": 3s"),
+        (": 1m", ": 1s"),
+    ];
+    times
+        .iter()
+        .fold(settings, |text, (real, short)| text.replace(real, short))
+}
+
+#[tokio::test(flavor = "multi_thread")]
+#[ignore = "needs the ntfy server and Alertmanager: ./test ntfy"]
+async fn a_page_outlives_a_sleeper_and_its_machine_and_then_the_death_of_alertmanager_pages() {
+    let (space, waits) = (
+        Workspace::new(),
+        "idle=500,settle=500,turn=1000,retry=500,urgent=4000",
+    );
+    let (_ntfy, ntfy) = start_ntfy(&space).await;
+    let n1 = start_node(&space, "n1", waits, &[]);
+    let [n2, n3] =
+        ["n2", "n3"].map(|name| start_node(&space, name, waits, &["--join", &n1.peer_address()]));
+    wait_up(&[&n1, &n2, &n3]).await;
+    let bridge = space.start(
+        "chat-web",
+        &["--listen", "127.0.0.1:0", "--node", &n1.address()],
+    );
+    let (mut ann, mut bo) = (member(&n3, "ann").await, member(&n3, "bo").await);
+    add_topic(&mut ann, &format!("http://{ntfy}/ann")).await;
+    add_topic(&mut bo, &format!("http://{ntfy}/bo")).await;
+    let run = |line| {
+        Some(operate(&space, "n3", line))
+            .filter(|it| it.code == Some(0))
+            .expect(line)
+            .out
+    };
+    run("group rotate oncall ann bo --zone Europe/Berlin --escalate 8s");
+    let hook = format!(
+        "http://{}/hook/{}",
+        bridge.ready["web"].as_str().unwrap(),
+        run("app create alerts --room ops").trim()
+    );
+    let alertmanager = Alertmanager::with_settings(&settings_of_the_manual(&hook)).await;
+    let fire = async |labels: Value| {
+        alertmanager
+            .ask("POST /api/v2/alerts", json!([{"labels": labels}]))
+            .await
+    };
+    fire(json!({"alertname": "Watchdog"})).await;
+    run("app expect alerts 12s --urgent oncall");
+
+    fire(json!({"alertname": "DatabaseDown", "severity": "critical"})).await;
+    wait_until("ann is paged", async || {
+        pages(&ntfy, "ann", "DatabaseDown").await > 0
+    })
+    .await;
+    n1.kill();
+    assert_eq!(pages(&ntfy, "bo", "DatabaseDown").await, 0);
+    wait_until("bo is paged twice", async || {
+        pages(&ntfy, "bo", "DatabaseDown").await > 1
+    })
+    .await;
+    let taken = accepted(&mut bo, json!({"type": "acknowledge"})).await;
+    assert_eq!(taken["messages"].as_array().unwrap().len(), 1);
+    let before = pages(&ntfy, "ann", "DatabaseDown").await;
+    assert_eq!(pages(&ntfy, "ann", "No heartbeat").await, 0);
+
+    drop(alertmanager);
+    wait_until("the heartbeat pages", async || {
+        pages(&ntfy, "ann", "No heartbeat").await > 0
+    })
+    .await;
+    // One page may have been on its way. The heartbeat's page would count another open one.
+    assert!(pages(&ntfy, "ann", "DatabaseDown").await <= before + 1);
+    assert_eq!(pages(&ntfy, "ann", "and 1 more").await, 0);
 }

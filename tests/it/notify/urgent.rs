@@ -21,7 +21,7 @@ async fn send_urgent(client: &mut Client, text: &str) -> Value {
         .await
 }
 
-async fn states(client: &mut Client) -> Vec<Value> {
+pub(super) async fn states(client: &mut Client) -> Vec<Value> {
     let list = accepted(client, json!({"type": "urgent_messages"})).await;
     Vec::from_iter(
         list["messages"]
@@ -33,7 +33,7 @@ async fn states(client: &mut Client) -> Vec<Value> {
 }
 
 /// Returns the text of the next push that has the highest priority.
-async fn next_page(service: &Service) -> String {
+pub(super) async fn next_page(service: &Service) -> String {
     loop {
         let push = service.take().await;
         if push.query("priority").as_deref() == Some("5") {
@@ -215,7 +215,7 @@ async fn a_new_critical_alert_pages_beside_an_acknowledged_one_whichever_bridge_
     // Without an acknowledgement, the remaining alert keeps paging.
     report(&[(8, on), (9, on)]).await;
     report(&[(8, off), (9, on)]).await;
-    assert_eq!(states(&mut scene.ann).await[4..], ["resolved", "open"]);
+    assert_eq!(states(&mut scene.ann).await[4..], ["open"]);
 }
 
 #[tokio::test]
@@ -353,7 +353,7 @@ async fn a_critical_alert_is_urgent_until_it_resolves_and_so_is_a_body_with_matt
     post("?urgent=ann", spread).await;
     assert_eq!(states(&mut scene.bob).await, ["open", "open"]);
     post("?urgent=ann", alert("resolved", "critical")).await;
-    assert_eq!(states(&mut scene.bob).await, ["resolved", "open"]);
+    assert_eq!(states(&mut scene.bob).await, ["resolved"; 2]);
 
     for text in ["@ann the shop is down", "for nobody"] {
         post(
@@ -362,7 +362,10 @@ async fn a_critical_alert_is_urgent_until_it_resolves_and_so_is_a_body_with_matt
         )
         .await;
     }
-    assert_eq!(states(&mut scene.bob).await, ["resolved", "open", "open"]);
+    assert_eq!(
+        states(&mut scene.bob).await,
+        ["resolved", "resolved", "open"]
+    );
     scene
         .bob
         .next_where("the refusal", |it| {

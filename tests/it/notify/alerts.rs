@@ -1,0 +1,238 @@
+//! Alerts that page: when their messages end, start again, and share a notification.
+
+use serde_json::json;
+
+use super::on_call_team::{Team, firing, is_told, report, resolved};
+use super::{go_away, sign_in};
+use crate::cluster::wait_until;
+use crate::people_support::accepted;
+use crate::web_hooks::texts;
+
+const REAL_ROUND_MS: u32 = 300_000;
+
+#[tokio::test]
+async fn an_unanswered_alert_tells_the_owner_stays_in_sight_and_pages_again_at_its_next_report() {
+    let mut team = Team::start(150).await;
+    team.page(&[firing("db1", 0)]).await;
+    is_told(&mut team.olga, "Nobody has acknowledged a page of `alerts`").await;
+    let list = accepted(&mut team.ann, json!({"type": "urgent_messages"})).await;
+    assert_eq!(list["messages"][0]["alert"], "show");
+    assert_eq!(team.states().await, ["unanswered"]);
+
+    team.page(&[firing("db1", 0)]).await;
+    team.wait_for_states(&["resolved", "unanswered"]).await;
+    team.page(&[resolved("db1", 0)]).await;
+    assert_eq!(team.states().await, ["resolved"; 2]);
+}
+
+#[tokio::test]
+async fn an_open_page_follows_its_group_to_somebody_who_can_acknowledge_it() {
+    let mut team = Team::start(REAL_ROUND_MS).await;
+    team.page(&[firing("db1", 0)]).await;
+    team.run("group set oncall bo");
+    team.next_push("bo", "5").await;
+    accepted(&mut team.bo, json!({"type": "acknowledge"})).await;
+    team.run("group set oncall ann");
+    assert_eq!(team.states().await, ["acknowledged"]);
+}
+
+#[tokio::test]
+async fn only_an_administrator_resolves_the_page_of_another_and_the_phone_hears_it_quietly() {
+    let mut team = Team::start(2000).await;
+    team.page(&[firing("db1", 0)]).await;
+    // The second round shows that the node has recorded the first.
+    for _ in 0..2 {
+        team.next_push("ann", "5").await;
+    }
+    let list = accepted(&mut team.bo, json!({"type": "urgent_messages"})).await;
+    let resolve = json!({"type": "urgent", "id": list["messages"][0]["id"], "on": false});
+    assert_eq!(team.bo.error_code(resolve.clone()).await, "forbidden");
+    accepted(&mut team.olga, resolve).await;
+    assert_eq!(
+        team.next_push("ann", "2").await.query("title").unwrap(),
+        "Resolved: alerts in ops"
+    );
+}
+
+#[tokio::test]
+async fn a_report_ends_the_alerts_that_have_vanished_but_no_newer_one_and_none_of_another_sender() {
+    let mut team = Team::start(REAL_ROUND_MS).await;
+    team.page(&[firing("db1", 10)]).await;
+    for late in [resolved("db1", 0), resolved("db2", 0), firing("db1", 0)] {
+        team.page(&[late]).await;
+    }
+    for (key, other) in [
+        ("externalURL", "http://staging:9093"),
+        ("groupKey", "disks"),
+    ] {
+        let mut foreign = report(&[resolved("db1", 20)]);
+        foreign[key] = json!(other);
+        team.post("?urgent=oncall", foreign).await;
+    }
+    assert_eq!(team.states().await, ["open"]);
+
+    team.page(&[firing("db1", 10), firing("db2", 20)]).await;
+    team.token = team.run("app replace alerts --token --yes");
+    team.page(&[resolved("db2", 30)]).await;
+    assert_eq!(team.states().await, ["resolved"; 2]);
+    team.page(&[firing("db1", 10)]).await;
+    assert_eq!(team.states().await[2], "open");
+}
+
+#[tokio::test]
+async fn a_page_ends_with_its_critical_alert_although_a_warning_goes_on() {
+    let (mut team, mut warning) = (Team::start(REAL_ROUND_MS).await, firing("db2", 0));
+    warning["labels"]["severity"] = json!("warning");
+    team.page(&[firing("db1", 0), warning.clone()]).await;
+    team.page(&[resolved("db1", 0), warning]).await;
+    assert_eq!(team.states().await, ["resolved"]);
+    assert!(texts(&mut team.olga).await[1].starts_with("🔥 firing"));
+}
+
+#[tokio::test]
+async fn alerts_that_could_not_page_share_one_message_which_pages_at_a_later_report() {
+    let (mut team, alerts) = (
+        Team::start(REAL_ROUND_MS).await,
+        [firing("db1", 0), firing("db2", 1)],
+    );
+    for count in [1, 2, 2] {
+        team.post("?urgent=dba", report(&alerts[..count])).await;
+    }
+    team.run("group set dba bo");
+    team.post("?urgent=dba", report(&alerts)).await;
+    assert_eq!(team.states().await, ["open"]);
+    let story = texts(&mut team.olga).await;
+    assert_eq!(
+        story.iter().filter(|it| it.contains("NodeDown")).count(),
+        2,
+        "{story:?}"
+    );
+}
+
+#[tokio::test]
+async fn seventy_past_pages_block_no_new_one_and_all_open_pages_share_a_notification() {
+    let mut team = Team::start(REAL_ROUND_MS).await;
+    // The start stays the same, so each message needs the next number.
+    for _ in 0..70 {
+        team.page(&[firing("flapping", 0)]).await;
+        team.page(&[resolved("flapping", 0)]).await;
+    }
+    let spreading = ["db1", "db2", "db3"].map(|host| firing(host, 5));
+    for count in 1..=3 {
+        team.page(&spreading[..count]).await;
+    }
+    assert_eq!(
+        team.states().await,
+        [["resolved"; 70].as_slice(), &["open"; 3]].concat()
+    );
+    while !team
+        .next_push("ann", "5")
+        .await
+        .text
+        .ends_with("and 2 more")
+    {}
+}
+
+#[tokio::test]
+async fn the_open_message_of_a_bridge_of_0_5_0_neither_pages_twice_nor_stays_open() {
+    let (mut team, alert) = (Team::start(REAL_ROUND_MS).await, firing("db1", 0));
+    let hash = |parts: &[&[u8]]| {
+        let all = [&[team.token.as_bytes()], parts].concat();
+        blake3::hash(&Vec::from_iter(
+            all.iter()
+                .flat_map(|it| [&(it.len() as u64).to_le_bytes(), *it].concat()),
+        ))
+    };
+    let identity = json!([
+        blake3::hash(b"nodes").to_hex().as_str(),
+        alert["labels"],
+        1_772_359_200_000_u64
+    ]);
+    let key = hash(&[blake3::hash(identity.to_string().as_bytes()).as_bytes()]);
+    let nonce = &hash(&[b"message", key.as_bytes(), &[0]]).to_hex()[..24];
+    let mut old_bridge = sign_in(&team.node, json!({"token": team.token})).await;
+    let sent = accepted(
+        &mut old_bridge,
+        json!({"type": "send", "room": "ops", "text": "@oncall firing", "nonce": nonce}),
+    )
+    .await;
+    accepted(&mut old_bridge, json!({"type": "urgent", "id": sent["id"]})).await;
+
+    team.page(&[alert]).await;
+    assert_eq!(team.states().await, ["open"]);
+    team.page(&[resolved("db1", 0)]).await;
+    assert_eq!(team.states().await, ["resolved"]);
+}
+
+#[tokio::test]
+async fn the_url_chooses_what_pages_and_the_room_hears_once_of_each_mistake_in_it() {
+    let (mut team, mut alert) = (Team::start(REAL_ROUND_MS).await, firing("db1", 0));
+    alert["labels"]["severity"] = json!("Page");
+    let alert = report(&[alert]);
+    for body in [
+        alert.clone(),
+        alert.clone(),
+        json!({"text": "the shop is down"}),
+    ] {
+        team.post("?urgent=oncall,oncal", body).await;
+    }
+    let story = texts(&mut team.olga).await;
+    assert!(
+        story.len() == 4 && story[1].contains("&when=") && story[2].contains("`urgent=oncal`"),
+        "{story:?}"
+    );
+    assert!(team.states().await.is_empty());
+
+    team.post("?urgent=oncall&when=page,critical", alert).await;
+    team.post(
+        "?urgent=oncall&when=always",
+        json!({"text": "the shop is down"}),
+    )
+    .await;
+    assert_eq!(team.states().await, ["open"; 2]);
+}
+
+#[tokio::test]
+async fn an_acknowledged_alert_that_is_still_reported_after_four_hours_mentions_the_group() {
+    let mut team = Team::start(80).await;
+    team.page(&[firing("db1", 0)]).await;
+    let page = team.ann.next("new_message").await;
+    accepted(
+        &mut team.ann,
+        json!({"type": "acknowledge", "id": page["id"]}),
+    )
+    .await;
+    wait_until("a report causes the reminder", async || {
+        team.page(&[firing("db1", 0)]).await;
+        texts(&mut team.olga)
+            .await
+            .iter()
+            .any(|it| it.starts_with("@oncall still firing"))
+    })
+    .await;
+    assert_eq!(team.states().await, ["acknowledged"]);
+}
+
+#[tokio::test]
+async fn a_device_for_urgent_messages_gets_no_mention() {
+    let mut team = Team::start(REAL_ROUND_MS).await;
+    let id = accepted(&mut team.ann, json!({"type": "notify"})).await["targets"][0]["id"].take();
+    accepted(
+        &mut team.ann,
+        json!({"type": "notify_target", "id": id, "only_urgent": true}),
+    )
+    .await;
+    tokio::join!(go_away(&mut team.ann), go_away(&mut team.bo));
+    team.post(
+        "",
+        json!({"text": "@bo and <!subteam^S6F6E63616C6C>, lunch?"}),
+    )
+    .await;
+    let push = team.service.take().await;
+    assert_eq!(
+        (push.topic(), push.text.as_str()),
+        ("bo", "@bo and @oncall, lunch?")
+    );
+    team.page(&[firing("db1", 0)]).await;
+    assert_eq!(team.service.take().await.query("priority").unwrap(), "5");
+}

@@ -1,0 +1,125 @@
+//! Rotations and heartbeats, from the command line to the phones.
+
+use jiff::{Timestamp, ToSpan};
+use serde_json::{Value, json};
+
+use super::member;
+use super::on_call_team::{Team, firing, is_told};
+use crate::people_support::{PASSWORD, accepted};
+
+#[tokio::test]
+async fn the_handover_gives_the_incoming_person_the_group_a_message_and_the_open_page() {
+    let mut team = Team::start(300_000).await;
+    team.page(&[firing("db1", 0)]).await;
+    let yesterday = Timestamp::now() - 24.hours() + 3.seconds();
+    team.run(&format!(
+        "group rotate oncall ann bo --every 1d --zone UTC --escalate off --from {yesterday:.0}"
+    ));
+    is_told(&mut team.bo, "Open pages: 1").await;
+    team.next_push("bo", "5").await;
+    team.run("group cover oncall ann");
+    assert_eq!(team.run("group list"), "@oncall: ann");
+    team.try_run("group set oncall bo")
+        .assert_error(1, &["cover"]);
+    team.run("group uncover oncall 1");
+    team.run("group rotate oncall off");
+    assert_eq!(team.run("group list"), "@oncall: bo");
+}
+
+#[tokio::test]
+async fn a_page_escalates_past_a_sleeper_and_anybody_in_the_rotation_may_take_it() {
+    let mut team = Team::start(300_000).await;
+    team.run("group rotate oncall ann bo olga --zone Europe/Berlin --escalate 1s");
+    team.page(&[firing("db1", 0)]).await;
+    team.next_push("bo", "5").await;
+    team.run("group rotate oncall ann bo olga --escalate off");
+    let page =
+        accepted(&mut team.olga, json!({"type": "urgent_messages"})).await["messages"][0].take();
+    assert_eq!(
+        (&page["alert"], &page["may_acknowledge"]),
+        (&json!("none"), &json!(true))
+    );
+    accepted(
+        &mut team.olga,
+        json!({"type": "acknowledge", "id": page["id"]}),
+    )
+    .await;
+    team.run("group rotate oncall ann");
+    assert_eq!(team.states().await, ["acknowledged"]);
+}
+
+#[tokio::test]
+async fn the_shifts_are_in_the_rotations_zone_and_a_wrong_command_changes_nothing() {
+    let team = Team::start(300_000).await;
+    let first =
+        team.try_run("group rotate oncall ann bo --from 2099-03-23T09:00 --zone Europe/Berlin");
+    assert!(
+        first.code == Some(0) && first.err.contains("cannot be downgraded"),
+        "{first:?}"
+    );
+    for (line, word) in [
+        ("group rotate oncall bo --zone Europe/Berlim", "Berlim"),
+        ("group rotate oncall bo amm", "amm"),
+        ("group rotate oncall bo bo", "twice"),
+        ("group rotate oncall bo --from 2099-02-30", "2099-02-30"),
+        ("group rotate oncall bo --every 12h", "whole days"),
+        ("group rotate oncall bo --escalate 2h", "under an hour"),
+        ("group cover oncall bo --until 2020-01-01", "later"),
+        (
+            "group cover oncall bo --from 2020-01-01 --until 12h",
+            "in the past",
+        ),
+        ("group uncover oncall 1", "no current or planned cover"),
+        ("group shifts oncal", "oncal"),
+        ("app expect alerts 5m --urgent oncal", "oncal"),
+        ("app expect alerts 5 --urgent oncall", "5m"),
+    ] {
+        team.try_run(line).assert_error(1, &[word]);
+    }
+    for (at, who) in [("2099-03-30T08:59", "ann"), ("2099-03-30T07:00Z", "bo")] {
+        let shifts: Value =
+            serde_json::from_str(&team.run(&format!("group shifts oncall --json --at {at}")))
+                .unwrap();
+        assert_eq!(shifts[0]["who"], who);
+    }
+}
+
+#[tokio::test]
+async fn a_day_before_a_shift_without_a_phone_that_person_and_the_owner_hear_of_it() {
+    let mut team = Team::start(300_000).await;
+    let mut cy = member(&team.node, "cy").await;
+    team.run("group rotate oncall ann cy --every 1d --zone UTC");
+    is_told(&mut cy, "no notification device").await;
+    is_told(&mut team.olga, "cy is on call for @oncall").await;
+    accepted(
+        &mut team.ann,
+        json!({"type": "password", "old": PASSWORD, "new": "coffee at five"}),
+    )
+    .await;
+    is_told(&mut team.ann, "Your last notification device was removed").await;
+}
+
+#[tokio::test]
+async fn a_missing_heartbeat_pages_each_hour_until_a_real_one_comes() {
+    let mut team = Team::start(200).await;
+    team.run("app expect alerts 1s --urgent oncall");
+    assert!(
+        team.next_push("ann", "5")
+            .await
+            .text
+            .contains("No heartbeat from alerts")
+    );
+    team.post("/alive", json!({"status": "resolved"})).await;
+    assert!(team.run("app list").contains("overdue: never heard"));
+    for _ in 0..2 {
+        is_told(&mut team.bo, "No heartbeat").await;
+    }
+    team.post("/alive", json!({"status": "firing"})).await;
+    is_told(&mut team.bo, "heartbeat has arrived").await;
+
+    team.run("app revoke alerts --yes");
+    is_told(&mut team.olga, "alerts has a heartbeat, but cannot page").await;
+    team.run("app expect alerts off");
+    let count = team.states().await.len();
+    team.wait_for_states(&vec!["resolved"; count]).await;
+}

@@ -1,0 +1,147 @@
+//! A team with the room `ops`, the group `oncall`, and the webhook `alerts`.
+
+use std::net::SocketAddr;
+
+use serde_json::{Value, json};
+
+use super::service::{Push, Service};
+use super::urgent::states;
+use super::{add_topic, member, start_node};
+use crate::cluster::wait_until;
+use crate::programs::{ProgramOutput, RunningProgram, Workspace, path_str};
+use crate::support::Client;
+use crate::web_support::request;
+
+/// Ann is on call. She and bo have phones, and the owner olga has none.
+pub(super) struct Team {
+    pub node: RunningProgram,
+    bridge: RunningProgram,
+    pub space: Workspace,
+    pub service: Service,
+    pub olga: Client,
+    pub ann: Client,
+    pub bo: Client,
+    pub token: String,
+}
+
+impl Team {
+    /// `round_ms` stands for five minutes. No ordinary notification is sent.
+    pub(super) async fn start(round_ms: u32) -> Team {
+        let (space, service) = (Workspace::new(), Service::start().await);
+        let waits = format!(
+            "idle=0,active=600000,settle=0,room=0,turn=200,retry=50,request=30000,urgent={round_ms}"
+        );
+        let node = start_node(&space, "n1", &waits, &["--alarm-minute", "2000"]);
+        let bridge = space.start(
+            "chat-web",
+            &["--listen", "127.0.0.1:0", "--node", &node.address()],
+        );
+        let (olga, ann, bo) = tokio::join!(
+            member(&node, "olga"),
+            member(&node, "ann"),
+            member(&node, "bo")
+        );
+        let mut team = Team {
+            node,
+            bridge,
+            space,
+            service,
+            olga,
+            ann,
+            bo,
+            token: String::new(),
+        };
+        add_topic(&mut team.ann, &team.service.url("ann")).await;
+        add_topic(&mut team.bo, &team.service.url("bo")).await;
+        team.run("user role olga owner --yes");
+        team.run("group set oncall ann");
+        team.token = team.run("app create alerts --room ops");
+        team
+    }
+
+    pub(super) fn try_run(&self, line: &str) -> ProgramOutput {
+        operate(&self.space, "n1", line)
+    }
+
+    pub(super) fn run(&self, line: &str) -> String {
+        let ran = self.try_run(line);
+        assert_eq!(ran.code, Some(0), "{ran:?}");
+        ran.out.trim().to_owned()
+    }
+
+    /// `rest` follows the token in the URL.
+    pub(super) async fn post(&self, rest: &str, body: Value) {
+        let web: SocketAddr = self.bridge.ready["web"].as_str().unwrap().parse().unwrap();
+        let answer = request(
+            web,
+            &format!("POST /hook/{}{rest}", self.token),
+            &[],
+            &body.to_string(),
+        )
+        .await;
+        assert_eq!(String::from_utf8_lossy(&answer.body), "ok");
+    }
+
+    pub(super) async fn page(&self, alerts: &[Value]) {
+        self.post("?urgent=oncall", report(alerts)).await;
+    }
+
+    pub(super) async fn states(&mut self) -> Vec<Value> {
+        states(&mut self.olga).await
+    }
+
+    pub(super) async fn wait_for_states(&mut self, wanted: &[&str]) {
+        wait_until(&format!("the pages are {wanted:?}"), async || {
+            self.states().await == wanted
+        })
+        .await;
+    }
+
+    /// Accepts pushes until one with this priority reaches the person.
+    pub(super) async fn next_push(&self, person: &str, priority: &str) -> Push {
+        loop {
+            let push = self.service.take().await;
+            if push.topic() == person && push.query("priority").as_deref() == Some(priority) {
+                return push;
+            }
+        }
+    }
+}
+
+pub(super) fn operate(space: &Workspace, node: &str, line: &str) -> ProgramOutput {
+    let data = space.path(node);
+    space.run(
+        "chat",
+        &Vec::from_iter(line.split(' ').chain(["--data", path_str(&data)])),
+    )
+}
+
+/// Returns a critical alert that has begun in this minute of some hour.
+pub(super) fn firing(host: &str, minute: u8) -> Value {
+    let labels = json!({"alertname": "NodeDown", "host": host, "severity": "critical"});
+    json!({"status": "firing", "labels": labels, "startsAt": format!("2026-03-01T10:{minute:02}:00Z")})
+}
+
+/// Returns the same alert, which has ended a minute later.
+pub(super) fn resolved(host: &str, minute: u8) -> Value {
+    let mut alert = firing(host, minute);
+    (alert["status"], alert["endsAt"]) = (
+        json!("resolved"),
+        firing(host, minute + 1)["startsAt"].take(),
+    );
+    alert
+}
+
+pub(super) fn report(alerts: &[Value]) -> Value {
+    json!({"groupKey": "nodes", "externalURL": "http://production:9093", "alerts": alerts})
+}
+
+/// Waits for a message with these words, and returns its text.
+pub(super) async fn is_told(client: &mut Client, words: &str) -> String {
+    let has_words =
+        |it: &Value| it["type"] == "new_message" && it["text"].to_string().contains(words);
+    client.next_where(words, has_words).await["text"]
+        .as_str()
+        .unwrap()
+        .to_owned()
+}
