@@ -89,10 +89,7 @@ impl Chat {
         self.bob
             .request(json!({"type": "join", "room": "ops", "limit": 0}))
             .await;
-        let answer = self
-            .bob
-            .request(json!({"type": "send", "room": "ops", "text": "@carol anybody?"}))
-            .await;
+        let answer = send(&mut self.bob, "@carol anybody?").await;
         assert!(
             answer["type"] == "sent" || answer["code"] == "internal",
             "{answer}"
@@ -101,7 +98,7 @@ impl Chat {
     }
 
     async fn assert_pages_notifies_and_posts(&mut self) {
-        self.bob.say("ops", "@olga a mention").await;
+        send(&mut self.bob, "@olga a mention").await;
         // One push would stand for both messages, and have only the text of the second.
         self.expect(&[("olga", "a mention")]).await;
         let incident = "@olga the second incident";
@@ -118,9 +115,22 @@ async fn fill_pages(client: &mut Client) {
 
 /// Returns the id of the urgent message.
 async fn page(client: &mut Client, text: &str) -> Value {
-    let id = client.say("ops", text).await["id"].clone();
-    accepted(client, json!({"type": "urgent", "id": id})).await;
+    let id = send(client, text).await["id"].clone();
+    let answer = with_retry(client, json!({"type": "urgent", "id": id})).await;
+    assert_eq!(answer["type"], "urgent_messages", "{answer}");
     id
+}
+
+async fn send(client: &mut Client, text: &str) -> Value {
+    with_retry(client, json!({"type": "send", "room": "ops", "text": text})).await
+}
+
+/// The first transaction that meets the damage fails with all writes in it. Clients repeat a write after that error.
+async fn with_retry(client: &mut Client, request: Value) -> Value {
+    match client.request(request.clone()).await {
+        answer if answer["code"] == "internal" => client.request(request).await,
+        answer => answer,
+    }
 }
 
 /// Zeroes the first leaf of a table or an index that has this text.
