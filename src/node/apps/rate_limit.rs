@@ -62,13 +62,16 @@ impl RateLimits {
         Err(Duration::from_micros(early_us.unsigned_abs()))
     }
 
+    /// Returns whether the session has just written to this message, so that a further write to it is free.
+    pub(crate) fn is_counted(&self, app: &Uid, write: &(SessionId, MessageId), now: Ts) -> bool {
+        let mut recent = self.apps.get(app).into_iter().flat_map(|it| &it.recent);
+        recent.any(|(earlier, at)| earlier == write && now < after(*at, SAME_WRITE_WITHIN))
+    }
+
     /// Counts a stored write.
     pub(crate) fn count(&mut self, app: &Uid, write: (SessionId, MessageId), now: Ts) {
+        let is_counted = self.is_counted(app, &write, now);
         let allowance = self.apps.entry(app.clone()).or_default();
-        let is_counted = allowance
-            .recent
-            .iter()
-            .any(|(earlier, at)| *earlier == write && now < after(*at, SAME_WRITE_WITHIN));
         if self.interval.is_zero() || is_counted {
             return;
         }

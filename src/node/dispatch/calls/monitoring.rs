@@ -195,7 +195,10 @@ fn check_is_app(context: &RequestContext) -> Result<(), Refusal> {
 fn count_write(context: &RequestContext, message: &Nonce) -> Result<MessageId, Refusal> {
     let (shared, user) = (&context.shared, &context.user);
     let (id, now) = (MessageId::new(&user.uid, message), shared.steady());
-    shared.check_app_rate(&user.uid)?;
-    lock(&shared.app_limits).count(&user.uid, (user.session, id.clone()), now);
+    let write = (user.session, id.clone());
+    if !lock(&shared.app_limits).is_counted(&user.uid, &write, now) {
+        shared.check_app_rate(&user.uid)?;
+    }
+    lock(&shared.app_limits).count(&user.uid, write, now);
     Ok(id)
 }
