@@ -82,7 +82,7 @@ test("an owner starts a rotation, and a member covers a shift and takes all its 
   const team = await empty_team(browser, on_end);
   const [owner] = [await team.member("maya"), await team.member("ivo")];
   team.people("owner", "maya");
-  await owner.expect({ type: "set_group", name: "oncall", users: ["maya"] });
+  await owner.ask({ type: "set_group", name: "oncall", users: ["maya"] });
   const [maya, ivo] = [await team.sign_in("maya"), await team.sign_in("ivo")];
   await administer(maya, "Groups", "oncall", "Rotate", "+ ivo", "Continue");
   await maya.getByText("maya: from now").waitFor();

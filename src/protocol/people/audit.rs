@@ -154,6 +154,10 @@ pub enum Decision {
         name: String,
         members: Vec<String>,
     },
+    HandedOver {
+        group: String,
+        people: Vec<String>,
+    },
     /// Without people, the rotation has ended. `terms` is a text for people.
     RotationSet {
         group: String,
@@ -386,6 +390,9 @@ impl Decision {
 
     fn on_call_phrase(&self, user: &str) -> String {
         match self {
+            Decision::HandedOver { group, people } => {
+                format!("{}, by its schedule", group_phrase(group, people))
+            }
             Decision::RotationSet { group, people, .. } if people.is_empty() => {
                 format!("set the group @{group} to stop rotating")
             }

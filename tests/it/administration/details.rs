@@ -124,7 +124,7 @@ async fn the_details_of_a_room_and_its_app_follow_archiving_silencing_and_a_ban(
         olga,
         "apps",
         "Pager",
-        json!({"status": "works", "actions": ["Change rooms", "Replace token and URL", "Revoke"]}),
+        json!({"status": "works", "actions": ["Change rooms", "Replace token and URL", "Revoke", "Expect heartbeats"]}),
     )
     .await;
 
@@ -156,7 +156,7 @@ async fn the_details_of_a_room_and_its_app_follow_archiving_silencing_and_a_ban(
         olga,
         "apps",
         "pager",
-        json!({"actions": ["Change rooms", "Replace token and URL", "Revoke", "Unban"]}),
+        json!({"actions": ["Change rooms", "Replace token and URL", "Revoke", "Unban", "Expect heartbeats"]}),
     )
     .await;
     assert_eq!(

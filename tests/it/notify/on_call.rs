@@ -24,6 +24,10 @@ async fn the_handover_gives_the_incoming_person_the_group_a_message_and_the_open
     team.run("group uncover oncall 1");
     team.run("group rotate oncall off");
     assert_eq!(team.run("group list"), "@oncall: bo");
+    assert!(
+        team.run("audit-log list")
+            .contains("the chat set the group @oncall to bo")
+    );
 }
 
 #[tokio::test]

@@ -3,6 +3,7 @@
 mod apps;
 mod credentials;
 mod former_users;
+mod groups;
 mod lost_passwords;
 mod private_rooms;
 mod room_access;

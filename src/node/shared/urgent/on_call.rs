@@ -57,13 +57,9 @@ impl Shared {
             members,
             handover: true,
         };
-        self.decide(
-            Author::Machine,
-            "on-call handover",
-            vec![change.into_change()],
-        )
-        .await
-        .map(drop)
+        self.decide(Author::Machine, "", vec![change.into_change()])
+            .await
+            .map(drop)
     }
 
     async fn announce_shift(

@@ -12,6 +12,17 @@ pub(super) fn describe(
 ) -> Option<(Decision, Option<Uid>)> {
     let names = |people: &[Uid]| Vec::from_iter(people.iter().map(&name_of));
     Some(match change {
+        ExtensionChange::Group {
+            name,
+            members,
+            handover: true,
+        } => (
+            Decision::HandedOver {
+                group: name,
+                people: names(&members),
+            },
+            None,
+        ),
         ExtensionChange::Group { name, members, .. } => (
             Decision::GroupSet {
                 name,

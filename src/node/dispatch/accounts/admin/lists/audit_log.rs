@@ -89,6 +89,9 @@ fn concerns(entry: &AuditRecord, name: &String) -> bool {
             Decision::Joined { inviter: other, .. }
             | Decision::PasswordCodeUsed { creator: other } => other.as_ref() == Some(name),
             Decision::GroupSet { members, .. }
+            | Decision::HandedOver {
+                people: members, ..
+            }
             | Decision::RotationSet {
                 people: members, ..
             } => members.contains(name),
@@ -122,7 +125,7 @@ fn row(entry: &AuditRecord) -> Row {
         None => words,
     };
     let machine = match entry.decision {
-        Decision::VersionRequired { .. } => "the chat",
+        Decision::VersionRequired { .. } | Decision::HandedOver { .. } => "the chat",
         _ => "the operator",
     };
     let text = chat_protocol::audit::sentence(by.or(Some(machine)), &words, &entry.why, entry.void);
@@ -145,7 +148,7 @@ fn kind(decision: &Decision) -> &'static str {
         D::AppCreated { .. } | D::AppTokenMade { .. } | D::AppTokenRevoked | D::AppRoomSet { .. }
         | D::OutgoingWebhookSet { .. } | D::HeartbeatSet { .. } => "app",
         D::Banned | D::Unbanned | D::Erased => "ban",
-        D::GroupSet { .. } | D::RotationSet { .. } | D::CoverSet { .. } => "group",
+        D::GroupSet { .. } | D::HandedOver { .. } | D::RotationSet { .. } | D::CoverSet { .. } => "group",
         D::ImportUndone { .. } | D::ImportFinished { .. } | D::Claimed { .. } | D::ClaimUndone { .. } => "import",
         D::Invited | D::InvitedExternal { .. } | D::OwnerLinkMade | D::CodeRevoked | D::Joined { .. } => "invitation",
         D::MessageDeleted | D::Unpinned | D::Muted { .. } | D::Unmuted { .. } => "moderation",
