@@ -20,7 +20,7 @@ pub enum ListName {
     AuditLog,
     Settings,
     Status,
-    /// Who is on call. All full members may read it.
+    /// The on-call shifts. All full members may read this list.
     Shifts,
 }
 
