@@ -23,7 +23,7 @@ pub fn draw_urgent(state: &State, area: Rect, buffer: &mut Buffer) {
     let key = key_of(state, FeatureAction::AcknowledgeShown).unwrap_or_else(|| "/ack".to_owned());
     let hint = match waiting.count() {
         0 => format!(" {key} acknowledges "),
-        more => format!(" {key} acknowledges · {more} more (/ack all) "),
+        more => format!(" {key} · {more} more: /ack all "),
     };
     let text = format!(" URGENT {}: {}", alerts::origin(state, urgent), urgent.text);
     let text = pad(&text, usize::from(area.width).saturating_sub(width(&hint)));
