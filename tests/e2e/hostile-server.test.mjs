@@ -47,8 +47,11 @@ async function victim(browser) {
   });
   await page.goto(server.url);
   await page.getByRole("textbox", { name: "Your name" }).fill("victim");
+  server.answered.clear();
   await page.getByRole("button", { name: "Join" }).click();
   await page.getByRole("log", { name: "Messages" }).waitFor();
+  // Messages that come before the counts are unread, so the room would open at the first of them and not follow the rest.
+  await expect.poll(() => server.answered.has("rooms")).toBe(true);
   return { page, seen };
 }
 

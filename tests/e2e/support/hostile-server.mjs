@@ -11,11 +11,12 @@ const TEXT = 0x81;
 
 /**
  * Starts the server in front of the web bridge at `target` ("host:port"). `say` sends a frame or raw text to every
- * page.
+ * page. `answered` has the types of the requests so far.
  */
 export async function hostile(target) {
   const [host, port] = target.split(":");
   const sockets = new Set();
+  const answered = new Set();
   const server = createServer((asked, answer) => {
     const { method, url: path } = asked;
     const team = { type: "team", name: "<img src=x onerror=canary()>\u202e", rooms: [] };
@@ -36,7 +37,11 @@ export async function hostile(target) {
     sockets.add(socket);
     socket.on("error", () => {});
     socket.on("close", () => sockets.delete(socket));
-    socket.on("data", reader((frame) => say_to(socket, answer_to(frame))));
+    const answer = (frame) => {
+      say_to(socket, answer_to(frame));
+      answered.add(frame.type);
+    };
+    socket.on("data", reader(answer));
     const limits = { line: 65536, text: 4000, name: 32, room: 48, history: 200 };
     say_to(socket, [{ type: "connect", protocol: 1, server: "x/1", node: "n1", time: 1, limits }]);
   });
@@ -46,6 +51,7 @@ export async function hostile(target) {
   await new Promise((listening) => server.listen(0, "127.0.0.1", listening));
   return {
     url: `http://127.0.0.1:${server.address().port}/`,
+    answered,
     say: (...frames) => sockets.forEach((socket) => say_to(socket, frames)),
     close: () => {
       sockets.forEach((socket) => socket.destroy());
