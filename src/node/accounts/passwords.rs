@@ -1,15 +1,13 @@
 //! Hashes and checks passwords with argon2id. One check takes about 30 ms and 19 MiB of memory. So only one or two
 //! checks run at a time, on tokio's blocking threads, and each IP address can have at most eight pending requests.
-//! The checks reuse their memory, because the allocator would keep each freed block.
 
 use std::net::IpAddr;
-use std::sync::{Arc, Mutex, OnceLock};
+use std::sync::{Arc, OnceLock};
 use std::time::Duration;
 
 use argon2::password_hash::{self, Output, PasswordHash as ParsedHash, Salt, SaltString};
 use argon2::{Algorithm, Argon2, Block, Params, Version};
 use chat_common::listen::{CountedConnection, Counts};
-use chat_common::lock::lock;
 use chat_protocol::fact::PasswordHash;
 use chat_protocol::password::{PASSWORD_CHARS_MIN, Password};
 use chat_protocol::{ErrorCode, Refusal};
@@ -41,14 +39,15 @@ const ABANDONED_REST: Duration = Duration::from_millis(180);
 const MEMORY_KIB: u32 = 19 * 1024;
 const PASSES: u32 = 2;
 
+/// glibc keeps a freed block for the thread, unless it has more than 32 MiB. Pages that argon2 does not touch cost nothing.
+const RESERVED_KIB: usize = 33 * 1024;
+
 /// The retry delay for a client whose IP address has too many pending requests, in milliseconds.
 const BUSY_RETRY_MS: u64 = 1_000;
 
 #[derive(Debug)]
 pub struct Passwords {
     slots: Arc<Semaphore>,
-    /// The memory of the slots that have been used and are free now.
-    memory: Arc<Mutex<Vec<Memory>>>,
     waiting: Counts,
     /// The places in the queue of sign-ins.
     sign_ins: Semaphore,
@@ -62,17 +61,10 @@ pub struct Passwords {
 #[derive(Default)]
 struct Memory(Vec<Block>);
 
-impl std::fmt::Debug for Memory {
-    fn fmt(&self, f: &mut std::fmt::Formatter<'_>) -> std::fmt::Result {
-        write!(f, "{} KiB", self.0.len())
-    }
-}
-
 impl Default for Passwords {
     fn default() -> Passwords {
         Passwords {
             slots: Arc::new(Semaphore::new(hashing_max())),
-            memory: Arc::default(),
             waiting: Counts::default(),
             sign_ins: Semaphore::new(SIGN_INS_WAITING_MAX),
             next_sign_in: tokio::sync::Mutex::new(Instant::now()),
@@ -158,15 +150,11 @@ impl Passwords {
     ) -> Result<T, Refusal> {
         let slot = Arc::clone(&self.slots).acquire_owned().await;
         let slot = slot.map_err(|_| failed())?;
-        let free = Arc::clone(&self.memory);
         let working = tokio::task::spawn_blocking(move || {
             // The hashing continues even if the client disconnects. So this closure owns the guards, and the request
             // counts towards the limits until the hashing is done.
             let _counted = (waiting, slot);
-            let mut memory = lock(&free).pop().unwrap_or_default();
-            let result = work(&mut memory);
-            lock(&free).push(memory);
-            result
+            work(&mut Memory::default())
         });
         working.await.map_err(|_| failed())
     }
@@ -225,7 +213,8 @@ impl Memory {
         let salt = encoded.decode_b64(&mut salt)?;
         let length = params.output_len().unwrap_or(Params::DEFAULT_OUTPUT_LEN);
         if self.0.len() < params.block_count() {
-            self.0 = vec![Block::default(); params.block_count()];
+            self.0 = Vec::with_capacity(RESERVED_KIB);
+            self.0.resize(params.block_count(), Block::default());
         }
         let algorithm = Algorithm::try_from(like.algorithm)?;
         let argon2 = Argon2::new(algorithm, version.unwrap_or_default(), params);
@@ -278,15 +267,13 @@ mod tests {
     }
 
     #[tokio::test]
-    async fn checks_reuse_their_memory_and_agree_with_the_library() {
+    async fn checks_agree_with_the_library() {
         use argon2::{PasswordHasher, PasswordVerifier};
         let (passwords, from) = (Passwords::default(), IpAddr::from([192, 0, 2, 1]));
-        let memory = || lock(&passwords.memory)[0].0.as_ptr().addr();
         passwords
             .hash(password("coffee at nine"), from)
             .await
             .unwrap();
-        let first = memory();
         let ours = passwords.hash(password("tea at four"), from).await.unwrap();
         let ours = ParsedHash::new(&ours.0).unwrap();
         assert_eq!(
@@ -303,7 +290,6 @@ mod tests {
         ];
         let found = passwords.find(password("tea at four"), hashes, from).await;
         assert_eq!(found, Ok(Some(1)));
-        assert_eq!((memory(), lock(&passwords.memory).len()), (first, 1));
     }
 
     #[tokio::test]
