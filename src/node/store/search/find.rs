@@ -2,6 +2,7 @@
 //! checked against the query again, so that a message that no longer matches is dropped even if its edit or deletion is
 //! not indexed yet.
 
+use std::cell::Cell;
 use std::collections::HashSet;
 
 use chat_markup::link_addresses;
@@ -33,7 +34,12 @@ const FILE_LINK_WORD: &str = "files";
 /// Every web address has one of these words.
 const LINK_WORDS: [&str; 3] = ["http", "https", "www"];
 
-/// With more rooms, the index is asked for the messages of all rooms, and those outside the scope are dropped afterwards.
+/// The tag of each room in a query costs about as much as this many matches from other rooms. So a search first asks
+/// without tags, and begins again with them once it has dropped that many matches.
+const DROPPED_PER_TAG: usize = 2;
+
+/// A search in fewer rooms than the first number always uses their tags, and one in more than the second never does.
+const UNTAGGED_ROOMS_MIN: usize = 4;
 const TAGGED_ROOMS_MAX: usize = 200;
 
 /// Returns the newest messages in `scope` that match the query, up to `limit`. The limits of a history page
@@ -46,9 +52,49 @@ pub(super) fn find(
     limit: usize,
 ) -> Result<Page, IndexError> {
     let rids = rids(log, scope)?;
-    let Some(wanted) = match_expression(index, query, scope, &rids)? else {
+    let Some(mut all) = conditions(index, query)? else {
         return Ok(Page::default());
     };
+    let search = |all: &[String], dropped_max| {
+        read_matches(
+            index,
+            log,
+            query,
+            &all.join(" AND "),
+            |rid| is_in_scope(log, scope, &rids, rid),
+            dropped_max,
+            limit,
+        )
+    };
+    let dropped_max = if rids.len() > TAGGED_ROOMS_MAX {
+        usize::MAX
+    } else {
+        DROPPED_PER_TAG * rids.len()
+    };
+    if rids.len() >= UNTAGGED_ROOMS_MIN
+        && !all.is_empty()
+        && let Some(page) = search(&all, dropped_max)?
+    {
+        return Ok(page);
+    }
+    let Some(tags) = scope_condition(scope, &rids) else {
+        return Ok(Page::default());
+    };
+    all.push(tags);
+    Ok(search(&all, usize::MAX)?.unwrap_or_default())
+}
+
+/// Returns `None` if more than `dropped_max` matches are outside the scope.
+fn read_matches(
+    index: &Connection,
+    log: &Reader,
+    query: &Query,
+    wanted: &str,
+    is_in_scope: impl Fn(Rid) -> bool,
+    dropped_max: usize,
+    limit: usize,
+) -> Result<Option<Page>, IndexError> {
+    let dropped = Cell::new(0);
     let to = query
         .before
         .map_or(i64::MAX, |before| first_id_at(before.0));
@@ -64,16 +110,17 @@ pub(super) fn find(
     let messages = select.query_and_then((wanted, to, from), |row| {
         let found = current_message(log, (row.get(0)?, row.get(1)?))?;
         let found = found.filter(|(rid, message)| {
-            is_in_scope(log, scope, &rids, *rid)
-                && has_author(query, message)
-                && matches_query(query, message)
+            let is_visible = is_in_scope(*rid);
+            dropped.set(dropped.get() + usize::from(!is_visible));
+            is_visible && has_author(query, message) && matches_query(query, message)
         });
         Ok::<_, IndexError>(found.map(|(_, message)| message))
     })?;
+    let messages = messages.take_while(|_| dropped.get() <= dropped_max);
     let mut page = Page::fill(messages.filter_map(Result::transpose), limit.max(1))?;
     sort(&mut page.messages);
     page.messages.reverse();
-    Ok(page)
+    Ok((dropped.get() <= dropped_max).then_some(page))
 }
 
 fn rids(log: &Reader, scope: &Scope) -> Result<HashSet<Rid>, StoreError> {
@@ -81,13 +128,8 @@ fn rids(log: &Reader, scope: &Scope) -> Result<HashSet<Rid>, StoreError> {
     rids.filter_map(Result::transpose).collect()
 }
 
-/// Returns the query in the syntax of SQLite's full-text index; `None` if nothing can match it.
-fn match_expression(
-    index: &Connection,
-    query: &Query,
-    scope: &Scope,
-    rids: &HashSet<Rid>,
-) -> Result<Option<String>, IndexError> {
+/// Returns the query's parts in the syntax of SQLite's full-text index; `None` if nothing can match it.
+fn conditions(index: &Connection, query: &Query) -> Result<Option<Vec<String>>, IndexError> {
     let mut all = Vec::new();
     for term in &query.terms {
         match term_expression(index, term)? {
@@ -114,20 +156,18 @@ fn match_expression(
             .map(|key| words::writer_tag(key.as_str()));
         all.push(any_of(writers.map(|word| phrase(&[word]))));
     }
-    if rids.len() > TAGGED_ROOMS_MAX && !all.is_empty() {
-        return Ok(Some(all.join(" AND ")));
-    }
+    Ok(Some(all))
+}
+
+/// Returns `None` for an empty scope.
+fn scope_condition(scope: &Scope, rids: &HashSet<Rid>) -> Option<String> {
     let rooms = rids.iter().map(|rid| words::room_tag(*rid));
     let sides = scope
         .directs_of
         .iter()
         .map(|uid| words::participant_tag(uid.as_str()));
     let places: Vec<String> = rooms.chain(sides).map(|word| phrase(&[word])).collect();
-    if places.is_empty() {
-        return Ok(None);
-    }
-    all.push(any_of(places.into_iter()));
-    Ok(Some(all.join(" AND ")))
+    (!places.is_empty()).then(|| any_of(places.into_iter()))
 }
 
 fn term_expression(index: &Connection, term: &Term) -> Result<Option<String>, IndexError> {

@@ -544,3 +544,26 @@ async fn an_index_that_has_missed_too_many_expired_messages_is_rebuilt() {
     let bytes = fs::read(node.dir.path().join(index_file::INDEX_FILE)).unwrap();
     assert!(!String::from_utf8_lossy(&bytes).contains("zanzibar"));
 }
+
+#[tokio::test]
+async fn many_matches_in_other_rooms_hide_none_in_the_scope() {
+    let mut node = SearchTestStore::start("n1");
+    let rooms = Vec::from(["a", "b", "c", "d", "e"].map(room));
+    for room in &rooms {
+        node.submit(room.clone(), ALICE, message_body("disk here"))
+            .await;
+    }
+    let scope = Scope {
+        rooms,
+        directs_of: None,
+    };
+    for _ in 0..3 {
+        for _ in 0..6 {
+            node.send("disk elsewhere").await;
+        }
+        assert_eq!(
+            texts(&node.search("disk", scope.clone(), 9).await),
+            ["disk here"; 5]
+        );
+    }
+}
