@@ -50,6 +50,7 @@ const UNGATED: &[&str] = &[
     "health of older nodes",
     "mail check",
     "quiet hours",
+    "read markers",
     "room changes",
 ];
 

@@ -216,7 +216,7 @@ impl VersionVector {
 
     /// Adds all events that `other` covers to this vector.
     pub fn merge(&mut self, other: &VersionVector) {
-        for (origin, seq) in other.iter() {
+        for (origin, seq) in other.beyond(self).iter() {
             self.advance(origin, seq);
         }
     }
@@ -259,9 +259,17 @@ impl VersionVector {
 pub trait VersionVectorExt {
     /// Makes clones of this vector cheap: they share most entries with it.
     fn share(&mut self);
+
+    /// Returns the entries that `other` does not cover.
+    fn beyond(&self, other: &VersionVector) -> VersionVector;
 }
 
 impl VersionVectorExt for VersionVector {
+    fn beyond(&self, other: &VersionVector) -> VersionVector {
+        let entries = self.0.beyond(&other.0);
+        entries.map(|(origin, seq)| (origin.clone(), seq)).collect()
+    }
+
     fn share(&mut self) {
         self.0.share();
     }

@@ -85,6 +85,7 @@ async fn missing_rooms_and_rooms_not_joined_cause_different_errors() {
     let needs_no_join = [
         "join",
         "remove_room",
+        "unsubscribe",
         "search",
         "find",
         "preferences",

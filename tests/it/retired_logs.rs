@@ -311,3 +311,34 @@ async fn among_many_rooms_only_the_liveliest_and_the_users_own_are_counted() {
         assert_eq!(unread(&mut alice, room).await, count, "{room}");
     }
 }
+
+#[tokio::test]
+async fn after_thirty_reboots_the_vectors_are_short_and_older_nodes_can_read_the_stored_marker() {
+    let node = TestNode::start().await;
+    let boot = |day| event(&format!("n1-{day}"), 1, days_ago(&node.node, day), "lobby");
+    store(&node.node, (10..40).rev().map(boot).collect()).await;
+    let mut alice = node.user("alice").await;
+    wait_until("the logs are retired", async || {
+        entries(&alice.join("lobby").await["since"]) == 1
+    })
+    .await;
+    let since = alice.join("lobby").await["since"].clone();
+    alice
+        .request(json!({"type": "read", "room": "lobby", "since": since}))
+        .await;
+    assert_eq!(unread(&mut alice, "lobby").await, 0);
+
+    let short = alice
+        .request(json!({"type": "join", "room": "lobby", "short_read": true}))
+        .await;
+    assert_eq!(short["read"], since);
+    let long = alice.join("lobby").await["read"].clone();
+    assert_eq!((entries(&long), &long["retired"]), (31, &since["retired"]));
+    let stored = node
+        .node
+        .shared()
+        .store
+        .read(|reader| reader.soft_since(0, 1000))
+        .await;
+    assert!(!format!("{:?}", stored.unwrap()).contains("retired"));
+}

@@ -111,8 +111,10 @@ impl Translator {
             ExtensionBody::ThreadCalled { message, .. } => self.thread_called(message),
             ExtensionBody::Notify(settings) => self.take_settings(settings),
             ExtensionBody::Groups { groups, .. } => self.take_groups(groups),
-            ExtensionBody::UnreadChanged { room: Some(room) } => self.marker_moved(room),
-            ExtensionBody::UnreadChanged { room: None } => self.all_markers_moved(),
+            ExtensionBody::UnreadChanged {
+                room: Some(room), ..
+            } => self.marker_moved(room),
+            ExtensionBody::UnreadChanged { room: None, .. } => self.all_markers_moved(),
             _ => {}
         }
     }

@@ -19,7 +19,7 @@ use super::team::{
 use super::unread::{self, MessageFilter, ThreadAction};
 use super::{
     Actor, RequestContext, RequestError, accounts, bots, health, message_links, node_status, pins,
-    room_list, search, threads,
+    room_list, rooms, search, threads,
 };
 use crate::session::{CodeExchange, Handling, NodeSession, PendingReply, Reply, Rights};
 use crate::shared::Shared;
@@ -176,7 +176,7 @@ async fn run_handler(
             LoadHistory(it) => health::load_history(context()?, it.node).await?,
         }
         // These change the session itself, so `handle` has answered them.
-        KeepAlive | Fitness | OneTimeCode => Err(needs_session().into())
+        KeepAlive | Fitness | OneTimeCode | Unsubscribe => Err(needs_session().into())
     }
 }
 
@@ -240,6 +240,9 @@ pub(super) fn handle(
         return PendingReply::Released(Handling::refused(re, Refusal::not_joined()));
     };
     let context = RequestContext { shared, user, re };
+    if let ExtensionRequest::Unsubscribe(it) = &request {
+        return PendingReply::Released(rooms::unsubscribe(context, &it.room));
+    }
     let (is_secure, from) = (session.is_secure(), session.address());
     PendingReply::Extension(Box::pin(async move {
         let (shared, actor) = (&context.shared, Actor::of(&context));

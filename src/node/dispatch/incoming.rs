@@ -13,25 +13,43 @@ use chat_protocol::{
     ServerFrame,
 };
 
-use super::extensions;
 use super::node_status::stats;
+use super::{extensions, priority};
 use crate::session::{
     Answer, Handling, Kind, NodeSession, PendingReply, Reply, Rights, StatsEvery, Verdict,
 };
 
 /// Parses one line and handles the request in it.
 pub(crate) fn handle_line(session: &mut NodeSession, line: &str) -> PendingReply {
-    PendingReply::Released(match AnyRequest::decode(line) {
-        Ok((re, AnyRequest::Released(frame))) => {
-            if session.is_new() && says_no_token(line) {
+    let (re, request) = match AnyRequest::decode(line) {
+        Ok(decoded) => decoded,
+        Err(rejected) => return PendingReply::Released(handle_rejected(session, line, rejected)),
+    };
+    match priority::can_wait(session, &request) {
+        true => priority::defer(start(session, re, request, line)),
+        false => start(session, re, request, line),
+    }
+}
+
+fn start(
+    session: &mut NodeSession,
+    re: Option<Re>,
+    request: AnyRequest,
+    line: &str,
+) -> PendingReply {
+    PendingReply::Released(match request {
+        AnyRequest::Released(frame) => {
+            if session.is_new() && LaterFields::of(line).no_token {
                 session.set_keeps_no_token();
             }
+            session.wants_short_read =
+                matches!(frame, ClientFrame::Join { .. }) && LaterFields::of(line).short_read;
             if takes_code(&frame) {
                 return handle_with_code(session, Request { re, frame });
             }
             handle_request(session, Request { re, frame })
         }
-        Ok((re, AnyRequest::Extension(request))) => {
+        AnyRequest::Extension(request) => {
             let revokes = matches!(
                 request,
                 ExtensionRequest::Ban(_) | ExtensionRequest::EndAccess(_)
@@ -41,7 +59,6 @@ pub(crate) fn handle_line(session: &mut NodeSession, line: &str) -> PendingReply
                 Err(refused) => refused,
             }
         }
-        Err(rejected) => handle_rejected(session, line, rejected),
     })
 }
 
@@ -81,13 +98,18 @@ fn handle_with_code(session: &mut NodeSession, request: Request) -> PendingReply
     }))
 }
 
-/// Reads `no_token` of a `user_join`, for which the public type has no field.
-fn says_no_token(line: &str) -> bool {
-    #[derive(serde::Deserialize)]
-    struct Fields {
-        no_token: bool,
+/// The fields of `user_join` and `join` that their public types lack.
+#[derive(Default, serde::Deserialize)]
+#[serde(default)]
+struct LaterFields {
+    no_token: bool,
+    short_read: bool,
+}
+
+impl LaterFields {
+    fn of(line: &str) -> LaterFields {
+        serde_json::from_str(line).unwrap_or_default()
     }
-    serde_json::from_str(line).is_ok_and(|Fields { no_token }| no_token)
 }
 
 /// Refuses a line that is no valid request.

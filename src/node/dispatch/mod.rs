@@ -18,6 +18,7 @@ mod node_status;
 mod own_rooms;
 mod pages;
 mod pins;
+mod priority;
 mod published_changes;
 mod reads;
 mod room_list;
@@ -53,7 +54,9 @@ pub(crate) use incoming::{
 pub(super) use login::sign_in;
 pub(crate) use node_status::pong_frame;
 pub(super) use rooms::{leave_room, resume};
-pub(super) use unread::{ReplyEffect, count_calls, is_read_apart, reply_effect};
+pub(super) use unread::{
+    ReplyEffect, count_calls, is_read_apart, reply_effect, states_for_followers,
+};
 
 use super::online::people::RoomView;
 use super::session::{Answer, Handling, NodeSession, User};
@@ -86,7 +89,18 @@ fn handle(session: &mut NodeSession, request: Request) -> Handling {
             return handle_without_user(session, context.re, frame);
         }
         ClientFrame::Account(request) => accounts::handle(session, &context, request),
-        ClientFrame::Join { room, since, limit } => rooms::join(&context, room, since, limit),
+        ClientFrame::Join { room, since, limit } => {
+            let short_read = session.wants_short_read;
+            rooms::join(
+                &context,
+                room,
+                rooms::Wanted {
+                    since,
+                    limit,
+                    short_read,
+                },
+            )
+        }
         ClientFrame::Leave { room } => rooms::leave(&context, room),
         ClientFrame::RemoveRoom { room } => room_removal::remove(&context, room),
         ClientFrame::Send {

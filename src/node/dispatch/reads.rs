@@ -9,6 +9,7 @@ use chat_protocol::{HistoryRange, RoomKey, RoomNameExt, RoomRef, ServerFrame, Ui
 use super::published_changes::PublishedChanges;
 use super::{RequestContext, RequestError, own_rooms, unread};
 use crate::session::{Answer, Handling};
+use crate::shared::Shared;
 use crate::store::{HeldLogs, Page, Reader, SoftRow, StoreError};
 
 pub(super) fn history(
@@ -155,10 +156,8 @@ pub(super) async fn store_marker(
     since: VersionVector,
 ) -> Result<Vec<SoftRow>, RequestError> {
     let (shared, user) = (&context.shared, &context.user);
-    let changed = shared.store.merge_soft(rows).await?;
+    let changed = store_reading(shared, rows).await?;
     if !changed.is_empty() {
-        // Without `soft_changed`, the engine sends the markers of many readers together.
-        shared.replicator().soft_written(&changed);
         shared.show_read(&user.uid, room, since, Some(user.session));
         // A closed conversation that has opened for a new message stays open after that is read.
         if let RoomKey::Room(name) = room
@@ -166,6 +165,19 @@ pub(super) async fn store_marker(
         {
             own_rooms::make_member(shared, &user.uid, name, Some(user.session)).await?;
         }
+    }
+    Ok(changed)
+}
+
+/// Stores how far a user has read. A power cut may lose the last second of it. Returns the rows that were news.
+pub(super) async fn store_reading(
+    shared: &Shared,
+    rows: Vec<SoftRow>,
+) -> Result<Vec<SoftRow>, StoreError> {
+    let changed = shared.store.merge_read_markers(rows).await?;
+    if !changed.is_empty() {
+        // Without `soft_changed`, the engine sends the markers of many readers together.
+        shared.replicator().soft_written(&changed);
     }
     Ok(changed)
 }
@@ -178,6 +190,7 @@ pub(super) fn marker_rows(
     sent: &VersionVector,
     logs: &HeldLogs,
 ) -> Result<Vec<SoftRow>, StoreError> {
+    let sent = &logs.retirement.expand_marker(sent.clone());
     // The marker leaves out logs of which this node has no events, because a faulty client could have made up their names.
     // Each would add a row to the marker on all nodes.
     let marker = match logs.are_few() {

@@ -1,4 +1,4 @@
-//! The requests `join`, `leave`, `who`, `away` and `typing`.
+//! The requests `join`, `leave`, `unsubscribe`, `who`, `away` and `typing`.
 
 use std::sync::Arc;
 
@@ -28,18 +28,25 @@ const USER_BYTES_MAX: usize = 256;
 /// Maximum users in one response to `who`, because the length of a line is limited.
 const WHO_USERS_MAX: usize = SERVER_LINE_BYTES_MAX / USER_BYTES_MAX;
 
+/// The fields of a `join` that shape its answer.
+#[derive(Default)]
+pub(super) struct Wanted {
+    pub since: Option<VersionVector>,
+    pub limit: Option<usize>,
+    pub short_read: bool,
+}
+
 /// Joins a room, and creates it if it does not exist.
 pub(super) fn join(
     context: &RequestContext,
     room: RoomRef,
-    since: Option<VersionVector>,
-    limit: Option<usize>,
+    wanted: Wanted,
 ) -> Result<Handling, RequestError> {
     let name = find_room_to_join(context, &room)?;
     if context.user.rights.only_sends() {
         return enter_to_send(context, &name, &room);
     }
-    Ok(context.run_alone(|context| enter(context, name, room, since, limit)))
+    Ok(context.run_alone(|context| enter(context, name, room, wanted)))
 }
 
 fn find_room_to_join(context: &RequestContext, room: &RoomRef) -> Result<RoomName, Refusal> {
@@ -134,10 +141,8 @@ pub(super) async fn enter(
     context: RequestContext,
     name: RoomName,
     asked: RoomRef,
-    since: Option<VersionVector>,
-    limit: Option<usize>,
+    mut wanted: Wanted,
 ) -> Result<Answer, RequestError> {
-    let limit = limit.unwrap_or(HISTORY_DEFAULT).min(HISTORY_MAX);
     check_may_create(&context, &name).await?;
     if context.shared.is_private(&name) {
         appoint_manager(&context.shared, &name).await;
@@ -157,16 +162,18 @@ pub(super) async fn enter(
         }
         _ => drop(leave_room(&context.shared, &context.user, &name)),
     };
-    let since = since.map(|since| context.shared.retirement().expand(since));
-    if let Some(since) = &since {
+    wanted.since = wanted
+        .since
+        .map(|since| context.shared.retirement().expand(since));
+    if let Some(since) = &wanted.since {
         context.shared.reach(since).await;
     }
     let (entry, people) = subscribe(&context.shared, &context.user, &name, &channel);
-    let entry = match &since {
+    let entry = match &wanted.since {
         Some(since) => entry.holding(since),
         None => entry,
     };
-    let loaded = load_room(&context, &name, &entry, since, limit).await;
+    let loaded = load_room(&context, &name, &entry, wanted).await;
     let mut room = loaded.inspect_err(|_| undo())?;
     let key = RoomKey::Room(name.clone());
     context.check_still_visible(&key).inspect_err(|_| undo())?;
@@ -263,15 +270,13 @@ async fn load_room(
     context: &RequestContext,
     name: &RoomName,
     entry: &SubscriptionStart,
-    since: Option<VersionVector>,
-    limit: usize,
+    wanted: Wanted,
 ) -> Result<LoadedRoom, StoreError> {
     let shared = &context.shared;
     let (uid, key) = (context.user.uid.clone(), RoomKey::Room(name.clone()));
     let logs = shared.held_logs(Arc::clone(&entry.cursor.held));
     let rooms = context.stored_rooms(&key);
-    let read =
-        move |reader: &Reader| read_room(reader, &key, &rooms, &uid, since.as_ref(), limit, &logs);
+    let read = move |reader: &Reader| read_room(reader, &key, &rooms, &uid, &wanted, &logs);
     let mut room = shared.store.read(read).await?;
     if !room.known {
         let rows = rows_of_new_room(name, room.removed);
@@ -361,11 +366,11 @@ fn read_room(
     room: &RoomKey,
     stored_rooms: &[RoomKey],
     uid: &Uid,
-    since: Option<&VersionVector>,
-    limit: usize,
+    wanted: &Wanted,
     logs: &HeldLogs,
 ) -> Result<LoadedRoom, StoreError> {
-    let missed = match since {
+    let limit = wanted.limit.unwrap_or(HISTORY_DEFAULT).min(HISTORY_MAX);
+    let missed = match &wanted.since {
         Some(since) => reader.since_for_client(stored_rooms, since, limit, logs)?,
         None => {
             let page = reader.newest_readable(stored_rooms, limit, &logs.held)?;
@@ -378,7 +383,8 @@ fn read_room(
         }
     };
     // Damage in these details must not keep people from writing in the room.
-    let (read, own) = reader.or_empty(reader.read_marker_and_own_room(uid, room))?;
+    let (read, own) =
+        reader.or_empty(reader.marker_for_client(uid, room, logs, wanted.short_read))?;
     Ok(LoadedRoom {
         known: reader.unless_damaged(reader.room_exists(room))? != Some(false),
         created: false,
@@ -390,7 +396,7 @@ fn read_room(
         updates: missed.updates,
         more: missed.more,
         since: missed.since,
-        read: reader.or_empty(reader.marker_to_show(room, read, logs))?,
+        read,
         own,
     })
 }
@@ -400,16 +406,32 @@ pub(super) fn leave(context: &RequestContext, room: RoomRef) -> Result<Handling,
         let message = "a direct conversation cannot be left";
         return Err(Refusal::new(ErrorCode::BadRoom, message).into());
     };
-    let left = leave_room(&context.shared, &context.user, &room);
-    let answer = Answer::frame(context.ok_frame());
-    let answer = match left {
-        Some(channel) => answer.and(Effect::Leave(channel)),
-        None => answer,
-    };
+    let answer = end_subscription(context, &room);
     Ok(context.run_alone(|context| async move {
         own_rooms::remove(&context, &room).await;
         Ok(answer)
     }))
+}
+
+pub(super) fn unsubscribe(context: RequestContext, room: &RoomRef) -> Handling {
+    match context.shared.find_room(room, &context.user.uid) {
+        Ok(RoomKey::Room(room)) => {
+            context.run_alone(|context| async move { Ok(end_subscription(&context, &room)) })
+        }
+        Ok(RoomKey::Direct(..)) => context.refuse(Refusal::new(
+            ErrorCode::BadRoom,
+            "a direct conversation needs no subscription",
+        )),
+        Err(refusal) => context.refuse(refusal),
+    }
+}
+
+fn end_subscription(context: &RequestContext, room: &RoomName) -> Answer {
+    let answer = Answer::frame(context.ok_frame());
+    match leave_room(&context.shared, &context.user, room) {
+        Some(channel) => answer.and(Effect::Leave(channel)),
+        None => answer,
+    }
 }
 
 /// Takes the session out of a room. Returns the channel from which the session has read the room.

@@ -24,6 +24,7 @@ use super::part_size::PartSize;
 use super::peers::{PARTS_IN_FLIGHT, Received};
 use super::reading::read_at;
 use super::tidying::WithoutMessage;
+use crate::support::ticks;
 
 /// A request to all peers ends after this much silence. Nodes up to version 0.2.0 never answer.
 const SILENCE_MAX: Duration = Duration::from_secs(2);
@@ -220,7 +221,7 @@ impl Files {
             }
             let due = self.wanted.take_due(FETCH_BATCH, Instant::now());
             if due.is_empty() {
-                sleep(IDLE_PAUSE).await;
+                ticks::pause(IDLE_PAUSE).await;
             }
             let due = stream::iter(due).boxed();
             self.for_each(due, FETCHES_MAX, Files::try_fetch).await;
@@ -233,7 +234,7 @@ impl Files {
 
     async fn limit_cache(self: &Arc<Self>, limit: u64) {
         loop {
-            sleep(IDLE_PAUSE).await;
+            ticks::pause(IDLE_PAUSE).await;
             if self.stored_bytes.load(Relaxed) <= limit {
                 continue;
             }

@@ -16,7 +16,7 @@ use super::tidying::{SweepRules, WithoutMessage};
 use crate::store::{Reader, StoreError};
 use crate::support::ticks;
 
-/// Time between two looks for new events.
+/// Time between two looks for new events, while there are some.
 const FOLLOW_INTERVAL: Duration = Duration::from_millis(500);
 
 /// Maximum events of one read.
@@ -45,6 +45,8 @@ struct LastSweep {
     rules: SweepRules,
     /// This many of the store's removed messages have been tidied, by the sweep or after it.
     removed: i64,
+    /// The store's count of erasures when no further message was left to tidy.
+    erasures: Option<u64>,
 }
 
 impl Files {
@@ -60,7 +62,11 @@ impl Files {
                 .iter()
                 .filter(|(origin, seq)| !cursor.covers(origin, *seq));
             let behind: Vec<(Origin, Seq)> = behind.map(|(of, seq)| (of.clone(), seq)).collect();
-            let mut pause = FOLLOW_INTERVAL;
+            let mut pause = if behind.is_empty() {
+                ticks::IDLE
+            } else {
+                FOLLOW_INTERVAL
+            };
             for (origin, last) in behind {
                 unsaved += last - cursor.get(&origin);
                 if let Err(error) = self.follow(&mut cursor, origin, last).await {
@@ -127,13 +133,16 @@ impl Files {
                 sleep(RETRY_AFTER).await;
             }
             last = tidied.ok().flatten();
-            sleep(SWEEP_CHECK_INTERVAL).await;
+            ticks::pause(SWEEP_CHECK_INTERVAL).await;
         }
     }
 
     /// Returns `None` if so many messages were removed that a sweep has to follow.
     async fn tidy_removed(self: &Arc<Self>, last: LastSweep) -> io::Result<Option<LastSweep>> {
-        if self.stored_files.load(Relaxed) == 0 && self.wanted.count() == 0 {
+        let erasures = self.store.erasures();
+        if last.erasures == Some(erasures)
+            || (self.stored_files.load(Relaxed) == 0 && self.wanted.count() == 0)
+        {
             return Ok(Some(last));
         }
         let (count, without) = (last.removed, last.rules.without_message);
@@ -155,7 +164,12 @@ impl Files {
             })
             .await?;
         }
-        Ok(Some(LastSweep { removed, ..last }))
+        let erasures = (removed == count).then_some(erasures);
+        Ok(Some(LastSweep {
+            removed,
+            erasures,
+            ..last
+        }))
     }
 
     async fn sweep_and_pause(self: &Arc<Self>, rules: SweepRules) -> io::Result<LastSweep> {
@@ -172,6 +186,7 @@ impl Files {
             began,
             rules,
             removed,
+            erasures: None,
         })
     }
 

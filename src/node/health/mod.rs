@@ -14,6 +14,7 @@ mod roster;
 
 use std::collections::BTreeMap;
 use std::path::Path;
+use std::sync::atomic::AtomicBool;
 use std::sync::{Arc, Mutex, OnceLock};
 
 use chat_common::lock::lock;
@@ -60,6 +61,10 @@ pub(crate) struct HealthWatch {
     pub fitness: watch::Sender<Fitness>,
     /// Makes the node try its disk before the next regular probe.
     pub probe_wanted: Notify,
+    /// The health was judged, so the record may have changed.
+    pub judged: Notify,
+    /// Whether all known nodes understand the entry `retired` with few logs.
+    pub all_retire_early: AtomicBool,
     pub disk: Mutex<DiskUsage>,
     /// Locked while a measurement of the disk runs.
     pub measuring: Arc<tokio::sync::Mutex<()>>,

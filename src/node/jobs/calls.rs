@@ -15,9 +15,10 @@ use chat_protocol::server::Message;
 use chat_protocol::{OriginExt, RoomKey, RoomName, RoomNameExt, Ts, Uid};
 use tokio::sync::mpsc;
 
-use crate::dispatch::reply_effect;
+use crate::dispatch::{reply_effect, states_for_followers};
 use crate::notify::RecentMentions;
 use crate::shared::Shared;
+use crate::shared::watchers::CountChange;
 use crate::store::{Committed, Outcome, Reader, StoreError, UpdateKind};
 
 /// Maximum messages that wait. Beyond it, all watchers are told to ask for their counts again.
@@ -65,8 +66,11 @@ pub(crate) fn start(shared: Arc<Shared>) -> (CallQueue, impl Future<Output = ()>
             call_added_people(&shared, &next, &mut recent);
             deliver(&shared, next).await;
             if waiting.is_empty() && has_overflowed.swap(false, Ordering::Relaxed) {
-                let notice = ExtensionBody::UnreadChanged { room: None };
-                shared.tell_watchers(&shared.watchers.all(), notice);
+                let everybody = shared.watchers.all();
+                shared.tell_watchers(&everybody, ExtensionBody::ThreadsChanged { state: None });
+                everybody
+                    .iter()
+                    .for_each(|uid| shared.show_unread_changed(uid, None));
             }
         }
     };
@@ -160,10 +164,20 @@ async fn call_followers(
     reply: &Message,
 ) -> Result<(), StoreError> {
     let (node, key, id, ts) = (Arc::clone(shared), room.clone(), reply.id.clone(), reply.ts);
-    let effect = shared
-        .store
-        .read(move |reader| reply_effect(&node, reader, &key, &id, ts));
-    let Some(effect) = effect.await? else {
+    let (read_at, logs) = (
+        shared.watchers.reading_stamp(),
+        shared.held_logs(Arc::new(shared.store.held())),
+    );
+    let read = shared.store.read(move |reader| {
+        let with_states = |effect| {
+            (
+                states_for_followers(&node, reader, &logs, &key, &effect),
+                effect,
+            )
+        };
+        Ok(reply_effect(&node, reader, &key, &id, ts)?.map(with_states))
+    });
+    let Some((mut states, effect)) = read.await? else {
         return Ok(());
     };
     if !effect.rows.is_empty() {
@@ -172,24 +186,23 @@ async fn call_followers(
         shared.replicator().soft_written(&changed);
     }
     for uid in &effect.called {
-        let is_in_room = match room {
-            RoomKey::Room(name) => shared
-                .people()
-                .presence
-                .rooms_of(uid)
-                .any(|open| open == name),
-            RoomKey::Direct(..) => true,
-        };
         if !shared.watchers.contains(uid) || !shared.may_see(room, uid) {
             continue;
         }
         let (thread, mut message) = (effect.thread.clone(), Box::new(reply.clone()));
         shared.view(room, uid).apply_to(&mut message);
-        if is_in_room {
-            shared.tell_watchers([uid], ExtensionBody::ThreadCalled { thread, message });
-            shared.show_unread_changed(uid, Some(room));
+        let state = states.remove(uid);
+        if shared.has_session_in(uid, room) {
+            shared.tell_thread_state(uid, state, read_at, |state| ExtensionBody::ThreadCalled {
+                thread,
+                message,
+                state,
+            });
+            shared.show_count_change(uid, Some(room), CountChange::Reply(reply.id.clone()));
         } else if effect.called_outside.contains(uid) {
-            shared.tell_watchers([uid], ExtensionBody::ThreadsChanged {});
+            shared.tell_thread_state(uid, state, read_at, |state| ExtensionBody::ThreadsChanged {
+                state,
+            });
             // One that names the user comes as any other mention does.
             if !shared
                 .people_named_in(reply.text.as_deref().unwrap_or_default(), reply.ts)
@@ -218,10 +231,14 @@ async fn call_in_room(shared: &Shared, room: RoomName, message: Message, is_new:
         return;
     }
     for uid in &called {
-        shared.watchers.set_called_from(uid, &room, true);
         let mut message = Box::new(message.clone());
         shared.view(&key, uid).apply_to(&mut message);
-        shared.tell_watchers([uid], ExtensionBody::Mentioned { message });
+        shared.watchers.set_called_from(uid, &room, true);
+        let notice = match shared.has_session_in(uid, &key) {
+            true => ExtensionBody::Called { message },
+            false => ExtensionBody::Mentioned { message },
+        };
+        shared.tell_watchers([uid], notice);
     }
     let text = message.text.as_deref().unwrap_or_default();
     if Calls::of(text, &[], &[]).here && shared.now().0 - message.ts.0 < FRESH_US {
@@ -229,24 +246,18 @@ async fn call_in_room(shared: &Shared, room: RoomName, message: Message, is_new:
     }
 }
 
-/// Returns the watchers whom the message calls, and who may see the room but are not in it.
+/// Returns the watchers whom the message calls, and who may see the room but have a session outside of it.
 fn absent_and_called(shared: &Shared, room: &RoomName, message: &Message) -> BTreeSet<Uid> {
     let mut called = match room.is_of_conversation() {
         true => shared.private_members(room).into_iter().collect(),
         false => shared.people_named_in(message.text.as_deref().unwrap_or_default(), message.ts),
     };
     let key = RoomKey::Room(room.clone());
-    let is_in_room = |uid: &Uid| {
-        shared
-            .people()
-            .presence
-            .rooms_of(uid)
-            .any(|open| open == room)
-    };
     called.retain(|uid| {
         shared.watchers.contains(uid)
             && *uid != message.uid
-            && !is_in_room(uid)
+            && (!shared.has_session_in(uid, &key)
+                || shared.people().presence.has_session_outside(uid, room))
             && shared.may_see(&key, uid)
             && !ignores(shared, uid, &message.uid)
     });

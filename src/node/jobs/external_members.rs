@@ -7,6 +7,7 @@ use std::time::Duration;
 use chat_protocol::Uid;
 
 use crate::shared::Shared;
+use crate::support::ticks;
 
 const CHECK_EVERY: Duration = Duration::from_secs(2);
 
@@ -23,7 +24,7 @@ pub async fn run(shared: Arc<Shared>) {
             read_at = state;
         }
 
-        tokio::time::sleep(CHECK_EVERY).await;
+        ticks::pause(CHECK_EVERY).await;
     }
 }
 

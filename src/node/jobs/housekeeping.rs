@@ -39,13 +39,16 @@ const TICKS_SIGN_ON: u64 = 7_200;
 
 /// Does the periodic work until the node stops.
 pub async fn run(shared: Arc<Shared>) {
-    let mut interval = ticks::every(TICK);
     let (own_clock, mut crowds) = (clock_id(), HashMap::new());
     let mut devices_due = TICKS_DEVICES;
     for tick in 1u64.. {
-        tokio::select! {
-            () = shared.stop.cancelled() => return,
-            _ = interval.tick() => {}
+        // With nobody online, two ticks run at once.
+        let is_idle = shared.people().presence.rooms().next().is_none();
+        if !is_idle || tick % 2 == 0 {
+            let pause = ticks::pause(if is_idle { 2 * TICK } else { TICK });
+            if shared.stop.run_until_cancelled(pause).await.is_none() {
+                return;
+            }
         }
         // Adjusts the node's clock to the clocks of this machine and of the other nodes. The mesh makes the same call,
         // but a standalone node has no mesh.

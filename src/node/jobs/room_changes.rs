@@ -10,6 +10,7 @@ use chat_protocol::requests::on_demand::WHOLE_LIST_MAX;
 
 use crate::shared::Shared;
 use crate::store::{Reader, imported_events};
+use crate::support::ticks;
 
 /// How often the node compares the names of the open rooms with the previous ones, if anything was stored. One comparison
 /// covers all the ways in which rooms come and go: by requests, from other nodes, by imports and by decisions.
@@ -57,6 +58,6 @@ pub async fn run(shared: Arc<Shared>) {
                 Err(error) => tracing::debug!(%error, "cannot look for new rooms"),
             }
         }
-        tokio::time::sleep(pause).await;
+        ticks::pause(pause).await;
     }
 }

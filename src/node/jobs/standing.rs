@@ -23,7 +23,13 @@ pub async fn run(shared: Arc<Shared>) {
 async fn follow_clock(shared: &Shared) {
     loop {
         shared.apply_end_dates();
-        ticks::pause(CLOCK_INTERVAL).await;
+        let has_externals = shared.accounts.look(|it| it.externals().next().is_some());
+        ticks::pause(if has_externals {
+            CLOCK_INTERVAL
+        } else {
+            ticks::IDLE
+        })
+        .await;
     }
 }
 

@@ -15,6 +15,7 @@ use std::time::Duration;
 use chat_common::timers::Timer;
 use chat_protocol::fact::Fact;
 use chat_protocol::health::Alarm;
+use chat_protocol::health::OriginHistory;
 use chat_protocol::peer::Incarnation;
 use chat_protocol::presence::{PresenceChanges, PresencePlace, PresenceSnapshot};
 use chat_protocol::public_url::PublicUrl;
@@ -22,6 +23,7 @@ use chat_protocol::register::Register;
 use chat_protocol::soft::{SoftPage, SoftRow};
 use chat_protocol::stats::NodeFigures;
 use chat_protocol::{Event, Origin, RoomKey, Seq, Ts, Uid, VersionVector};
+use futures_util::future::BoxFuture;
 
 use super::direct_frames::DirectFrames;
 use crate::clock::NodeClock;
@@ -372,7 +374,13 @@ impl NodeHandle {
     /// `Unavailable`, `Damaged`, `Closed`: the store cannot be read.
     pub async fn soft_since(&self, rev: u64, limit: usize) -> Result<SoftPage, StoreError> {
         let read = move |reader: &Reader| reader.soft_since(rev, limit);
-        self.shared.store.read(read).await
+        let mut page = self.shared.store.read(read).await?;
+        // A power cut may take later revisions back, so the peer has to ask for them again.
+        let synced = self.soft_rev().max(rev);
+        if page.rev > synced {
+            (page.rev, page.more) = (synced, page.more && synced > rev);
+        }
+        Ok(page)
     }
 
     /// Returns up to which revisions this node had its peers' soft rows before it started. After an error, it fetches all.
@@ -381,6 +389,23 @@ impl NodeHandle {
             .store
             .read_blocking(Reader::peer_revisions)
             .unwrap_or_default()
+    }
+
+    pub(crate) fn spawn_until_stop(&self, work: BoxFuture<'static, ()>) {
+        self.shared
+            .tasks
+            .spawn(self.shared.stop.clone().run_until_cancelled_owned(work));
+    }
+
+    /// Returns the former origins of a peer, once its report has arrived.
+    pub(crate) fn former_origins(&self, peer: &Origin) -> Option<Vec<(Origin, u64)>> {
+        let of_peer = |it: &&OriginHistory| it.origin == *peer;
+        let found = self
+            .shared
+            .health
+            .peers
+            .pick(|it| Some(it.origins.as_ref().filter(of_peer)?.former.clone()));
+        found.into_iter().flatten().next()
     }
 
     pub(crate) async fn save_peer_revision(&self, peer: &Origin, rev: u64) {

@@ -68,6 +68,8 @@ pub struct NodeSession {
     text_mode: bool,
     /// Whether the client will not keep its token, as over `telnet` and IRC.
     keeps_no_token: bool,
+    /// The field `short_read` of the present request.
+    pub(crate) wants_short_read: bool,
     /// Whether the client has sent `keep_alive`.
     pub(crate) wants_pongs: bool,
     /// The node's fitness as the client knows it; `None` unless the client has asked.
@@ -140,6 +142,7 @@ impl NodeSession {
             secure,
             text_mode: false,
             keeps_no_token: false,
+            wants_short_read: false,
             wants_pongs: false,
             told_fitness: None,
             knows_private_rooms: true,

@@ -113,6 +113,7 @@ impl Shared {
             .pick(|it| (it.node.name.clone(), it.summary()));
         let disk = self.health.disk_usage();
         let mut report = NodeReport {
+            origins: Some(self.store.origin_history()),
             node: Member {
                 name: self.config.name.clone(),
                 host: HOST.clone(),

@@ -25,7 +25,7 @@ mod timekeeping;
 mod tuning;
 pub(super) mod urgent;
 mod versions;
-pub(super) mod watchers;
+pub(crate) mod watchers;
 
 use std::collections::{HashMap, HashSet};
 use std::net::{IpAddr, SocketAddr};
@@ -568,6 +568,7 @@ impl Shared {
         since: VersionVector,
         except: Option<SessionId>,
     ) {
+        self.watchers.note_reading(uid);
         let room = self.room_label(room, uid);
         let frame = ServerFrame::Read(chat_protocol::server::ReadMoved { room, since });
         let key = ChannelKey::Personal(uid.clone());

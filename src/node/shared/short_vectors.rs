@@ -2,6 +2,7 @@
 //! expands it, and whatever gives them one shortens it.
 
 use std::sync::Arc;
+use std::sync::atomic::Ordering::Relaxed;
 
 use chat_protocol::VersionVector;
 
@@ -12,7 +13,11 @@ impl Shared {
     pub(crate) fn retirement(&self) -> Retirement {
         // Facts and the entry for retired logs came in the same release.
         let is_allowed = || self.replicator().nodes_without_facts().is_empty();
-        self.store.retirement(self.now(), is_allowed)
+        let retirement = self.store.retirement(self.now(), is_allowed);
+        match self.health.all_retire_early.load(Relaxed) {
+            true => retirement.early(),
+            false => retirement,
+        }
     }
 
     pub(crate) fn held_logs(&self, held: Arc<VersionVector>) -> HeldLogs {

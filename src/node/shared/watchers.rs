@@ -6,9 +6,9 @@ use std::sync::Mutex;
 
 use chat_common::lock::lock;
 use chat_protocol::register::Register;
-use chat_protocol::requests::{ExtensionBody, ExtensionFrame, Person};
+use chat_protocol::requests::{ExtensionBody, ExtensionFrame, Person, ThreadState};
 use chat_protocol::soft::SoftRow;
-use chat_protocol::{RoomKey, RoomName, Uid};
+use chat_protocol::{MessageId, RoomKey, RoomName, Uid};
 
 use super::Shared;
 use crate::online::presence::Notice;
@@ -20,6 +20,19 @@ const WATCHED_MAX: usize = 1_000;
 #[derive(Default)]
 pub(crate) struct Watchers(Mutex<State>);
 
+/// A moment in the order of all users' changes to what they have read.
+#[derive(Clone, Copy, Default, PartialEq, PartialOrd)]
+pub(crate) struct ReadingStamp(u64);
+
+/// How the counts of a room have changed.
+pub(crate) enum CountChange {
+    Unknown,
+    /// This reply is a mention.
+    Reply(MessageId),
+    /// They can only have fallen.
+    Read,
+}
+
 #[derive(Default)]
 struct State {
     users: HashMap<Uid, Watcher>,
@@ -29,9 +42,19 @@ struct State {
     changed: BTreeSet<Uid>,
     /// The entry of each watched person as the watchers have it; `None` if they have different ones.
     described: HashMap<Uid, Option<Person>>,
+    last_reading: ReadingStamp,
 }
 
 impl State {
+    /// Returns the stamp of the user's previous change; `None` if the user is no watcher.
+    fn note_reading(&mut self, uid: &Uid) -> Option<ReadingStamp> {
+        self.last_reading.0 += 1;
+        Some(std::mem::replace(
+            &mut self.users.get_mut(uid)?.last_reading,
+            self.last_reading,
+        ))
+    }
+
     fn unwatch(&mut self, uid: &Uid, person: &Uid) {
         if let Some(watchers) = self.watched_by.get_mut(person)
             && watchers.remove(uid)
@@ -53,6 +76,7 @@ struct Watcher {
     people: Interest,
     /// The people whom the user's clients show, the last named one last.
     watched: VecDeque<Uid>,
+    last_reading: ReadingStamp,
 }
 
 /// Whose changes a user's clients need. It only grows while the user has a session.
@@ -68,6 +92,16 @@ enum Interest {
 impl Watchers {
     pub fn add(&self, uid: &Uid) {
         lock(&self.0).users.entry(uid.clone()).or_default();
+    }
+
+    /// Take the stamp before reading a state for [`Shared::tell_thread_state`].
+    pub fn reading_stamp(&self) -> ReadingStamp {
+        lock(&self.0).last_reading
+    }
+
+    /// Call it after storing a change of what the user has read, and before telling any session of it.
+    pub(super) fn note_reading(&self, uid: &Uid) {
+        lock(&self.0).note_reading(uid);
     }
 
     pub fn add_with_directory(&self, uid: &Uid, is_partial: bool) {
@@ -236,6 +270,18 @@ impl Shared {
         }
     }
 
+    /// Returns whether some session of the user, on any node, gets the room's messages.
+    pub(crate) fn has_session_in(&self, uid: &Uid, room: &RoomKey) -> bool {
+        match room {
+            RoomKey::Room(name) => self
+                .people()
+                .presence
+                .rooms_of(uid)
+                .any(|open| open == name),
+            RoomKey::Direct(..) => true,
+        }
+    }
+
     /// Sends a notice to those of these users who are watchers.
     pub(crate) fn tell_watchers<'a>(
         &self,
@@ -274,7 +320,8 @@ impl Shared {
     /// Tells users which of these newly stored rows change their threads, their counts or their saved messages.
     pub(crate) fn show_marks(&self, rows: &[SoftRow]) {
         for (uid, room) in BTreeSet::from_iter(rows.iter().filter_map(Register::thread_change_in)) {
-            self.tell_watchers([&uid], ExtensionBody::ThreadsChanged {});
+            self.watchers.note_reading(&uid);
+            self.tell_watchers([&uid], ExtensionBody::ThreadsChanged { state: None });
             self.show_unread_changed(&uid, Some(room));
         }
         let savers = BTreeSet::from_iter(rows.iter().filter_map(Register::saved_change_in));
@@ -283,11 +330,49 @@ impl Shared {
         }
     }
 
+    /// Sends a notice with the state of a thread. If the user has read something since `read_at`, the state could undo a
+    /// newer one in the client, so it is left out, and the client asks.
+    pub(crate) fn tell_thread_state(
+        &self,
+        uid: &Uid,
+        state: Option<ThreadState>,
+        read_at: ReadingStamp,
+        notice: impl FnOnce(Option<Box<ThreadState>>) -> ExtensionBody,
+    ) {
+        let channel = self.hub.find(&ChannelKey::Personal(uid.clone()));
+        // The lock keeps the notices in the order of their checks.
+        let mut watchers = lock(&self.watchers.0);
+        if let (Some(channel), Some(changed_at)) = (channel, watchers.note_reading(uid)) {
+            let body = notice(state.filter(|_| changed_at <= read_at).map(Box::new));
+            channel.push_passing(RingLine::passing(
+                ExtensionFrame { body, re: None }.encode(),
+                None,
+            ));
+        }
+    }
+
     /// Tells the user's sessions to ask for the counts of a room again; of all rooms, if `room` is `None`.
     pub(crate) fn show_unread_changed(&self, uid: &Uid, room: Option<&RoomKey>) {
+        self.watchers.note_reading(uid);
+        self.show_count_change(uid, room, CountChange::Unknown);
+    }
+
+    pub(crate) fn show_count_change(&self, uid: &Uid, room: Option<&RoomKey>, change: CountChange) {
         if self.watchers.contains(uid) && room.is_none_or(|room| self.may_see(room, uid)) {
             let room = room.map(|room| self.room_label(room, uid));
-            self.tell_watchers([uid], ExtensionBody::UnreadChanged { room });
+            let (reply, only_read) = match change {
+                CountChange::Unknown => (None, None),
+                CountChange::Reply(id) => (Some(id), None),
+                CountChange::Read => (None, Some(true)),
+            };
+            self.tell_watchers(
+                [uid],
+                ExtensionBody::UnreadChanged {
+                    room,
+                    reply,
+                    only_read,
+                },
+            );
         }
     }
 }

@@ -3,7 +3,7 @@
 
 use std::collections::{BTreeMap, VecDeque};
 
-use chat_protocol::retired::EpochDay;
+use chat_protocol::retired::{EpochDay, RetiredEntry};
 use chat_protocol::{Event, Origin, OriginExt, Seq, Ts, VersionVector};
 use rusqlite::Connection;
 
@@ -20,6 +20,8 @@ pub(super) struct DayIndex {
     newest: EpochDay,
     /// The events that have arrived after events of a later day, in the order of their arrival since the node's start.
     backdated: VecDeque<BackdatedRun>,
+    /// The last result of [`DayIndex::retired_before`]. Nearly all requests of a day ask for the same one.
+    retired: Option<(RetiredEntry, VersionVector)>,
 }
 
 /// Consecutive events of one log and one day.
@@ -67,6 +69,7 @@ impl DayIndex {
         if origin.is_of_import() {
             return;
         }
+        self.retired.take_if(|(entry, _)| day < entry.before);
         let days = self.logs.entry(origin.clone()).or_default();
         days.pop_if(|(last_day, _)| *last_day == day);
         days.push((day, seq));
@@ -107,6 +110,16 @@ impl DayIndex {
     pub(super) fn all_before(&self, day: EpochDay) -> VersionVector {
         let last = |(origin, days): (&Origin, &Vec<_>)| (origin.clone(), last_before(days, day));
         self.logs.iter().map(last).collect()
+    }
+
+    /// Like [`DayIndex::all_before`], with the entry that stands for these events.
+    pub(super) fn retired_before(&mut self, day: EpochDay) -> &(RetiredEntry, VersionVector) {
+        let known = self.retired.take().filter(|(entry, _)| entry.before == day);
+        let retired = known.unwrap_or_else(|| {
+            let events = self.all_before(day);
+            (RetiredEntry::new(day, &events), events)
+        });
+        self.retired.insert(retired)
     }
 
     pub(super) fn has_events_on(&self, origin: &Origin, day: EpochDay) -> bool {

@@ -81,12 +81,15 @@ pub use reading::missed_messages::SincePage;
 pub use reading::pages::Page;
 pub use reading::reader::{Reader, RoomSummary, Topic};
 use reading::reader_pool::ReaderPool;
+pub(crate) use reading::reader_pool::in_background;
 pub(crate) use reading::room_index::RoomIndex;
 pub use reading::slow_reader_replay::{Replay, Replayed};
 pub use retirement::Retirement;
 use search::SearchService;
 pub use search::{Query, Scope, SearchHits};
+pub(crate) use soft::mark_lists::SavedOutline;
 pub use soft::read_markers::HeldLogs;
+pub(crate) use soft::unread_logs::UnreadLogs;
 pub use stats::Figures;
 use tables::schema;
 pub(crate) use threads::{Participant, Thread, ThreadMessage};
@@ -181,6 +184,11 @@ impl Store {
             soft_rev: watch::Sender::new(log.soft_rev as u64),
             counters: stats::Counters::new(&path),
             disk: Mutex::default(),
+            origin_history: soft::peer_revisions::origin_history(&log.conn, log.origin())?,
+            unsynced: Mutex::default(),
+            sync_wanted: Notify::new(),
+            erasures: AtomicU64::new(0),
+            wake_indexer: Mutex::default(),
             events: AtomicU64::new(events),
             peer_lead_us: Arc::clone(&log.peer_lead_us),
             last_written: AtomicI64::new(log.last_written().0),

@@ -5,16 +5,20 @@ use std::sync::{Arc, Mutex};
 
 use chat_common::lock::lock;
 use chat_protocol::retired::{EpochDay, RETIRED, RetiredEntry};
-use chat_protocol::{Origin, Seq, Ts, VersionVector};
+use chat_protocol::{Origin, Seq, Ts, VersionVector, VersionVectorExt};
 
 use super::day_index::DayIndex;
 
-/// A node retires logs only if it has more than this many. Smaller clusters never see the entry.
-const RETIRED_FROM_LOGS: usize = 128;
+/// Up to this many logs, no client sees the entry, and a read marker has a row for each log.
+pub(super) const FEW_LOGS: usize = 16;
+
+/// Nodes before version 0.6.0 understand the entry only with nearly this many logs. Such a node may still join or open the
+/// data, so with fewer logs the entry is never stored.
+const STORED_FROM_LOGS: usize = 128;
 
 /// A node understands the entry if it has more than this many logs. It is lower, because the node that has made the entry
 /// may know of a few more logs.
-pub(super) const INDEXED_FROM_LOGS: usize = 96;
+pub(super) const INDEXED_FROM_LOGS: usize = 8;
 
 /// Events are retired when they are this many days old. Nodes rarely get an event later than that.
 const RETIRED_AFTER_DAYS: u32 = 3;
@@ -36,6 +40,8 @@ pub struct Retirement {
     horizon: EpochDay,
     /// True if the store has many logs, and all nodes understand the entry.
     is_active: bool,
+    /// Whether stored read markers get the entry too.
+    pub(super) is_stored: bool,
 }
 
 impl Retirement {
@@ -46,27 +52,50 @@ impl Retirement {
     ) -> Retirement {
         let has_many_logs = lock(index)
             .as_ref()
-            .is_some_and(|index| index.log_count() > RETIRED_FROM_LOGS);
+            .is_some_and(|index| index.log_count() > STORED_FROM_LOGS);
+        let is_stored = has_many_logs && is_allowed();
         Retirement {
             index: Arc::clone(index),
             horizon: EpochDay::of(now).minus(RETIRED_AFTER_DAYS),
-            is_active: has_many_logs && is_allowed(),
+            is_active: is_stored,
+            is_stored,
+        }
+    }
+
+    /// Retires logs as soon as there are more than a few, which nodes understand from version 0.6.0 on.
+    pub(crate) fn early(mut self) -> Retirement {
+        self.is_active |= lock(&self.index)
+            .as_ref()
+            .is_some_and(|index| index.log_count() > FEW_LOGS);
+        self
+    }
+
+    /// Makes a client's read marker name each log, unless the entry can be stored.
+    pub(crate) fn expand_marker(&self, sent: VersionVector) -> VersionVector {
+        if self.is_stored {
+            sent
+        } else {
+            self.expand_or_go_back(sent, 0)
         }
     }
 
     /// Turns a client's `since` into a full version vector, by replacing its [`RetiredEntry`] with the old logs that
     /// the entry stands for. The entry stays if this node lacks some events of those logs.
     pub fn expand(&self, since: VersionVector) -> VersionVector {
+        self.expand_or_go_back(since, RESENT_DAYS)
+    }
+
+    /// If the node cannot tell which old events the entry stands for, the result ends so many days earlier.
+    fn expand_or_go_back(&self, since: VersionVector, days: u32) -> VersionVector {
         let Some(entry) = RetiredEntry::of(&since) else {
             return since;
         };
-        let index = lock(&self.index);
-        let Some(index) = &*index else {
+        let Some(index) = &mut *lock(&self.index) else {
             return since;
         };
         let day = self.plausible_day(entry);
-        let mut held = index.all_before(day);
-        let extra_events = RetiredEntry::new(day, &held).events_more_than(entry);
+        let (own, mut held) = index.retired_before(day).clone();
+        let extra_events = own.events_more_than(entry);
         if extra_events < 0 && day == entry.before {
             held.merge(&since);
             return held;
@@ -82,8 +111,8 @@ impl Retirement {
             };
             held = held.iter().map(without).collect();
         }
-        if RetiredEntry::new(day, &held) != entry {
-            held = index.all_before(day.minus(RESENT_DAYS));
+        if own != entry && RetiredEntry::new(day, &held) != entry {
+            held = index.all_before(day.minus(days));
         }
         for (origin, seq) in since.iter().filter(|(origin, _)| **origin != *RETIRED) {
             held.advance(origin, seq);
@@ -132,8 +161,12 @@ impl Retirement {
 
     /// Returns the entry for the latest day before which `held` has all events; `None` if no event can be retired.
     pub(super) fn entry_for(&self, held: &VersionVector) -> Option<RetiredEntry> {
-        let index = lock(&self.index);
-        let index = index.as_ref().filter(|_| self.is_active)?;
+        let mut index = lock(&self.index);
+        let index = index.as_mut().filter(|_| self.is_active)?;
+        let (entry, events) = index.retired_before(self.horizon);
+        if held.includes(events) {
+            return (!events.is_empty()).then_some(*entry);
+        }
         let before = index
             .first_missing_day(held)
             .map_or(self.horizon, |day| day.min(self.horizon));
@@ -143,16 +176,10 @@ impl Retirement {
 
     /// Returns the entries of `held` that cover an event of this day or a later one, and those of imports.
     pub(crate) fn logs_since(&self, held: &VersionVector, day: EpochDay) -> VersionVector {
-        let index = lock(&self.index);
-        let is_recent = |(origin, seq): &(&Origin, Seq)| {
-            index
-                .as_ref()
-                .is_none_or(|index| *seq > index.last_before(origin, day))
-        };
-        held.iter()
-            .filter(is_recent)
-            .map(|(origin, seq)| (origin.clone(), seq))
-            .collect()
+        match &mut *lock(&self.index) {
+            Some(index) => held.beyond(&index.retired_before(day).1),
+            None => held.clone(),
+        }
     }
 
     /// Returns up to which event a read marker covers a log, by the log's own entry or by the entry `retired`.

@@ -37,6 +37,9 @@ pub const WITH_FITNESS: Version = Version(0, 5, 0);
 /// From this version on, nodes find a user's threads in their own index, and not by replicated rows.
 pub const WITH_THREAD_INDEX: Version = Version(0, 5, 0);
 
+/// From this version on, nodes understand the entry `retired` also in a cluster with few logs.
+pub const WITH_EARLY_RETIREMENT: Version = Version(0, 6, 0);
+
 /// The newest data format that this version reads.
 pub const NEWEST_FORMAT: u8 = FOR_ON_CALL.format;
 

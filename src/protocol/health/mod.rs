@@ -28,6 +28,6 @@ pub use self::limits::{
 pub use self::message::{ALARM_NONCE_PREFIX, ALARMS_APP_UID, is_alarm_message};
 pub use self::report::{
     Absence, BridgeReport, CertificateOrder, Challenge, ClusterView, Forgotten, LoadSample, Member,
-    NodeReport, PeerSummary, Role, ToldAlarm,
+    NodeReport, OriginHistory, PeerSummary, Role, ToldAlarm,
 };
 pub use self::verdict::{BridgeStatus, Health, HealthEvent, NodeStatus, Presence};

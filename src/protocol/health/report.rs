@@ -7,13 +7,14 @@ use serde::{Deserialize, Serialize};
 use super::alarm::{Alarm, AlarmCount, AlarmKey};
 use super::backlog::Backlog;
 use super::fitness::Fitness;
-use crate::Ts;
 use crate::extra_figures::ExtraFigures;
 use crate::stats::NodeFigures;
+use crate::{Origin, Ts};
 
 #[derive(Clone, Debug, Default, PartialEq, Serialize, Deserialize)]
 #[serde(default)]
 pub struct NodeReport {
+    pub origins: Option<OriginHistory>,
     pub node: Member,
     pub server: String,
     pub alarms: Vec<Alarm>,
@@ -207,4 +208,12 @@ impl LoadSample {
             faults: figures.faults,
         }
     }
+}
+
+/// Lets a peer go on fetching a node's soft rows after a reboot has given that node a new origin.
+#[derive(Clone, Debug, PartialEq, Serialize, Deserialize)]
+pub struct OriginHistory {
+    pub origin: Origin,
+    /// Each with the revision of the soft rows that the node found in its data when it gave that origin up.
+    pub former: Vec<(Origin, u64)>,
 }

@@ -36,7 +36,11 @@ impl Entries {
     }
 
     fn place_of(&self, origin: &Origin) -> Result<usize, usize> {
-        self.own.binary_search_by(|(other, _)| other.cmp(origin))
+        // Most vectors are built in order.
+        match self.own.last() {
+            Some((last, _)) if last < origin => Err(self.own.len()),
+            _ => self.own.binary_search_by(|(other, _)| other.cmp(origin)),
+        }
     }
 
     /// Returns the entries in the order of their origins.
@@ -60,17 +64,26 @@ impl Entries {
         entries.map(|(origin, seq)| (origin, *seq))
     }
 
-    pub(super) fn includes(&self, other: &Entries) -> bool {
-        if other.len() <= OWN_MAX {
-            return other.iter().all(|(origin, seq)| seq <= self.get(origin));
-        }
-        // One pass through both lists compares fewer names than a search for each.
-        let mut ours = self.iter();
-        let mut theirs = other.iter().filter(|(_, seq)| *seq > 0);
-        theirs.all(|(origin, seq)| {
-            let found = ours.find(|(our, _)| *our == origin);
-            found.is_some_and(|(_, held)| seq <= held)
+    /// Returns the entries that `other` does not cover. One pass through both lists compares fewer names than a search
+    /// for each.
+    pub(super) fn beyond<'a>(
+        &'a self,
+        other: &'a Entries,
+    ) -> impl Iterator<Item = (&'a Origin, Seq)> {
+        let mut theirs = (self.len() > OWN_MAX).then(|| other.iter().peekable());
+        self.iter().filter(move |(origin, seq)| {
+            let Some(theirs) = &mut theirs else {
+                return *seq > other.get(origin);
+            };
+            while theirs.next_if(|(their, _)| their < origin).is_some() {}
+            *seq > theirs
+                .next_if(|(their, _)| their == origin)
+                .map_or(0, |(_, held)| held)
         })
+    }
+
+    pub(super) fn includes(&self, other: &Entries) -> bool {
+        other.beyond(self).next().is_none()
     }
 
     pub(super) fn len(&self) -> usize {
@@ -130,6 +143,7 @@ mod tests {
                 shared.advance(&origin, seq);
                 shared.share();
                 prop_assert!(shared.includes(&before));
+                prop_assert!(shared.beyond(&before).eq(plain.iter().filter(|(of, seq)| *seq > before.get(of))));
                 prop_assert_eq!(before.includes(&plain), before == plain);
                 prop_assert!(plain == shared && shared.own.len() <= OWN_MAX);
                 prop_assert_eq!((plain.len(), plain.get(&origin)), (shared.len(), shared.get(&origin)));

@@ -15,7 +15,7 @@ use crate::audit::AuditRecord;
 use crate::health::{AlarmCount, AlarmKind, LoadSample};
 use crate::notify::NotifySettings;
 use crate::server::{self, MemberInfo, Message, RoomInfo};
-use crate::{MessageId, ServerFrame, Ts, Uid, VersionVector};
+use crate::{MessageId, Origin, ServerFrame, Ts, Uid, VersionVector};
 
 released_frames! {
     Session(server::Session),
@@ -131,17 +131,28 @@ extension_frames! {
         rooms: Vec<RoomUnread>,
         /// The events that the counts include.
         since: VersionVector,
+        /// The log that the node writes. While that is the same, the node has lost no event.
+        #[serde(skip_serializing_if = "Option::is_none", default)]
+        origin: Option<Origin>,
         #[serde(skip_serializing_if = "Option::is_none", default)]
         next: Option<String>,
     },
-    /// The counts have changed in a way that the client cannot follow, so it has to ask `unread` again.
+    /// The counts have changed. Unless `reply` or `only_read` says how, the client has to ask `unread` again.
     UnreadChanged {
         /// Absent for all rooms.
         #[serde(skip_serializing_if = "Option::is_none", default)]
         room: Option<String>,
+        /// The only change is that this reply, which `thread_called` has brought, is a mention.
+        #[serde(skip_serializing_if = "Option::is_none", default)]
+        reply: Option<MessageId>,
+        /// True if the counts can only have fallen, and any change of a thread comes as `threads_changed`.
+        #[serde(skip_serializing_if = "Option::is_none", default)]
+        only_read: Option<bool>,
     },
     /// A new message calls the user, who is not in its room.
     Mentioned { message: Box<Message> },
+    /// Comes instead of `mentioned` if some session of the user is in the room. It is for the other sessions.
+    Called { message: Box<Message> },
     Mentions {
         messages: Vec<Message>,
         /// The ids of those messages that are unread.
@@ -214,9 +225,16 @@ extension_frames! {
         /// The thread's first message.
         thread: MessageId,
         message: Box<Message>,
+        /// The thread with this reply; absent if the client has to ask.
+        #[serde(skip_serializing_if = "Option::is_none", default)]
+        state: Option<Box<ThreadState>>,
     },
     /// The user has read a thread, or has begun or stopped following one.
-    ThreadsChanged {},
+    ThreadsChanged {
+        /// The only thread that has changed; absent if the client has to ask.
+        #[serde(skip_serializing_if = "Option::is_none", default)]
+        state: Option<Box<ThreadState>>,
+    },
     /// Answers `groups` and `set_group`, and follows each change.
     Groups {
         groups: Vec<Group>,

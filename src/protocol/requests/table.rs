@@ -91,6 +91,8 @@ requests! {
         #[derive(Default)]
         "browse_rooms" BrowseRooms { counts: RoomCounts, after: Option<String>, bounded: Option<bool>, prefix: Option<String> }
             -> RoomsPage, paged by after => Person, Other, NoRoom, Forward;
+        /// Takes this session out of a room, to free its place for another one. Unlike after `leave`, the user stays a member.
+        "unsubscribe" Unsubscribe { room: RoomRef } -> Ok => Person, Other, Names(room), Forward;
         /// Lists the people as `people` does, but in pages. With `guests`, lists those that `access` lists.
         "list_people" ListPeople { after: Option<String>, guests: Option<bool> }
             -> PeoplePage, paged by after => Person, Other, NoRoom, Forward;

@@ -42,10 +42,10 @@ pub(super) fn request(state: &mut State) {
 /// Handles a frame that answers no request.
 pub(super) fn notice(state: &mut State, body: Body) -> Vec<Effect> {
     match body {
-        Body::ThreadCalled { thread, message } => {
+        Body::ThreadCalled { thread, message, .. } => {
             return following::called(state, &thread, &message);
         }
-        Body::ThreadsChanged {} => state.calls.are_threads_stale = true,
+        Body::ThreadsChanged { .. } => state.calls.are_threads_stale = true,
         Body::Groups { groups, .. } => state.calls.groups = groups,
         Body::Uncalled { room, words, .. } => show_uncalled(state, &room, &words),
         Body::UrgentMessages { messages } => return alerts::apply(state, messages),

@@ -45,7 +45,7 @@ fn notice(state: &mut State, body: ExtensionBody) -> Vec<Effect> {
         Body::Fitness { state: fitness } => state.server_notice = fitness_notice(fitness),
         Body::Expired { room, before } => retention::drop_expired(state, room.as_deref(), before),
         Body::SignOnDue { until, .. } => remind_of_sign_on(state, &body, until.is_some()),
-        Body::UnreadChanged { room } => {
+        Body::UnreadChanged { room, .. } => {
             state.recount_threads_in(room.as_deref());
             counts::changed(state, room);
         }

@@ -320,3 +320,46 @@ async fn the_list_has_only_threads_that_are_followed_and_answered_in_a_room_that
     assert_eq!(Vec::from_iter(threads.map(|it| &it["text"])), ["chosen"]);
     assert_eq!(unread_threads(&mut maya).await, [0; 0]);
 }
+
+#[tokio::test]
+async fn the_notices_about_a_reply_and_its_reading_say_what_has_changed() {
+    let node = TestNode::start().await;
+    let [mut maya, mut ben, _] = three_in_ops(&node).await;
+    entry(&mut maya, "ops").await;
+    let question = maya.say("ops", "Lunch?").await;
+    let answer = reply(&mut ben, "ops", "pizza", &question).await;
+    let told = maya.next("thread_called").await["state"].clone();
+    assert_eq!(maya.next("unread_changed").await["reply"], answer["id"]);
+    let list = accepted(
+        &mut maya,
+        json!({"type": "followed_threads", "unread": true}),
+    )
+    .await;
+    assert_eq!(list["threads"], json!([told]));
+
+    about(&mut maya, "read_thread", &answer).await;
+    assert_eq!(maya.next("threads_changed").await["state"]["unread"], 0);
+    assert_eq!(maya.next("unread_changed").await["only_read"], true);
+}
+
+#[tokio::test]
+async fn a_session_that_unsubscribes_stays_a_member_and_hears_of_mentions() {
+    let node = TestNode::start().await;
+    let [mut maya, mut ben, _] = three_in_ops(&node).await;
+    entry(&mut maya, "ops").await;
+    let mut phone = node.connect().await;
+    phone
+        .user_join(json!({"token": maya.session["token"]}))
+        .await;
+    ben.say("ops", "@maya one").await;
+    assert_eq!(phone.next("called").await["message"]["text"], "@maya one");
+
+    accepted(&mut maya, json!({"type": "unsubscribe", "room": "ops"})).await;
+    ben.say("ops", "@maya two").await;
+    assert_eq!(maya.next("mentioned").await["message"]["text"], "@maya two");
+    let ops = entry(&mut maya, "ops").await;
+    assert_eq!(
+        (&ops["membership"], &ops["count"]),
+        (&json!("member"), &json!(2))
+    );
+}

@@ -626,11 +626,23 @@ until?: Ts, url?: string, } | { "type": "done", } | { "type": "unread", rooms: A
 /**
  * The events that the counts include.
  */
-since: VersionVector, next?: string, } | { "type": "unread_changed", 
+since: VersionVector, 
+/**
+ * The log that the node writes. While that is the same, the node has lost no event.
+ */
+origin?: Origin, next?: string, } | { "type": "unread_changed", 
 /**
  * Absent for all rooms.
  */
-room?: string, } | { "type": "mentioned", message: Message, } | { "type": "mentions", messages: Array<Message>, 
+room?: string, 
+/**
+ * The only change is that this reply, which `thread_called` has brought, is a mention.
+ */
+reply?: MessageId, 
+/**
+ * True if the counts can only have fallen, and any change of a thread comes as `threads_changed`.
+ */
+only_read?: boolean, } | { "type": "mentioned", message: Message, } | { "type": "called", message: Message, } | { "type": "mentions", messages: Array<Message>, 
 /**
  * The ids of those messages that are unread.
  */
@@ -670,7 +682,15 @@ next?: Ts, } | { "type": "thread_called",
 /**
  * The thread's first message.
  */
-thread: MessageId, message: Message, } | { "type": "threads_changed", } | { "type": "groups", groups: Array<Group>, 
+thread: MessageId, message: Message, 
+/**
+ * The thread with this reply; absent if the client has to ask.
+ */
+state?: ThreadState, } | { "type": "threads_changed", 
+/**
+ * The only thread that has changed; absent if the client has to ask.
+ */
+state?: ThreadState, } | { "type": "groups", groups: Array<Group>, 
 /**
  * Names the banned people whom `set_group` has left out.
  */
@@ -719,7 +739,7 @@ url?: string, };
 /**
  * A request that came after version 0.2.0. An older node answers it with `unknown_type`.
  */
-export type ExtensionRequest = { "type": "list_rooms", after?: string, } | { "type": "browse_rooms", counts: RoomCounts, after?: string, bounded?: boolean, prefix?: string, } | { "type": "list_people", after?: string, guests?: boolean, } | { "type": "list_devices", after?: string, } | { "type": "keep_alive", } | { "type": "fitness", } | { "type": "node_state", } | { "type": "erase", user: UserRef, confirm?: boolean, } | { "type": "unread", room?: RoomRef, after?: string, words?: Array<string>, ignore?: Array<UserRef>, } | { "type": "mark_unread", room: RoomRef, id: MessageId, } | { "type": "mark_read", room?: RoomRef, } | { "type": "mentions", before?: Ts, words?: Array<string>, ignore?: Array<UserRef>, } | { "type": "notify", words?: Array<string>, ignore?: Array<UserRef>, room?: RoomRef, level?: NotifyLevel, pause?: number, quiet?: string, zone?: string, } | { "type": "notify_target", kind?: TargetKind, url?: string, p256dh?: string, auth?: string, key?: string, page?: string, token?: string, to?: string, text?: TargetText, id?: string, code?: string, on?: boolean, test?: boolean, only_urgent?: boolean, } | { "type": "seen", room: RoomRef, since: VersionVector, } | { "type": "team", } | { "type": "set_team", name?: string, rooms?: Array<RoomRef>, welcomed?: boolean, } | { "type": "team_invitation", action?: InvitationAction, } | { "type": "directory", after?: string, bounded?: boolean, prefix?: string, } | { "type": "profile", full_name?: string, status?: string, } | { "type": "room_members", room: RoomRef, after?: string, bounded?: boolean, } | { "type": "add_member", room: RoomRef, user?: UserRef, } | { "type": "conversation", users: Array<UserRef>, } | { "type": "rename_room", room: RoomRef, name: string, } | { "type": "archive_room", room: RoomRef, on?: boolean, confirm?: boolean, } | { "type": "archived_rooms", after?: string, } | { "type": "invite_external", rooms: Array<RoomRef>, days?: number, uses?: number, until?: Ts, } | { "type": "external_members", after?: string, } | { "type": "set_external", user: UserRef, on?: boolean, until?: Ts, add?: Array<RoomRef>, remove?: Array<RoomRef>, } | { "type": "threads", room: RoomRef, ids: Array<MessageId>, } | { "type": "thread", room: RoomRef, id: MessageId, after?: Ts, } | { "type": "thread_state", id: MessageId, } | { "type": "follow_thread", id: MessageId, on: boolean, } | { "type": "read_thread", id: MessageId, } | { "type": "followed_threads", before?: Ts, unread?: boolean, } | { "type": "read_up_to", room: RoomRef, id: MessageId, folded?: boolean, } | { "type": "read_message", id: MessageId, } | { "type": "groups", } | { "type": "set_group", name: string, users: Array<UserRef>, } | { "type": "uncalled", id: MessageId, } | { "type": "urgent", id: MessageId, on?: boolean, continued?: boolean, } | { "type": "unpageable", room: RoomRef, names: Array<string>, } | { "type": "open_alerts", room: RoomRef, group: AlertKey, } | { "type": "record_alerts", room: RoomRef, group: AlertKey, message: Nonce, alerts: Array<Firing>, on: boolean, } | { "type": "end_alerts", room: RoomRef, group: AlertKey, message: Nonce, text: string, nonce: Nonce, continued: boolean, } | { "type": "alive", } | { "type": "urgent_messages", } | { "type": "acknowledge", id?: MessageId, } | { "type": "find", query: string, room?: RoomRef, before?: Ts, limit?: number, } | { "type": "preferences", room?: RoomRef, favourite?: boolean, muted?: boolean, bare_names?: boolean, urgent_when_quiet?: boolean, alarms_when_quiet?: boolean, } | { "type": "save", id: MessageId, on?: boolean, remind_at?: Ts, } | { "type": "saved", before?: Ts, } | { "type": "set_picture", data?: string, } | { "type": "picture", user: UserRef, } | { "type": "pins", room: RoomRef, before?: Ts, } | { "type": "unpin", room: RoomRef, id: MessageId, } | { "type": "locate", id: MessageId, } | { "type": "linked_message", id: MessageId, } | { "type": "offline_copy", rooms: Array<string>, have?: Array<string>, since?: VersionVector, after?: string, } | { "type": "message_at", room: RoomRef, ts: Ts, deleted?: boolean, } | { "type": "find_users", users: Array<UserRef>, watch?: boolean, } | { "type": "app_rooms", } | { "type": "app_events", after?: Ts, since?: VersionVector, done?: VersionVector, } | { "type": "app_turn", connection: Nonce, state: TurnState, done: VersionVector, deliveries: Array<AppDelivery>, } | { "type": "app_conversations", after?: string, } | { "type": "find_roles", users: Array<UserRef>, } | { "type": "bots", } | { "type": "room_files", room: RoomRef, before?: Ts, } | { "type": "extra_figures", } | { "type": "receipts", client: string, rooms?: { [key in string]: VersionVector }, } | { "type": "health", } | { "type": "load_history", node: string, } | { "type": "audit_log", room?: RoomRef, before?: Ts, limit?: number, } | { "type": "alarm_counts", } | { "type": "ban", user: UserRef, why?: string, } | { "type": "rename", user: UserRef, name: string, keep_former: boolean, } | { "type": "ways_in", after?: string, } | { "type": "end_access", id?: string, } | { "type": "second_factor", action?: FactorAction, setup?: string, code?: Hidden, password?: Hidden, } | { "type": "one_time_code", code: Hidden, setup?: string, } | { "type": "second_factor_policy", required?: boolean, reset?: UserRef, } | { "type": "admin_list", list: ListName, filter?: string, after?: string, limit?: number, zone?: ClientZone, } | { "type": "admin_item", list: ListName, id: string, zone?: ClientZone, } | { "type": "admin_change", change: FormValues, confirm?: boolean, zone?: ClientZone, };
+export type ExtensionRequest = { "type": "list_rooms", after?: string, } | { "type": "browse_rooms", counts: RoomCounts, after?: string, bounded?: boolean, prefix?: string, } | { "type": "unsubscribe", room: RoomRef, } | { "type": "list_people", after?: string, guests?: boolean, } | { "type": "list_devices", after?: string, } | { "type": "keep_alive", } | { "type": "fitness", } | { "type": "node_state", } | { "type": "erase", user: UserRef, confirm?: boolean, } | { "type": "unread", room?: RoomRef, after?: string, words?: Array<string>, ignore?: Array<UserRef>, } | { "type": "mark_unread", room: RoomRef, id: MessageId, } | { "type": "mark_read", room?: RoomRef, } | { "type": "mentions", before?: Ts, words?: Array<string>, ignore?: Array<UserRef>, } | { "type": "notify", words?: Array<string>, ignore?: Array<UserRef>, room?: RoomRef, level?: NotifyLevel, pause?: number, quiet?: string, zone?: string, } | { "type": "notify_target", kind?: TargetKind, url?: string, p256dh?: string, auth?: string, key?: string, page?: string, token?: string, to?: string, text?: TargetText, id?: string, code?: string, on?: boolean, test?: boolean, only_urgent?: boolean, } | { "type": "seen", room: RoomRef, since: VersionVector, } | { "type": "team", } | { "type": "set_team", name?: string, rooms?: Array<RoomRef>, welcomed?: boolean, } | { "type": "team_invitation", action?: InvitationAction, } | { "type": "directory", after?: string, bounded?: boolean, prefix?: string, } | { "type": "profile", full_name?: string, status?: string, } | { "type": "room_members", room: RoomRef, after?: string, bounded?: boolean, } | { "type": "add_member", room: RoomRef, user?: UserRef, } | { "type": "conversation", users: Array<UserRef>, } | { "type": "rename_room", room: RoomRef, name: string, } | { "type": "archive_room", room: RoomRef, on?: boolean, confirm?: boolean, } | { "type": "archived_rooms", after?: string, } | { "type": "invite_external", rooms: Array<RoomRef>, days?: number, uses?: number, until?: Ts, } | { "type": "external_members", after?: string, } | { "type": "set_external", user: UserRef, on?: boolean, until?: Ts, add?: Array<RoomRef>, remove?: Array<RoomRef>, } | { "type": "threads", room: RoomRef, ids: Array<MessageId>, } | { "type": "thread", room: RoomRef, id: MessageId, after?: Ts, } | { "type": "thread_state", id: MessageId, } | { "type": "follow_thread", id: MessageId, on: boolean, } | { "type": "read_thread", id: MessageId, } | { "type": "followed_threads", before?: Ts, unread?: boolean, } | { "type": "read_up_to", room: RoomRef, id: MessageId, folded?: boolean, } | { "type": "read_message", id: MessageId, } | { "type": "groups", } | { "type": "set_group", name: string, users: Array<UserRef>, } | { "type": "uncalled", id: MessageId, } | { "type": "urgent", id: MessageId, on?: boolean, continued?: boolean, } | { "type": "unpageable", room: RoomRef, names: Array<string>, } | { "type": "open_alerts", room: RoomRef, group: AlertKey, } | { "type": "record_alerts", room: RoomRef, group: AlertKey, message: Nonce, alerts: Array<Firing>, on: boolean, } | { "type": "end_alerts", room: RoomRef, group: AlertKey, message: Nonce, text: string, nonce: Nonce, continued: boolean, } | { "type": "alive", } | { "type": "urgent_messages", } | { "type": "acknowledge", id?: MessageId, } | { "type": "find", query: string, room?: RoomRef, before?: Ts, limit?: number, } | { "type": "preferences", room?: RoomRef, favourite?: boolean, muted?: boolean, bare_names?: boolean, urgent_when_quiet?: boolean, alarms_when_quiet?: boolean, } | { "type": "save", id: MessageId, on?: boolean, remind_at?: Ts, } | { "type": "saved", before?: Ts, } | { "type": "set_picture", data?: string, } | { "type": "picture", user: UserRef, } | { "type": "pins", room: RoomRef, before?: Ts, } | { "type": "unpin", room: RoomRef, id: MessageId, } | { "type": "locate", id: MessageId, } | { "type": "linked_message", id: MessageId, } | { "type": "offline_copy", rooms: Array<string>, have?: Array<string>, since?: VersionVector, after?: string, } | { "type": "message_at", room: RoomRef, ts: Ts, deleted?: boolean, } | { "type": "find_users", users: Array<UserRef>, watch?: boolean, } | { "type": "app_rooms", } | { "type": "app_events", after?: Ts, since?: VersionVector, done?: VersionVector, } | { "type": "app_turn", connection: Nonce, state: TurnState, done: VersionVector, deliveries: Array<AppDelivery>, } | { "type": "app_conversations", after?: string, } | { "type": "find_roles", users: Array<UserRef>, } | { "type": "bots", } | { "type": "room_files", room: RoomRef, before?: Ts, } | { "type": "extra_figures", } | { "type": "receipts", client: string, rooms?: { [key in string]: VersionVector }, } | { "type": "health", } | { "type": "load_history", node: string, } | { "type": "audit_log", room?: RoomRef, before?: Ts, limit?: number, } | { "type": "alarm_counts", } | { "type": "ban", user: UserRef, why?: string, } | { "type": "rename", user: UserRef, name: string, keep_former: boolean, } | { "type": "ways_in", after?: string, } | { "type": "end_access", id?: string, } | { "type": "second_factor", action?: FactorAction, setup?: string, code?: Hidden, password?: Hidden, } | { "type": "one_time_code", code: Hidden, setup?: string, } | { "type": "second_factor_policy", required?: boolean, reset?: UserRef, } | { "type": "admin_list", list: ListName, filter?: string, after?: string, limit?: number, zone?: ClientZone, } | { "type": "admin_item", list: ListName, id: string, zone?: ClientZone, } | { "type": "admin_change", change: FormValues, confirm?: boolean, zone?: ClientZone, };
 
 export type ExternalInvitation = { ticket: TicketInfo, rooms: Array<string>, until?: Ts, };
 
@@ -2048,6 +2068,7 @@ export type AnswerTypes = {
   unpageable: "unpageable";
   unpin: "done";
   unread: "unread";
+  unsubscribe: "ok";
   urgent: "urgent_messages";
   urgent_messages: "urgent_messages";
   user_join: "session";
@@ -2177,9 +2198,10 @@ export const FRAME_CHECKS = {
   expired: check.objectOf({ room: check.optional(check.text), before: check.number, re: check.optional(isRe) }),
   sign_on_due: check.objectOf({ until: check.optional(check.number), url: check.optional(check.text), re: check.optional(isRe) }),
   done: check.objectOf({ re: check.optional(isRe) }),
-  unread: check.objectOf({ rooms: check.arrayOf(isRoomUnread), since: isVersionVector, next: check.optional(check.text), re: check.optional(isRe) }),
-  unread_changed: check.objectOf({ room: check.optional(check.text), re: check.optional(isRe) }),
+  unread: check.objectOf({ rooms: check.arrayOf(isRoomUnread), since: isVersionVector, origin: check.optional(check.text), next: check.optional(check.text), re: check.optional(isRe) }),
+  unread_changed: check.objectOf({ room: check.optional(check.text), reply: check.optional(check.text), only_read: check.optional(check.boolean), re: check.optional(isRe) }),
   mentioned: check.objectOf({ message: isMessage, re: check.optional(isRe) }),
+  called: check.objectOf({ message: isMessage, re: check.optional(isRe) }),
   mentions: check.objectOf({ messages: check.arrayOf(isMessage), unread: check.arrayOf(check.text), next: check.optional(check.number), re: check.optional(isRe) }),
   notify: check.objectOf({ words: check.arrayOf(check.text), ignore: check.arrayOf(isIgnoredUser), stored: check.boolean, levels: check.recordOf(check.text), paused_until: check.optional(check.number), quiet: check.optional(check.text), zone: check.optional(check.text), kinds: check.arrayOf(check.text), key: check.optional(check.text), targets: check.arrayOf(isTargetInfo), target: check.optional(check.text), tests: check.optional(check.arrayOf(isTestResult)), re: check.optional(isRe) }),
   team: check.objectOf({ name: check.optional(check.text), rooms: check.arrayOf(check.text), welcome: check.optional(check.boolean), exposed: check.optional(check.boolean), url: check.optional(check.text), trial: check.optional(isTrial), re: check.optional(isRe) }),
@@ -2192,8 +2214,8 @@ export const FRAME_CHECKS = {
   thread: check.objectOf({ room: check.text, id: check.text, messages: check.arrayOf(isMessage), more: check.boolean, re: check.optional(isRe) }),
   thread_state: check.objectOf({ room: check.text, id: check.text, from: check.text, text: check.text, replies: check.number, last: check.number, following: check.boolean, unread: check.number, first_unread: check.optional(check.text), re: check.optional(isRe) }),
   followed_threads: check.objectOf({ threads: check.arrayOf(isThreadState), next: check.optional(check.number), re: check.optional(isRe) }),
-  thread_called: check.objectOf({ thread: check.text, message: isMessage, re: check.optional(isRe) }),
-  threads_changed: check.objectOf({ re: check.optional(isRe) }),
+  thread_called: check.objectOf({ thread: check.text, message: isMessage, state: check.optional(isThreadState), re: check.optional(isRe) }),
+  threads_changed: check.objectOf({ state: check.optional(isThreadState), re: check.optional(isRe) }),
   groups: check.objectOf({ groups: check.arrayOf(isGroup), warning: check.optional(check.text), re: check.optional(isRe) }),
   uncalled: check.objectOf({ room: check.text, id: check.text, words: check.arrayOf(isUncalledWord), re: check.optional(isRe) }),
   urgent_messages: check.objectOf({ messages: check.arrayOf(isUrgentMessage), re: check.optional(isRe) }),

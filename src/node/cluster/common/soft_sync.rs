@@ -3,10 +3,13 @@
 //! own. This module does no I/O.
 
 use std::collections::BTreeMap;
+use std::sync::Arc;
 use std::time::Duration;
 
 use chat_protocol::Origin;
 use chat_protocol::peer::PeerFrame;
+use chat_protocol::soft::SoftPage;
+use tokio::sync::Mutex;
 
 use crate::cluster::replication::Moment;
 use crate::replicator::{Announcement, NodeHandle};
@@ -28,6 +31,9 @@ const REQUEST_TIMEOUT: Duration = Duration::from_secs(5);
 
 /// A peer's revision is saved when it has moved this far. Each saving is a commit, and a restart fetches fewer rows again.
 const SAVE_EVERY_REVS: u64 = 256;
+
+/// A rebooted peer's report arrives within this time after its first heartbeat.
+const REPORT_WAIT: Duration = Duration::from_secs(1);
 
 /// Returns the heartbeat frame. It contains the latest revisions of this node's presence, soft rows and account
 /// facts, so that peers can request the changes that they lack. It also contains the URL of the web page that this
@@ -68,9 +74,13 @@ struct NodeProgress {
     /// This node has stored the other node's soft rows up to this revision.
     stored_rev: u64,
     saved_rev: u64,
+    /// The last revision at which this node had all of the peer's rows. A fetch that has stopped midway lacks those that have
+    /// moved to a later revision, and a rollback moves them back.
+    complete_rev: u64,
     /// Whether the peer has announced its revision on the present link.
     has_announced: bool,
     request_expires: Option<Moment>,
+    gathered: Arc<Mutex<SoftPage>>,
 }
 
 impl SoftProgress {
@@ -92,6 +102,39 @@ impl SoftProgress {
         self.nodes.get(node).map_or(0, |it| it.stored_rev)
     }
 
+    /// Takes over what this node has fetched from a peer under its `former` origins, which are `None` until the peer has
+    /// reported them. Call it before [`SoftProgress::next_request`], with the same revision.
+    pub(crate) fn continue_after_reboot(
+        &mut self,
+        now: Moment,
+        node: &Origin,
+        rev: u64,
+        former: Option<Vec<(Origin, u64)>>,
+    ) {
+        fn name(origin: &Origin) -> Option<&str> {
+            origin.as_str().rsplit_once('-').map(|it| it.0)
+        }
+        if let Some(former) = former {
+            // A disk that was rolled back gives the revisions after `end` again.
+            let known = former
+                .iter()
+                .filter_map(|(origin, end)| Some(self.nodes.get(origin)?.complete_rev.min(*end)));
+            let known = known.max().unwrap_or(0);
+            let progress = self.nodes.entry(node.clone()).or_default();
+            progress.stored_rev = progress.stored_rev.max(known);
+        } else if rev > SOFT_ROWS_MAX as u64
+            && !self.nodes.contains_key(node)
+            && self.nodes.keys().any(|it| name(it) == name(node))
+        {
+            self.nodes.entry(node.clone()).or_default().request_expires = Some(now + REPORT_WAIT);
+        }
+    }
+
+    /// Returns the peer's rows that have arrived and are not stored yet.
+    pub(crate) fn gathered(&mut self, node: &Origin) -> Arc<Mutex<SoftPage>> {
+        Arc::clone(&self.nodes.entry(node.clone()).or_default().gathered)
+    }
+
     /// Returns the peer's revision if it is time to save it.
     pub(crate) fn take_unsaved(&mut self, node: &Origin) -> Option<u64> {
         let progress = self.nodes.get_mut(node)?;
@@ -109,10 +152,14 @@ impl SoftProgress {
         let progress = self.nodes.entry(node.clone()).or_default();
         // Up to version 0.4.0, a node keeps its origin after a rollback that has lost only soft rows.
         if !std::mem::replace(&mut progress.has_announced, true) && rev < progress.stored_rev {
-            progress.stored_rev = 0;
+            (progress.stored_rev, progress.complete_rev) = (0, 0);
+        }
+        if rev == progress.stored_rev {
+            progress.complete_rev = rev;
         }
         let waits = progress.request_expires.is_some_and(|until| now < until);
-        if rev <= progress.stored_rev || waits {
+        let is_storing = progress.gathered.try_lock().is_err();
+        if rev <= progress.stored_rev || waits || is_storing {
             return None;
         }
         progress.request_expires = Some(now + REQUEST_TIMEOUT);
@@ -130,6 +177,9 @@ impl SoftProgress {
     ) -> Option<u64> {
         let progress = self.nodes.entry(node.clone()).or_default();
         progress.stored_rev = progress.stored_rev.max(taken);
+        if !more {
+            progress.complete_rev = taken;
+        }
         progress.request_expires = more.then_some(now + REQUEST_TIMEOUT);
         more.then_some(progress.stored_rev)
     }
@@ -212,5 +262,33 @@ mod tests {
         assert!(!beats.take_due(SECOND, false) && beats.take_due(SECOND * 2, false));
         assert!(!beats.take_due(SECOND * 2 + BEAT_INTERVAL_MIN / 2, true));
         assert!(beats.take_due(SECOND * 2 + BEAT_INTERVAL_MIN, true));
+    }
+
+    #[test]
+    fn after_a_reboot_only_the_rows_that_may_differ_are_requested() {
+        let [old, new] = ["n2-old", "n2-new"].map(|it| Origin::parse(it).unwrap());
+        // The second disk was restored from an earlier state.
+        for (found_at_start, since) in [(5010, 5000), (3000, 3000)] {
+            let mut soft = SoftProgress::default();
+            soft.rows_stored(SECOND, &old, 5000, false);
+            soft.rows_stored(SECOND, &old, 5005, true);
+            soft.continue_after_reboot(
+                SECOND,
+                &new,
+                6000,
+                Some(vec![(old.clone(), found_at_start)]),
+            );
+            assert_eq!(soft.next_request(SECOND, &new, 6000), Some(since));
+        }
+    }
+
+    #[test]
+    fn a_rebooted_node_that_reports_no_former_origin_is_asked_for_all_rows_after_a_moment() {
+        let [old, new] = ["n2-old", "n2-new"].map(|it| Origin::parse(it).unwrap());
+        let mut soft = SoftProgress::new(vec![(old, 5000)]);
+        for (now, since) in [(SECOND, None), (SECOND + BEAT_INTERVAL, Some(0))] {
+            soft.continue_after_reboot(now, &new, 6000, None);
+            assert_eq!(soft.next_request(now, &new, 6000), since);
+        }
     }
 }

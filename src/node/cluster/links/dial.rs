@@ -10,7 +10,7 @@ use std::time::Duration;
 use chat_common::dial;
 use chat_common::spawn::SpawnBoxed;
 use chat_protocol::Origin;
-use tokio::time::{Instant, timeout};
+use tokio::time::{Instant, timeout, timeout_at};
 use tracing::Instrument;
 
 pub(super) use self::host_names::look_up_regularly;
@@ -45,7 +45,7 @@ const LEARNED_FAILURES_MAX: u32 = 5000;
 /// Pause before the node dials a stale address again.
 const STALE_PAUSE: Duration = Duration::from_secs(30);
 
-/// Interval at which the node checks which addresses it has to dial.
+/// Interval at which the node checks which addresses it has to dial, while it misses a node.
 const DIAL_INTERVAL: Duration = Duration::from_millis(100);
 
 /// The source of an address. If an address has several sources, the last of these counts.
@@ -83,6 +83,14 @@ struct DialEntry {
 }
 
 impl DialEntry {
+    fn is_needed(&self, is_linked: impl Fn(&Origin) -> bool) -> bool {
+        match &self.identity {
+            PeerIdentity::Unknown | PeerIdentity::OtherCluster => true,
+            PeerIdentity::ThisNode => self.is_in_doubt,
+            PeerIdentity::Node(origin) => !is_linked(origin),
+        }
+    }
+
     fn is_stale(&self) -> bool {
         self.source == DialSource::Learned && self.failures >= LEARNED_FAILURES_MAX
     }
@@ -195,12 +203,7 @@ impl AddressBook {
     fn take_due(&mut self, now: Instant, is_linked: impl Fn(&Origin) -> bool) -> Vec<String> {
         let mut due = Vec::new();
         for (address, entry) in &mut self.entries {
-            let needed = match &entry.identity {
-                PeerIdentity::Unknown | PeerIdentity::OtherCluster => true,
-                PeerIdentity::ThisNode => entry.is_in_doubt,
-                PeerIdentity::Node(origin) => !is_linked(origin),
-            };
-            if needed && !entry.is_dialing && now >= entry.next_attempt {
+            if entry.is_needed(&is_linked) && !entry.is_dialing && now >= entry.next_attempt {
                 (entry.is_dialing, entry.is_in_doubt) = (true, false);
                 due.push(address.clone());
             }
@@ -253,10 +256,7 @@ pub(super) async fn dial_all(shared: Arc<LinksState>) {
                 .tasks
                 .spawn_boxed(dial(shared.clone(), address).instrument(span));
         }
-        tokio::select! {
-            () = shared.stop.cancelled() => {}
-            () = ticks::pause(DIAL_INTERVAL) => {}
-        }
+        shared.stop.run_until_cancelled(shared.next_round()).await;
     }
 }
 
@@ -325,6 +325,27 @@ async fn connect(
 }
 
 impl LinksState {
+    async fn next_round(&self) {
+        if self.misses_node()
+            || timeout_at(ticks::after(ticks::IDLE), self.dial_wanted.notified())
+                .await
+                .is_ok()
+        {
+            // Both ends of a broken link would otherwise dial at the same moment.
+            ticks::pause(DIAL_INTERVAL).await;
+        }
+    }
+
+    /// Empty ports of this machine are no reason to hurry, because a node that starts there dials by itself.
+    fn misses_node(&self) -> bool {
+        let table = self.table();
+        self.address_book().entries.values().any(|entry| {
+            let is_expected = entry.source != DialSource::Searched
+                || matches!(entry.identity, PeerIdentity::Node(_));
+            is_expected && !entry.is_stale() && entry.is_needed(|origin| table.has_origin(origin))
+        })
+    }
+
     fn take_due_addresses(&self) -> Vec<String> {
         let table = self.table();
         self.address_book()

@@ -71,6 +71,7 @@ pub async fn run(shared: Arc<LinksState>, opened: OpenedLink) {
             reader.read_until_end(read)
         );
         shared.table().remove(id);
+        shared.dial_wanted.notify_one();
         if shared.table().has_run(&origin, incarnation) {
             tracing::debug!(node, "another connection to the node has replaced this one");
         } else {
@@ -78,6 +79,7 @@ pub async fn run(shared: Arc<LinksState>, opened: OpenedLink) {
         }
     }
     shared.table().remove(id);
+    shared.dial_wanted.notify_one();
     // Send this event even if the link was told to stop: the driver, which receives the events, ends only after it has
     // got the `Down` event of every link.
     let _ = shared.events.send(LinkEvent::Down { link: id }).await;

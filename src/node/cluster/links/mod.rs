@@ -41,7 +41,7 @@ pub use ping_stats::PingStats;
 use table::LinkTable;
 pub use tls::{LinkTlsError, PeerTls};
 use tokio::net::TcpListener;
-use tokio::sync::{mpsc, watch};
+use tokio::sync::{Notify, mpsc, watch};
 use tokio::time::Instant;
 use tokio_util::sync::CancellationToken;
 use tokio_util::task::TaskTracker;
@@ -153,6 +153,8 @@ pub(super) struct LinksState {
     direct_frames: OnceLock<DirectFrames>,
     table: Mutex<LinkTable>,
     address_book: Mutex<AddressBook>,
+    /// A link has ended, or there are new addresses.
+    dial_wanted: Notify,
     cut_nodes: Mutex<BTreeSet<String>>,
     stalls: Mutex<probe::Stalls>,
     warnings: Warnings,
@@ -215,6 +217,7 @@ impl Links {
             direct_frames: OnceLock::new(),
             table: Mutex::default(),
             address_book: Mutex::default(),
+            dial_wanted: Notify::new(),
             cut_nodes: Mutex::default(),
             stalls: Mutex::default(),
             warnings: Warnings::default(),
@@ -400,6 +403,7 @@ impl LinksState {
                 book.add(address, DialSource::Learned);
             }
         }
+        self.dial_wanted.notify_one();
     }
 
     /// Sends an event to the driver, the task that runs the replication. Returns false if the link has to stop.

@@ -3,6 +3,7 @@
 //! [`peer_frames`](super::peer_frames) handles the peers' frames.
 
 use std::collections::BTreeMap;
+use std::pin::pin;
 use std::sync::atomic::{AtomicBool, Ordering};
 use std::sync::{Arc, Mutex};
 use std::time::{Duration, Instant};
@@ -39,6 +40,10 @@ mod log_reads;
 
 /// Interval at which the driver checks timeouts and does its periodic work.
 const TICK_INTERVAL: Duration = Duration::from_millis(50);
+
+/// When only heartbeats have passed for the first time, no short timeout is running, and the second is the interval.
+const QUIET_AFTER: Duration = Duration::from_secs(1);
+const QUIET_INTERVAL: Duration = Duration::from_millis(250);
 
 /// How long a stopping node waits at most until all peers have received its account facts.
 const FACTS_WAIT_MAX: Duration = Duration::from_secs(1);
@@ -143,18 +148,37 @@ impl Driver {
         stop: CancellationToken,
         stop_links: CancellationToken,
     ) {
-        let mut ticks = ticks::every(TICK_INTERVAL);
-        let mut leaves_by = None;
+        let mut next_tick = pin!(ticks::pause(Duration::ZERO));
+        let (mut leaves_by, mut quiet_from, wake) =
+            (None, QUIET_AFTER, Arc::clone(&self.inputs.wake));
         loop {
-            tokio::select! {
-                Some(event) = events.recv() => self.handle_link_event(event),
+            let is_work = tokio::select! {
+                Some(event) = events.recv() => {
+                    let is_work = !is_heartbeat(&event);
+                    self.handle_link_event(event);
+                    is_work
+                }
                 Some(input) = inputs.recv() => {
                     self.end_outdated_links();
                     self.handle_input(input);
+                    !self.peers.is_empty() || !self.copies_requests.is_empty()
                 }
-                _ = ticks.tick() => self.tick(),
+                () = wake.notified() => true,
+                () = &mut next_tick => {
+                    self.tick();
+                    next_tick.set(ticks::pause(self.tick_interval(quiet_from)));
+                    false
+                }
                 () = stop.cancelled(), if leaves_by.is_none() => {
                     leaves_by = Some(self.now() + FACTS_WAIT_MAX);
+                    true
+                }
+            };
+            if is_work {
+                let soon = ticks::after(TICK_INTERVAL);
+                quiet_from = self.now() + QUIET_AFTER;
+                if soon < next_tick.deadline() {
+                    next_tick.as_mut().reset(soon);
                 }
             }
             if !stop_links.is_cancelled()
@@ -180,6 +204,14 @@ impl Driver {
 
     fn now(&self) -> Moment {
         self.started.elapsed()
+    }
+
+    fn tick_interval(&self, quiet_from: Moment) -> Duration {
+        match self.peers.is_empty() {
+            _ if self.now() < quiet_from => TICK_INTERVAL,
+            false => QUIET_INTERVAL,
+            true => ticks::IDLE,
+        }
     }
 
     fn tick(&mut self) {
@@ -454,6 +486,16 @@ impl Driver {
             }
         }
     }
+}
+
+fn is_heartbeat(event: &LinkEvent) -> bool {
+    matches!(
+        event,
+        LinkEvent::Frame {
+            frame: PeerFrame::Beat { .. } | PeerFrame::Vector { .. },
+            ..
+        }
+    )
 }
 
 fn encode(frame: &PeerFrame) -> Option<Bytes> {

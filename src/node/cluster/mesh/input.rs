@@ -9,7 +9,7 @@ use chat_protocol::peer::PeerFrame;
 use chat_protocol::presence::PresenceChanges;
 use chat_protocol::stats::NodeFigures;
 use chat_protocol::{Event, Origin, Seq};
-use tokio::sync::{mpsc, oneshot};
+use tokio::sync::{Notify, mpsc, oneshot};
 
 use crate::cluster::replication::LinkId;
 use crate::replicator::{Later, Typist};
@@ -83,6 +83,8 @@ pub struct InputSender {
     pub commits_missed: Arc<AtomicBool>,
     /// True if rooms, names or read markers have changed, and this node has not told its peers yet.
     pub soft_changed: Arc<AtomicBool>,
+    /// Wakes the driver after `soft_changed` was set.
+    pub(super) wake: Arc<Notify>,
     /// True while at least one node is linked.
     pub has_peers: Arc<AtomicBool>,
 }
@@ -95,6 +97,7 @@ pub fn input_channel() -> (InputSender, mpsc::Receiver<MeshInput>) {
         events_waiting: Arc::default(),
         commits_missed: Arc::default(),
         soft_changed: Arc::default(),
+        wake: Arc::default(),
         has_peers: Arc::default(),
     };
     (inputs, waiting)

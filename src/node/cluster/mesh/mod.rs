@@ -333,6 +333,7 @@ impl Replicator for Mesh {
 
     fn soft_changed(&self) {
         self.inputs.soft_changed.store(true, Ordering::Release);
+        self.inputs.wake.notify_one();
     }
 
     fn nodes(&self) -> Vec<NodeInfo> {

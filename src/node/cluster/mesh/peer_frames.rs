@@ -132,6 +132,8 @@ impl Driver {
         if self.node.heard(origin, (!is_waiting).then_some(place)) {
             self.send(link, &PeerFrame::PresenceAsk {});
         }
+        let former = self.node.former_origins(origin);
+        lock(&self.soft_progress).continue_after_reboot(now, origin, soft, former);
         if let Some(since) = lock(&self.soft_progress).next_request(now, origin, soft) {
             self.send(link, &PeerFrame::SoftAsk { since });
         }

@@ -32,8 +32,7 @@ pub(super) fn create(context: &RequestContext, room: RoomRef) -> Result<Handling
             context,
             room,
             given.unwrap_or(RoomRef::Private(label)),
-            None,
-            None,
+            rooms::Wanted::default(),
         )
         .await
     }))

@@ -5,12 +5,12 @@
 
 use std::collections::BTreeMap;
 
+use chat_protocol::requests::ExtensionBody;
 use chat_protocol::requests::offline_copy::{
     CopiedRoom, CopyPage, CopyScope, EXPIRY_DAYS, NEWEST_MAX, PINS_MAX, ROOMS_MAX, SAVED_MAX,
     SavedMark,
 };
 use chat_protocol::requests::restore::{BackupCoverage, Restore};
-use chat_protocol::requests::{ExtensionBody, SavedMessage};
 use chat_protocol::retired::EpochDay;
 use chat_protocol::server::Message;
 use chat_protocol::{ErrorCode, Refusal, RoomKey, RoomRef, Ts, Uid, VersionVector, request};
@@ -20,7 +20,7 @@ use crate::dispatch::{RequestContext, RequestError};
 use crate::shared::Shared;
 use crate::shared::urgent::DAY_US;
 use crate::store::provenance::RestoredFrom;
-use crate::store::{Reader, StoreError, imported_events, message_bytes};
+use crate::store::{Reader, SavedOutline, StoreError, imported_events, message_bytes};
 
 /// A page is full at this size, which takes 4 s at 64 kbit/s. Live messages wait behind it.
 const PAGE_BYTES: usize = 32 * 1024;
@@ -31,7 +31,7 @@ const KEY_LIFE_US: i64 = 7 * 86_400_000_000;
 
 struct WantedRoom {
     room: RoomKey,
-    saved: Vec<SavedMessage>,
+    saved: Vec<SavedOutline>,
 }
 
 /// A page begins at this room. With a time, the client has the room's messages up to that time.
@@ -196,7 +196,7 @@ impl Snapshot<'_> {
                 let mut all = reader.pins_among(all_pins, &stored, None)?.messages;
                 all.truncate(PINS_MAX);
                 all.extend(newest.messages);
-                all.extend(wanted.saved.into_iter().map(|it| it.message));
+                all.extend(self.read_saved(&wanted, &mut scope)?);
                 all.retain(|it| !it.deleted && Some(it.ts) > sent);
                 cut_at = keep_oldest(&mut all, PAGE_BYTES - bytes);
                 all
@@ -224,6 +224,26 @@ impl Snapshot<'_> {
         Ok((rooms, None))
     }
 
+    /// Returns the room's saved messages, and lists them in the scope.
+    fn read_saved(
+        &self,
+        wanted: &WantedRoom,
+        scope: &mut CopyScope,
+    ) -> Result<Vec<Message>, StoreError> {
+        let mut messages = Vec::new();
+        for SavedOutline { key, .. } in &wanted.saved {
+            if let Some(it) = saved::entry(self.reader, &self.context.user.uid, &wanted.room, key)?
+            {
+                scope.saved.push(SavedMark {
+                    id: it.message.id.clone(),
+                    saved_at: it.saved_at,
+                });
+                messages.push(it.message);
+            }
+        }
+        Ok(messages)
+    }
+
     /// Returns those of the named rooms that the user may read, and the rooms of the saved messages.
     fn wanted_rooms(
         &self,
@@ -241,7 +261,14 @@ impl Snapshot<'_> {
             ))
         });
         let mut rooms = BTreeMap::from_iter(found);
-        for (room, entry) in saved::entries(shared, self.reader, uid, None, SAVED_MAX)? {
+        let mut by_room = BTreeMap::<_, Vec<_>>::new();
+        for (room, outline) in
+            self.reader
+                .saved_outlines(uid, |room| shared.may_see(room, uid), SAVED_MAX)?
+        {
+            by_room.entry(room).or_default().push(outline);
+        }
+        for (room, saved) in by_room {
             let wanted = rooms.entry(self.context.view(&room).label);
             wanted
                 .or_insert(WantedRoom {
@@ -249,7 +276,7 @@ impl Snapshot<'_> {
                     saved: Vec::new(),
                 })
                 .saved
-                .push(entry);
+                .extend(saved);
         }
         Ok(rooms)
     }
@@ -266,10 +293,12 @@ impl Snapshot<'_> {
                 it.erased.iter().count(),
             )
         });
-        let saved = Vec::from_iter(wanted.saved.iter().map(|it| SavedMark {
-            id: it.message.id.clone(),
-            saved_at: it.saved_at,
-        }));
+        let saved = Vec::from_iter(
+            wanted
+                .saved
+                .iter()
+                .map(|it| (it.key.as_str(), it.saved_at.0, it.is_in_room)),
+        );
         let (stored, imports) = (self.context.stored_rooms(&wanted.room), self.imports);
         let state = blake3::hash(
             format!(
@@ -284,7 +313,7 @@ impl Snapshot<'_> {
         CopyScope {
             key: format!("{}{week}{}", &state.to_hex()[..12], self.key_suffix),
             from: Ts(0),
-            saved,
+            saved: Vec::new(),
             retention,
         }
     }

@@ -87,7 +87,7 @@ pub(in crate::dispatch) async fn page(
 }
 
 /// Returns the last `limit` saved messages that still exist, and that the user may read.
-pub(super) fn entries(
+fn entries(
     shared: &Shared,
     reader: &Reader,
     uid: &Uid,
@@ -103,19 +103,30 @@ pub(super) fn entries(
             if !shared.may_see(&room, uid) {
                 return Ok(true);
             }
-            let marks = reader.register(&Register::saved(uid, room.clone(), &key))?;
-            let id = reader.message_with_key(&room, marks.at, &key)?;
-            let message = id.map(|id| reader.message(&id)).transpose()?.flatten();
-            let entry = message
-                .filter(|message| !message.deleted)
-                .map(|message| SavedMessage {
-                    message,
-                    saved_at: marks.choice.changed_at(),
-                    remind_at: marks.remind_at,
-                });
+            let entry = entry(reader, uid, &room, &key)?;
             found.extend(entry.map(|entry| (room, entry)));
             Ok(found.len() < limit)
         },
     )?;
     Ok(found)
+}
+
+/// Returns `None` if the message is deleted, or has not reached this node.
+pub(super) fn entry(
+    reader: &Reader,
+    uid: &Uid,
+    room: &RoomKey,
+    key: &MessageKey,
+) -> Result<Option<SavedMessage>, StoreError> {
+    let marks = reader.register(&Register::saved(uid, room.clone(), key))?;
+    let id = reader.message_with_key(room, marks.at, key)?;
+    let message = id.map(|id| reader.message(&id)).transpose()?.flatten();
+    let entry = message
+        .filter(|message| !message.deleted)
+        .map(|message| SavedMessage {
+            message,
+            saved_at: marks.choice.changed_at(),
+            remind_at: marks.remind_at,
+        });
+    Ok(entry)
 }

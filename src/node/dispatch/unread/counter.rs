@@ -14,13 +14,12 @@ use chat_protocol::register::{Register, Switch, UnreadMarks};
 use chat_protocol::requests::{FirstUnread, Membership};
 use chat_protocol::{
     FIRST_ROOM, MessageId, Origin, OriginExt, RoomKey, RoomName, RoomNameExt, Seq, Ts, Uid,
-    VersionVector,
 };
 
 use super::following::{UserThread, following_since};
 use super::{MessageFilter, is_listed};
 use crate::shared::Shared;
-use crate::store::{HeldLogs, Reader, ScannedMessage, StoreError, Thread};
+use crate::store::{HeldLogs, Reader, ScannedMessage, StoreError, Thread, UnreadLogs};
 
 /// A mention from outside of a membership counts for this many microseconds: 30 days.
 const OUTSIDE_MENTION_US: i64 = 30 * 24 * 3600 * 1_000_000;
@@ -70,7 +69,7 @@ pub(super) struct ReadState {
     pub member_since: Ts,
     /// Before this time, no mention from outside of the membership counts.
     pub outside_since: Ts,
-    pub marker: VersionVector,
+    pub unread: UnreadLogs,
     pub marks: UnreadMarks,
     last: Ts,
     counts_mentions: bool,
@@ -82,7 +81,7 @@ impl ReadState {
     pub fn is_new(&self, ts: Ts, origin: &Origin, seq: Seq, logs: &HeldLogs) -> bool {
         ts >= self.member_since.min(self.outside_since)
             && !origin.is_of_import()
-            && !logs.is_read(&self.marker, origin, seq)
+            && self.unread.contains(origin, seq, logs)
     }
 
     /// Returns from when on the user must have taken part in a thread, for a reply of this time to call them.
@@ -201,17 +200,21 @@ impl Counter<'_> {
         stored: RoomKey,
     ) -> Result<ReadState, StoreError> {
         let (reader, uid) = (self.reader, self.uid);
-        let (mut marker, own) = reader.read_marker_and_own_room(uid, shown)?;
-        if let Some(guest) = shown
-            .other_side(uid)
-            .and_then(|partner| stored.other_side(partner))
-            && guest != uid
-        {
-            marker.merge(&reader.read_marker(guest, &stored)?);
+        let (mut unread, own) = reader.unread_logs(uid, shown, self.logs)?;
+        if stored != *shown {
+            let mut marker = reader.read_marker(uid, shown)?;
+            if let Some(guest) = shown
+                .other_side(uid)
+                .and_then(|partner| stored.other_side(partner))
+                && guest != uid
+            {
+                marker.merge(&reader.read_marker(guest, &stored)?);
+            }
+            unread = reader.uncovered_logs(&stored, &marker, self.logs)?;
         }
         let marks = reader.register(&Register::unread_marks(uid, shown.clone()))?;
         let last = reader.newest_time(&stored)?;
-        let (membership, member_since) = self.membership(shown, &marker, own, &marks);
+        let (membership, member_since) = self.membership(shown, unread.has_marker, own, &marks);
         Ok(ReadState {
             room: stored,
             membership,
@@ -219,7 +222,7 @@ impl Counter<'_> {
             outside_since: marks
                 .dismissed
                 .max(Ts(self.shared.now().0 - OUTSIDE_MENTION_US)),
-            marker,
+            unread,
             marks,
             last,
             counts_mentions: true,
@@ -231,7 +234,7 @@ impl Counter<'_> {
     fn membership(
         &self,
         room: &RoomKey,
-        marker: &VersionVector,
+        has_marker: bool,
         own: Switch,
         marks: &UnreadMarks,
     ) -> (Membership, Ts) {
@@ -243,7 +246,7 @@ impl Counter<'_> {
             marks.joined.max(marks.dismissed),
         );
         let added = self.shared.member_since(name, self.uid);
-        let is_unrecorded = marker.is_empty() && recorded == Ts(0);
+        let is_unrecorded = !has_marker && recorded == Ts(0);
         let since = match added {
             // A room that was open before has members from that time too.
             Some(added) if is_unrecorded || name.is_of_private_room() => added.max(recorded),
@@ -267,7 +270,11 @@ impl Counter<'_> {
         }
         let is_by_default = name.as_str() == FIRST_ROOM || added.is_some();
         let is_left_in_older_version = own.is_off_again() && !marks.is_leave_recorded();
-        match is_in || own.has_joined(marker) || (is_by_default && !is_left_in_older_version) {
+        match is_in
+            || own.is_on()
+            || (own.was_never_on() && has_marker)
+            || (is_by_default && !is_left_in_older_version)
+        {
             true => (Membership::Member, since),
             false => (Membership::Outside, NEVER),
         }
@@ -391,8 +398,7 @@ impl Counter<'_> {
             return Ok((Ts(0), NEVER));
         }
         let uncovered = read_once(&state.uncovered, || {
-            self.reader
-                .first_uncovered_time(&state.room, &state.marker, self.logs)
+            self.reader.first_uncovered_time(&state.room, &state.unread)
         })?;
         let uncovered = uncovered.unwrap_or(NEVER);
         Ok((

@@ -4,16 +4,19 @@ use std::collections::HashMap;
 use std::rc::Rc;
 
 use chat_markup::excerpt;
-use chat_protocol::requests::ThreadState;
-use chat_protocol::{MessageId, RoomKey, Ts, answer};
+use chat_protocol::requests::{ExtensionBody, ThreadState};
+use chat_protocol::{MessageId, RoomKey, Ts, Uid, answer};
 
-use super::counter::{NEVER, ReadState};
-use super::following::UserThread;
+use super::counter::{Cache, NEVER, ReadState};
+use super::following::{ReplyEffect, UserThread};
 use super::thread_lists::REPLIES_MAX;
 use super::{Counter, MessageFilter, with_counter};
 use crate::dispatch::message_links::readable_message;
+use crate::dispatch::reads::store_reading;
 use crate::dispatch::{RequestContext, RequestError};
-use crate::store::{SoftRow, StoreError, ThreadMessage};
+use crate::shared::Shared;
+use crate::shared::watchers::CountChange;
+use crate::store::{HeldLogs, Reader, SoftRow, StoreError, ThreadMessage};
 
 /// Threads on a page.
 const PAGE_THREADS: usize = 50;
@@ -53,20 +56,62 @@ pub(in crate::dispatch) async fn change_thread(
         })
     };
     let (rows, _) = with_counter(context, MessageFilter::of(context), find_rows).await?;
-    if !rows.is_empty() {
-        shared.show_marks(&shared.store_rows(rows).await?);
-    }
-    let key = room.clone();
-    let look = move |counter: &Counter<'_>| {
-        let own = counter
-            .thread(&key, &id)?
-            .ok_or(StoreError::NoSuchMessage)?;
-        counter.thread_state(&own, &counter.read_state(&key, key.clone())?)
+    let (changed, change) = match action {
+        ThreadAction::Look => (Vec::new(), CountChange::Unknown),
+        ThreadAction::Follow(_) => (shared.store_rows(rows).await?, CountChange::Unknown),
+        ThreadAction::Read => (store_reading(shared, rows).await?, CountChange::Read),
     };
-    let (state, _) = with_counter(context, MessageFilter::of(context), look).await?;
+    let (key, read_at) = (room.clone(), shared.watchers.reading_stamp());
+    let look = move |counter: &Counter<'_>| counter.state_of_thread(&key, &id);
+    let state = with_counter(context, MessageFilter::of(context), look)
+        .await
+        .map(|(state, _)| state);
     context.check_still_visible(&room)?;
+    if !changed.is_empty() {
+        shared.tell_thread_state(uid, state.clone().ok(), read_at, |state| {
+            ExtensionBody::ThreadsChanged { state }
+        });
+        shared.show_count_change(uid, Some(&room), change);
+    }
     shared.watchers.add(uid);
-    Ok(state)
+    Ok(state?)
+}
+
+/// Returns the state of a new reply's thread for each watcher whom the reply calls.
+pub(crate) fn states_for_followers(
+    shared: &Shared,
+    reader: &Reader,
+    logs: &HeldLogs,
+    room: &RoomKey,
+    effect: &ReplyEffect,
+) -> HashMap<Uid, ThreadState> {
+    let mut states = HashMap::new();
+    for uid in effect
+        .called
+        .iter()
+        .filter(|it| shared.watchers.contains(it))
+    {
+        let joined = match room {
+            RoomKey::Room(name) if shared.has_session_in(uid, room) => std::slice::from_ref(name),
+            RoomKey::Room(_) | RoomKey::Direct(..) => &[],
+        };
+        let filter = &MessageFilter::of_user(shared, uid);
+        let counter = Counter {
+            reader,
+            shared,
+            uid,
+            joined,
+            filter,
+            logs,
+            cache: Cache::default(),
+        };
+        // The follower is notified even if the state cannot be read.
+        let state = reader
+            .unless_damaged(counter.state_of_thread(room, &effect.thread))
+            .unwrap_or_default();
+        states.extend(state.map(|state| (uid.clone(), state)));
+    }
+    states
 }
 
 /// Answers `followed_threads`.
@@ -132,6 +177,11 @@ impl Counter<'_> {
             }
         }
         Ok(unread)
+    }
+
+    fn state_of_thread(&self, room: &RoomKey, id: &MessageId) -> Result<ThreadState, StoreError> {
+        let own = self.thread(room, id)?.ok_or(StoreError::NoSuchMessage)?;
+        self.thread_state(&own, &self.read_state(room, room.clone())?)
     }
 
     fn thread_state(&self, own: &UserThread, state: &ReadState) -> Result<ThreadState, StoreError> {

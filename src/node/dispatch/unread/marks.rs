@@ -11,6 +11,7 @@ use super::{Counter, MessageFilter, existing_room, with_counter};
 use crate::dispatch::message_links::readable_message;
 use crate::dispatch::reads::{marker_rows, store_marker};
 use crate::dispatch::{RequestContext, RequestError};
+use crate::shared::watchers::CountChange;
 use crate::store::{Reader, SoftRow, StoreError};
 
 pub(in crate::dispatch) async fn mark_unread(
@@ -114,7 +115,7 @@ pub(in crate::dispatch) async fn read_up_to(
             .ok_or(StoreError::NoSuchMessage)?
             .ts;
         let state = counter.read_state(&key, key.clone())?;
-        let marker = reader.marker_up_to(&key, &state.marker, last, logs)?;
+        let marker = reader.marker_up_to(&key, &state.unread, last, logs)?;
         let mut rows = marker_rows(reader, uid, &key, &marker, logs)?;
         if is_folded {
             rows.extend(counter.hold_replies(&state, last)?);
@@ -127,11 +128,14 @@ pub(in crate::dispatch) async fn read_up_to(
             })?;
             rows.extend(Register::unread_marks(uid, key.clone()).marked_rows(&state.marks, next));
         }
-        Ok((rows, marker))
+        Ok((rows, marker, is_folded && !state.is_marked(last)))
     };
-    let ((rows, marker), _) = with_counter(context, MessageFilter::of(context), find_rows).await?;
+    let ((rows, marker, keeps_threads), _) =
+        with_counter(context, MessageFilter::of(context), find_rows).await?;
     let changed = store_marker(context, &room, rows, shared.retirement().shorten(&marker)).await?;
-    if !changed.is_empty() {
+    if !changed.is_empty() && keeps_threads {
+        shared.show_count_change(uid, Some(&room), CountChange::Read);
+    } else if !changed.is_empty() {
         shared.show_marks(&changed);
         shared.show_unread_changed(uid, Some(&room));
     }

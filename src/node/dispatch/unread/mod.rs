@@ -23,6 +23,7 @@ use chat_protocol::{ErrorCode, Refusal, RoomKey, RoomRef, Uid, VersionVector, an
 use self::counter::Cache;
 pub(super) use self::counter::Counter;
 pub(super) use self::filter::{MessageFilter, check_ignored, check_keywords};
+pub(crate) use self::followed_threads::states_for_followers;
 pub(super) use self::followed_threads::{ThreadAction, change_thread, followed_threads};
 pub(crate) use self::following::{ReplyEffect, reply_effect};
 pub(super) use self::marks::{clear_mark, mark_read, mark_unread, read_message, read_up_to};
@@ -54,9 +55,13 @@ pub(super) async fn counts(
         .into_iter()
         .filter(|counted| shared.may_see(&counted.room, uid))
     {
-        if let RoomKey::Room(name) = &counted.room {
-            let is_called = counted.mentions > 0 && !context.user.is_in(name);
-            shared.watchers.set_called_from(uid, name, is_called);
+        // A session in the room must not end the notices for one outside.
+        if let RoomKey::Room(name) = &counted.room
+            && (counted.mentions == 0 || !context.user.is_in(name))
+        {
+            shared
+                .watchers
+                .set_called_from(uid, name, counted.mentions > 0);
         }
         rooms.push(RoomUnread {
             room: context.room_label(&counted.room),
@@ -72,6 +77,7 @@ pub(super) async fn counts(
     Ok(answer::Unread {
         rooms: items,
         since: shared.retirement().shorten(&held),
+        origin: Some(shared.store.origin()),
         next,
     })
 }

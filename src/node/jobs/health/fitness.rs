@@ -6,7 +6,7 @@ use std::time::{Duration, Instant};
 
 use chat_common::lock::lock;
 use chat_protocol::health::{Fitness, NodeFrame, NodeReport, Presence};
-use tokio::time::timeout;
+use tokio::time::timeout_at;
 
 use crate::shared::Shared;
 use crate::store::DiskState;
@@ -53,7 +53,11 @@ pub(super) async fn judge(shared: Arc<Shared>) {
             shared.hub.wake_all();
             tracing::info!(?fitness, "the node's fitness has changed");
         }
-        ticks::pause(JUDGE_EVERY).await;
+        // The clients of a lone node have nowhere to go, so they need not learn of a trouble at once.
+        let is_calm = disk == DiskState::Well
+            && fitness == Fitness::Fit
+            && lock(&shared.health.latest).nodes.len() == 1;
+        ticks::pause(if is_calm { ticks::IDLE } else { JUDGE_EVERY }).await;
     }
 }
 
@@ -84,14 +88,14 @@ pub(super) async fn probe_disk(shared: Arc<Shared>) {
             DiskState::Well => PROBE_EVERY,
             _ => PROBE_AGAIN_AFTER,
         };
-        let _ = timeout(pause, shared.health.probe_wanted.notified()).await;
+        let _ = timeout_at(ticks::after(pause), shared.health.probe_wanted.notified()).await;
         shared.store.probe_disk().await;
     }
 }
 
 pub(super) async fn measure_disk(shared: Arc<Shared>) {
     loop {
-        ticks::pause(super::TICK).await;
         shared.measure_disk().await;
+        ticks::pause(shared.health.options().minute / 12).await;
     }
 }

@@ -9,17 +9,20 @@ mod reminders;
 mod ways_in;
 
 use std::sync::Arc;
+use std::sync::atomic::Ordering::Relaxed;
 use std::time::{Duration, Instant};
 
 use chat_common::lock::lock;
 use chat_protocol::Ts;
 use chat_protocol::health::{NodeFrame, NodeReport};
-use tokio::time::{MissedTickBehavior, interval, sleep};
+use chat_protocol::version::WITH_EARLY_RETIREMENT;
+use tokio::time::sleep;
 
 use super::supervision::start_job;
 use crate::health::HealthWatch;
 use crate::shared::Shared;
 use crate::stats;
+use crate::support::ticks;
 
 const TICK: Duration = Duration::from_secs(1);
 
@@ -93,6 +96,9 @@ pub async fn run(shared: Arc<Shared>) {
     start_job(&shared, "health", watch);
     start_job(&shared, "fitness", fitness::judge);
     start_job(&shared, "disk probes", fitness::probe_disk);
+    start_job(&shared, "read markers", |it| async move {
+        it.store.keep_synced().await
+    });
     start_job(&shared, "disk usage", fitness::measure_disk);
     start_job(&shared, "health of older nodes", follow_released_nodes);
     start_job(&shared, "account alarms", ways_in::watch);
@@ -123,8 +129,7 @@ fn inherit_nodes(shared: &Shared) {
 }
 
 async fn watch(shared: Arc<Shared>) {
-    let (watch, mut ticks) = (&shared.health, interval(TICK));
-    ticks.set_missed_tick_behavior(MissedTickBehavior::Delay);
+    let (watch, mut ticks) = (&shared.health, ticks::every(TICK));
     let judge_every = watch.options().tick();
     let (mut sent, mut sent_at) = (NodeReport::default(), Instant::now());
     loop {
@@ -144,6 +149,10 @@ async fn watch(shared: Arc<Shared>) {
                 .record(&health.alarms, health.time);
         }
         *lock(&watch.latest) = Arc::new(health);
+        watch
+            .all_retire_early
+            .store(!shared.knows_node_before(WITH_EARLY_RETIREMENT), Relaxed);
+        watch.judged.notify_one();
         let report = shared.own_report();
         let essence = without_numbers(report.clone());
         if essence != sent || sent_at.elapsed() >= REPEAT_AFTER {
@@ -175,12 +184,10 @@ async fn keep_saved(shared: &Shared) {
     let mut unsaved = None;
     loop {
         save(shared, &mut unsaved).await;
-        sleep(if unsaved.is_some() {
-            SAVE_RETRY
-        } else {
-            TICK / 4
-        })
-        .await;
+        match unsaved {
+            Some(_) => sleep(SAVE_RETRY).await,
+            None => shared.health.judged.notified().await,
+        }
     }
 }
 
@@ -205,7 +212,7 @@ async fn save(shared: &Shared, unsaved: &mut Option<String>) {
 /// Nodes that send no reports have to be asked.
 async fn follow_released_nodes(shared: Arc<Shared>) {
     loop {
-        sleep(shared.health.options().minute / 12).await;
+        ticks::pause(shared.health.options().minute / 12).await;
         shared.ask_released().await;
     }
 }

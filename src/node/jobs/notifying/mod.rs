@@ -21,7 +21,7 @@ use chat_common::crashes::keep_running;
 use chat_common::spawn::SpawnBoxed;
 use chat_protocol::Uid;
 use tokio::sync::mpsc;
-use tokio::time::sleep;
+use tokio::time::{Instant, sleep_until};
 
 use self::follower::Follower;
 pub(crate) use self::follower::MessageQueue;
@@ -30,6 +30,7 @@ use super::supervision::start_job;
 use crate::clock::AGREEMENT_US;
 use crate::notify::{QuietTime, Schedule};
 use crate::shared::Shared;
+use crate::support::ticks;
 
 /// The job rests this long after each round, so that a busy node handles many messages in one.
 const REST: Duration = Duration::from_millis(25);
@@ -99,14 +100,18 @@ async fn notify(shared: &Arc<Shared>, follower: &mut Follower) {
             .health
             .waiting
             .store(schedule.notes() as u64, Relaxed);
-        sleep(REST).await;
-        let wait = schedule.next_wakeup().map_or(LOOK_INTERVAL, |at| {
-            Duration::from_micros(u64::try_from(at.0 - shared.now().0).unwrap_or(0))
+        let (rested_at, look_at) = (Instant::now() + REST, ticks::after(LOOK_INTERVAL));
+        let due_at = schedule.next_wakeup().map_or(look_at, |at| {
+            let wait = Duration::from_micros(u64::try_from(at.0 - shared.now().0).unwrap_or(0));
+            Instant::now() + wait.min(LOOK_INTERVAL)
         });
         tokio::select! {
-            () = sleep(wait.min(LOOK_INTERVAL)) => {}
+            () = sleep_until(due_at) => {}
             () = follower.has_news() => {}
             Some(attempt) = finished.recv() => schedule.finish(attempt, shared.now()),
+        }
+        if Instant::now() < rested_at {
+            sleep_until(rested_at).await;
         }
     }
 }
@@ -128,6 +133,6 @@ async fn announce_quiet_hours(shared: Arc<Shared>) {
         shared.announce_persons(&(&quiet - &quiet_before));
         quiet_before = quiet;
         shared.sweep_target_problems();
-        sleep(QUIET_INTERVAL).await;
+        ticks::pause(QUIET_INTERVAL).await;
     }
 }

@@ -5,17 +5,17 @@ use std::sync::Arc;
 
 use chat_protocol::register::{MarkName, Register};
 use chat_protocol::{Refusal, RoomKey};
-use tokio::time::sleep;
 
 use crate::shared::Shared;
 use crate::shared::catching_up::Need;
 use crate::store::Reader;
+use crate::support::ticks;
 
 /// Never returns.
 pub(super) async fn run(shared: Arc<Shared>) {
     let mut given_up = Vec::new();
     loop {
-        sleep(shared.notifier.options().waits.reminders).await;
+        ticks::pause(shared.notifier.options().waits.reminders).await;
         if let Err(error) = look(&shared, &mut given_up).await {
             tracing::debug!(%error, "cannot send the reminders yet");
         }

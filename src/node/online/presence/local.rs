@@ -87,6 +87,12 @@ impl LocalSessions {
         self.sessions.get(&id).map(|session| &session.uid)
     }
 
+    pub(super) fn are_all_in(&self, uid: &Uid, room: &RoomName) -> bool {
+        self.users
+            .get(uid)
+            .is_none_or(|user| user.rooms.count(room) == user.sessions)
+    }
+
     pub(super) fn has_user(&self, uid: &Uid) -> bool {
         self.users.contains_key(uid)
     }

@@ -325,6 +325,11 @@ impl Presence {
         self.local.has_user(uid)
     }
 
+    /// Returns whether the user has a session on this node that is not in the room.
+    pub(crate) fn has_session_outside(&self, uid: &Uid, room: &RoomName) -> bool {
+        !self.local.are_all_in(uid, room)
+    }
+
     /// Returns the session's user, if the session is open.
     pub fn user_of(&self, session: SessionId) -> Option<&Uid> {
         self.local.user_of(session)

@@ -36,6 +36,13 @@ impl UserRooms {
         is_last
     }
 
+    pub(super) fn count(&self, room: &RoomName) -> u32 {
+        self.0
+            .iter()
+            .find(|(known, _)| known == room)
+            .map_or(0, |(_, count)| *count)
+    }
+
     pub(super) fn rooms(&self) -> impl Iterator<Item = &RoomName> {
         self.0.iter().map(|(room, _)| room)
     }

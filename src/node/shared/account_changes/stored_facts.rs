@@ -11,6 +11,7 @@ use chat_protocol::{ChangeErasure, ChangeExt, Uid};
 use crate::shared::Shared;
 use crate::shared::catching_up::Need;
 use crate::store::StoreError;
+use crate::support::ticks;
 
 /// Time between two searches for hashes that have become useless with time, or that the disk could not erase.
 const TIDY_INTERVAL: Duration = Duration::from_secs(600);
@@ -36,7 +37,7 @@ impl Shared {
         let mut waiting_before = 0;
         let pause = || {
             self.stop
-                .run_until_cancelled(tokio::time::sleep(UNSTORED_INTERVAL))
+                .run_until_cancelled(ticks::pause(UNSTORED_INTERVAL))
         };
         while pause().await.is_some() {
             let waiting = self.accounts.unstored().len();

@@ -108,7 +108,7 @@ impl Progress {
         self.wait_left = wait_max;
     }
 
-    /// Call this several times a second, and before each question: after a pause, an overdue job may be the first to
+    /// Call this every second, and before each question: after a pause, an overdue job may be the first to
     /// run. Only the machine's clock, `wall`, goes on while the machine is suspended.
     pub(crate) fn heartbeat(&mut self, now: Moment, wall: Ts) {
         let (last, last_wall) = self.heartbeat.replace((now, wall)).unwrap_or((now, wall));

@@ -33,7 +33,10 @@ pub(crate) fn load_or_create(
     let own = match load(conn, names)? {
         Some(own) if is_injected(InjectedFault::KeepsItsOrigin) => own,
         Some(own) if is_same_file && reaches_mark(conn, &own, mark)? => own,
-        Some(_) | None => {
+        ended => {
+            if let Some((_, origin)) = ended {
+                peer_revisions::end_origin(conn, &origin)?;
+            }
             // An identity is the file's place and the boot. A reboot, or a new container, leaves the place and loses the mark.
             let is_in_place = former.split(' ').next() == identity.split(' ').next();
             if !is_in_place || mark.recorded().is_some() {
@@ -105,7 +108,7 @@ fn last_seq(conn: &Connection, oid: Oid) -> Result<Seq, StoreError> {
     Ok(last.unwrap_or(0) as Seq)
 }
 
-fn meta(conn: &Connection, key: &str) -> Result<Option<String>, StoreError> {
+pub(in crate::store) fn meta(conn: &Connection, key: &str) -> Result<Option<String>, StoreError> {
     let found = conn
         .prepare_cached("SELECT value FROM meta WHERE key = ?1")?
         .query_row([key], |row| row.get(0))
@@ -113,7 +116,11 @@ fn meta(conn: &Connection, key: &str) -> Result<Option<String>, StoreError> {
     Ok(found)
 }
 
-fn set_meta(conn: &Connection, key: &str, value: &str) -> Result<(), StoreError> {
+pub(in crate::store) fn set_meta(
+    conn: &Connection,
+    key: &str,
+    value: &str,
+) -> Result<(), StoreError> {
     conn.prepare_cached("INSERT OR REPLACE INTO meta (key, value) VALUES (?1, ?2)")?
         .execute((key, value))?;
     Ok(())

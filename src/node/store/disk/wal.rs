@@ -6,6 +6,7 @@
 
 use std::fs::{File, OpenOptions};
 use std::io;
+use std::ops::Range;
 use std::os::unix::fs::{FileExt, MetadataExt};
 use std::path::{Path, PathBuf};
 use std::sync::mpsc::{SyncSender, sync_channel};
@@ -265,16 +266,34 @@ impl Checkpointer {
             .map_err(|error| StoreError::Unavailable(error.to_string()))
     }
 
+    /// Writes these bytes of the write-ahead log over themselves, so that the next fsync covers them.
+    pub(in crate::store) fn write_again(&self, bytes: Range<u64>) -> Result<(), StoreError> {
+        let copy = || {
+            let file = OpenOptions::new()
+                .read(true)
+                .write(true)
+                .open(wal_path(&self.path))?;
+            let mut part = vec![0; bytes.end.saturating_sub(bytes.start) as usize];
+            let length = file.read_at(&mut part, bytes.start)?;
+            file.write_all_at(&part[..length], bytes.start)
+        };
+        copy().map_err(|error| StoreError::Unavailable(error.to_string()))
+    }
+
     /// Starts a checkpoint if the write-ahead log is too long. Checks the length only every `CHECK_EVERY_EVENTS` events
     /// or `CHECK_EVERY_COMMITS` transactions. The writer calls this after each transaction, with its own connection.
-    pub(crate) fn after_commit(&mut self, conn: &Connection, events: u64) {
+    pub(crate) fn after_commit(
+        &mut self,
+        conn: &Connection,
+        events: u64,
+    ) -> Result<(), StoreError> {
         self.events += events;
         self.commits += 1;
         if self.events < CHECK_EVERY_EVENTS && self.commits < CHECK_EVERY_COMMITS {
-            return;
+            return Ok(());
         }
         (self.events, self.commits) = (0, 0);
-        let looked = checkpoint(conn, "NOOP").and_then(|pages| {
+        checkpoint(conn, "NOOP").and_then(|pages| {
             let is_over = |pause: &RestartPause| {
                 pause.until <= Instant::now() || pages.total >= pause.at_pages
             };
@@ -300,10 +319,7 @@ impl Checkpointer {
                 let _ = wake.try_send(());
             }
             Ok(())
-        });
-        if let Err(error) = looked {
-            tracing::warn!(%error, "the store cannot keep its write-ahead log short");
-        }
+        })
     }
 }
 

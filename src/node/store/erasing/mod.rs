@@ -69,6 +69,13 @@ impl Store {
         lock(&self.shared.backlog_seen).is_some_and(|seen| seen.elapsed() < within)
     }
 
+    /// Counts the commits that have erased or removed something.
+    pub(crate) fn erasures(&self) -> u64 {
+        self.shared
+            .erasures
+            .load(std::sync::atomic::Ordering::Acquire)
+    }
+
     /// Waits for a commit after which [`Store::erase_next`] may have work.
     pub(crate) async fn erasing_wanted(&self) {
         self.shared.erasing_wanted.notified().await;

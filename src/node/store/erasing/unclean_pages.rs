@@ -4,6 +4,7 @@
 use std::collections::BTreeSet;
 use std::fs::File;
 use std::io;
+use std::ops::Range;
 use std::os::unix::fs::FileExt;
 use std::path::Path;
 
@@ -29,6 +30,7 @@ pub(in crate::store) struct UncleanPages {
     frame_bytes: usize,
     salt: [u8; 8],
     frames_read: usize,
+    frames_synced: usize,
     pages: BTreeSet<u32>,
 }
 
@@ -42,6 +44,7 @@ impl UncleanPages {
             frame_bytes: (FRAME_HEADER_BYTES + pragma(conn, "page_size")?) as usize,
             salt: [0; 8],
             frames_read: 0,
+            frames_synced: 0,
             pages: BTreeSet::new(),
         })
     }
@@ -67,16 +70,29 @@ impl UncleanPages {
         }
     }
 
+    pub(in crate::store) fn note_sync(&mut self) {
+        self.frames_synced = self.frames_read;
+    }
+
+    /// Returns where the commits since [`UncleanPages::note_sync`] are in the write-ahead log.
+    pub(in crate::store) fn unsynced_bytes(&self) -> Range<u64> {
+        self.position_of(self.frames_synced)..self.position_of(self.frames_read)
+    }
+
+    fn position_of(&self, frame: usize) -> u64 {
+        WAL_HEADER_BYTES as u64 + frame as u64 * self.frame_bytes as u64
+    }
+
     fn read_frames(&mut self, frames: usize) -> io::Result<()> {
         let mut salt = [0; 8];
         self.wal.read_exact_at(&mut salt, SALT_AT)?;
         if salt != self.salt {
-            (self.salt, self.frames_read) = (salt, 0);
+            (self.salt, self.frames_read, self.frames_synced) = (salt, 0, 0);
         }
         while self.frames_read < frames {
             let count = FRAMES_READ_MAX.min(frames - self.frames_read);
             let mut bytes = vec![0; count * self.frame_bytes];
-            let at = WAL_HEADER_BYTES as u64 + self.frames_read as u64 * self.frame_bytes as u64;
+            let at = self.position_of(self.frames_read);
             self.wal.read_exact_at(&mut bytes, at)?;
             for frame in bytes.chunks(self.frame_bytes) {
                 let (header, page) = frame.split_at(FRAME_HEADER_BYTES as usize);

@@ -10,6 +10,7 @@ use rusqlite::{OptionalExtension, Row};
 use super::current_message::MESSAGE_JOINS;
 use super::reader::Reader;
 use crate::store::HeldLogs;
+use crate::store::UnreadLogs;
 use crate::store::error::StoreError;
 use crate::store::writing::merge;
 
@@ -117,10 +118,8 @@ impl Reader {
     pub(crate) fn first_uncovered_time(
         &self,
         room: &RoomKey,
-        marker: &VersionVector,
-        logs: &HeldLogs,
+        UnreadLogs { read, up_to, .. }: &UnreadLogs,
     ) -> Result<Option<Ts>, StoreError> {
-        let (read, up_to) = self.uncovered_logs(room, marker, logs)?;
         let mut select = self.conn().prepare_cached(
             "SELECT ts FROM events INDEXED BY events_by_room
              WHERE rid = ?1 AND oid = ?2 AND seq > ?3 AND seq <= ?4 AND kind = 0 ORDER BY seq LIMIT 1",
@@ -152,11 +151,11 @@ impl Reader {
     pub(crate) fn marker_up_to(
         &self,
         room: &RoomKey,
-        stored: &VersionVector,
+        stored: &UnreadLogs,
         time: Ts,
         logs: &HeldLogs,
     ) -> Result<VersionVector, StoreError> {
-        let (read, uncovered) = self.uncovered_logs(room, stored, logs)?;
+        let (read, uncovered) = (&stored.read, &stored.up_to);
         let mut select = self.conn().prepare_cached(
             "SELECT seq FROM events INDEXED BY events_by_room
              WHERE rid = ?1 AND oid = ?2 AND seq > ?3 AND kind = 0 AND ts > ?4 ORDER BY seq LIMIT 1",

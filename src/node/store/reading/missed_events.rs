@@ -5,7 +5,7 @@ use std::cmp::Reverse;
 use std::collections::{BinaryHeap, VecDeque};
 
 use chat_protocol::server::MessageUpdate;
-use chat_protocol::{MessageId, Origin, OriginExt, RoomKey, Seq, VersionVector};
+use chat_protocol::{MessageId, Origin, OriginExt, RoomKey, Seq, VersionVector, VersionVectorExt};
 
 use super::current_message;
 use super::reader::Reader;
@@ -98,9 +98,9 @@ impl<'a> MissedEvents<'a> {
 
     fn add_room(&mut self, rid: Rid) -> Result<(), StoreError> {
         let (since, up_to) = (self.since, self.up_to);
-        for (origin, to) in up_to.iter() {
+        for (origin, to) in up_to.beyond(since).iter() {
             let from = since.get(origin);
-            if from >= to || origin.is_of_import() {
+            if origin.is_of_import() {
                 continue;
             }
             if let Some(oid) = self.reader.interner().oid(self.reader.conn(), origin)? {

@@ -1,10 +1,14 @@
 //! A small pool of connections for reading. Reads never wait for writes.
+//!
+//! All reads wait for a connection in one queue, in which background reads have only a few places. So after a failover, a
+//! sign-in never waits for thousands of them, and each of them still gets its turn.
 
 use std::any::Any;
 use std::path::{Path, PathBuf};
 use std::sync::{Arc, Mutex};
 
 use chat_common::lock::lock;
+use futures_util::future::BoxFuture;
 use tokio::sync::Semaphore;
 
 use super::reader::Reader;
@@ -15,6 +19,15 @@ use crate::store::tables::schema;
 /// Maximum number of concurrent reads. A higher limit would not help: reads are short, and all use the same disk.
 const READERS_MAX: usize = 4;
 
+tokio::task_local! {
+    static IN_BACKGROUND: ();
+}
+
+/// Lets other reads go before those of `work`.
+pub(crate) fn in_background<T: 'static>(work: BoxFuture<'static, T>) -> BoxFuture<'static, T> {
+    Box::pin(IN_BACKGROUND.scope((), work))
+}
+
 type AnyValue = Box<dyn Any + Send>;
 type AnyRead = Box<dyn FnOnce(&Reader) -> Result<AnyValue, StoreError> + Send>;
 
@@ -22,6 +35,7 @@ type AnyRead = Box<dyn FnOnce(&Reader) -> Result<AnyValue, StoreError> + Send>;
 pub(crate) struct ReaderPool {
     path: PathBuf,
     permits: Arc<Semaphore>,
+    background_places: Arc<Semaphore>,
     idle: Mutex<Vec<Reader>>,
     damage: Arc<Damage>,
 }
@@ -31,6 +45,7 @@ impl ReaderPool {
         ReaderPool {
             path: path.to_owned(),
             permits: Arc::new(Semaphore::new(READERS_MAX)),
+            background_places: Arc::new(Semaphore::new(READERS_MAX)),
             idle: Mutex::new(Vec::new()),
             damage,
         }
@@ -48,13 +63,17 @@ impl ReaderPool {
     }
 
     async fn read_any(self: &Arc<ReaderPool>, work: AnyRead) -> Result<AnyValue, StoreError> {
+        let place = match IN_BACKGROUND.try_get() {
+            Ok(()) => self.background_places.clone().acquire_owned().await.ok(),
+            Err(_) => None,
+        };
         let permit = self.permits.clone().acquire_owned().await;
         let permit = permit.map_err(|_| StoreError::Closed)?;
         #[cfg(test)]
         let work = crate::store::work_meter::measured(&self.path, work);
         let pool = self.clone();
         let read = tokio::task::spawn_blocking(move || {
-            let _permit = permit;
+            let _permits = (permit, place);
             pool.run(work)
         });
         let ended = |_| StoreError::Unavailable("a read ended without an answer".to_owned());
@@ -92,5 +111,35 @@ impl ReaderPool {
     pub(in crate::store) fn close(&self) {
         self.permits.close();
         lock(&self.idle).clear();
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use futures_util::FutureExt;
+    use futures_util::future::join_all;
+
+    use super::*;
+
+    #[tokio::test]
+    async fn background_reads_neither_hold_up_others_nor_starve() {
+        let file = tempfile::NamedTempFile::new().unwrap();
+        let pool = Arc::new(ReaderPool::new(file.path(), Arc::default()));
+        pool.permits.forget_permits(READERS_MAX);
+        let order = Arc::new(Mutex::new(String::new()));
+        let read = |kind| {
+            let (pool, order) = (Arc::clone(&pool), Arc::clone(&order));
+            let note = move |_: &Reader| {
+                lock(&order).push(kind);
+                Ok(())
+            };
+            async move { pool.read(note).await.unwrap() }.boxed()
+        };
+        let background = (0..10).map(|_| in_background(read('b')));
+        let mut all = join_all(background.chain([read('U'), read('U')]));
+        assert!((&mut all).now_or_never().is_none());
+        pool.permits.add_permits(1);
+        all.await;
+        assert_eq!(*lock(&order), "bbbbUUbbbbbb");
     }
 }

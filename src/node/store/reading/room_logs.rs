@@ -4,7 +4,7 @@
 use std::collections::HashMap;
 use std::sync::Arc;
 
-use chat_protocol::{RoomKey, Seq, VersionVector};
+use chat_protocol::{RoomKey, Seq, VersionVector, VersionVectorExt};
 use rusqlite::OptionalExtension;
 
 use super::reader::Reader;
@@ -14,7 +14,7 @@ use crate::store::tables::interner::{Oid, Rid};
 /// The cache begins anew when more logs than this have grown. A mesh has at most seven nodes.
 const GROWN_LOGS_MAX: usize = 8;
 
-/// The cache forgets its rooms when they name this many logs in all, which take about 3 MiB.
+/// The cache forgets its rooms when they name this many logs in all, which take about 1 MiB.
 const ENTRIES_MAX: usize = 64 * 1024;
 
 /// One database connection's cache.
@@ -22,32 +22,34 @@ const ENTRIES_MAX: usize = 64 * 1024;
 pub(super) struct RoomLogs {
     /// The events that `rooms` takes into account.
     known: VersionVector,
-    rooms: HashMap<Rid, VersionVector>,
+    rooms: HashMap<Rid, Vec<(Oid, Seq)>>,
     entries: usize,
     /// The vector of the last call, and its entries that go beyond `known`.
     held: Arc<VersionVector>,
-    grown: VersionVector,
+    grown: Vec<(Oid, Seq)>,
 }
 
 impl Reader {
-    /// Returns, for each log that may have events in the room, a `seq` after which `held` covers none there.
+    /// Returns, for each log that may have events in the room, a `seq` after which `held` covers none there. A log that
+    /// has grown may occur twice.
     pub(in crate::store) fn log_ends_in(
         &self,
         room: &RoomKey,
         held: &Arc<VersionVector>,
-    ) -> Result<VersionVector, StoreError> {
+    ) -> Result<Vec<(Oid, Seq)>, StoreError> {
         let Some(rid) = self.rid(room)? else {
-            return Ok(VersionVector::new());
+            return Ok(Vec::new());
         };
         let cache = &mut *self.room_logs.borrow_mut();
         if !Arc::ptr_eq(&cache.held, held) {
-            if beyond(held, &cache.known).len() > GROWN_LOGS_MAX {
+            if held.beyond(&cache.known).len() > GROWN_LOGS_MAX {
                 *cache = RoomLogs {
                     known: self.held()?,
                     ..RoomLogs::default()
                 };
             }
-            (cache.held, cache.grown) = (Arc::clone(held), beyond(held, &cache.known));
+            (cache.held, cache.grown) =
+                (Arc::clone(held), self.by_oid(&held.beyond(&cache.known))?);
         }
         if !cache.known.is_empty() && !cache.rooms.contains_key(&rid) {
             if cache.entries >= ENTRIES_MAX {
@@ -58,30 +60,40 @@ impl Reader {
             cache.rooms.insert(rid, ends);
         }
         let mut ends = cache.rooms.get(&rid).cloned().unwrap_or_default();
-        ends.merge(&cache.grown);
+        ends.extend(&cache.grown);
         Ok(ends)
     }
 
-    fn last_events_in(&self, rid: Rid) -> Result<VersionVector, StoreError> {
+    /// Returns the entries of the known logs, sorted.
+    pub(in crate::store) fn by_oid(
+        &self,
+        vector: &VersionVector,
+    ) -> Result<Vec<(Oid, Seq)>, StoreError> {
+        let mut entries = Vec::new();
+        for (origin, seq) in vector.iter() {
+            entries.extend(
+                self.interner()
+                    .oid(self.conn(), origin)?
+                    .map(|oid| (oid, seq)),
+            );
+        }
+        entries.sort_unstable();
+        Ok(entries)
+    }
+
+    fn last_events_in(&self, rid: Rid) -> Result<Vec<(Oid, Seq)>, StoreError> {
         let mut select = self.conn().prepare_cached(
             "SELECT oid, seq FROM events INDEXED BY events_by_room
              WHERE rid = ?1 AND oid < ?2 ORDER BY oid DESC, seq DESC LIMIT 1",
         )?;
-        let (mut ends, mut before) = (VersionVector::new(), Oid::MAX);
+        let (mut ends, mut before) = (Vec::new(), Oid::MAX);
         while let Some((oid, seq)) = select
             .query_row((rid, before), |row| <(Oid, i64)>::try_from(row))
             .optional()?
         {
-            ends.advance(&self.origin(oid)?, seq as Seq);
+            ends.push((oid, seq as Seq));
             before = oid;
         }
         Ok(ends)
     }
-}
-
-fn beyond(held: &VersionVector, known: &VersionVector) -> VersionVector {
-    let grown = held
-        .iter()
-        .filter(|(origin, seq)| !known.covers(origin, *seq));
-    grown.map(|(origin, seq)| (origin.clone(), seq)).collect()
 }

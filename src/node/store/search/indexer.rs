@@ -22,9 +22,9 @@ use crate::store::reading::reader::Reader;
 use crate::store::tables::event_rows::{StoredPosition, kind};
 use crate::store::tables::interner::{Oid, Rid, all_oids};
 
-/// Greatest number of events that one transaction adds to the index, which takes about half a second. Only an index that is
+/// Greatest number of events that one transaction adds to the index, which takes about a second. Only an index that is
 /// far behind gets so many, and smaller transactions would write the same pages more often.
-const BATCH_EVENTS_MAX: usize = 8 * 1024;
+const BATCH_EVENTS_MAX: usize = 16 * 1024;
 
 /// Maximum edits and deletions, and maximum removed messages, of one transaction. Each can take a few milliseconds.
 const BATCH_CHANGES_MAX: usize = 1024;
@@ -46,6 +46,7 @@ pub(super) struct Index {
     /// How many of the log's removed messages have left the index.
     removed: i64,
     terms: HashSet<String>,
+    pub(super) is_catching_up: bool,
 }
 
 /// The outcome of [`Index::index_next`].
@@ -101,6 +102,7 @@ impl Index {
             removed: conn.query_row("SELECT removed FROM state", [], |row| row.get(0))?,
             file: WipingConnection::new(conn, path)?,
             terms: HashSet::new(),
+            is_catching_up: false,
         })
     }
 
@@ -144,6 +146,22 @@ impl Index {
         })
     }
 
+    /// The newest logs come first, so that a rebuilt index soon has the messages for which people search most. A node that
+    /// catches up follows the time instead, because rows that are appended write far fewer pages.
+    fn logs_in_order(&self, log: &Reader) -> Result<Vec<Oid>, StoreError> {
+        let mut select = log
+            .conn()
+            .prepare_cached("SELECT ts FROM events WHERE oid = ?1 AND seq = ?2")?;
+        let mut waiting = Vec::new();
+        for oid in all_oids(log.conn())? {
+            let next = self.progress.get(&oid).map_or(1, |seq| seq + 1);
+            let ts: Option<i64> = select.query_row((oid, next), |row| row.get(0)).optional()?;
+            waiting.extend(ts.map(|ts| (if self.is_catching_up { ts } else { -ts }, oid)));
+        }
+        waiting.sort_unstable();
+        Ok(waiting.into_iter().map(|(_, oid)| oid).collect())
+    }
+
     fn read_batch(&self, log: &Reader) -> Result<Option<IndexBatch>, StoreError> {
         let Some(removed) = log.removed_after(self.removed, BATCH_REMOVED_MAX)? else {
             return Ok(None);
@@ -156,8 +174,7 @@ impl Index {
                 .collect(),
             ..IndexBatch::default()
         };
-        // The newest logs come first, so that a rebuilt index soon has the messages for which people search most.
-        for oid in all_oids(log.conn())?.into_iter().rev() {
+        for oid in self.logs_in_order(log)? {
             let after = self.progress.get(&oid).copied().unwrap_or(0);
             read_origin(log, oid, after, &mut batch)?;
         }

@@ -47,8 +47,17 @@ use super::reading::reader::Reader;
 use super::tables::schema;
 use super::writing::writer::SharedState;
 
-/// How often the indexing thread checks whether the log has new events. A search wakes the thread sooner.
+/// How often the indexing thread checks whether the waiting events are due. A search wakes the thread sooner.
 const POLL_INTERVAL: Duration = Duration::from_millis(500);
+
+/// The node has fetched its backlog when no large batch has come for this long.
+const FETCH_PAUSE: Duration = Duration::from_secs(5);
+
+/// The index waits for that only so long after the start, because a very busy peer sends large batches all the time.
+const FETCHING_MAX: Duration = Duration::from_secs(300);
+
+/// Without work, the thread sleeps until it is woken, or for this long.
+const SLEEP_MAX: Duration = Duration::from_secs(60);
 
 /// If the indexing thread could not write the index, it tries again after this time.
 const RETRY_AFTER: Duration = Duration::from_secs(5);
@@ -130,6 +139,8 @@ struct Signals {
     outdated: bool,
     /// Messages may have been removed, of which no event tells.
     removed: bool,
+    /// The log has new events.
+    grown: bool,
 }
 
 impl SearchService {
@@ -250,7 +261,7 @@ impl SearchState {
     }
 
     /// Keeps the index up to date until the stop signal. After an error, tries again.
-    fn run(&self) {
+    fn run(self: &Arc<Self>) {
         while !lock(&self.signals).stop {
             let Err(fault) = self.follow_log() else {
                 if std::mem::take(&mut lock(&self.signals).outdated) {
@@ -285,11 +296,11 @@ impl SearchState {
     }
 
     /// Opens the index and adds new events of the log to it, until it is outdated, the node stops or an error occurs.
-    fn follow_log(&self) -> Result<(), IndexError> {
+    fn follow_log(self: &Arc<Self>) -> Result<(), IndexError> {
         let log = Reader::new(schema::open_reader(&self.log)?);
         let mut index = Index::open(&self.path, &log)?;
         let (mut wipe_from, mut backlog) = (Instant::now(), Backlog::new(Instant::now()));
-        let (mut step, mut indexed_events) = (Step::Behind, 0);
+        let (mut step, mut indexed_events, opened_at) = (Step::Behind, 0, Instant::now());
         loop {
             let (seen, began) = (self.shared.events.load(Ordering::Relaxed), Instant::now());
             let (is_wanted, may_have_removed) = {
@@ -305,9 +316,15 @@ impl SearchState {
                     std::mem::take(&mut told.removed),
                 )
             };
+            let is_fetching = lock(&self.shared.backlog_seen)
+                .is_some_and(|at| at.elapsed() < FETCH_PAUSE)
+                && opened_at.elapsed() < FETCHING_MAX
+                && self.progress.borrow().open;
+            index.is_catching_up = is_fetching
+                || (index.is_catching_up && (step == Step::Behind || seen != indexed_events));
             let is_due = is_wanted
-                || step == Step::Behind
-                || backlog.is_due(seen - indexed_events, began)
+                || (!is_fetching
+                    && (step == Step::Behind || backlog.is_due(seen - indexed_events, began)))
                 || (may_have_removed && index.has_removed_messages(&log)?);
             if is_due {
                 step = self.index_next(&mut index, &log)?;
@@ -321,11 +338,36 @@ impl SearchState {
             if is_due || is_wipe_due {
                 self.throttle(began, seen);
             } else {
-                self.wait(POLL_INTERVAL, |told| {
-                    told.stop || told.damaged || told.outdated || told.wanted || told.removed
-                });
+                self.wait_for_work(
+                    indexed_events,
+                    step == Step::Behind || index.file.needs_wipe()?,
+                );
             }
         }
+    }
+
+    fn wait_for_work(self: &Arc<Self>, indexed_events: u64, has_other_work: bool) {
+        let has_all = || self.shared.events.load(Ordering::Relaxed) == indexed_events;
+        lock(&self.signals).grown = false;
+        if has_all() {
+            let state = Arc::downgrade(self);
+            let wake = move || {
+                state
+                    .upgrade()
+                    .iter()
+                    .for_each(|it| it.signal(|told| told.grown = true))
+            };
+            *lock(&self.shared.wake_indexer) = Some(Box::new(wake));
+        }
+        // An event may have come since the first check.
+        let time = if has_all() && !has_other_work {
+            SLEEP_MAX
+        } else {
+            POLL_INTERVAL
+        };
+        self.wait(time, |told| {
+            told.stop || told.damaged || told.outdated || told.wanted || told.removed || told.grown
+        });
     }
 
     /// Indexes one batch, and tells the searches.

@@ -14,7 +14,37 @@ pub(super) const HAS_PREFIX: &str = "uid >= ?1 AND uid < ?1 || '{'";
 /// A message that two nodes have accepted can move to an earlier time, past this many others at most.
 const MOVED_PAST_MAX: i64 = 200;
 
+/// What the index knows of a saved message. It changes when the message is saved anew, arrives or expires.
+pub(crate) struct SavedOutline {
+    pub key: MessageKey,
+    pub saved_at: Ts,
+    pub is_in_room: bool,
+}
+
 impl Reader {
+    /// Returns a user's last saved messages in the wanted rooms, without reading the messages.
+    pub(crate) fn saved_outlines(
+        &self,
+        uid: &Uid,
+        is_wanted: impl Fn(&RoomKey) -> bool,
+        limit: usize,
+    ) -> Result<Vec<(RoomKey, SavedOutline)>, StoreError> {
+        let mut select = self.conn().prepare_cached(
+            "SELECT owner || key, rid, listed, EXISTS (SELECT 1 FROM timeline t WHERE t.rid = m.rid AND t.ts = m.at)
+             FROM marks m INDEXED BY listed_marks WHERE owner = ?1 AND listed IS NOT NULL ORDER BY listed DESC",
+        )?;
+        let all = select.query_and_then([MarkKind::Saved.prefix_of(uid)], |row| {
+            let (MarkName { key, .. }, room) = self.read_mark(row)?;
+            let outline = SavedOutline {
+                key,
+                saved_at: Ts(row.get(2)?),
+                is_in_room: row.get(3)?,
+            };
+            Ok(is_wanted(&room).then_some((room, outline)))
+        })?;
+        all.filter_map(Result::transpose).take(limit).collect()
+    }
+
     /// Passes the marks in a user's list to `visit`, from `before` backwards, while it returns true.
     pub(crate) fn visit_marks(
         &self,

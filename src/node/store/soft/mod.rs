@@ -8,3 +8,4 @@ pub(super) mod peer_revisions;
 pub(super) mod read_markers;
 pub(super) mod removed_rooms;
 pub(super) mod soft_state;
+pub(super) mod unread_logs;

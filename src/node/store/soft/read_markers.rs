@@ -5,25 +5,21 @@
 use std::sync::Arc;
 
 use chat_protocol::limits::HISTORY_MAX;
+use chat_protocol::register::Switch;
 use chat_protocol::retired::{RETIRED, RetiredEntry};
-use chat_protocol::{Origin, OriginExt, RoomKey, Seq, Uid, VersionVector};
+use chat_protocol::{Origin, RoomKey, Seq, Uid, VersionVector, VersionVectorExt};
 use rusqlite::OptionalExtension;
 
+use super::unread_logs::UnreadLogs;
 use crate::store::error::StoreError;
 use crate::store::reading::reader::Reader;
-use crate::store::retirement::Retirement;
+use crate::store::retirement::{FEW_LOGS, Retirement};
 use crate::store::tables::interner::Rid;
 use crate::store::writing::log::Log;
-
-/// Up to this many logs, a marker has a row for each log.
-const FEW_LOGS: usize = 16;
 
 /// A marker for a client names a log for this many days after its retirement. A client that connected before still has
 /// the log in its own vector, and takes the room for unread unless the marker covers that vector.
 const NAMED_FOR_DAYS: u32 = 4;
-
-/// A room, and where the logs end in it.
-type RoomEnds<'a> = (Option<Rid>, &'a VersionVector);
 
 /// The logs of the store at one moment.
 #[derive(Clone)]
@@ -36,11 +32,6 @@ impl HeldLogs {
     pub fn are_few(&self) -> bool {
         self.held.len() <= FEW_LOGS
     }
-
-    /// Returns whether a stored marker covers the event.
-    pub(crate) fn is_read(&self, marker: &VersionVector, origin: &Origin, seq: Seq) -> bool {
-        seq <= self.retirement.read_up_to(marker, origin)
-    }
 }
 
 impl Reader {
@@ -52,25 +43,39 @@ impl Reader {
         sent: &VersionVector,
         logs: &HeldLogs,
     ) -> Result<VersionVector, StoreError> {
-        let (stored, rid) = (self.read_marker(uid, room)?, self.rid(room)?);
-        let (mut new, ends) = (VersionVector::new(), self.log_ends_in(room, &logs.held)?);
-        let read = self.read_until_next_unread((rid, &ends), sent, &logs.held, &logs.retirement)?;
-        if let Some(entry) = logs.retirement.entry_for(&read) {
-            new.advance(&RETIRED, entry.to_seq());
+        let (unread, mut new) = (self.unread_logs(uid, room, logs)?.0, VersionVector::new());
+        if logs.retirement.is_stored {
+            let read = self.read_until_next_unread(
+                room,
+                &self.uncovered_logs(room, sent, logs)?,
+                &logs.held,
+            )?;
+            new = retired_part(&read, logs);
         }
-        let known = sent.iter().filter(|(origin, _)| logs.held.get(origin) > 0);
-        for (origin, seq) in known {
-            let from = stored
+        for (origin, _) in unread.up_to.iter() {
+            let from = unread
+                .read
                 .get(origin)
                 .max(logs.retirement.read_up_to(&new, origin));
-            let covers_more = seq > logs.held.get(origin)
-                || self
-                    .next_in_room((rid, &ends), origin, from)?
-                    .is_some_and(|next| next <= seq);
-            // One row is needed even in an empty room, because it tells that the user has been there.
-            if covers_more || (stored.is_empty() && new.is_empty()) {
+            let seq = sent.get(origin);
+            if seq > from
+                && self
+                    .next_in_room(room, origin, from)?
+                    .is_some_and(|next| next <= seq)
+            {
                 new.advance(origin, seq);
             }
+        }
+        let is_known = |(origin, _): &(&Origin, Seq)| logs.held.get(origin) > 0;
+        for (origin, seq) in sent.beyond(&logs.held).iter().filter(is_known) {
+            new.advance(origin, seq);
+        }
+        // One row is needed even in an empty room, because it tells that the user has been there.
+        if !unread.has_marker
+            && new.is_empty()
+            && let Some((origin, seq)) = sent.iter().find(is_known)
+        {
+            new.advance(origin, seq);
         }
         Ok(new)
     }
@@ -87,9 +92,20 @@ impl Reader {
         }
         let (rid, retirement) = (self.rid(room)?, &logs.retirement);
         let recent = retirement.logs_since(&logs.held, retirement.horizon().minus(NAMED_FOR_DAYS));
-        let ends = self.log_ends_in(room, &logs.held)?;
-        let mut marker = self.read_until_next_unread((rid, &ends), &stored, &recent, retirement)?;
+        let read = self.read_until_next_unread(
+            room,
+            &self.uncovered_logs(room, &stored, logs)?,
+            &logs.held,
+        )?;
+        let mut marker = read.restricted_to(if retirement.is_active() {
+            &recent
+        } else {
+            &logs.held
+        });
         marker.merge(&stored);
+        if !retirement.is_stored {
+            marker.merge(&retired_part(&read, logs));
+        }
         if let Some(entry) = RetiredEntry::of(&stored) {
             // Clients look each message up in the marker. So it names the logs of the last page of retired messages.
             let mut select = self.conn().prepare_cached(
@@ -107,6 +123,29 @@ impl Reader {
         Ok(marker)
     }
 
+    /// Returns the marker to show to a client, and the value of `Register::own_room`. With `is_short`, the client takes the
+    /// messages of retired logs as read.
+    pub(crate) fn marker_for_client(
+        &self,
+        uid: &Uid,
+        room: &RoomKey,
+        logs: &HeldLogs,
+        is_short: bool,
+    ) -> Result<(VersionVector, Switch), StoreError> {
+        if is_short && logs.retirement.is_active() {
+            let (unread, own) = self.unread_logs(uid, room, logs)?;
+            if !unread.has_marker {
+                return Ok((VersionVector::new(), own));
+            }
+            let read = self.read_until_next_unread(room, &unread, &logs.held)?;
+            if !read.is_empty() {
+                return Ok((logs.retirement.shorten(&read), own));
+            }
+        }
+        let (stored, own) = self.read_marker_and_own_room(uid, room)?;
+        Ok((self.marker_to_show(room, stored, logs)?, own))
+    }
+
     /// Like [`Reader::unread`] for a stored marker. Looks only at the logs that have events in the room.
     pub fn unread_after_marker(
         &self,
@@ -116,64 +155,38 @@ impl Reader {
         logs: &HeldLogs,
         max: u32,
     ) -> Result<u32, StoreError> {
-        let (read, up_to) = self.uncovered_logs(room, marker, logs)?;
+        let UnreadLogs { read, up_to, .. } = self.uncovered_logs(room, marker, logs)?;
         self.unread(room, by, &read, &up_to, max)
     }
 
-    /// Returns the logs that may have events in the room which a stored marker does not cover: how far the marker covers
-    /// them, and where those events end. Imports are left out.
-    pub(in crate::store) fn uncovered_logs(
-        &self,
-        room: &RoomKey,
-        marker: &VersionVector,
-        logs: &HeldLogs,
-    ) -> Result<(VersionVector, VersionVector), StoreError> {
-        let (mut read, mut up_to) = (VersionVector::new(), VersionVector::new());
-        for (origin, end) in self.log_ends_in(room, &logs.held)?.iter() {
-            if !marker.covers(origin, end) && !origin.is_of_import() {
-                let from = logs.retirement.read_up_to(marker, origin);
-                let to = end.min(logs.held.get(origin));
-                if from < to {
-                    read.advance(origin, from);
-                    up_to.advance(origin, to);
-                }
-            }
-        }
-        Ok((read, up_to))
-    }
-
-    /// Returns, for each log in `up_to`, the last event before the first one in the room that the marker does not cover.
+    /// Returns, for each log in `held`, the last event before the first one in the room that is unread.
     fn read_until_next_unread(
         &self,
-        room: RoomEnds<'_>,
-        marker: &VersionVector,
-        up_to: &VersionVector,
-        retirement: &Retirement,
+        room: &RoomKey,
+        unread: &UnreadLogs,
+        held: &VersionVector,
     ) -> Result<VersionVector, StoreError> {
+        if unread.up_to.is_empty() {
+            return Ok(held.clone());
+        }
         let until_unread = |(origin, last): (&Origin, Seq)| {
-            let read = retirement.read_up_to(marker, origin);
-            let unread = match read < last && !origin.is_of_import() {
-                true => self.next_in_room(room, origin, read)?,
-                false => None,
+            let next = match unread.up_to.get(origin) {
+                0 => None,
+                _ => self.next_in_room(room, origin, unread.read.get(origin))?,
             };
-            Ok((
-                origin.clone(),
-                unread.map_or(last, |unread| last.min(unread - 1)),
-            ))
+            Ok((origin.clone(), next.map_or(last, |next| last.min(next - 1))))
         };
-        up_to.iter().map(until_unread).collect()
+        held.iter().map(until_unread).collect()
     }
 
     /// Searches the log `origin` after `seq`, and returns its first event that belongs to the room.
     fn next_in_room(
         &self,
-        (rid, ends): RoomEnds<'_>,
+        room: &RoomKey,
         origin: &Origin,
         seq: Seq,
     ) -> Result<Option<Seq>, StoreError> {
-        if seq >= ends.get(origin) {
-            return Ok(None);
-        }
+        let rid = self.rid(room)?;
         let oid = self.interner().oid(self.conn(), origin)?;
         let mut select = self.conn().prepare_cached(
             "SELECT seq FROM events INDEXED BY events_by_room WHERE rid = ?1 AND oid = ?2 AND seq > ?3 ORDER BY seq LIMIT 1",
@@ -183,6 +196,12 @@ impl Reader {
             .optional()?;
         Ok(next.map(|next| next as Seq))
     }
+}
+
+/// Returns a vector with only the entry for the retired logs that `read` covers, if there are any.
+fn retired_part(read: &VersionVector, logs: &HeldLogs) -> VersionVector {
+    let entry = logs.retirement.entry_for(read);
+    VersionVector::from_iter(entry.map(|entry| (RETIRED.clone(), entry.to_seq())))
 }
 
 impl Log {

@@ -4,14 +4,15 @@
 //! A row can be merged with other nodes' versions of it in any order and any number of times, with the same result. A
 //! changed row gets the store's next revision number, `rev`, so that a peer can request all changes since its last
 //! request. A store that was restored from a backup reuses some revision numbers, but it also gets a new origin. A peer
-//! that sees the new origin requests all rows of that store again, from `rev` 0.
+//! that sees the new origin goes back to the revision at which that origin began, or to 0 (see `peer_revisions`).
 
 use chat_protocol::presence::UserRecord;
 use chat_protocol::register::{self, Preference, Register, Switch, Value};
 use chat_protocol::retired::{RETIRED, RetiredEntry};
 use chat_protocol::soft::{SoftPage, SoftRow};
 use chat_protocol::{
-    NameKey, Origin, RoomKey, RoomName, Seq, Ts, Uid, UserName, UserNameExt, VersionVector,
+    NameKey, Origin, RoomKey, RoomName, RoomNameExt, Seq, Ts, Uid, UserName, UserNameExt,
+    VersionVector,
 };
 use rusqlite::{Connection, OptionalExtension, Row};
 
@@ -19,10 +20,14 @@ use super::device_rows;
 use crate::store::erasing::meta_number;
 use crate::store::error::StoreError;
 use crate::store::reading::reader::Reader;
+use crate::store::tables::interner::Oid;
 use crate::store::writing::log::Log;
 
 /// The key in the table `meta` of a revision number that was given, although no row may have it any more.
 pub(in crate::store) const REV_FLOOR_KEY: &str = "soft_rev";
+
+/// A large batch indexes its marks in steps of this many rows, because one long step would look like a stalled disk.
+const INDEXED_AT_ONCE: i64 = 1024;
 
 /// Returns the highest revision number (`rev`) in the soft state: rooms, names, read markers and devices.
 pub(crate) fn greatest_rev(conn: &Connection) -> Result<i64, StoreError> {
@@ -40,8 +45,11 @@ pub(crate) fn greatest_rev(conn: &Connection) -> Result<i64, StoreError> {
 
 impl Log {
     /// Merges rows of soft state from this node or a peer. Returns the rows that changed, in their new state.
-    pub(crate) fn merge_soft(&mut self, rows: Vec<SoftRow>) -> Result<Vec<SoftRow>, StoreError> {
-        let (mut news, rev) = (Vec::new(), self.soft_rev);
+    pub(crate) fn merge_soft(
+        &mut self,
+        rows: impl IntoIterator<Item = SoftRow>,
+    ) -> Result<Vec<SoftRow>, StoreError> {
+        let (mut news, mut rev) = (Vec::new(), self.soft_rev);
         for row in rows {
             let changed = match row {
                 SoftRow::Room { room } => self.merge_room(room)?,
@@ -55,6 +63,9 @@ impl Log {
                 } => self.merge_read(uid, room, origin, seq)?,
             };
             news.extend(changed);
+            if self.soft_rev - rev >= INDEXED_AT_ONCE {
+                self.index_marks_after(std::mem::replace(&mut rev, self.soft_rev))?;
+            }
         }
         self.index_marks_after(rev)?;
         Ok(news)
@@ -289,14 +300,19 @@ impl Reader {
         Ok(rooms)
     }
 
-    /// Counts the rooms in which the user's [`Register::own_room`] is on.
+    /// Counts the rooms in which the user's [`Register::own_room`] is on, without conversations.
     pub(crate) fn own_room_count(&self, uid: &Uid) -> Result<usize, StoreError> {
         let oid = self.interner().oid(self.conn(), &register::OWN_ROOMS)?;
         let mut select = self.conn().prepare_cached(
-            "SELECT count(*) FROM soft_reads WHERE uid = ?1 AND oid = ?2 AND seq % 2 = 1",
+            "SELECT rid FROM soft_reads WHERE uid = ?1 AND oid = ?2 AND seq % 2 = 1",
         )?;
-        let count: u32 = select.query_row((uid.as_str(), oid), |row| row.get(0))?;
-        Ok(count as usize)
+        let mut count = 0;
+        for rid in select.query_map((uid.as_str(), oid), |row| row.get(0))? {
+            count += usize::from(
+                matches!(self.room(rid?)?, RoomKey::Room(name) if !name.is_of_conversation()),
+            );
+        }
+        Ok(count)
     }
 
     /// Returns the value of a register.
@@ -314,14 +330,24 @@ impl Reader {
         room: &RoomKey,
         mut visit: impl FnMut(Origin, Seq),
     ) -> Result<(), StoreError> {
-        let mut select = self
-            .conn()
-            .prepare_cached("SELECT oid, seq FROM soft_reads WHERE uid = ?1 AND rid = ?2")?;
-        let mut rows = select.query((uid.as_str(), self.rid(room)?))?;
-        while let Some(row) = rows.next()? {
-            visit(self.origin(row.get(0)?)?, row.get::<_, i64>(1)? as Seq);
+        for (oid, seq) in self.marker_rows(uid, room)? {
+            visit(self.origin(oid)?, seq);
         }
         Ok(())
+    }
+
+    pub(super) fn marker_rows(
+        &self,
+        uid: &Uid,
+        room: &RoomKey,
+    ) -> Result<Vec<(Oid, Seq)>, StoreError> {
+        let mut select = self.conn().prepare_cached(
+            "SELECT oid, seq FROM soft_reads WHERE uid = ?1 AND rid = ?2 ORDER BY oid",
+        )?;
+        let rows = select.query_and_then((uid.as_str(), self.rid(room)?), |row| {
+            Ok((row.get(0)?, row.get::<_, i64>(1)? as Seq))
+        })?;
+        rows.collect()
     }
 
     /// Runs `select`, a query for the rows of one table that changed after `rev`. Returns each row with its revision,

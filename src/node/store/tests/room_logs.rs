@@ -10,10 +10,10 @@ impl TestStore {
             retirement: self.store.retirement(START, || false),
         };
         let read = self.store.read_blocking(|reader| {
-            let (_, queried) = reader.uncovered_logs(&lobby(), marker, &logs)?;
+            let queried = reader.uncovered_logs(&lobby(), marker, &logs)?;
             Ok((
-                queried.len(),
-                reader.first_uncovered_time(&lobby(), marker, &logs)?,
+                queried.up_to.len(),
+                reader.first_uncovered_time(&lobby(), &queried)?,
             ))
         });
         read.unwrap()

@@ -241,3 +241,41 @@ async fn peers_reach_the_announced_revision_although_its_device_was_dropped_at_o
         (vec![], *node.store.soft_rev().borrow())
     );
 }
+
+#[tokio::test]
+async fn a_read_marker_counts_at_once_and_its_revision_after_the_next_sync() {
+    let mut node = TestStore::start("n1");
+    let synced = node.store.soft_rev();
+    let marker = |seq| vec![read(ALICE, "n1-a", seq)];
+    node.store.merge_read_markers(marker(1)).await.unwrap();
+    assert_eq!(
+        (node.soft_since(0, 9).rows, *synced.borrow()),
+        (marker(1), 0)
+    );
+    node.send("any commit syncs it").await;
+    assert_eq!(*synced.borrow(), 1);
+
+    node.store.merge_read_markers(marker(2)).await.unwrap();
+    let mut waiting = synced.clone();
+    tokio::select! {
+        () = node.store.keep_synced() => {}
+        _ = waiting.wait_for(|rev| *rev == 2) => {}
+    }
+    node.store.merge_read_markers(marker(3)).await.unwrap();
+    node.store.close().await;
+    assert_eq!(*synced.borrow(), 3);
+}
+
+#[tokio::test]
+async fn a_store_remembers_at_which_revision_a_reboot_has_ended_its_origin() {
+    let node = TestStore::start("n1");
+    node.merge(vec![room("ops"), room("dev")]).await;
+    let former = node.store.origin();
+    let node = node
+        .restart_after("UPDATE meta SET value = value || '0' WHERE key = 'file'")
+        .await;
+    node.merge(vec![room("later")]).await;
+    let history = node.restart("n1").await.store.origin_history();
+    assert_ne!(history.origin, former);
+    assert_eq!(history.former, [(former, 2)]);
+}

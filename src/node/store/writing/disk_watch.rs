@@ -49,6 +49,12 @@ impl DiskWatch {
         self.running_since = Some(now);
     }
 
+    /// Ends one step of a large transaction, which would otherwise look stalled while it only computes.
+    pub(super) fn note_progress(&mut self, now: Instant) {
+        self.end(false, now);
+        self.begin(now);
+    }
+
     pub(super) fn end(&mut self, has_failed: bool, now: Instant) {
         let took = self.running_for(now);
         if took >= STALLED.get() && !self.is_stall_recent(now) {
@@ -162,6 +168,18 @@ mod tests {
         assert_eq!(
             changes(&[(0, true), QUICK, (0, true), QUICK, QUICK]),
             [(0, Well), (1, Failing)]
+        );
+    }
+
+    #[test]
+    fn a_large_transaction_stalls_only_when_it_stops_making_progress() {
+        let (start, mut watch) = (Instant::now(), DiskWatch::default());
+        let at = |second| start + Duration::from_secs(second);
+        watch.begin(at(0));
+        (1..=30).for_each(|second| watch.note_progress(at(second)));
+        assert_eq!(
+            [30, 35].map(|second| watch.state(at(second))),
+            [Well, Stalled]
         );
     }
 }

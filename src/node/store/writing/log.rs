@@ -51,6 +51,7 @@ pub(crate) struct Log {
     pub(crate) soft_rev: i64,
     /// Whether the last transaction failed. The state in memory must then be loaded from the tables again.
     stale: bool,
+    defers_sync: bool,
     /// The `seq` of the newest fact that this node has created under its current origin.
     pub(crate) last_fact: Seq,
     /// Records how many of this store's own events and facts other nodes may have received.
@@ -98,6 +99,7 @@ impl Log {
             peer_lead_us: Arc::default(),
             soft_rev: 0,
             stale: true,
+            defers_sync: false,
             last_fact: 0,
             high_water_mark: mark,
             is_origin_abandoned: false,
@@ -129,6 +131,16 @@ impl Log {
 
     /// Begins a transaction. If the last transaction failed, first loads the state in memory from the tables again.
     pub(crate) fn begin(&mut self) -> Result<(), StoreError> {
+        self.begin_with(false)
+    }
+
+    /// Like [`Log::begin`]. With `defers_sync`, the commit does not wait for the disk.
+    pub(super) fn begin_with(&mut self, defers_sync: bool) -> Result<(), StoreError> {
+        if self.defers_sync != defers_sync {
+            let level = if defers_sync { "NORMAL" } else { "FULL" };
+            self.conn.pragma_update(None, "synchronous", level)?;
+            self.defers_sync = defers_sync;
+        }
         self.conn.prepare_cached("BEGIN IMMEDIATE")?.execute([])?;
         if self.stale {
             self.load()?;
@@ -432,7 +444,7 @@ impl Log {
     /// if it is already stored, or if earlier events of its origin are missing.
     pub(crate) fn ingest(
         &mut self,
-        events: Vec<Arc<Event>>,
+        events: impl IntoIterator<Item = Arc<Event>>,
         appended: &mut Vec<Appended>,
     ) -> Result<Ingested, StoreError> {
         let now = self.clock.now();

@@ -4,6 +4,7 @@
 pub mod by_hand;
 pub mod clock;
 pub(super) mod commit;
+pub(super) mod deferred_sync;
 pub(super) mod disk_watch;
 pub(super) mod expiry;
 pub(super) mod log;

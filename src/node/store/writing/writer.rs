@@ -9,11 +9,13 @@ use std::time::Instant;
 use chat_common::crashes::CrashGuard;
 use chat_common::lock::lock;
 use chat_protocol::fact::Fact;
+use chat_protocol::health::OriginHistory;
 use chat_protocol::soft::SoftRow;
 use chat_protocol::{Event, Origin, RoomKey, Ts, VersionVector};
 use tokio::sync::{Notify, mpsc, oneshot, watch};
 
 use super::commit::{BeforeCommit, Committed, Ingested, NewEvent, WriteReceipt};
+use super::deferred_sync::Unsynced;
 use super::disk_watch::DiskWatch;
 use super::expiry::Expired;
 use super::log::{Appended, Log};
@@ -51,6 +53,7 @@ pub(crate) enum WriteRequest {
     ),
     Ingest(Vec<Arc<Event>>, Instant, ReplyCallback<Ingested>),
     MergeSoft(Vec<SoftRow>, ReplySender<Vec<SoftRow>>),
+    MergeReadMarkers(Vec<SoftRow>, ReplySender<Vec<SoftRow>>),
     SavePeerRevision(Origin, u64, ReplySender<()>),
     /// Facts, and whether this node has made them.
     StoreFacts(Vec<Arc<Fact>>, bool, ReplySender<bool>),
@@ -76,7 +79,9 @@ impl WriteRequest {
         match self {
             WriteRequest::SubmitAll(new_events, ..) => new_events.len(),
             WriteRequest::Ingest(events, ..) => events.len(),
-            WriteRequest::MergeSoft(rows, _) => rows.len(),
+            WriteRequest::MergeSoft(rows, _) | WriteRequest::MergeReadMarkers(rows, _) => {
+                rows.len()
+            }
             WriteRequest::StoreFacts(facts, ..) => facts.len(),
             // These are much work, so no further request joins their transaction.
             WriteRequest::Expire(..)
@@ -109,7 +114,14 @@ pub(crate) struct SharedState {
     pub(crate) held: Mutex<VersionVector>,
     pub(crate) day_index: SharedDayIndex,
     pub(crate) origin: Mutex<Origin>,
+    pub(crate) origin_history: OriginHistory,
+    /// The newest revision of the soft rows that is on stable storage.
     pub(crate) soft_rev: watch::Sender<u64>,
+    pub(crate) unsynced: Mutex<Unsynced>,
+    pub(crate) sync_wanted: Notify,
+    pub(crate) erasures: AtomicU64,
+    /// Is called after the next commit with events.
+    pub(crate) wake_indexer: Mutex<Option<Box<dyn FnOnce() + Send>>>,
     pub(crate) counters: Counters,
     pub(crate) disk: Mutex<DiskWatch>,
     /// Number of events in the log.
@@ -143,6 +155,11 @@ struct Batch {
     /// The first error that makes the whole transaction fail. The writer then rolls the transaction back, and answers
     /// all its requests with an error.
     error: Option<StoreError>,
+    /// The approximate number of events and rows.
+    weight: usize,
+    /// Whether the commit makes no fsync.
+    is_deferred: bool,
+    is_probe: bool,
     is_wipe: bool,
     clear_wal: Option<(WalStep, ReplySender<Option<u64>>)>,
     close: Option<oneshot::Sender<()>>,
@@ -178,32 +195,60 @@ impl Writer {
         }
     }
 
-    pub(super) fn run_transaction(&mut self, first: WriteRequest) -> Option<oneshot::Sender<()>> {
+    /// Begins a transaction, and executes this request in it, and those that wait.
+    fn execute_waiting(&mut self, first: WriteRequest) -> Batch {
+        let disk = lock(&self.shared.disk).state(Instant::now());
         lock(&self.shared.disk).begin(Instant::now());
-        let mut batch = Batch {
-            error: self.log.begin().err(),
-            ..Batch::default()
-        };
-        let mut weight = first.event_count();
-        self.execute(first, &mut batch);
         // A request that meets damage fails its whole transaction, so in a damaged store each gets its own.
         let is_intact = self.shared.counters.damage.alarm().is_none();
-        while is_intact && weight < BATCH_EVENTS_MAX && batch.close.is_none() {
-            let Ok(request) = self.requests.try_recv() else {
-                break;
-            };
-            weight += request.event_count();
+        let is_marker = |it: &WriteRequest| matches!(it, WriteRequest::MergeReadMarkers(..));
+        // SQLite has to know before the transaction whether to sync it.
+        let mut taken = vec![first];
+        while is_intact
+            && taken.len() < BATCH_EVENTS_MAX
+            && taken.last().is_some_and(is_marker)
+            && let Ok(request) = self.requests.try_recv()
+        {
+            taken.push(request);
+        }
+        let is_deferred = taken.last().is_some_and(is_marker) && self.may_defer_sync(disk);
+        let error = self.log.begin_with(is_deferred).err();
+        let mut batch = Batch {
+            error,
+            is_deferred,
+            ..Batch::default()
+        };
+        for request in taken {
             self.execute(request, &mut batch);
         }
+        while is_intact
+            && !is_deferred
+            && batch.weight < BATCH_EVENTS_MAX
+            && batch.close.is_none()
+            && let Ok(request) = self.requests.try_recv()
+        {
+            self.execute(request, &mut batch);
+        }
+        batch
+    }
+
+    pub(super) fn run_transaction(&mut self, first: WriteRequest) -> Option<oneshot::Sender<()>> {
+        let mut batch = self.execute_waiting(first);
         let outcome = match batch.error.take() {
             None => self.log.flush_positions().and_then(|()| {
+                if !batch.is_deferred {
+                    self.include_unsynced(!batch.events.is_empty() || batch.is_probe)?;
+                }
                 self.unclean.clean(&self.log.conn, batch.is_wipe)?;
                 self.replicate_early(&batch.events);
                 self.log.commit()
             }),
             Some(fault) => Err(fault),
         };
-        let written = batch.events.len();
+        self.note_outcome(batch.is_deferred, outcome.is_err());
+        if batch.weight > BATCH_EVENTS_MAX {
+            lock(&self.shared.disk).note_progress(Instant::now());
+        }
         match &outcome {
             Ok(()) => self.send_commits(batch.events, &batch.received),
             Err(error) => {
@@ -224,8 +269,16 @@ impl Writer {
                 tracing::debug!(%error, "the next wipe has to scan the store's file");
                 self.shared.is_scan_needed.store(true, Ordering::Relaxed);
             }
-            self.checkpoints
-                .after_commit(&self.log.conn, written as u64);
+            if !batch.is_deferred {
+                self.unclean.note_sync();
+            }
+            if let Err(error) = self
+                .checkpoints
+                .after_commit(&self.log.conn, batch.weight as u64)
+            {
+                tracing::warn!(%error, "the store cannot keep its write-ahead log short");
+                self.note_outcome(batch.is_deferred, true);
+            }
         }
         if let Some((step, reply)) = batch.clear_wal {
             let _ = reply.send(self.clear_wal(step));
@@ -285,12 +338,6 @@ impl Writer {
         *lock(&self.shared.origin) = self.log.origin().clone();
         let last = self.log.last_written().0;
         self.shared.last_written.store(last, Ordering::Release);
-        let rev = self.log.soft_rev as u64;
-        self.shared.soft_rev.send_if_modified(|shown| {
-            let changed = *shown != rev;
-            *shown = rev;
-            changed
-        });
         self.shared.events.fetch_add(written, Ordering::Relaxed);
         self.shared.counters.record_commit(received, written);
         if committed.iter().any(erasing::may_need_erasing) {
@@ -300,9 +347,12 @@ impl Writer {
             *lock(&self.shared.backlog_seen) = Some(Instant::now());
         }
         if self.log.has_erased.take() {
+            self.shared.erasures.fetch_add(1, Ordering::Release);
             self.shared.wiping_wanted.notify_one();
         }
         if !committed.is_empty() {
+            let wake = lock(&self.shared.wake_indexer).take();
+            wake.into_iter().for_each(|wake| wake());
             // Sending fails only if the node is shutting down and nobody reads the committed events any more. The
             // writer then continues to store events.
             let _ = self.commits.blocking_send(committed);
@@ -311,6 +361,8 @@ impl Writer {
 
     fn execute(&mut self, request: WriteRequest, batch: &mut Batch) {
         let log = &mut self.log;
+        let on_progress = &|| lock(&self.shared.disk).note_progress(Instant::now());
+        batch.weight += request.event_count();
         match request {
             WriteRequest::Submit(event, at, reply) => {
                 batch.received.push(at);
@@ -329,7 +381,7 @@ impl Writer {
                 batch.received.push(at);
                 batch.run_with_callback(tell, |committed| {
                     let mut appended = Vec::with_capacity(events.len());
-                    let report = log.ingest(events, &mut appended)?;
+                    let report = log.ingest(reporting(events, on_progress), &mut appended)?;
                     committed.extend(
                         appended
                             .into_iter()
@@ -338,8 +390,10 @@ impl Writer {
                     Ok(Ok(report))
                 });
             }
-            WriteRequest::MergeSoft(rows, reply) => {
-                batch.run(reply, |_| log.merge_soft(rows).map(Ok))
+            WriteRequest::MergeSoft(rows, reply) | WriteRequest::MergeReadMarkers(rows, reply) => {
+                batch.run(reply, |_| {
+                    log.merge_soft(reporting(rows, on_progress)).map(Ok)
+                })
             }
             WriteRequest::SavePeerRevision(peer, rev, reply) => {
                 batch.run(reply, |_| {
@@ -365,7 +419,17 @@ impl Writer {
                 batch.is_wipe = matches!(step, WipeStep::Clean(_));
                 batch.run(reply, |_| log.wipe(step).map(Ok));
             }
-            WriteRequest::Probe(reply) => batch.run(reply, |_| probe(log).map(Ok)),
+            WriteRequest::Probe(reply) => {
+                // A second probe would undo the first one's change.
+                let is_second = std::mem::replace(&mut batch.is_probe, true);
+                batch.run(reply, |_| {
+                    if is_second {
+                        Ok(Ok(()))
+                    } else {
+                        probe(log).map(Ok)
+                    }
+                });
+            }
             WriteRequest::ClearWal(step, reply) => batch.clear_wal = Some((step, reply)),
             WriteRequest::Close(reply) => batch.close = Some(reply),
             #[cfg(test)]
@@ -424,6 +488,16 @@ impl Batch {
     }
 }
 
+/// Calls `on_progress` after each ordinary transaction's worth of items.
+fn reporting<T>(items: Vec<T>, on_progress: &dyn Fn()) -> impl Iterator<Item = T> {
+    items.into_iter().zip(1..).map(move |(item, count)| {
+        if count % BATCH_EVENTS_MAX == 0 {
+            on_progress();
+        }
+        item
+    })
+}
+
 fn submit(
     log: &mut Log,
     event: NewEvent,
@@ -452,7 +526,7 @@ fn erase(
 }
 
 /// SQLite writes nothing if a row stays as it is, so the value alternates.
-fn probe(log: &Log) -> Result<(), StoreError> {
+pub(super) fn probe(log: &Log) -> Result<(), StoreError> {
     let key = "probe";
     erasing::set_meta_number(&log.conn, key, 1 - erasing::meta_number(&log.conn, key)?)
 }

@@ -37,6 +37,7 @@ pub(in crate::cluster::links) async fn look_up_regularly(shared: Arc<LinksState>
         shared
             .undialed
             .send_if_modified(|waiting| waiting.remove(&name));
+        shared.dial_wanted.notify_one();
         sleep(if is_alone { PAUSE_ALONE } else { PAUSE_LINKED }).await;
     }
 }

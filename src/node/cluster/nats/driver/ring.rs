@@ -99,6 +99,11 @@ impl NatsDriver {
 
     /// Requests a peer's new soft rows, if the peer is the next node in the ring.
     pub(super) fn handle_soft_revision(&self, id: LinkId, rev: u64) {
+        let origin = &self.peers[&id].origin;
+        if self.is_next_in_ring(id) {
+            let former = self.parts.node.former_origins(origin);
+            lock(&self.soft_progress).continue_after_reboot(self.now(), origin, rev, former);
+        }
         let is_far =
             || rev > lock(&self.soft_progress).stored_rev(&self.peers[&id].origin) + MANY_ROWS;
         if self.is_next_in_ring(id)
@@ -108,7 +113,6 @@ impl NatsDriver {
         {
             self.parts.outbox.send(id, &[PeerFrame::SoftAsk { since }]);
         }
-        let origin = &self.peers[&id].origin;
         let stored = lock(&self.soft_progress).stored_rev(origin);
         self.parts.node.soft_rows_stored(origin, stored);
     }

@@ -13,6 +13,7 @@ use chat_common::spawn::SpawnBoxed;
 use chat_protocol::health::{NodeFrame, PagingNews};
 use chat_protocol::requests::{ExtensionBody, Urgency};
 use chat_protocol::{MessageId, Ts};
+use tokio::time::{sleep_until, timeout_at};
 
 use self::rounds::Rounds;
 pub(super) use self::unanswered::is_unanswered_reply;
@@ -66,11 +67,19 @@ pub(super) async fn run(shared: Arc<Shared>) {
         told: HashMap::new(),
     };
     loop {
-        let began = Instant::now();
+        let (began, revision) = (Instant::now(), paging.shared.accounts.revision());
         if let Err(error) = paging.look().await {
             tracing::debug!(%error, "cannot look at the urgent messages yet");
         }
-        ticks::pause(LOOK_INTERVAL.min(waits.urgent / 4)).await;
+        let look_at = ticks::after(LOOK_INTERVAL.min(waits.urgent / 4));
+        if paging.watched.is_empty() && paging.shared.replicator().nodes().is_empty() {
+            let _ = timeout_at(
+                ticks::after(ticks::IDLE),
+                paging.shared.accounts.changed_since(revision),
+            )
+            .await;
+        }
+        sleep_until(look_at).await;
         if began.elapsed() > FROZEN.max(waits.settle) {
             paging.rota.wake_up(paging.shared.now());
         }
