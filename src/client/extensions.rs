@@ -2,10 +2,11 @@
 //! of [`event`](super::event) cannot get variants for them. Other programs see such a frame as [`Input::Noise`].
 
 use chat_protocol::health::Fitness;
-use chat_protocol::requests::{AnyFrame, ExtensionFrame, ExtensionRequest, Hidden};
+use chat_protocol::requests::{AnyFrame, AnyRequest, ExtensionFrame, ExtensionRequest, Hidden};
 use chat_protocol::{RoomRef, Uid};
 
-use super::event::{ClientEvent, Command, Effect, Input};
+use super::event::{ClientEvent, Command, Effect, Input, Moment, Options};
+use super::machine::Machine;
 use super::token_verdict::{TokenOwner, TokenVerdict};
 
 #[derive(Clone, Debug, PartialEq)]
@@ -16,6 +17,17 @@ pub enum AnyCommand {
         re: i64,
         request: ExtensionRequest,
     },
+    /// Like [`Command::Ask`], for a request that the user does not wait for. It goes through the background queue.
+    AskLater {
+        re: i64,
+        request: AnyRequest,
+        priority: Priority,
+    },
+    /// Names the room on the screen. From the first such command on, the client joins other rooms in the background,
+    /// asks for short read markers, and catches up only in the direct conversations whose messages it has reported.
+    Show(Option<RoomRef>),
+    /// Like [`Command::Leave`], but the user stays a member.
+    Unsubscribe(RoomRef),
     /// Ends the hiding of a client that has brief sessions: others see its user from now on.
     Appear,
     /// Moves to a room's present name, and reports that by an `expelled` frame. Without it, the client stays with the
@@ -32,6 +44,14 @@ pub enum AnyCommand {
     /// If a server does not know the user of the last session, keep the token and wait for the user's own chat. Without
     /// this command, the client joins that server by name. The argument is the user before the first session.
     WaitForOwnChat(Option<TokenOwner>),
+}
+
+/// The order in the background queue. Joins come between `Normal` and `Low`.
+#[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
+pub enum Priority {
+    High,
+    Normal,
+    Low,
 }
 
 #[derive(Clone, Debug, PartialEq)]
@@ -52,6 +72,13 @@ pub enum AnyInput {
         re: i64,
         request: ExtensionRequest,
     },
+    AskLater {
+        re: i64,
+        request: AnyRequest,
+        priority: Priority,
+    },
+    Show(Option<RoomRef>),
+    Unsubscribe(RoomRef),
     Appear,
     FollowRename {
         from: RoomRef,
@@ -101,6 +128,16 @@ pub enum Scouting {
     Confirm,
 }
 
+/// Like [`Machine::new`], for a caller that uses [`update_machine`].
+pub fn new_machine(options: Options, seed: u64) -> Machine {
+    Machine::new(options, seed).with_extensions()
+}
+
+/// Like [`Machine::update`], with the wider inputs and outputs.
+pub fn update_machine(machine: &mut Machine, now: Moment, input: AnyInput) -> Vec<AnyEffect> {
+    machine.update_any(now, input)
+}
+
 impl From<Input> for AnyInput {
     fn from(input: Input) -> AnyInput {
         AnyInput::Released(input)
@@ -112,6 +149,17 @@ impl From<AnyCommand> for AnyInput {
         match command {
             AnyCommand::Released(command) => Input::Command(command).into(),
             AnyCommand::Ask { re, request } => AnyInput::Ask { re, request },
+            AnyCommand::AskLater {
+                re,
+                request,
+                priority,
+            } => AnyInput::AskLater {
+                re,
+                request,
+                priority,
+            },
+            AnyCommand::Show(room) => AnyInput::Show(room),
+            AnyCommand::Unsubscribe(room) => AnyInput::Unsubscribe(room),
             AnyCommand::Appear => AnyInput::Appear,
             AnyCommand::FollowRename { from, to } => AnyInput::FollowRename { from, to },
             AnyCommand::OneTimeCode { code, setup } => AnyInput::OneTimeCode { code, setup },

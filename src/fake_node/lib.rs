@@ -48,7 +48,7 @@ const REQUESTS: &[(&str, &str, Handler)] = &[
     ("followed_threads", "unread", |_, _| json!({"type": "followed_threads", "threads": []})),
     ("urgent_messages", "", |_, _| json!({"type": "urgent_messages", "messages": []})),
 
-    ("join", "room since limit", FakeNode::join),
+    ("join", "room since limit short_read", FakeNode::join),
     ("leave", "room", FakeNode::leave),
     ("add_member", "room", FakeNode::add_member),
     ("who", "room", FakeNode::who),

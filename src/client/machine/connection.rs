@@ -81,7 +81,7 @@ impl Machine {
             self.look_due_ms(),
         ];
         if self.is_online() {
-            deadlines.push(self.rooms.next_due_ms());
+            deadlines.push(self.rooms.next_due_ms(self.now.ms));
             deadlines.push(self.outbox.next_due_ms(|room| self.rooms.can_write(room)));
         }
         deadlines.into_iter().flatten().min().unwrap_or(u64::MAX)
@@ -431,6 +431,7 @@ impl Machine {
             .connection_lost()
             .into_iter()
             .chain(early.map(|(re, _)| re))
+            .chain(self.background.connection_lost())
         {
             self.emit(ClientEvent::Unanswered { re });
         }

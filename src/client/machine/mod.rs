@@ -15,6 +15,7 @@ mod outbox;
 mod own_chat;
 mod pending_leaves;
 mod rooms;
+mod scheduling;
 mod server_frames;
 #[cfg(test)]
 mod tests;
@@ -83,6 +84,7 @@ pub struct Machine {
     unreplicated: unreplicated::Unreplicated,
     /// The user's requests about rooms that the client has not yet joined on this connection, oldest first.
     queued_requests: Vec<(i64, AnyRequest)>,
+    background: scheduling::Background,
     /// Requests on this connection without a response yet, by id. The state machine's internal requests count down from
     /// -1, and the user's requests count up from 1.
     pending_requests: BTreeMap<i64, SentRequest>,
@@ -175,6 +177,7 @@ impl Machine {
             rooms: Rooms::default(),
             outbox: WriteOutbox::default(),
             queued_requests: Vec::new(),
+            background: Default::default(),
             pending_requests: BTreeMap::new(),
             last_re: 0,
             advanced_ms: 0,
@@ -234,6 +237,13 @@ impl Machine {
         match input {
             AnyInput::Released(input) => self.handle_input(input),
             AnyInput::Ask { re, request } => self.send_user_request(re, request.into()),
+            AnyInput::AskLater {
+                re,
+                request,
+                priority,
+            } => self.ask_later(re, request, priority),
+            AnyInput::Show(room) => self.background.show(room),
+            AnyInput::Unsubscribe(room) => self.unsubscribe(room),
             AnyInput::Appear => self.appear(),
             AnyInput::FollowRename { from, to } => self.follow_rename(&from, &to),
             AnyInput::OneTimeCode { code, setup } => {
@@ -373,9 +383,7 @@ impl Machine {
         if !self.is_online() {
             return self.emit(ClientEvent::Unanswered { re });
         }
-        if let Some(room) = request_room(&frame) {
-            self.rooms.last_used = Some(room.to_string());
-        }
+
         if request_room(&frame).is_none_or(|room| self.rooms.can_write(room)) {
             return self.write_request(re, RequestPurpose::UserRequest, frame);
         }
@@ -401,6 +409,14 @@ impl Machine {
         }
     }
 
+    fn unsubscribe(&mut self, room: RoomRef) {
+        if self.rooms.may_be_in(&room) {
+            self.rooms.pending_leaves.begin_unsubscribing(room.clone());
+        }
+        self.rooms.remove(&room);
+        self.ignore_room_responses(&room);
+    }
+
     /// Makes the client ignore the responses to its pending requests about this room.
     fn ignore_room_responses(&mut self, room: &RoomRef) {
         for awaited in self.pending_requests.values_mut() {
@@ -421,39 +437,6 @@ impl Machine {
         }
     }
 
-    /// Sends the requests that are due. `leave` and `join` requests go first, because a node accepts messages only from
-    /// clients that have joined the room.
-    fn write_due(&mut self) {
-        if !self.is_online() {
-            return;
-        }
-        while let Some(room) = self.rooms.pending_leaves.next_due(self.now.ms) {
-            let leave = ClientFrame::Leave { room: room.clone() };
-            self.send_request(RequestPurpose::Leave(room), leave);
-        }
-        while let Some((room, asked, frame)) = self.rooms.next_request(self.now.ms) {
-            self.send_request(RequestPurpose::Room(room, asked), frame);
-        }
-        let rooms = &self.rooms;
-        let is_due = |frame: &_| request_room(frame).is_none_or(|room| rooms.can_write(room));
-        let queued = &mut self.queued_requests;
-        let due: Vec<(i64, AnyRequest)> =
-            queued.extract_if(.., |(_, frame)| is_due(frame)).collect();
-        for (re, frame) in due {
-            self.write_request(re, RequestPurpose::UserRequest, frame);
-        }
-        // Sends at most one queued write, such as a message, because the outbox allows only one write in flight.
-        let (rooms, now_ms) = (&self.rooms, self.now.ms);
-        let next = self.outbox.next_due(
-            now_ms,
-            |room| rooms.can_write(room),
-            |room| rooms.newest_time(room),
-        );
-        if let Some((nonce, frame)) = next {
-            self.send_request(RequestPurpose::Write(nonce), frame);
-        }
-    }
-
     fn send_request(&mut self, what: RequestPurpose, frame: impl Into<AnyRequest>) {
         self.last_re -= 1;
         self.write_request(self.last_re, what, frame.into());
@@ -461,7 +444,13 @@ impl Machine {
 
     fn write_request(&mut self, re: i64, what: RequestPurpose, frame: AnyRequest) {
         let answered = frame.rule().relay != Relay::Unanswered;
-        let line = frame.encode(answered.then_some(Re::Number(re)));
+        let mut line = frame.encode(answered.then_some(Re::Number(re)));
+        if self.background.is_on && matches!(frame, AnyRequest::Released(ClientFrame::Join { .. }))
+        {
+            // The public `ClientFrame::Join` cannot get another field, so it goes in before the closing brace.
+            line.truncate(line.len() - "}\n".len());
+            line.extend(b",\"short_read\":true}\n");
+        }
         self.effects.push(Effect::Write(line).into());
         if answered {
             let since_ms = self.now.ms;

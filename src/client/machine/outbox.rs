@@ -94,6 +94,14 @@ impl WriteOutbox {
         Some(first.nonce.clone())
     }
 
+    pub(super) fn is_in_flight(&self) -> bool {
+        self.in_flight.is_some()
+    }
+
+    pub(super) fn rooms(&self) -> impl Iterator<Item = &RoomRef> {
+        self.pending.iter().filter_map(|it| write_room(&it.frame))
+    }
+
     pub(super) fn room(&self, nonce: &Nonce) -> Option<RoomRef> {
         let pending = self.pending.iter().find(|p| p.nonce == *nonce)?;
         write_room(&pending.frame).cloned()

@@ -6,7 +6,8 @@
 
 use std::collections::BTreeMap;
 
-use chat_protocol::RoomRef;
+use chat_protocol::requests::AnyRequest;
+use chat_protocol::{RoomRef, request};
 
 #[derive(Debug, Default)]
 pub(super) struct PendingLeaves {
@@ -19,6 +20,9 @@ struct PendingLeave {
     re: Option<i64>,
     /// When to send the `leave`, in milliseconds; `None` after the client has sent it.
     due_ms: Option<u64>,
+    stays_member: bool,
+    /// Whether the user has left the room while its `unsubscribe` was under way, so that `leave` has to follow.
+    leaves_next: bool,
 }
 
 impl PendingLeaves {
@@ -26,11 +30,23 @@ impl PendingLeaves {
     /// of that request, which will get no response.
     pub(super) fn begin(&mut self, room: RoomRef, re: Option<i64>) -> Option<i64> {
         let due_ms = Some(0);
-        let leave = self
-            .rooms
-            .entry(room)
-            .or_insert(PendingLeave { re: None, due_ms });
+        let leave = self.rooms.entry(room).or_insert(PendingLeave {
+            re: None,
+            due_ms,
+            stays_member: false,
+            leaves_next: false,
+        });
+        leave.leaves_next = leave.stays_member;
         std::mem::replace(&mut leave.re, re)
+    }
+
+    pub(super) fn begin_unsubscribing(&mut self, room: RoomRef) {
+        self.rooms.entry(room).or_insert(PendingLeave {
+            re: None,
+            due_ms: Some(0),
+            stays_member: true,
+            leaves_next: false,
+        });
     }
 
     pub(super) fn contains(&self, room: &str) -> bool {
@@ -39,11 +55,15 @@ impl PendingLeaves {
     }
 
     /// Returns the first room whose `leave` is due, and marks it as sent.
-    pub(super) fn next_due(&mut self, now_ms: u64) -> Option<RoomRef> {
+    pub(super) fn next_due(&mut self, now_ms: u64) -> Option<(RoomRef, AnyRequest)> {
         let is_due = |leave: &PendingLeave| leave.due_ms.is_some_and(|due_ms| due_ms <= now_ms);
         let (room, leave) = self.rooms.iter_mut().find(|(_, leave)| is_due(leave))?;
         leave.due_ms = None;
-        Some(room.clone())
+        let request = match leave.stays_member {
+            true => request::Unsubscribe { room: room.clone() }.into(),
+            false => request::Leave { room: room.clone() }.into(),
+        };
+        Some((room.clone(), request))
     }
 
     pub(super) fn next_due_ms(&self) -> Option<u64> {
@@ -60,7 +80,11 @@ impl PendingLeaves {
     /// Removes the room after the node's response. Returns the id of the user's request to leave, if the user expects a
     /// response.
     pub(super) fn finish(&mut self, room: &RoomRef) -> Option<i64> {
-        self.rooms.remove(room)?.re
+        let done = self.rooms.remove(room)?;
+        match done.leaves_next {
+            true => self.begin(room.clone(), done.re),
+            false => done.re,
+        }
     }
 
     /// Forgets all rooms, because a node removes a client from its rooms when the connection ends. Returns the ids of

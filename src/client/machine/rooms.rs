@@ -1,6 +1,6 @@
 //! The client's rooms and direct conversations, and which of their events the client still has to request.
 
-use std::collections::BTreeMap;
+use std::collections::{BTreeMap, BTreeSet};
 
 use chat_protocol::limits::HISTORY_MAX;
 use chat_protocol::limits::SINCE_ORIGINS_MAX;
@@ -31,8 +31,8 @@ pub(super) struct Rooms {
     /// True while the client has reconnected and waits for the node's list of direct conversations. Until then, the
     /// client does not know in which conversations it has missed events.
     awaits_room_list: bool,
-    /// The room of the user's last request. It is most likely on the screen, so the client rejoins it first.
-    pub(super) last_used: Option<String>,
+    /// The direct conversations whose history the caller has loaded since the last reconnect.
+    pub(super) loaded: BTreeSet<String>,
     pub(super) pending_leaves: PendingLeaves,
 }
 
@@ -55,6 +55,8 @@ struct RoomState {
     /// True if the client is in the room on this connection. This is always true for direct conversations, which need
     /// no `join`.
     joined: bool,
+    /// True from the first `join` on this connection, even while the client joins the room anew.
+    has_sent_join: bool,
     /// How many times in a row this node has refused requests about this room.
     refusals: u32,
     sync_state: SyncState,
@@ -100,6 +102,7 @@ impl Rooms {
         let is_room = !room.is_direct();
         let state = RoomState {
             limit,
+            has_sent_join: known.as_ref().is_some_and(|it| it.has_sent_join),
             cursor: known.filter(|_| !is_room).and_then(|state| state.cursor),
             requested_by_user: true,
             needs_newest: true,
@@ -154,6 +157,10 @@ impl Rooms {
         found.map(|(key, _)| key.clone())
     }
 
+    fn get(&self, room: &RoomRef) -> Option<&RoomState> {
+        self.rooms.get(&self.key(room)?)
+    }
+
     fn get_mut(&mut self, room: &RoomRef) -> Option<&mut RoomState> {
         let key = self.key(room)?;
         self.rooms.get_mut(&key)
@@ -165,6 +172,11 @@ impl Rooms {
         for state in self.rooms.values_mut() {
             state.sync_state = SyncState::Due(0);
             state.joined = state.room.is_direct();
+            state.has_sent_join = false;
+            // Direct messages arrive without a join, and must not move the position past the missed ones.
+            if let Some(held) = state.cursor.as_mut().filter(|_| state.joined) {
+                held.more = true;
+            }
             state.refusals = 0;
         }
         self.pending_leaves.connection_lost()
@@ -179,24 +191,41 @@ impl Rooms {
     /// Returns whether the node accepts writes to this room. A node refuses writes until the client has joined the
     /// room.
     pub(super) fn can_write(&self, room: &RoomRef) -> bool {
-        let state = self.key(room).and_then(|key| self.rooms.get(&key));
-        state.is_none_or(|state| state.joined)
+        self.get(room).is_none_or(|state| state.joined)
+    }
+
+    /// Returns whether the room's `join` has left, and is unanswered.
+    pub(super) fn is_joining(&self, room: &RoomRef) -> bool {
+        self.get(room)
+            .is_some_and(|it| !it.joined && it.sync_state == SyncState::Requested)
+    }
+
+    /// Returns whether the room may take one of the session's places at the node.
+    pub(super) fn may_be_in(&self, room: &RoomRef) -> bool {
+        self.get(room).is_some_and(|it| it.has_sent_join)
     }
 
     /// Returns the next request that is due: to join a room, or to read the events that the client has missed there.
-    /// The node responds with `room` or `history`.
+    /// The node responds with `room` or `history`. Unless `only` names a room, open rooms go first, and direct
+    /// conversations last.
     pub(super) fn next_request(
         &mut self,
         now_ms: u64,
+        only: Option<&RoomRef>,
     ) -> Option<(RoomRef, RoomRequestKind, ClientFrame)> {
+        let only = match only {
+            Some(room) => Some(self.key(room)?),
+            None => None,
+        };
         let leaving = &self.pending_leaves;
         let due = |(room, state): &(&String, &mut RoomState)| {
             matches!(state.sync_state, SyncState::Due(at) if at <= now_ms)
+                && only.as_ref().is_none_or(|only| only == *room)
                 && !leaving.contains(room)
         };
-        let is_other =
-            |(room, _): &(&String, &mut RoomState)| self.last_used.as_ref() != Some(room);
-        let (_, state) = self.rooms.iter_mut().filter(due).min_by_key(is_other)?;
+        let due = self.rooms.iter_mut().filter(due);
+        let (_, state) =
+            due.min_by_key(|(room, _)| (room.starts_with('@'), room.starts_with('&')))?;
         state.sync_state = SyncState::Requested;
         let room = state.room.clone();
         match &state.cursor {
@@ -213,6 +242,7 @@ impl Rooms {
             held => {
                 let since = held.as_ref().map(|held| held.since.clone());
                 let resumed = since.is_some();
+                state.has_sent_join = true;
                 let limit = if resumed {
                     Some(HISTORY_MAX)
                 } else {
@@ -228,10 +258,13 @@ impl Rooms {
         }
     }
 
-    /// Returns when the next request to join, leave or read a room is due, in milliseconds.
-    pub(super) fn next_due_ms(&self) -> Option<u64> {
+    /// Returns when the next request to join, leave or read a room is due, in milliseconds. An overdue request waits in
+    /// the background queue for an answer, and needs no timer.
+    pub(super) fn next_due_ms(&self, now_ms: u64) -> Option<u64> {
         let due = |(room, state): (&String, &RoomState)| match state.sync_state {
-            SyncState::Due(at) => Some(at).filter(|_| !self.pending_leaves.contains(room)),
+            SyncState::Due(at) => {
+                Some(at).filter(|_| at > now_ms && !self.pending_leaves.contains(room))
+            }
             SyncState::Requested | SyncState::Live => None,
         };
         let due = self.rooms.iter().filter_map(due);
@@ -404,6 +437,7 @@ impl Rooms {
             needs_newest: held.is_none(),
             cursor: held,
             joined: true,
+            has_sent_join: false,
             refusals: 0,
             sync_state: step,
         };

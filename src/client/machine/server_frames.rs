@@ -253,6 +253,14 @@ impl Machine {
             every: None,
             node: None,
         };
+        if resumed && self.background.is_on {
+            // The caller learns of other conversations from its unread counts, and there may be thousands.
+            let loaded = std::mem::take(&mut self.rooms.loaded);
+            self.rooms
+                .add_listed(loaded.iter().map(String::as_str), false);
+            return self.send_later(RequestPurpose::Nodes, stats);
+        }
+        // The first list does not wait: if a write hangs, the client needs another node's address.
         self.send_request(RequestPurpose::Nodes, stats);
         if resumed {
             self.rooms.await_room_list();
@@ -444,6 +452,10 @@ impl Machine {
                 .pending_leaves
                 .postpone(room, self.now.ms + pause_ms);
         }
+        if matches!(&answer, ServerFrame::Error(it) if it.code == ErrorCode::UnknownType) {
+            // At a node without `unsubscribe`, only a new session frees the place.
+            return self.connection_lost("the session is in too many rooms".to_owned(), 0);
+        }
         if let Some(re) = self.rooms.pending_leaves.finish(room) {
             let re = Some(Re::Number(re));
             // Reports `ok` even if the node has refused the `leave` because the client was not in the room.
@@ -460,7 +472,12 @@ impl Machine {
             let mut newest_first = page.messages.iter().rev();
             let other = newest_first.find(|message| self.uid.as_ref() != Some(&message.uid));
             let other = other.map(|message| &message.uid);
-            if let Some(uid) = other.or(page.with.as_ref().map(|with| &with.uid)) {
+            let other = other.or(page.with.as_ref().map(|with| &with.uid));
+            if self.background.is_on && page.since.is_none() && page.room.starts_with('@') {
+                let label = other.map_or_else(|| page.room.clone(), |uid| format!("@={uid}"));
+                self.rooms.loaded.insert(label);
+            }
+            if let Some(uid) = other {
                 self.identify_partner(&page.room, uid);
             }
         }

@@ -4,7 +4,7 @@ use chat_protocol::requests::AnyFrame;
 
 use super::*;
 
-/// Returns a client of this project's programs that was in `dev` and `ops`, has last used `ops`, and has a new session.
+/// Returns a script of this project that was in `dev` and `ops`, and has a new session.
 fn returned() -> ClientHarness {
     let mut harness = ClientHarness::new(&["127.0.0.1:1", "127.0.0.1:2"]);
     harness.machine.has_extensions = true;
@@ -14,10 +14,7 @@ fn returned() -> ClientHarness {
         let join = harness.take_written("join");
         harness.respond(&join, room(name, json!({"n1-a": 5}), false));
     }
-    let frame = ClientFrame::Who {
-        room: RoomRef::parse("ops").unwrap(),
-    };
-    harness.apply(Input::Command(Command::Ask { re: 1, frame }));
+
     harness.apply(Input::Lost("reset".to_owned()));
     harness.clear();
     harness.open_session();
@@ -25,7 +22,7 @@ fn returned() -> ClientHarness {
 }
 
 #[test]
-fn a_returning_client_joins_the_last_used_room_first_and_reads_a_list_without_counts() {
+fn a_returning_script_joins_all_rooms_at_once_and_reads_a_list_without_counts() {
     let mut harness = returned();
     let asked = harness
         .written
@@ -33,7 +30,7 @@ fn a_returning_client_joins_the_last_used_room_first_and_reads_a_list_without_co
         .map(|line| line.get("room").unwrap_or(&line["type"]));
     assert_eq!(
         Vec::from_iter(asked),
-        ["keep_alive", "stats", "ops", "dev", "browse_rooms"]
+        ["keep_alive", "stats", "dev", "ops", "browse_rooms"]
     );
     let list = harness.take_written("browse_rooms");
     assert_eq!(list["counts"], "none");
