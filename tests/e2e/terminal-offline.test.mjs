@@ -23,9 +23,17 @@ async function with_runbook(browser, on_end, { via_bridge = false } = {}) {
   const state = team.env().XDG_STATE_HOME;
   const files_with = (text) => {
     const paths = readdirSync(state, { recursive: true }).map((name) => join(state, name));
-    return paths.filter((path) => statSync(path, { throwIfNoEntry: false })?.isFile() && readFileSync(path, "utf8").includes(text));
+    return paths.filter((path) => {
+      try {
+        return statSync(path).isFile() && readFileSync(path, "utf8").includes(text);
+      } catch {
+        return false; // The client has just replaced the file.
+      }
+    });
   };
-  const stored = () => until("the runbook is on the disk", () => files_with("patronictl").find((path) => path.endsWith("/ann")));
+  // A room's file counts only once the index names it.
+  const is_committed = (path) => /\/ann~room-\w+$/.test(path) && existsSync(join(dirname(path), "ann"));
+  const stored = () => until("the runbook is on the disk", () => files_with("patronictl").find(is_committed));
   const gone = () => until("the runbook has left the disk", () => files_with("patronictl").length === 0, 60_000);
   const open = () => tmux.open([program("chat-tui"), via_bridge ? team.url : team.listen, "--name", "ann"]);
   const terminal = open();
@@ -104,5 +112,5 @@ test("the copy goes with /offline off, a remote sign-out and chat logout", async
   await quit(signed_out);
 
   run_chat(["logout"], team.env({ CHAT_NODE: team.url, CHAT_NAME: "ann" }));
-  assert.ok(!existsSync(file));
+  assert.deepEqual(readdirSync(dirname(file)), []);
 });

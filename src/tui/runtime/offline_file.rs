@@ -1,10 +1,12 @@
-//! The file of the offline copy: a line with its [`Stamp`], and a line with the rooms.
+//! Decides when the offline copy is saved and deleted; [`format`](mod@format) has its files.
 //!
-//! The file is replaced as a whole, so it is consistent even if several clients of one user write it. The copy with the
+//! The copy is replaced under a lock, so it is consistent even if several clients of one user write it. The copy with the
 //! later contact wins. An empty file `NAME~off` beside it keeps all these clients from writing.
 
-use std::fs::{self, File};
-use std::io::{self, BufRead, BufReader, Read};
+mod format;
+
+use std::collections::HashSet;
+use std::io;
 use std::path::{Path, PathBuf};
 use std::time::{Duration, Instant};
 
@@ -12,15 +14,15 @@ use chat_common::private_file;
 use chat_protocol::{Ts, Uid};
 use tokio::task::JoinSet;
 
+use self::format::{read, read_stamp, remove, remove_file};
 use super::now;
 use super::state_files::{Lock, sibling_path};
-use crate::model::offline_copy::{OfflineCopy, Stamp, Unsaved};
+use crate::model::offline_copy::{OfflineCopy, Unsaved};
 use crate::model::state::State;
 
 /// The name of the folder, within a chat's state folder, that has a copy for each user.
 pub const OFFLINE_FOLDER: &str = "offline";
-/// A longer file cannot have been written by this client.
-const BYTES_MAX: u64 = 256 * 1024 * 1024;
+
 /// A client whose last contact is older, in microseconds, has been asleep or suspended and may have missed deletions.
 const CURRENT_US: i64 = 5_000_000;
 
@@ -48,20 +50,26 @@ struct Job {
 
 /// Deletes the offline copies in a chat's state folder that have expired, are damaged, or whose user is signed out.
 pub fn prune_offline_copies(chat_folder: &Path, is_signed_in: impl Fn(&Uid) -> bool) {
-    for entry in fs::read_dir(chat_folder.join(OFFLINE_FOLDER))
-        .into_iter()
-        .flatten()
-        .flatten()
-    {
-        let (path, name) = (entry.path(), entry.file_name());
-        let _lock = Lock::acquire(&path);
-        let (name, stamp) = (name.to_string_lossy(), read_stamp(&path));
+    let folder = chat_folder.join(OFFLINE_FOLDER);
+    let Some(any) = format::files_in(&folder).next() else {
+        return;
+    };
+    let _lock = Lock::acquire(&any);
+    let mut kept = HashSet::new();
+    for path in format::files_in(&folder) {
+        let name = path.file_name().unwrap_or_default().to_string_lossy();
         // A name with a leading dot is the unfinished write of a killed client.
         let is_valid = !name.starts_with('.')
-            && stamp.is_some_and(|(it, _)| !it.has_expired(now()) && is_signed_in(&it.uid));
-        if !is_valid && !name.ends_with("~off") {
-            let _ = remove(&path);
+            && !name.contains(format::ROOM_INFIX)
+            && read_stamp(&path)
+                .is_some_and(|(it, _)| !it.has_expired(now()) && is_signed_in(&it.uid));
+        if is_valid || name.ends_with("~off") {
+            kept.extend(format::room_files(&path));
+            kept.insert(path);
         }
+    }
+    for path in format::files_in(&folder).filter(|it| !kept.contains(it)) {
+        let _ = remove_file(&path);
     }
 }
 
@@ -71,6 +79,8 @@ impl OfflineFile {
         let is_turned_off = sibling_path(&path, "off").exists();
         let offline = &mut state.offline;
         offline.is_turned_off = is_turned_off;
+        // Another client may be replacing the files.
+        let _lock = path.exists().then(|| Lock::acquire(&path));
         match read(&path).filter(|_| has_token && !is_turned_off) {
             Some(copy) => (offline.copy, offline.may_persist) = (copy, true),
             None if path.exists() => offline.copy.clear(),
@@ -174,7 +184,7 @@ impl Job {
         let off = sibling_path(&self.path, "off");
         match self.turns_off {
             Some(true) => private_file::replace(&off, "")?,
-            Some(false) => remove(&off)?,
+            Some(false) => remove_file(&off)?,
             None => {}
         }
         let Some((stamp, copy)) = stamped.filter(|_| !off.exists()) else {
@@ -199,44 +209,17 @@ impl Job {
                 copy.drop_missing_from(&newer, name);
             }
         }
-        let (stamp, rooms) = (serde_json::to_string(stamp)?, serde_json::to_string(&copy)?);
-        private_file::replace(&self.path, &format!("{stamp}\n{rooms}\n"))
-    }
-}
-
-/// Returns the stamp and the rest of the file.
-fn read_stamp(path: &Path) -> Option<(Stamp, impl Read + use<>)> {
-    let (mut file, mut line) = (
-        BufReader::new(File::open(path).ok()?.take(BYTES_MAX)),
-        String::new(),
-    );
-    file.read_line(&mut line).ok()?;
-    Some((serde_json::from_str(&line).ok()?, file))
-}
-
-fn read(path: &Path) -> Option<OfflineCopy> {
-    let (stamp, rest) = read_stamp(path)?;
-    let copy = serde_json::from_str(&io::read_to_string(rest).ok()?).ok()?;
-    Some(OfflineCopy {
-        stamp: Some(stamp),
-        ..copy
-    })
-}
-
-/// Removes the file, or empties it if its folder is read-only.
-fn remove(path: &Path) -> io::Result<()> {
-    match fs::remove_file(path) {
-        Err(error) if error.kind() != io::ErrorKind::NotFound => {
-            File::options().write(true).open(path)?.set_len(0)
-        }
-        Ok(()) | Err(_) => Ok(()),
+        format::write(&self.path, stamp, copy)
     }
 }
 
 #[cfg(test)]
 mod tests {
+    use std::fs;
+    use std::os::unix::fs::MetadataExt;
+
     use super::*;
-    use crate::model::offline_copy::DAY_US;
+    use crate::model::offline_copy::{DAY_US, Stamp};
     use crate::test_support::{TestClient, message, uid};
 
     fn job(folder: &Path, user: &str, days_old: i64, may_create: bool) -> Job {
@@ -255,6 +238,92 @@ mod tests {
             unjoined_rooms: Vec::new(),
             synced_at: None,
         }
+    }
+
+    fn with_rooms(folder: &Path, rooms: &[(&str, &str)]) -> Job {
+        let mut job = job(folder, "ann", 0, true);
+        for (name, text) in rooms {
+            let room = serde_json::json!({
+                "scope": {"key": name, "from": 0, "saved": []}, "heading": {"topic": ""}, "messages": [message(1, "bob", text)],
+            });
+            let rooms = &mut job.copy.as_mut().unwrap().rooms;
+            rooms.insert((*name).to_owned(), serde_json::from_value(room).unwrap());
+        }
+        job
+    }
+
+    fn file_with(folder: &Path, text: &str) -> Option<PathBuf> {
+        format::files_in(&folder.join(OFFLINE_FOLDER))
+            .find(|it| fs::read_to_string(it).unwrap().contains(text))
+    }
+
+    #[test]
+    fn an_edit_rewrites_only_its_room_and_no_former_text_stays() {
+        let folder = tempfile::tempdir().unwrap();
+        let save = |rooms: &[_]| with_rooms(folder.path(), rooms).run().unwrap();
+        let inode = |text| file_with(folder.path(), text).map(|it| it.metadata().unwrap().ino());
+        save(&[("ops", "secret"), ("tea", "oolong")]);
+        let tea = inode("oolong").unwrap();
+        save(&[("ops", "redacted"), ("tea", "oolong")]);
+        assert_eq!((inode("oolong"), inode("secret")), (Some(tea), None));
+        save(&[("ops", "redacted")]);
+        assert_eq!(inode("oolong"), None);
+        prune_offline_copies(folder.path(), |_| false);
+        assert_eq!(inode(""), None);
+        save(&[("ops", "redacted")]);
+        Job {
+            copy: None,
+            ..with_rooms(folder.path(), &[])
+        }
+        .run()
+        .unwrap();
+        assert_eq!(inode(""), None);
+    }
+
+    #[test]
+    fn the_single_file_of_an_earlier_version_is_read_and_replaced() {
+        let folder = tempfile::tempdir().unwrap();
+        let job = with_rooms(folder.path(), &[("ops", "runbook")]);
+        let stamp = serde_json::json!(job.copy.as_ref().unwrap().stamp);
+        private_file::replace(
+            &job.path,
+            &format!("{stamp}\n{}\n", serde_json::json!(job.copy)),
+        )
+        .unwrap();
+        for is_single in [true, false] {
+            prune_offline_copies(folder.path(), |_| true);
+            assert_eq!(read(&job.path).unwrap().rooms["ops"].messages.len(), 1);
+            assert_eq!(
+                file_with(folder.path(), "runbook").unwrap() == job.path,
+                is_single
+            );
+            job.run().unwrap();
+        }
+    }
+
+    #[test]
+    fn a_crash_before_the_index_leaves_the_former_copy_and_a_damaged_room_is_left_out() {
+        let folder = tempfile::tempdir().unwrap();
+        let first = with_rooms(folder.path(), &[("ops", "first"), ("tea", "oolong")]);
+        first.run().unwrap();
+        let files = format::files_in(&folder.path().join(OFFLINE_FOLDER));
+        let before = Vec::from_iter(files.map(|it| (fs::read(&it).unwrap(), it)));
+        with_rooms(folder.path(), &[("ops", "second")])
+            .run()
+            .unwrap();
+        for (content, path) in before {
+            fs::write(path, content).unwrap();
+        }
+        fs::write(file_with(folder.path(), "oolong").unwrap(), "{").unwrap();
+
+        let copy = read(&first.path).unwrap();
+        assert_eq!(
+            (copy.stamp, copy.rooms.len()),
+            (first.copy.unwrap().stamp, 1)
+        );
+        assert_eq!(copy.rooms["ops"].messages[0].text.as_deref(), Some("first"));
+        prune_offline_copies(folder.path(), |_| true);
+        assert_eq!(file_with(folder.path(), "second"), None);
     }
 
     #[test]
@@ -294,20 +363,11 @@ mod tests {
     #[test]
     fn a_second_client_does_not_write_back_a_removed_text() {
         let folder = tempfile::tempdir().unwrap();
-        let mut second = job(folder.path(), "ann", 0, true);
-        let room = serde_json::json!({
-            "scope": {"key": "k", "from": 0, "saved": []}, "heading": {"topic": ""}, "messages": [message(1, "bob", "secret")],
-        });
-        second
-            .copy
-            .as_mut()
-            .unwrap()
-            .rooms
-            .insert("ops".to_owned(), serde_json::from_value(room).unwrap());
+        let mut second = with_rooms(folder.path(), &[("ops", "secret")]);
         second.unjoined_rooms.push("ops".to_owned());
         let writes_text = || {
             second.run().unwrap();
-            fs::read_to_string(&second.path).unwrap().contains("secret")
+            file_with(folder.path(), "secret").is_some()
         };
         assert!(writes_text());
         job(folder.path(), "ann", 0, true).run().unwrap();
