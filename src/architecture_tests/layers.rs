@@ -70,7 +70,7 @@ const LAYERS: &[(&str, &str)] = &[
     ),
     (
         "tui::update",
-        "files responses retention calls extensions incoming user_activity client_events mouse",
+        "files responses retention calls incoming user_activity room_answers extensions client_events mouse",
     ),
 ];
 

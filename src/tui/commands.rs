@@ -9,7 +9,7 @@ pub use crate::model::outcome::Outcome;
 use crate::model::state::{Overlay, State};
 mod account_security;
 
-mod administration;
+pub(crate) mod administration;
 mod calls;
 mod later;
 mod messages;
@@ -21,7 +21,7 @@ mod reading;
 mod retention;
 mod room_states;
 mod rooms;
-mod settings;
+pub(crate) mod settings;
 mod support;
 mod target;
 

@@ -11,7 +11,8 @@ use chat_protocol::{Nonce, Uid};
 
 use crate::model::event::Effect;
 use crate::model::room::TuiRoom;
-use crate::model::state::{PendingRequest, State, same_name};
+use crate::model::state::requests::ListPurpose;
+use crate::model::state::{State, same_name};
 use crate::model::unsent;
 use crate::text::sanitize::sanitize_text;
 
@@ -227,7 +228,7 @@ pub fn follow_up(state: &mut State) -> Vec<Effect> {
         effects.push(state.save_outbox());
     }
     if state.is_online() && std::mem::take(&mut state.lists_rooms) {
-        effects.extend(state.ask_rooms(PendingRequest::Rooms));
+        effects.extend(state.ask_rooms(ListPurpose::Refresh));
     }
     effects
 }
@@ -262,11 +263,12 @@ fn add_former_name_note(state: &mut State, at: usize) {
 
 pub(crate) fn rename(state: &mut State, at: usize, label: &str) {
     let old = std::mem::replace(&mut state.rooms[at].name, label.to_owned());
-    for asked in state.asked.values_mut() {
-        if let Some(room) = asked.room_mut().filter(|room| **room == old) {
+    state.retain_room_requests(|room, _| {
+        if *room == old {
             label.clone_into(room);
         }
-    }
+        true
+    });
     for own in state.unsent.iter_mut().filter(|own| own.room == old) {
         label.clone_into(&mut own.room);
     }
@@ -301,9 +303,7 @@ fn merge(state: &mut State, from: usize, into: usize) -> usize {
     let old = state.rooms[from].name.clone();
     // Drop the pending history requests of `from`: their pages would not be contiguous with the messages loaded in
     // `into`.
-    state
-        .asked
-        .retain(|_, asked| asked.room_mut().is_none_or(|room| *room != old));
+    state.retain_room_requests(|room, _| *room != old);
     rename(state, from, &name);
     let gone = state.rooms.remove(from);
     let at = if from < into { into - 1 } else { into };

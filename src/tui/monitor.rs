@@ -10,7 +10,7 @@ use chat_client::Command;
 use chat_protocol::fact::Rank;
 use chat_protocol::server::ErrorFrame;
 use chat_protocol::stats::Stats;
-use chat_protocol::{ClientFrame, Ts, request};
+use chat_protocol::{Ts, request};
 use crossterm::event::{KeyCode, KeyEvent};
 
 use super::input::keys::{Action, MonitorAction};
@@ -19,11 +19,11 @@ pub use super::model::monitor::{
     Detail, List, Monitor, NOT_ADMIN_TEXT, Table, alarms, cluster, columns, events, format, json,
     report,
 };
-use super::model::state::{ConnectionState, PendingRequest, State};
+use super::model::state::{ConnectionState, State};
 use super::view::monitor::detail;
 use crate::ClusterExt;
 pub use crate::deprecated_aliases::tui_monitor::root::*;
-use crate::model::state::asking::Topic;
+use crate::model::state::asking::{Failure, Topic};
 
 /// Milliseconds between two updates of the nodes' statistics.
 pub const UPDATE_INTERVAL_MS: u64 = 1_000;
@@ -73,11 +73,24 @@ pub fn update_subscription(state: &mut State) -> Option<Effect> {
     };
     let node = (every > 0).then(|| "*".to_owned());
     let every = Some(every);
-    let effect = state.send_request(PendingRequest::Stats, ClientFrame::Stats { every, node });
+    let effect = state
+        .ask_node(request::Stats { every, node })
+        .on_failure(subscription_failed)
+        .then(|state, stats| update_stats(state, *stats))
+        .ok()?
+        .pop()?;
     if wanted && let Effect::Net(Command::Ask { re, .. }) = &effect {
         state.monitor.subscription = Some(*re);
     }
     Some(effect)
+}
+
+pub(crate) fn subscription_failed(state: &mut State, failure: Failure) {
+    let Some(error) = failure.error else {
+        return connection_lost(state);
+    };
+    stats_refused(state, &error);
+    state.flash_news(error.message);
 }
 
 /// Forgets the subscription when the connection is lost, so that the client subscribes again after reconnecting.

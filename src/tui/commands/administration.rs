@@ -5,18 +5,18 @@ use chat_protocol::accounts::{Access, AccountRequest, NewTicket, TicketCode, Use
 use chat_protocol::admin::{Action, AppKind};
 use chat_protocol::fact::Rank;
 use chat_protocol::requests::{ExtensionBody, Page, PeopleList, team_request};
-use chat_protocol::{
-    ClientFrame, ErrorCode, Refusal, RoomName, RoomRef, ServerFrame, UserName, request,
-};
+use chat_protocol::{ErrorCode, Refusal, RoomName, RoomRef, ServerFrame, UserName, request};
 
 use super::support::{reject, split_word};
 use crate::admin;
 use crate::dialogs::{answers, former_user, password_prompt};
 use crate::model::event::Effect;
 use crate::model::outcome::Outcome;
-use crate::model::state::{PendingRequest, State, by_name};
+use crate::model::state::asking::Failure;
+use crate::model::state::{State, by_name};
 use crate::offline::other_server;
 use crate::people::team;
+use crate::rooms::private_rooms;
 
 /// Handles `/code` and `/code CODE`. `/code` requests a new code, with which the user can sign in on another device.
 /// `/code CODE` at first only asks the node what the code is for, because signing in ends the current session.
@@ -46,9 +46,28 @@ pub(super) fn code(state: &mut State, arguments: &str) -> Outcome {
     }
     // Signing in with the code would end the current session, so first only ask the node whether the code is valid. If
     // it is, the response sets `state.ticket`, so that a second `/code CODE` signs in.
-    let purpose = PendingRequest::LookUpCode(ticket.clone());
-    let request = AccountRequest::TicketLookup { ticket };
-    state.request(purpose, ClientFrame::Account(request))
+    let asking = state.ask_node(AccountRequest::TicketLookup {
+        ticket: ticket.clone(),
+    });
+    asking
+        .on_failure(code_failed)
+        .then(|state, frame| code_found(state, ticket, frame))
+}
+
+pub(crate) fn code_found(state: &mut State, ticket: TicketCode, frame: ServerFrame) -> Vec<Effect> {
+    state.ticket = Some(ticket);
+    answered(state, frame)
+}
+
+pub(crate) fn code_failed(state: &mut State, failure: Failure) {
+    let member = state
+        .me
+        .as_ref()
+        .filter(|me| me.member && failure.code.is_some());
+    state.flash_news(match member {
+        Some(me) => format!("you stay signed in as {}; {}", me.name, failure.why),
+        None => failure.why,
+    });
 }
 
 pub(super) fn former(state: &mut State, _: &str) -> Outcome {
@@ -70,10 +89,19 @@ pub(super) fn nick(state: &mut State, arguments: &str) -> Outcome {
         name: name.clone(),
         user: None,
     };
-    Ok(vec![state.send_request(
-        PendingRequest::Nick(name),
-        ClientFrame::Account(request),
-    )])
+    state
+        .ask_node(request)
+        .on_failure(move |state, it| nick_failed(state, &name, it))
+        .then(answered)
+}
+
+pub(crate) fn nick_failed(state: &mut State, name: &UserName, failure: Failure) {
+    let Some(error) = failure.error.filter(|it| it.member) else {
+        return state.flash_news(failure.why);
+    };
+    // The user wants this member's account, not that of a code which was looked up earlier.
+    state.ticket = None;
+    password_prompt::ask_after_refusal(state, name, &error);
 }
 
 pub(super) fn sign_in(state: &mut State, arguments: &str) -> Outcome {
@@ -408,7 +436,16 @@ pub(super) fn shown_private_room(state: &State) -> Option<RoomRef> {
 }
 
 pub(super) fn ask(state: &mut State, request: AccountRequest) -> Outcome {
-    state.request(PendingRequest::Account, ClientFrame::Account(request))
+    state.ask_node(request).then(answered)
+}
+
+pub(crate) fn answered(state: &mut State, frame: ServerFrame) -> Vec<Effect> {
+    match frame {
+        ServerFrame::Room(it) => return private_rooms::created(state, &it.room, Vec::new()),
+        ServerFrame::Account(it) => answers::account_answer(state, &it),
+        _ => state.show_flash("done"),
+    }
+    Vec::new()
 }
 
 pub(super) fn health(state: &mut State, _: &str) -> Outcome {

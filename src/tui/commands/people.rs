@@ -1,8 +1,9 @@
 //! The slash commands `/whois`, `/whoami` and `/ignore`.
 
+use chat_protocol::UserName;
+use chat_protocol::request;
 use chat_protocol::requests::PersonPresence;
 use chat_protocol::server::Message;
-use chat_protocol::{ClientFrame, UserName};
 
 use super::support::reject;
 use crate::dialogs::card;
@@ -32,16 +33,15 @@ pub(super) fn whois(state: &mut State, arguments: &str) -> Outcome {
         show_whois(state, &room, &name, None);
         return Ok(Vec::new());
     }
-    let newest = ClientFrame::Search {
+    let newest = request::Search {
         query: format!("from:{name}"),
         room: None,
         before: None,
         limit: Some(1),
     };
-    Ok(vec![state.send_request(
-        RoomRequest::Whois(name).in_room(room),
-        newest,
-    )])
+    state
+        .ask_node(newest)
+        .for_room(room, RoomRequest::Whois(name))
 }
 
 /// Adds a note to the room with what is known about a user. `newest` is the newest message of this user that the node

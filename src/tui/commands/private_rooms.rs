@@ -1,13 +1,17 @@
 //! Commands for private rooms, and the command that forbids a user to write for some time.
 
+use chat_protocol::RoomRef;
 use chat_protocol::accounts::AccountRequest;
-use chat_protocol::{ClientFrame, RoomRef};
+use chat_protocol::request;
 
 use super::administration::{ask, parse_user, parse_users, shown_private_room};
 use super::support::{reject, split_word};
 use crate::model::outcome::Outcome;
-use crate::model::state::{Me, PendingRequest, State, same_name};
+use crate::model::state::asking::Topic;
+use crate::model::state::{Me, State, same_name};
 use crate::people::groups;
+use crate::rooms::departure;
+use crate::rooms::private_rooms;
 
 /// Creates a private room, and adds the people whose names follow the room's name.
 pub(super) fn create(state: &mut State, arguments: &str) -> Outcome {
@@ -19,9 +23,12 @@ pub(super) fn create(state: &mut State, arguments: &str) -> Outcome {
     let room = RoomRef::parse(&format!("&{name}")).map_err(|refusal| refusal.message)?;
     // The client adds these people only after the node has created the room. If the user already belongs to a room with
     // this name, creating fails, and these people must not be added to that existing room.
-    let purpose = PendingRequest::CreateRoom(parse_users(state, people)?);
-    let request = AccountRequest::Create { room };
-    state.request(purpose, ClientFrame::Account(request))
+    let people = parse_users(state, people)?;
+    state
+        .ask_node(request::Create { room })
+        .about(Topic::Destination)
+        .on_failure(|state, it| departure::interrupt_typing(state, it.why))
+        .then(|state, it| private_rooms::created(state, &it.room, people))
 }
 
 pub(super) fn add(state: &mut State, arguments: &str) -> Outcome {

@@ -1,6 +1,5 @@
 //! The command `/retain`, which shows or sets how long messages are kept.
 
-use chat_protocol::ClientFrame;
 use chat_protocol::accounts::AccountRequest;
 
 use super::support::reject;
@@ -35,10 +34,12 @@ pub(super) fn retain(state: &mut State, arguments: &str) -> Outcome {
                 .ok_or("no room is open: /join ROOM opens one")?,
         ),
     };
-    let asked = RoomRequest::Retention { days }.in_room(&shown.name);
+    let typed_in = shown.name.clone();
     let now = false;
     let request = AccountRequest::Retention { room, days, now };
-    let effects = state.request(asked, ClientFrame::Account(request))?;
+    let effects = state
+        .ask_node(request)
+        .for_room(typed_in, RoomRequest::Retention { days })?;
     if let Some(shown) = state.room_mut() {
         shown.awaits_retention_notice |= days.is_some();
     }

@@ -1,17 +1,20 @@
 //! Slash commands for rooms, such as `/join` and `/topic`, and `/msg`, which opens a direct conversation.
 
+use chat_client::Command;
 use chat_protocol::fact::Rank;
 use chat_protocol::names::PRIVATE_PREFIX;
 use chat_protocol::text::parse_topic;
-use chat_protocol::{ClientFrame, RoomName, RoomRef, UserName, request};
+use chat_protocol::{RoomName, RoomRef, UserName, request};
 
 use super::support::{reject, split_word};
 use super::{administration, room_states};
 use crate::conversation;
 use crate::dialogs::switcher;
+use crate::model::event::Effect;
 use crate::model::event::OutboxChange;
 use crate::model::outcome::Outcome;
 use crate::model::room::{JoinPlan, Membership, room_title};
+use crate::model::state::requests::ListPurpose;
 use crate::model::state::{RoomRequest, State, same_name};
 use crate::people::groups;
 use crate::reading::navigation;
@@ -46,8 +49,12 @@ pub(super) fn leave(state: &mut State, arguments: &str) -> Outcome {
     let (room, mut effects) = membership::close(state, at, None);
     effects.extend([state.save_outbox(), state.save_rooms()]);
     if let (false, Some(reference)) = (room.is_direct(), room.to_room_ref()) {
-        let leave = ClientFrame::Leave { room: reference };
-        effects.push(state.send_request(RoomRequest::Leaving.in_room(&room.name), leave));
+        let asking = state.ask_node(request::Leave {
+            room: reference.clone(),
+        });
+        let sent = asking.for_room(&room.name, RoomRequest::Leaving);
+        effects
+            .extend(sent.unwrap_or_else(|_| vec![Effect::Net(Command::Leave { room: reference })]));
     }
     let unread = match room.mentions {
         _ if room.is_conversation() => String::new(),
@@ -76,8 +83,9 @@ pub(super) fn remove(state: &mut State, arguments: &str) -> Outcome {
     if let Some(at) = state.index_of(&name) {
         membership::check_closable(state, at)?;
     }
-    let purpose = RoomRequest::Removing.in_room(name);
-    state.request(purpose, ClientFrame::RemoveRoom { room })
+    state
+        .ask_node(request::RemoveRoom { room })
+        .for_room(name, RoomRequest::Removing)
 }
 
 pub(super) fn message(state: &mut State, arguments: &str) -> Outcome {
@@ -192,7 +200,7 @@ pub(super) fn rooms(state: &mut State, _: &str) -> Outcome {
     else {
         return Ok(switcher::open_at_rooms(state));
     };
-    let purpose = RoomRequest::Rooms.in_room(&room.name);
+    let purpose = ListPurpose::Command(room.name.clone());
     state.check_online()?;
     Ok(state.ask_rooms(purpose))
 }
@@ -202,8 +210,10 @@ pub(super) fn who(state: &mut State, _: &str) -> Outcome {
     if room.is_direct() {
         return reject("this is between the two of you");
     }
-    let purpose = RoomRequest::Who.in_room(room.to_string());
-    state.request(purpose, ClientFrame::Who { room })
+    let name = room.to_string();
+    state
+        .ask_node(request::Who { room })
+        .for_room(name, RoomRequest::Who)
 }
 
 pub(super) fn topic(state: &mut State, arguments: &str) -> Outcome {

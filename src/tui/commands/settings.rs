@@ -1,7 +1,7 @@
 //! Commands about the user's own account, presence and display.
 
-use chat_protocol::ClientFrame;
 use chat_protocol::accounts::AccountRequest;
+use chat_protocol::request;
 
 use super::administration::ask;
 use super::private_rooms;
@@ -11,7 +11,7 @@ use crate::dialogs::password_prompt;
 use crate::model::event::Effect;
 use crate::model::offline_copy::Unsaved;
 use crate::model::outcome::Outcome;
-use crate::model::state::{PendingRequest, State};
+use crate::model::state::State;
 use crate::offline::sync;
 use crate::personal::preferences;
 use crate::text::theme::Ground;
@@ -37,8 +37,20 @@ pub(super) fn back(state: &mut State, _: &str) -> Outcome {
     set_away(state, false)
 }
 
-fn set_away(state: &mut State, on: bool) -> Outcome {
-    state.request(PendingRequest::Away { on }, ClientFrame::Away { on })
+pub(crate) fn set_away(state: &mut State, on: bool) -> Outcome {
+    state
+        .ask_node(request::Away { on })
+        .then(move |state, _| away_set(state, on))
+}
+
+pub(crate) fn away_set(state: &mut State, on: bool) {
+    if let Some(me) = &mut state.me {
+        me.away = on;
+    }
+    state.show_flash(match on {
+        true => "you are away: /back when you are here again",
+        false => "you are here again",
+    });
 }
 
 pub(super) fn mute(state: &mut State, arguments: &str) -> Outcome {

@@ -1,5 +1,6 @@
 //! Passes the user's input to the open [`Panel`].
 
+use crate::dialogs::password_prompt;
 use crate::dialogs::{card, factor_prompt, key_question, message_list, thread_list};
 use crate::files::{opening, reading};
 use crate::input::bindings::{FeatureAction, KeyAction};
@@ -68,7 +69,9 @@ pub(crate) fn handle(state: &mut State, input: PanelInput<'_>) -> Vec<Effect> {
         Some(Panel::Admin(_)) => crate::admin::input::handle(state, input),
         Some(Panel::Image(_)) => reading::handle_in_viewer(state, input),
         Some(Panel::KeyQuestion(..)) => key_question::handle(state, input),
-        Some(Panel::SecondFactor(_)) => factor_prompt::handle(state, input),
+        Some(Panel::SecondFactor(_)) => {
+            factor_prompt::handle(state, input, password_prompt::send_new)
+        }
         Some(Panel::Threads(_)) => thread_list::handle(state, input),
         Some(Panel::Text(..)) => opening::handle_in_text(state, input),
         Some(Panel::Links(_)) => opening::handle_in_list(state, input),

@@ -2,6 +2,7 @@
 //!
 //! Each module in these files holds the former names of one public module, which imports them with a glob.
 
+pub mod requests;
 pub mod shared_type_names;
 pub mod signatures;
 pub mod tui;

@@ -2,10 +2,9 @@
 
 use chat_client::Command;
 use chat_client::extensions::AnyCommand;
-use chat_protocol::accounts::AccountRequest;
 use chat_protocol::password::Password;
 use chat_protocol::requests::{FactorAction, FactorSetup, Hidden};
-use chat_protocol::{ClientFrame, ErrorCode, request};
+use chat_protocol::{ErrorCode, request};
 
 use crate::dialogs::answers;
 use crate::input::keys::{Action, ListAction, TextEdit};
@@ -13,7 +12,10 @@ use crate::model::event::Effect;
 use crate::model::factor_prompt::{FactorPrompt, FactorPurpose};
 use crate::model::panel::{Panel, PanelInput};
 use crate::model::state::asking::Failure;
-use crate::model::state::{ConnectionState, PendingRequest, State};
+use crate::model::state::{ConnectionState, State};
+
+/// Sends a new password and the old one. It is an argument because the prompt for passwords uses this module.
+type SendPassword = fn(&mut State, Password, Option<Password>) -> Vec<Effect>;
 
 /// Maximum characters of the input, which may be a password.
 const CHARS_MAX: usize = 200;
@@ -72,7 +74,7 @@ fn setup_failed(
     state: &mut State,
     setup: FactorSetup,
     password: Option<Password>,
-    Failure { code, why }: Failure,
+    Failure { code, why, .. }: Failure,
 ) {
     match code {
         None => state.flash_news(why),
@@ -100,7 +102,11 @@ fn open(state: &mut State, purpose: FactorPurpose, setup: Option<FactorSetup>, w
     })));
 }
 
-pub(crate) fn handle(state: &mut State, input: PanelInput<'_>) -> Vec<Effect> {
+pub(crate) fn handle(
+    state: &mut State,
+    input: PanelInput<'_>,
+    send_password: SendPassword,
+) -> Vec<Effect> {
     let Some(Panel::SecondFactor(prompt)) = &mut state.panel else {
         return Vec::new();
     };
@@ -113,8 +119,10 @@ pub(crate) fn handle(state: &mut State, input: PanelInput<'_>) -> Vec<Effect> {
     match input {
         PanelInput::Paste(text) => insert(text),
         PanelInput::Key(key) => match state.keys.action(key) {
-            Some(Action::Send) => return submit(state),
-            _ if state.keys.choice(key) == Some(ListAction::Take) => return submit(state),
+            Some(Action::Send) => return submit(state, send_password),
+            _ if state.keys.choice(key) == Some(ListAction::Take) => {
+                return submit(state, send_password);
+            }
             Some(Action::Cancel | Action::Interrupt) => cancel(state),
             Some(Action::Quit) => return vec![Effect::Quit],
             Some(Action::Redraw) => return vec![Effect::Redraw],
@@ -142,7 +150,7 @@ fn cancel(state: &mut State) {
     }
 }
 
-fn submit(state: &mut State) -> Vec<Effect> {
+fn submit(state: &mut State, send_password: SendPassword) -> Vec<Effect> {
     let has_input =
         |panel: &mut Panel| matches!(panel, Panel::SecondFactor(it) if !it.typed.is_empty());
     let Some(Panel::SecondFactor(prompt)) = state.panel.take_if(has_input) else {
@@ -198,7 +206,7 @@ fn submit(state: &mut State) -> Vec<Effect> {
                 .requests
                 .outgoing
                 .push(AnyCommand::OneTimeCode { code, setup: id });
-            let command = repeat(state, attempt.clone());
+            let command = repeat(state, attempt.clone(), send_password);
             state
                 .requests
                 .outgoing
@@ -218,16 +226,17 @@ fn submit(state: &mut State) -> Vec<Effect> {
 }
 
 /// Returns the request as a command, because it has to follow the code, and an effect would precede it.
-fn repeat(state: &mut State, attempt: FactorPurpose) -> Option<Command> {
+fn repeat(
+    state: &mut State,
+    attempt: FactorPurpose,
+    send_password: SendPassword,
+) -> Option<Command> {
     match attempt {
         FactorPurpose::SignIn(command) => Some(command),
-        FactorPurpose::LostPassword(new) => {
-            let request = ClientFrame::Account(AccountRequest::Password { new, old: None });
-            match state.send_request(PendingRequest::Password, request) {
-                Effect::Net(command) => Some(command),
-                _ => None,
-            }
-        }
+        FactorPurpose::LostPassword(new) => match send_password(state, new, None).pop()? {
+            Effect::Net(command) => Some(command),
+            _ => None,
+        },
         FactorPurpose::Password | FactorPurpose::TurnOn(_) | FactorPurpose::TurnOff => None,
     }
 }

@@ -8,14 +8,16 @@ use std::path::Path;
 use chat_client::Command;
 use chat_common::private_file;
 use chat_common::text_file;
-use chat_protocol::accounts::{AccountRequest, SessionToken, TicketInfo};
+use chat_protocol::UserName;
+use chat_protocol::accounts::{SessionToken, TicketInfo};
+use chat_protocol::request;
 use chat_protocol::server::{ErrorFrame, Session};
-use chat_protocol::{ClientFrame, UserName};
 
 use crate::model::event::Effect;
 use crate::model::former_user::{FormerUser, FormerUsers};
 use crate::model::room::TuiRoom;
-use crate::model::state::{PendingRequest, State};
+use crate::model::state::State;
+use crate::model::state::asking::Failure;
 
 /// How long the user can switch back to a guest account, in microseconds (30 days). Nodes reject a guest's session
 /// token that has not been used for this long.
@@ -110,21 +112,30 @@ pub fn session_opened(state: &mut State, session: &Session) -> Vec<Effect> {
     let must_repeat = std::mem::take(&mut state.former.must_repeat) && !is_other;
     if let Some(guest) = state.former.leaving.take().filter(|_| is_other) {
         state.former.saved = Some(guest.clone());
-        return vec![
-            request_conversations(state, &guest),
-            Effect::KeepFormerUser(Some(guest)),
-        ];
+        let mut effects = request_conversations(state, &guest);
+        effects.push(Effect::KeepFormerUser(Some(guest)));
+        return effects;
     }
     match state.former.saved.clone().filter(|_| must_repeat) {
-        Some(guest) => vec![request_conversations(state, &guest)],
+        Some(guest) => request_conversations(state, &guest),
         None => Vec::new(),
     }
 }
 
-fn request_conversations(state: &mut State, guest: &FormerUser) -> Effect {
+fn request_conversations(state: &mut State, guest: &FormerUser) -> Vec<Effect> {
     let token = guest.token.clone();
-    let request = ClientFrame::Account(AccountRequest::FormerUser { token });
-    state.send_request(PendingRequest::FormerUser, request)
+    state
+        .ask_node(request::FormerUser { token })
+        .on_failure(failed)
+        .then(|state, _| accepted(state))
+        .unwrap_or_default()
+}
+
+pub(crate) fn failed(state: &mut State, failure: Failure) {
+    match failure.error {
+        Some(error) => refused(state, &error),
+        None => connection_lost(state),
+    }
 }
 
 /// Handles the loss of the connection while the request to move the guest account's direct conversations is unanswered.

@@ -2,11 +2,11 @@
 //! character. The client does not write the text into the input history, a draft or a file.
 
 use chat_client::Command;
-use chat_protocol::accounts::{AccountRequest, TicketCode};
+use chat_protocol::accounts::TicketCode;
 use chat_protocol::error::ErrorCode;
 use chat_protocol::password::{PASSWORD_CHARS_MIN, Password};
 use chat_protocol::server::{ErrorFrame, Session};
-use chat_protocol::{ClientFrame, UserName, request};
+use chat_protocol::{UserName, request};
 
 use super::factor_prompt;
 use crate::dialogs::answers;
@@ -14,7 +14,9 @@ use crate::input::keys::{Action, TextEdit};
 use crate::model::event::Effect;
 use crate::model::factor_prompt::FactorPurpose;
 use crate::model::password_prompt::{PasswordPrompt, PasswordPurpose};
-use crate::model::state::{Overlay, PendingRequest, State};
+use crate::model::state::asking::Failure;
+use crate::model::state::{Overlay, State};
+use crate::unread::counts;
 
 const NOT_SECURE: &str = "others could read a password on the way to this node; \
     choose it on the node's own machine or in the web app over https; in a VPN, set CHAT_ENCRYPTED_NETWORK";
@@ -324,11 +326,23 @@ fn submit(state: &mut State) -> Vec<Effect> {
             state.overlay = Overlay::None;
             state.chosen_password = Some(new.clone());
             factor_prompt::remember(state, FactorPurpose::LostPassword(new.clone()));
-            vec![state.send_request(
-                PendingRequest::Password,
-                ClientFrame::Account(AccountRequest::Password { new, old }),
-            )]
+            send_new(state, new, old)
         }
+    }
+}
+
+pub(crate) fn send_new(state: &mut State, new: Password, old: Option<Password>) -> Vec<Effect> {
+    let asking = state.ask_node(request::Password { new, old });
+    let sent = asking
+        .on_failure(failed)
+        .then(|state, it| stored(state, &it));
+    state.flash_if_failed(sent)
+}
+
+pub(crate) fn failed(state: &mut State, failure: Failure) {
+    match failure.error {
+        Some(error) => refused(state, &error),
+        None => state.flash_news(failure.why),
     }
 }
 
@@ -371,6 +385,7 @@ pub fn stored(state: &mut State, session: &Session) {
     if std::mem::take(&mut state.account.is_securing_account) {
         end_access(state);
     }
+    counts::session_started(state);
 }
 
 /// Asks for a new password again, because the node has refused the one that the user has just chosen.

@@ -6,7 +6,7 @@ use std::collections::HashSet;
 use chat_protocol::dates::in_microseconds;
 use chat_protocol::error::ErrorCode;
 use chat_protocol::server::{ErrorFrame, Results};
-use chat_protocol::{ClientFrame, Refusal, Ts, request};
+use chat_protocol::{Ts, request};
 use crossterm::event::KeyEvent;
 use ratatui::layout::Position;
 
@@ -16,7 +16,8 @@ use crate::layout;
 use crate::model::event::Effect;
 use crate::model::picker::PickerAction;
 pub use crate::model::search::{Phase, Search};
-use crate::model::state::{Overlay, PendingRequest, State};
+use crate::model::state::asking::Failure;
+use crate::model::state::{Overlay, State};
 use crate::reading::jump;
 use crate::rooms::links;
 use crate::text::search_prefixes::as_prefixes;
@@ -153,27 +154,32 @@ fn request_page(state: &mut State, before: Option<Ts>) -> Vec<Effect> {
         };
         let asking = state
             .ask_node(request)
-            .on_failure(move |state, it| match it.code {
-                Some(code) => {
-                    let error = ErrorFrame::new(None, Refusal::new(code, it.why));
-                    refused(state, serial, &error);
-                }
-                None => lost(state, serial),
-            });
+            .on_failure(move |state, it| failed(state, serial, it));
         let _ = asking.then(move |state, found| {
             apply_results(state, serial, found.into_released());
         });
         return Vec::new();
     }
-    let about = PendingRequest::Search { serial };
+
     let prefixes = as_prefixes(&query).filter(|_| search.by_prefix);
-    let frame = ClientFrame::Search {
+    let request = request::Search {
         query: prefixes.unwrap_or(query),
         room: None,
         before,
         limit: Some(PAGE_SIZE),
     };
-    vec![state.send_request(about, frame)]
+    state
+        .ask_node(request)
+        .on_failure(move |state, it| failed(state, serial, it))
+        .then(move |state, it| answered(state, serial, it))
+        .unwrap_or_default()
+}
+
+pub(crate) fn failed(state: &mut State, serial: u32, failure: Failure) {
+    match failure.error {
+        Some(error) => refused(state, serial, &error),
+        None => lost(state, serial),
+    }
 }
 
 /// Shows the node's results. If a search has found nothing, searches once more for the beginnings of words.

@@ -10,7 +10,8 @@ use chat_protocol::{RoomName, Uid, UserName};
 use crate::model::directory::{group_title, presence_of};
 use crate::model::event::Effect;
 use crate::model::room::{TuiRoom, former_title, room_title};
-use crate::model::state::{Overlay, PendingRequest, State, same_name};
+use crate::model::state::requests::ListPurpose;
+use crate::model::state::{Overlay, State, same_name};
 use crate::model::switcher::EntryTarget;
 pub use crate::model::switcher::{Switcher, SwitcherEntry};
 use crate::people::directory;
@@ -39,7 +40,7 @@ pub fn show(state: &mut State, switcher: Box<Switcher>) -> Vec<Effect> {
     state.overlay = Overlay::Switcher(switcher);
     directory::refresh(state);
     if state.is_online() {
-        return state.ask_rooms(PendingRequest::Switcher);
+        return state.ask_rooms(ListPurpose::Switcher);
     }
     Vec::new()
 }

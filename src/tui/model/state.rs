@@ -31,6 +31,7 @@ use super::selection::Selection;
 use super::switcher::Switcher;
 use super::timeline::HistoryEdge;
 use super::unread::{CountSource, Counting, Mention};
+pub use crate::deprecated_aliases::requests::PendingRequest;
 pub use crate::deprecated_aliases::tui::state::*;
 use crate::input::composer::Composer;
 use crate::input::input_history::InputHistory;
@@ -53,7 +54,7 @@ pub(crate) mod notifications;
 pub(crate) mod offline;
 mod permissions;
 pub(crate) mod personal;
-mod requests;
+pub(crate) mod requests;
 pub(crate) mod room_list;
 mod shell;
 pub(crate) mod thread_panes;
@@ -62,7 +63,7 @@ use self::flash::Flash;
 use self::former_fields::{Behind, Changing};
 pub use self::me::Me;
 pub use self::nonces::Nonces;
-pub use self::requests::{PendingRequest, RoomRequest};
+pub use self::requests::RoomRequest;
 use self::thread_panes::ThreadPane;
 
 /// The notice that the user's password was reset from another device, without the old password.
@@ -196,7 +197,7 @@ pub struct State {
     pub completion: Option<Completion>,
     /// The names of the rooms in the node's latest room list, which Tab completes.
     pub known_rooms: Vec<String>,
-    /// Requests that the node has not answered yet, by their id.
+    /// The unanswered requests of [`State::send_request`], by their id. The client itself does not use it.
     pub asked: HashMap<i64, PendingRequest>,
     pub(crate) requests: asking::Requests,
     pub(crate) account: account::Account,

@@ -1,7 +1,8 @@
 //! Requests pages of history as the user scrolls.
 
 use chat_protocol::limits::HISTORY_MAX;
-use chat_protocol::{ClientFrame, HistoryRange, MessageId};
+use chat_protocol::request;
+use chat_protocol::{HistoryRange, MessageId};
 
 use crate::model::event::Effect;
 use crate::model::room::ScrollPosition;
@@ -43,6 +44,7 @@ pub fn prefetch(state: &mut State) -> Vec<Effect> {
 
 /// Requests the page before or after the loaded messages of a room, or the newest page if no messages are loaded.
 pub fn request_page(state: &mut State, at: usize, older: bool) -> Option<Effect> {
+    state.check_online().ok()?;
     let room = state.rooms.get_mut(at)?;
     let reference = room.to_room_ref()?;
     if !room.is_entered() {
@@ -54,18 +56,18 @@ pub fn request_page(state: &mut State, at: usize, older: bool) -> Option<Effect>
         (false, _, Some(newest)) => (RoomRequest::Newer, HistoryRange::After(newest)),
         (true, None, _) | (false, _, None) => (RoomRequest::Newest, HistoryRange::Newest),
     };
-    let about = about.in_room(&room.name);
+    let name = room.name.clone();
     if older {
         room.timeline.set_older_requested();
     } else {
         room.timeline.set_newer_requested();
     }
-    let frame = ClientFrame::History {
+    let request = request::History {
         room: reference,
         range,
         limit: Some(HISTORY_MAX.min(AHEAD_ITEMS * 3)),
     };
-    Some(state.send_request(about, frame))
+    state.ask_node(request).for_room(name, about).ok()?.pop()
 }
 
 /// Requests the page of history that ends with this message.
@@ -76,11 +78,11 @@ pub fn request_around(state: &mut State, at: usize, id: &MessageId) -> Option<Ef
         id: id.clone(),
         mark: room.timeline.live_cursor(),
     };
-    let about = about.in_room(&room.name);
-    let frame = ClientFrame::History {
+    let name = room.name.clone();
+    let request = request::History {
         room: reference,
         range: HistoryRange::UpTo(id.clone()),
         limit: Some(HISTORY_MAX.min(AHEAD_ITEMS * 3)),
     };
-    Some(state.send_request(about, frame))
+    state.ask_node(request).for_room(name, about).ok()?.pop()
 }

@@ -87,8 +87,13 @@ pub fn resend_markers(state: &mut State, another: bool) -> Vec<Effect> {
 }
 
 pub fn send_marker(state: &mut State, at: usize) -> Option<Effect> {
+    let is_online = state.is_online();
     let room = state.rooms.get_mut(at)?;
-    let frame = marker_frame(room)?;
+    let request = marker_request(room)?;
+    if !is_online {
+        room.read_lost = true;
+        return None;
+    }
     (room.read_lost, room.count.was_read_since_asked) = (false, true);
     let name = room.name.clone();
     // `read_up_to` costs the node more than `read`.
@@ -97,7 +102,11 @@ pub fn send_marker(state: &mut State, at: usize) -> Option<Effect> {
         return None;
     }
     state.recount_threads_in(Some(&name));
-    Some(state.send_request(RoomRequest::Read.in_room(name), frame))
+    state
+        .ask_node(request)
+        .for_room(name, RoomRequest::Read)
+        .ok()?
+        .pop()
 }
 
 /// Returns whether the user has read more of the room than the node's marker says.
@@ -151,18 +160,20 @@ pub fn before_closing(state: &mut State, at: usize) -> Option<Effect> {
     if state.is_online() {
         return send_marker(state, at);
     }
-    let frame = marker_frame(room)?;
-    state.read_and_closed.push(frame);
+    let request::Read { room, since } = marker_request(room)?;
+    state
+        .read_and_closed
+        .push(ClientFrame::Read { room, since });
     None
 }
 
-fn marker_frame(room: &TuiRoom) -> Option<ClientFrame> {
+fn marker_request(room: &TuiRoom) -> Option<request::Read> {
     // The marker keeps the entries of retired logs, to look old messages up. The node does not need them again.
     let since = match RetiredEntry::of(&room.held) {
         Some(_) => room.read.restricted_to(&room.held),
         None => room.read.clone(),
     };
-    Some(ClientFrame::Read {
+    Some(request::Read {
         room: room.to_room_ref()?,
         since,
     })

@@ -6,8 +6,9 @@
 //! unread and keeps the scroll position.
 
 use chat_protocol::limits::HISTORY_MAX;
+use chat_protocol::request;
 use chat_protocol::server::{History, MessageUpdate};
-use chat_protocol::{ClientFrame, HistoryRange, Ts};
+use chat_protocol::{HistoryRange, Ts};
 
 use crate::model::event::Effect;
 use crate::model::room::{Membership, Refresh, TuiRoom};
@@ -48,13 +49,16 @@ pub fn request_page(state: &mut State) -> Vec<Effect> {
         before,
         changed: Default::default(),
     };
-    let about = RoomRequest::Refresh.in_room(&room.name);
-    let frame = ClientFrame::History {
+    let name = room.name.clone();
+    let request = request::History {
         room: reference,
         range: HistoryRange::Before(before),
         limit: Some(limit),
     };
-    vec![state.send_request(about, frame)]
+    state
+        .ask_node(request)
+        .for_room(name, RoomRequest::Refresh)
+        .unwrap_or_default()
 }
 
 /// Records that a message has changed while a refresh request is in flight, because the response may hold a stale copy

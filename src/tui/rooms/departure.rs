@@ -4,7 +4,7 @@
 use crate::model::event::Effect;
 use crate::model::files::uploads::Place;
 use crate::model::state::asking::Topic;
-use crate::model::state::{Overlay, PendingRequest, State};
+use crate::model::state::{Overlay, State};
 use crate::text::sanitize::sanitize_text;
 
 /// A command that leads elsewhere, and waits for the node.
@@ -100,11 +100,7 @@ pub(crate) fn interrupt_typing(state: &mut State, why: String) {
 
 /// Fails while it is uncertain in which room the user believes to be.
 pub(crate) fn check_arrived(state: &State) -> Result<(), &'static str> {
-    let is_creating = state
-        .asked
-        .values()
-        .any(|it| matches!(it, PendingRequest::CreateRoom(_)));
-    match is_creating || state.is_asking(Topic::Destination) {
+    match state.is_asking(Topic::Destination) {
         true => Err("not sent: the other room is not open yet"),
         false => Ok(()),
     }

@@ -1,9 +1,9 @@
 //! Handles what nodes report about private rooms: the user was added to one, or has lost access to a room.
 
 use chat_client::Command;
+use chat_protocol::RoomRef;
 use chat_protocol::account_text::manager_text;
 use chat_protocol::accounts::{AccountRequest, UserRef};
-use chat_protocol::{ClientFrame, RoomRef};
 
 use super::{membership, room_states};
 use crate::conversation;
@@ -28,8 +28,10 @@ pub fn created(state: &mut State, room: &str, people: Vec<UserRef>) -> Vec<Effec
             on: true,
             manager: false,
         };
-        let asked = RoomRequest::AddMember.in_room(room.to_string());
-        effects.push(state.send_request(asked, ClientFrame::Account(request)));
+        let sent = state
+            .ask_node(request)
+            .for_room(room.to_string(), RoomRequest::AddMember);
+        effects.extend(state.flash_if_failed(sent));
     }
     effects
 }

@@ -4,8 +4,9 @@ use std::collections::BTreeSet;
 
 use chat_markup::{mentions_in, prose};
 use chat_protocol::limits::ROOM_USERS_LISTED;
+use chat_protocol::request;
 use chat_protocol::server::MemberInfo;
-use chat_protocol::{ClientFrame, RoomRef, Uid};
+use chat_protocol::{RoomRef, Uid};
 
 use crate::model::event::Effect;
 use crate::model::state::{RoomRequest, State, same_name};
@@ -16,8 +17,11 @@ pub fn request(state: &mut State, room: &str) -> Option<Effect> {
     let Ok(reference @ RoomRef::Private(_)) = RoomRef::parse(room) else {
         return None;
     };
-    let asked = RoomRequest::Members.in_room(room);
-    Some(state.send_request(asked, ClientFrame::Who { room: reference }))
+    state
+        .ask_node(request::Who { room: reference })
+        .for_room(room, RoomRequest::Members)
+        .ok()?
+        .pop()
 }
 
 /// Stores the list of members that a node has sent. If the client had an earlier list, adds notes to the timeline about

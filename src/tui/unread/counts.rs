@@ -13,9 +13,9 @@ use chat_protocol::{ErrorCode, RoomRef, VersionVector, request};
 use crate::conversation;
 use crate::model::event::Effect;
 use crate::model::room::JoinPlan;
+use crate::model::state::State;
 use crate::model::state::asking::Topic;
 use crate::model::state::calls::Support;
-use crate::model::state::{RoomRequest, State};
 use crate::model::unread::{CountSource, Opening};
 use crate::people::{directory, groups, members, notify};
 use crate::reading::{attention, unread, visibility};
@@ -232,10 +232,7 @@ fn place(
     {
         effects.extend(members::close_left(state, at));
     }
-    let is_leaving = state
-        .asked
-        .values()
-        .any(|asked| *asked == RoomRequest::Leaving.in_room(name));
+    let is_leaving = state.is_leaving(name);
     let opens_own =
         state.opens_own_rooms || state.is_new_device || (is_asked_alone && name.starts_with('&'));
     let is_own = entry.membership == Membership::Member && opens_own;

@@ -42,7 +42,9 @@ pub(super) fn request(state: &mut State) {
 /// Handles a frame that answers no request.
 pub(super) fn notice(state: &mut State, body: Body) -> Vec<Effect> {
     match body {
-        Body::ThreadCalled { thread, message, .. } => {
+        Body::ThreadCalled {
+            thread, message, ..
+        } => {
             return following::called(state, &thread, &message);
         }
         Body::ThreadsChanged { .. } => state.calls.are_threads_stale = true,

@@ -4,20 +4,19 @@
 use std::sync::Arc;
 
 use chat_client::ClientEvent;
+use chat_protocol::Re;
 use chat_protocol::accounts::{Access, AccountAnswer};
 use chat_protocol::error::ErrorCode;
 use chat_protocol::requests::AnyFrame;
-use chat_protocol::server::{ErrorFrame, Role, Room, ServerFrame, Session};
-use chat_protocol::{
-    ClientFrame, FIRST_ROOM, RoomRef, ServerFrameExt, Ts, UserName, VersionVector,
-};
+use chat_protocol::server::{ErrorFrame, Role, ServerFrame, Session};
+use chat_protocol::{FIRST_ROOM, RoomRef, ServerFrameExt, Ts, UserName, VersionVector};
 
-use super::{extensions, incoming, responses, retention, user_activity};
-use crate::commands::people;
-use crate::dialogs::{answers, former_user, password_prompt, search};
+use super::{extensions, incoming, retention, user_activity};
+use crate::dialogs::{answers, former_user, password_prompt};
 use crate::model::event::Effect;
 use crate::model::room::Membership;
-use crate::model::state::{ConnectionState, Me, Overlay, PendingRequest, RoomRequest, State};
+use crate::model::state::requests::{ListPurpose, RoomList};
+use crate::model::state::{ConnectionState, Me, Overlay, State};
 use crate::model::timeline::HistoryEdge;
 use crate::offline::{other_server, sync};
 use crate::people::notify;
@@ -84,10 +83,8 @@ pub fn handle(state: &mut State, event: ClientEvent) -> Vec<Effect> {
         ClientEvent::Failed { nonce, error } => return sending::failed(state, &nonce, error),
         ClientEvent::JoinRefused { room, error } => return join_refused(state, &room, error),
         ClientEvent::Unanswered { re } => {
-            if let Some(asked) = state.asked.remove(&re) {
-                responses::request_lost(state, asked);
-            } else if let Some(pending) = state.requests.pending.remove(&re) {
-                return (pending.finish)(state, None);
+            if let Some(pending) = state.take_pending(Some(&Re::Number(re))) {
+                return extensions::answer(state, pending, None);
             }
         }
     }
@@ -96,6 +93,10 @@ pub fn handle(state: &mut State, event: ClientEvent) -> Vec<Effect> {
 
 fn connected(state: &mut State, session: Session) -> Vec<Effect> {
     let first = state.me.is_none();
+    state.link = ConnectionState::Online {
+        node: session.node.clone(),
+        round_trip_us: None,
+    };
     let former = former_user::session_opened(state, &session);
     let away = state.me.as_ref().is_some_and(|me| me.away);
     let renamed = state.me.as_ref().is_some_and(|me| me.name != session.user);
@@ -124,10 +125,7 @@ fn connected(state: &mut State, session: Session) -> Vec<Effect> {
     if renamed {
         state.flash_news(format!("you are {} now", session.user));
     }
-    state.link = ConnectionState::Online {
-        node: session.node,
-        round_trip_us: None,
-    };
+
     state.node_key = session.node_key;
     state.rank = session.rank;
     state.ticket = None;
@@ -170,10 +168,7 @@ fn connected(state: &mut State, session: Session) -> Vec<Effect> {
         effects.extend(navigation::show_room(state, at));
     }
     if away {
-        effects.push(state.send_request(
-            PendingRequest::Away { on: true },
-            ClientFrame::Away { on: true },
-        ));
+        effects.extend(commands::settings::set_away(state, true).unwrap_or_default());
     }
     effects
 }
@@ -326,42 +321,29 @@ fn account_answer(state: &mut State, answer: &AccountAnswer) -> Vec<Effect> {
             return private_rooms::expelled(state, room, now.as_deref());
         }
         AccountAnswer::Retention { .. } => {
-            retention::handle_frame(state, answer);
+            retention::handle_frame(state, answer, None);
             return Vec::new();
         }
         AccountAnswer::Rank { rank } => state.rank = *rank,
         _ => {}
     }
-    if let Some(PendingRequest::LookUpCode(ticket)) = state.take_request(answer.re()) {
-        state.ticket = Some(ticket);
-    }
+
     answers::account_answer(state, answer);
     Vec::new()
 }
 
-/// Handles the response to the creation of a private room, or to a join.
-fn room_answer(state: &mut State, room: Room) -> Vec<Effect> {
-    match state.take_request(room.re.as_ref()) {
-        Some(PendingRequest::CreateRoom(people)) => {
-            private_rooms::created(state, &room.room, people)
-        }
-        Some(PendingRequest::Account) => private_rooms::created(state, &room.room, Vec::new()),
-        Some(_) | None => incoming::room_entered(state, room),
-    }
-}
-
 fn handle_frame(state: &mut State, frame: ServerFrame) -> Vec<Effect> {
     if let Some(pending) = state.take_pending(frame.re()) {
-        return extensions::answer(state, pending, AnyFrame::Released(frame));
+        return extensions::answer(state, pending, Some(AnyFrame::Released(frame)));
     }
     match frame {
-        ServerFrame::Room(room) => return room_answer(state, *room),
+        ServerFrame::Room(room) => return incoming::room_entered(state, *room),
         ServerFrame::NewMessage(message) => return incoming::new_message(state, message),
         ServerFrame::MessageUpdate(update) => incoming::message_update(state, &update),
-        ServerFrame::History(history) => return incoming::history_page(state, history),
+        ServerFrame::History(history) => return incoming::history_page(state, history, None),
         ServerFrame::UserJoin(joined) => user_activity::user_join(state, joined),
         ServerFrame::UserLeave(left) => user_activity::user_leave(state, left),
-        ServerFrame::UserListUpdate(update) => user_activity::user_list(state, update),
+        ServerFrame::UserListUpdate(update) => user_activity::user_list(state, update, None),
         ServerFrame::Away(away) => user_activity::away_changed(state, &away),
         ServerFrame::Renamed(renamed) => return user_activity::user_renamed(state, &renamed),
         ServerFrame::Topic(topic) => user_activity::topic_changed(state, topic),
@@ -373,46 +355,35 @@ fn handle_frame(state: &mut State, frame: ServerFrame) -> Vec<Effect> {
             }
         }
         ServerFrame::Rooms(list) => {
-            let asked = state.take_request(list.re.as_ref());
-            return extensions::room_list(state, asked, list.rooms);
-        }
-        ServerFrame::Ok(done) => {
-            let asked = state.take_request(done.re.as_ref());
-            return responses::acknowledged(state, asked);
-        }
-        ServerFrame::Results(results) => match state.take_request(results.re.as_ref()) {
-            Some(PendingRequest::Search { serial }) => {
-                return search::answered(state, serial, results);
-            }
-            Some(PendingRequest::In {
-                room,
-                about: RoomRequest::Whois(name),
-            }) => people::show_whois(state, &room, &name, results.messages.first()),
-            Some(_) | None => {}
-        },
-        ServerFrame::Pong(pong) => {
-            let asked = state.take_request(pong.re.as_ref());
-            responses::pong(state, asked);
+            let list = RoomList {
+                purpose: ListPurpose::Switcher,
+                rooms: list.rooms,
+                is_paged: false,
+            };
+            return extensions::room_list(state, list);
         }
         ServerFrame::Stats(stats) => return monitor::update_stats(state, *stats),
-        ServerFrame::Error(error) => match (state.take_request(error.re.as_ref()), &error.re) {
-            // The client no longer waits for the response to this request, so ignore the error.
-            (None, Some(_)) => {}
-            (asked, _) => return responses::error(state, asked, error),
-        },
+        ServerFrame::Error(error) if error.re.is_none() => state.flash_news(error.message),
+        // A subscription can still fail after its first answer.
+        ServerFrame::Error(error) if error.re == state.monitor.subscription.map(Re::Number) => {
+            monitor::stats_refused(state, &error);
+            state.flash_news(error.message);
+        }
         ServerFrame::Connect(connect) => {
             (state.is_secure, state.shell.is_chat_open) =
                 (connect.secure, connect.access == Access::Open)
         }
         ServerFrame::Session(session) if session.re.is_none() => return moved(state, session.node),
-        ServerFrame::Session(session) => {
-            if state.take_request(session.re.as_ref()) == Some(PendingRequest::Password) {
-                password_prompt::stored(state, &session);
-                counts::session_started(state);
-            }
-        }
+
         ServerFrame::Account(answer) => return account_answer(state, &answer),
-        ServerFrame::Sent(_) | ServerFrame::Disconnect(_) => {}
+        // Nothing waits for these any more.
+        ServerFrame::Error(_)
+        | ServerFrame::Ok(_)
+        | ServerFrame::Results(_)
+        | ServerFrame::Pong(_)
+        | ServerFrame::Session(_)
+        | ServerFrame::Sent(_)
+        | ServerFrame::Disconnect(_) => {}
     }
     Vec::new()
 }

@@ -3,15 +3,15 @@
 use chat_client::fitness_text::fitness_notice;
 use chat_protocol::request;
 use chat_protocol::requests::{AnyFrame, ExtensionBody, ExtensionFrame, may_be_cut};
-use chat_protocol::server::RoomInfo;
 
-use super::{calls, responses, retention};
+use super::{calls, responses, retention, room_answers};
 use crate::controls::switcher;
 use crate::dialogs::{answers, factor_prompt};
 use crate::model::event::Effect;
 use crate::model::room::Membership;
-use crate::model::state::asking::Pending;
-use crate::model::state::{Overlay, PendingRequest, State};
+use crate::model::state::asking::{Handler, Pending};
+use crate::model::state::requests::{ListPurpose, RoomList};
+use crate::model::state::{Overlay, State};
 use crate::model::timeline::HistoryEdge;
 use crate::notifications::settings;
 use crate::offline::sync;
@@ -31,7 +31,7 @@ pub(super) fn handle_frame(state: &mut State, frame: ExtensionFrame) -> Vec<Effe
         return Vec::new();
     }
     match state.take_pending(frame.re.as_ref()) {
-        Some(pending) => answer(state, pending, AnyFrame::Extension(frame)),
+        Some(pending) => answer(state, pending, Some(AnyFrame::Extension(frame))),
         None if frame.re.is_none() => notice(state, frame.body),
         None => Vec::new(),
     }
@@ -60,7 +60,7 @@ fn notice(state: &mut State, body: ExtensionBody) -> Vec<Effect> {
         Body::Mentioned { message } => counts::mentioned(state, *message),
         // The switcher asks anew whenever it opens.
         Body::RoomsChanged {} if matches!(state.overlay, Overlay::Switcher(_)) => {
-            return state.ask_rooms(PendingRequest::Switcher);
+            return state.ask_rooms(ListPurpose::Switcher);
         }
         Body::RoomState(told) => return room_states::apply(state, &told),
         Body::Team(info) => team::apply(state, info),
@@ -77,10 +77,14 @@ fn notice(state: &mut State, body: ExtensionBody) -> Vec<Effect> {
     Vec::new()
 }
 
-pub(super) fn answer(state: &mut State, pending: Pending, frame: AnyFrame) -> Vec<Effect> {
-    let mut effects = (pending.finish)(state, Some(frame));
-    if let Some((asked, rooms)) = state.requests.room_list.take() {
-        effects.extend(responses::room_list(state, Some(asked), &rooms));
+/// `frame` is `None` if the answer was lost with the connection.
+pub(super) fn answer(state: &mut State, pending: Pending, frame: Option<AnyFrame>) -> Vec<Effect> {
+    let mut effects = match pending.handler {
+        Handler::Function(finish) => finish(state, frame),
+        Handler::Room(room, about) => room_answers::handle(state, &room, about, frame),
+    };
+    if let Some(list) = state.requests.room_list.take() {
+        effects.extend(room_list(state, list));
     }
     let is_new = std::mem::take(&mut state.directory.is_new);
     if is_new {
@@ -119,16 +123,12 @@ pub(super) fn show_sign_on_reminder(state: &mut State) {
     }
 }
 
-/// Handles the answer to `rooms`. If the node may have left rooms out, first reads the whole list in pages.
-pub(super) fn room_list(
-    state: &mut State,
-    asked: Option<PendingRequest>,
-    cut: Vec<RoomInfo>,
-) -> Vec<Effect> {
-    if !may_be_cut(&cut) || !state.requests.are_sent {
-        return responses::room_list(state, asked, &cut);
+/// Applies a list of rooms. If the node may have left rooms out, first reads the whole list in pages.
+pub(super) fn room_list(state: &mut State, list: RoomList) -> Vec<Effect> {
+    if list.is_paged || !may_be_cut(&list.rooms) || !state.requests.are_sent {
+        return responses::room_list(state, &list.purpose, &list.rooms);
     }
-    let same = asked.clone();
+    let purpose = list.purpose.clone();
     let asking = state
         .ask_node(request::ListRooms { after: None })
         .on_failure(move |state, failure| {
@@ -137,8 +137,9 @@ pub(super) fn room_list(
                 return Vec::new();
             }
             state.flash_news("the list of rooms may be incomplete: the node has not sent the rest");
-            responses::room_list(state, same, &cut)
+            responses::room_list(state, &list.purpose, &list.rooms)
         });
-    let sent = asking.then_all_pages(|state, all| responses::room_list(state, asked, &all.rooms));
+    let sent =
+        asking.then_all_pages(move |state, all| responses::room_list(state, &purpose, &all.rooms));
     state.flash_if_failed(sent)
 }

@@ -9,7 +9,7 @@ use crate::conversation::{self, OtherUser};
 use crate::dialogs::{answers, message_list};
 use crate::model::event::Effect;
 use crate::model::room::{Membership, Refresh, TuiRoom};
-use crate::model::state::{PendingRequest, State};
+use crate::model::state::{RoomRequest, State};
 use crate::model::timeline::{HistoryEdge, InsertResult};
 use crate::reading::{attention, read_marker, reader, refresh, unread, visibility};
 use crate::rooms::quotes;
@@ -227,9 +227,12 @@ fn apply_update(state: &mut State, at: usize, update: &MessageUpdate) {
 
 /// Applies a page of history. If its `since` field is set, the page holds messages that the client has missed. Any
 /// other page is the response to a request.
-pub(super) fn history_page(state: &mut State, page: History) -> Vec<Effect> {
-    let asked = state.take_request(page.re.as_ref());
-    let Some(at) = room_of_page(state, asked.as_ref(), &page) else {
+pub(super) fn history_page(
+    state: &mut State,
+    page: History,
+    asked: Option<(&str, RoomRequest)>,
+) -> Vec<Effect> {
+    let Some(at) = room_of_page(state, asked.as_ref().map(|it| it.0), &page) else {
         return Vec::new();
     };
     match (&page.since, asked) {
@@ -238,7 +241,7 @@ pub(super) fn history_page(state: &mut State, page: History) -> Vec<Effect> {
             add_missed(state, at, page.messages, &page.updates);
             Vec::new()
         }
-        (None, Some(PendingRequest::In { about, .. })) => {
+        (None, Some((_, about))) => {
             summaries::mark_due(
                 state,
                 at,
@@ -253,17 +256,13 @@ pub(super) fn history_page(state: &mut State, page: History) -> Vec<Effect> {
 /// Returns the room that a page belongs to. For a requested page: the room of the request, even if the node spells its
 /// name differently. For a page of missed messages: the room that the page names. If a direct conversation's name has
 /// passed to a different person, that person's messages open a separate conversation.
-fn room_of_page(
-    state: &mut State,
-    asked: Option<&PendingRequest>,
-    page: &History,
-) -> Option<usize> {
+fn room_of_page(state: &mut State, asked: Option<&str>, page: &History) -> Option<usize> {
     let with = page.with.as_ref().map(|with| OtherUser {
         uid: with.uid.clone(),
         name: None,
     });
     let other = conversation::any_author(state, &page.messages).or(with);
-    if let Some(room) = asked.and_then(PendingRequest::room) {
+    if let Some(room) = asked {
         let at = state.index_of(room)?;
         let told = conversation::apply_identity(state, at, &page.room, other.as_ref());
         if told.is_none() {

@@ -11,6 +11,7 @@ pub(super) mod mouse;
 
 pub(super) mod responses;
 pub(super) mod retention;
+mod room_answers;
 
 pub(super) mod user_activity;
 
@@ -19,9 +20,10 @@ use chat_client::{ClientEvent, Command};
 use chat_common::private_file::OnDisk;
 use chat_protocol::accounts::TicketCode;
 use chat_protocol::limits::NAME_CHARS_MAX;
+use chat_protocol::request;
 use chat_protocol::requests::ExtensionFrame;
 use chat_protocol::server::ServerFrame;
-use chat_protocol::{ClientFrame, NameProposal, Ts, Uid, UserName};
+use chat_protocol::{NameProposal, Ts, Uid, UserName};
 use crossterm::event::KeyCode;
 use crossterm::event::{KeyEvent, KeyEventKind, KeyModifiers};
 
@@ -39,7 +41,7 @@ use crate::input::bindings::FeatureAction;
 use crate::input::bindings::KeyAction::{self, Feature, Released};
 use crate::model::files::FileEvent;
 use crate::model::panel::PanelInput;
-use crate::model::state::{ConnectionState, Destination, Overlay, PendingRequest, State, flash};
+use crate::model::state::{ConnectionState, Destination, Overlay, State, flash};
 use crate::notifications::seen;
 use crate::offline::{other_server, showing, sync};
 use crate::people::{members, on_demand};
@@ -251,7 +253,9 @@ fn tick(state: &mut State, now: Ts) -> Vec<Effect> {
     });
     if state.is_online() && ping_due {
         state.pinged = Some(now);
-        effects.push(state.send_request(PendingRequest::Ping { sent: now }, ClientFrame::Ping));
+        let asking = state.ask_node(request::Ping {}).quietly();
+        let sent = asking.then(move |state, _| responses::pong(state, now));
+        effects.extend(sent.unwrap_or_default());
     }
     effects
 }

@@ -1,26 +1,21 @@
 //! Handles the node's responses to the client's requests.
 
-use chat_client::Command;
-use chat_protocol::error::ErrorCode;
+use chat_protocol::Ts;
 use chat_protocol::requests::PersonPresence;
-use chat_protocol::server::{ErrorFrame, History, MemberInfo, RoomInfo};
-use chat_protocol::{RoomRef, Ts};
+use chat_protocol::server::{History, MemberInfo, RoomInfo};
 
 use crate::controls::switcher;
-use crate::dialogs::{former_user, password_prompt, search};
+use crate::conversation;
 use crate::model::event::Effect;
 use crate::model::room::former_title;
-use crate::model::state::asking::CONNECTION_LOST;
-use crate::model::state::{ConnectionState, Destination, PendingRequest, RoomRequest, State};
-use crate::model::timeline::HistoryEdge;
-use crate::model::unread::{CountSource, Opening};
+use crate::model::state::requests::ListPurpose;
+use crate::model::state::{ConnectionState, Destination, RoomRequest, State};
+use crate::model::unread::CountSource;
 use crate::people::members;
 use crate::reading::replies;
 use crate::reading::{jump, reader, refresh, selection, unread};
-use crate::rooms::departure;
-use crate::rooms::{membership, private_rooms, unknown_user};
+use crate::rooms::private_rooms;
 use crate::text::sanitize::sanitize_text;
-use crate::{conversation, monitor};
 
 /// Maximum number of room names to remember for completion with Tab.
 const KNOWN_ROOMS_MAX: usize = 500;
@@ -89,11 +84,7 @@ pub fn history_page(
 
 /// Handles the node's list of rooms. Shows the list if a command or the switcher requested it. A node of version 0.2.0
 /// has no other way to say which rooms are the user's, and what is unread.
-pub fn room_list(
-    state: &mut State,
-    asked: Option<PendingRequest>,
-    list: &[RoomInfo],
-) -> Vec<Effect> {
+pub fn room_list(state: &mut State, purpose: &ListPurpose, list: &[RoomInfo]) -> Vec<Effect> {
     let public = list.iter().filter(|info| {
         !info.room.starts_with('@') && !state.directory.groups.contains_key(&info.room)
     });
@@ -101,10 +92,10 @@ pub fn room_list(
     state.known_rooms = names.collect();
     // At the user's first sign-in on this device, the client opens the rooms that the user has read on other devices.
     let is_new_device =
-        asked == Some(PendingRequest::Rooms) && std::mem::take(&mut state.is_new_device);
+        *purpose == ListPurpose::Refresh && std::mem::take(&mut state.is_new_device);
     let has_counts = state.counting.source == CountSource::RoomList;
     let mut effects = Vec::new();
-    if has_counts && asked == Some(PendingRequest::Rooms) {
+    if has_counts && *purpose == ListPurpose::Refresh {
         effects = open_own_rooms(state, list, is_new_device);
     }
     for info in list
@@ -144,13 +135,11 @@ pub fn room_list(
             unread::apply_listed(state, at, info);
         }
     }
-    if asked == Some(PendingRequest::Switcher) {
+    if *purpose == ListPurpose::Switcher {
         switcher::apply_rooms(state, list);
         return effects;
     }
-    if let Some(PendingRequest::In { room, about }) = asked
-        && about == RoomRequest::Rooms
-    {
+    if let ListPurpose::Command(room) = purpose {
         let lines = list.iter().filter(|info| !is_ignored(state, info));
         let lines: Vec<String> = lines.map(|info| describe_room(state, info)).collect();
         let text = if lines.is_empty() {
@@ -158,7 +147,7 @@ pub fn room_list(
         } else {
             lines.join("\n")
         };
-        state.add_note(&room, text);
+        state.add_note(room, text);
     }
     effects
 }
@@ -188,21 +177,10 @@ fn is_ignored(state: &State, info: &RoomInfo) -> bool {
     other.is_some_and(|name| state.ignored.contains(name))
 }
 
-/// Prints the list of people in the room, if the user requested it with `/who`. The caller has already stored that
+/// Prints the list of people in the room for `/who`. The caller has already stored that
 /// list. `members` is set only for a private room.
-pub fn people_list(
-    state: &mut State,
-    asked: Option<PendingRequest>,
-    members: Option<&[MemberInfo]>,
-) {
-    let Some(PendingRequest::In {
-        room,
-        about: RoomRequest::Who,
-    }) = asked
-    else {
-        return;
-    };
-    let Some(at) = state.index_of(&room) else {
+pub fn people_list(state: &mut State, room: &str, members: Option<&[MemberInfo]>) {
+    let Some(at) = state.index_of(room) else {
         return;
     };
     let listed = members::listed(state, &state.rooms[at]);
@@ -247,219 +225,12 @@ pub fn people_list(
         let names = named.collect::<Vec<_>>().join(", ");
         text = format!("{text}\n{} can read this room: {names}", members.len());
     }
-    state.add_note(&room, text);
+    state.add_note(room, text);
 }
 
-pub fn acknowledged(state: &mut State, asked: Option<PendingRequest>) -> Vec<Effect> {
-    match asked {
-        Some(PendingRequest::Away { on }) => {
-            if let Some(me) = &mut state.me {
-                me.away = on;
-            }
-            state.show_flash(if on {
-                "you are away: /back when you are here again"
-            } else {
-                "you are here again"
-            });
-        }
-        Some(
-            PendingRequest::Account
-            | PendingRequest::CreateRoom(_)
-            | PendingRequest::LookUpCode(_)
-            | PendingRequest::Nick(_),
-        ) => {
-            state.show_flash("done");
-        }
-        Some(PendingRequest::FormerUser) => former_user::accepted(state),
-        Some(PendingRequest::In {
-            room,
-            about: RoomRequest::Removing,
-        }) => return room_removed(state, &room),
-        Some(_) | None => {}
-    }
-    Vec::new()
-}
-
-fn room_removed(state: &mut State, room: &str) -> Vec<Effect> {
-    state.known_rooms.retain(|known| known != room);
-    let (at, name) = match (state.index_of(room), RoomRef::parse(room)) {
-        (Some(at), Ok(name)) => (at, name),
-        _ => {
-            state.show_flash(format!("#{room} is removed"));
-            return Vec::new();
-        }
-    };
-    if membership::check_closable(state, at).is_err() {
-        state.show_flash(format!(
-            "#{room} is created again: you have unsent text there"
-        ));
-        return vec![membership::join(&mut state.rooms[at], &name)];
-    }
-    let (_, mut effects) = membership::close(state, at, None);
-    effects.extend([state.save_outbox(), state.save_rooms()]);
-    // Without `Command::Leave`, the network client would rejoin the room on the next connection, which would recreate
-    // it.
-    effects.push(Effect::Net(Command::Leave { room: name }));
-    state.show_flash(format!("#{room} is removed"));
-    effects
-}
-
-pub fn pong(state: &mut State, asked: Option<PendingRequest>) {
-    let now = state.now;
-    if let (Some(PendingRequest::Ping { sent }), ConnectionState::Online { round_trip_us, .. }) =
-        (asked, &mut state.link)
-    {
-        *round_trip_us = Some((now.0 - sent.0).max(0));
-    }
-}
-
-pub fn error(state: &mut State, asked: Option<PendingRequest>, error: ErrorFrame) -> Vec<Effect> {
-    match asked {
-        Some(PendingRequest::In { room, about }) => {
-            return room_request_failed(state, &room, &about, error);
-        }
-        Some(PendingRequest::Search { serial }) => search::refused(state, serial, &error),
-        Some(PendingRequest::Password) => password_prompt::refused(state, &error),
-        Some(PendingRequest::FormerUser) => former_user::refused(state, &error),
-        Some(PendingRequest::Stats) => {
-            monitor::stats_refused(state, &error);
-            state.flash_news(error.message);
-        }
-        Some(PendingRequest::Ping { .. } | PendingRequest::Rooms | PendingRequest::Switcher) => {}
-        Some(PendingRequest::LookUpCode(_))
-            if let Some(me) = state.me.as_ref().filter(|me| me.member) =>
-        {
-            state.flash_news(format!(
-                "you stay signed in as {}; {}",
-                me.name, error.message
-            ));
-        }
-        Some(PendingRequest::Nick(name)) if error.member => {
-            // The user wants this member's account, not that of a code which was looked up earlier.
-            state.ticket = None;
-            password_prompt::ask_after_refusal(state, &name, &error);
-        }
-        Some(PendingRequest::CreateRoom(_)) => departure::interrupt_typing(state, error.message),
-        Some(
-            PendingRequest::Away { .. }
-            | PendingRequest::Account
-            | PendingRequest::LookUpCode(_)
-            | PendingRequest::Nick(_),
-        )
-        | None => {
-            state.flash_news(error.message);
-        }
-    }
-    Vec::new()
-}
-
-/// Handles an error response to a request about a room.
-fn room_request_failed(
-    state: &mut State,
-    name: &str,
-    about: &RoomRequest,
-    error: ErrorFrame,
-) -> Vec<Effect> {
-    if matches!(about, RoomRequest::Older | RoomRequest::Newest)
-        && error.code == ErrorCode::NoSuchUser
-        && let Some(effects) = unknown_user::close_conversation(state, name)
-    {
-        return effects;
-    }
-    let now = state.now;
-    let room = state.find(name);
-    match (about, room) {
-        (RoomRequest::Older | RoomRequest::Newest, Some(room)) => {
-            room.timeline.older = if is_final(error.code) {
-                HistoryEdge::End
-            } else {
-                // Leave the state at `Requested`, which blocks further requests until the next connection. An immediate
-                // retry could fail with the same error in an endless loop.
-                HistoryEdge::Requested
-            };
-            room.timeline.add_note(now, error.message, true);
-        }
-        (RoomRequest::Read, Some(room)) => room.read_lost = error.code.is_passing(),
-        (RoomRequest::Refresh, Some(room)) => refresh::page_refused(room),
-        (
-            RoomRequest::Older | RoomRequest::Newest | RoomRequest::Read | RoomRequest::Refresh,
-            None,
-        )
-        | (RoomRequest::Leaving | RoomRequest::Members, _) => {}
-        (RoomRequest::Newer, room) => {
-            if let Some(room) = room {
-                room.timeline.newer = HistoryEdge::Requested;
-            }
-            state.flash_news(error.message);
-        }
-        (RoomRequest::Retention { .. }, room) => {
-            if let Some(room) = room {
-                room.awaits_retention_notice = false;
-            }
-            state.flash_news(error.message);
-        }
-        (RoomRequest::AddMember, _) => state.add_note(name, error.message),
-        (RoomRequest::Around { .. }, room) => {
-            if let Some(room) = room {
-                // The unread messages were not shown, so they stay unread.
-                room.count.is_marked |= matches!(room.count.opening, Opening::Loading(_));
-                room.count.opening = Opening::Done;
-            }
-            state.flash_news(error.message);
-        }
-        (
-            RoomRequest::Who | RoomRequest::Whois(_) | RoomRequest::Rooms | RoomRequest::Removing,
-            _,
-        ) => {
-            state.flash_news(error.message);
-        }
-    }
-    Vec::new()
-}
-
-/// Handles a request whose response was lost with the connection. Allows a retry of history requests and read markers.
-/// If the user is waiting for the response, tells the user that it was lost.
-pub fn request_lost(state: &mut State, asked: PendingRequest) {
-    match asked {
-        PendingRequest::CreateRoom(_) => {
-            departure::interrupt_typing(state, CONNECTION_LOST.to_owned())
-        }
-        PendingRequest::In { room, about } => match (&about, state.find(&room)) {
-            (RoomRequest::Older | RoomRequest::Newest, Some(room)) => {
-                room.timeline.older = HistoryEdge::More
-            }
-            (RoomRequest::Newer, Some(room)) => room.timeline.newer = HistoryEdge::More,
-            (RoomRequest::Read, Some(room)) => room.read_lost = true,
-            (RoomRequest::Around { .. }, _) => {
-                state.flash_news("the connection was lost before the message came");
-            }
-            (
-                RoomRequest::Who
-                | RoomRequest::Whois(_)
-                | RoomRequest::Rooms
-                | RoomRequest::AddMember
-                | RoomRequest::Removing
-                | RoomRequest::Retention { .. },
-                _,
-            ) => {
-                state.flash_news(CONNECTION_LOST);
-            }
-            (RoomRequest::Refresh | RoomRequest::Leaving | RoomRequest::Members, _) | (_, None) => {
-            }
-        },
-        PendingRequest::Away { .. }
-        | PendingRequest::Password
-        | PendingRequest::Account
-        | PendingRequest::LookUpCode(_)
-        | PendingRequest::Nick(_) => {
-            state.flash_news(CONNECTION_LOST);
-        }
-        PendingRequest::FormerUser => former_user::connection_lost(state),
-        PendingRequest::Search { serial } => search::lost(state, serial),
-        PendingRequest::Stats => monitor::connection_lost(state),
-        // Nothing to do: after reconnecting, the client pings and requests the room list anyway, and the switcher also
-        // works without that list.
-        PendingRequest::Rooms | PendingRequest::Switcher | PendingRequest::Ping { .. } => {}
+pub fn pong(state: &mut State, sent: Ts) {
+    if let ConnectionState::Online { round_trip_us, .. } = &mut state.link {
+        *round_trip_us = Some((state.now.0 - sent.0).max(0));
     }
 }
 
@@ -482,16 +253,4 @@ fn describe_room(state: &State, room: &RoomInfo) -> String {
         line.push_str(&format!("  {}", room.topic));
     }
     sanitize_text(&line, false)
-}
-
-/// Returns whether the same request would fail again.
-fn is_final(code: ErrorCode) -> bool {
-    matches!(
-        code,
-        ErrorCode::NoSuchRoom
-            | ErrorCode::NoSuchUser
-            | ErrorCode::NotInRoom
-            | ErrorCode::Forbidden
-            | ErrorCode::BadRoom
-    )
 }

@@ -5,13 +5,13 @@ use chat_protocol::Ts;
 use chat_protocol::accounts::AccountAnswer;
 
 use crate::dialogs::answers::account_lines;
-use crate::model::state::{PendingRequest, RoomRequest, State};
+use crate::model::state::State;
 use crate::reading::unread;
 use crate::rooms::quotes;
 use crate::text::sanitize::sanitize_text;
 
-/// Handles a `retention` frame. Ignores all other frames.
-pub fn handle_frame(state: &mut State, frame: &AccountAnswer) {
+/// Handles a `retention` frame. Ignores all other frames. `asked` has the room in which `/retain` was typed, and its days.
+pub fn handle_frame(state: &mut State, frame: &AccountAnswer, asked: Option<(&str, Option<u32>)>) {
     let AccountAnswer::Retention {
         re,
         room,
@@ -24,11 +24,7 @@ pub fn handle_frame(state: &mut State, frame: &AccountAnswer) {
     let text = sanitize_text(&account_lines(state, frame).concat(), false);
     if let (None, Some(room)) = (re, room) {
         limit_changed(state, room, *days, text);
-    } else if let Some(PendingRequest::In {
-        room: typed_in,
-        about: RoomRequest::Retention { days: requested },
-    }) = state.take_request(re.as_ref())
-    {
+    } else if let Some((typed_in, requested)) = asked {
         let hint = match (requested, from, room) {
             (Some(requested), ..) if requested != *days => {
                 "\nthe limit of the whole chat is shorter, and applies here too"
@@ -39,7 +35,7 @@ pub fn handle_frame(state: &mut State, frame: &AccountAnswer) {
             }
             (None, ..) | (_, None, _) => "",
         };
-        state.add_note(&typed_in, format!("{text}{hint}"));
+        state.add_note(typed_in, format!("{text}{hint}"));
     }
 }
 

@@ -72,8 +72,7 @@ pub(super) fn user_leave(state: &mut State, left: UserLeft) {
     }
 }
 
-pub(super) fn user_list(state: &mut State, update: UserListUpdate) {
-    let asked = state.take_request(update.re.as_ref());
+pub(super) fn user_list(state: &mut State, update: UserListUpdate, printed_in: Option<&str>) {
     update
         .joined
         .iter()
@@ -94,7 +93,9 @@ pub(super) fn user_list(state: &mut State, update: UserListUpdate) {
             }
         }
     }
-    responses::people_list(state, asked, update.members.as_deref());
+    if let Some(room) = printed_in {
+        responses::people_list(state, room, update.members.as_deref());
+    }
     if let Some(members) = update.members {
         room_members::replace(state, &update.room, members);
     }

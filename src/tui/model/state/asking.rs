@@ -7,10 +7,11 @@ use std::sync::Arc;
 use chat_client::Command;
 use chat_client::extensions::AnyCommand;
 use chat_protocol::requests::{Answer, AnyFrame, AnyRequest, Page, Paged, TypedRequest};
-use chat_protocol::server::RoomInfo;
+use chat_protocol::server::ErrorFrame;
 use chat_protocol::{ErrorCode, Re, ServerFrame};
 
-use super::{PendingRequest, State};
+use super::requests::RoomList;
+use super::{RoomRequest, State};
 use crate::model::event::Effect;
 use crate::model::outcome::Outcome;
 
@@ -27,8 +28,8 @@ pub(crate) struct Requests {
     pub outgoing: Vec<AnyCommand>,
     /// By request id. The network client answers each request, or reports it as unanswered.
     pub pending: HashMap<i64, Pending>,
-    /// A list of rooms whose last page has just come. It goes to the same handler as an answer to `rooms`.
-    pub room_list: Option<(PendingRequest, Vec<RoomInfo>)>,
+    /// A list of rooms that has just come. It concerns many features, so `update` applies it.
+    pub room_list: Option<RoomList>,
 }
 
 /// The things for which the client asks by itself, with one request at a time.
@@ -59,6 +60,8 @@ pub(crate) struct Failure {
     /// `None` if the answer was lost with the connection.
     pub code: Option<ErrorCode>,
     pub why: String,
+    /// The refusal as the node has sent it.
+    pub error: Option<Box<ErrorFrame>>,
 }
 
 /// A request that is sent by [`Asking::then`]. Unless the caller says otherwise, a failure appears on the bottom line.
@@ -73,8 +76,15 @@ pub(crate) struct Asking<'a, R> {
 #[derive(Clone)]
 pub(crate) struct Pending {
     pub topic: Option<Topic>,
+    pub handler: Handler,
+}
+
+#[derive(Clone)]
+pub(crate) enum Handler {
     /// Takes the frame that answers, or `None` if that was lost.
-    pub finish: Stored<Option<AnyFrame>>,
+    Function(Stored<Option<AnyFrame>>),
+    /// See [`Asking::for_room`].
+    Room(String, RoomRequest),
 }
 
 type Stored<T> = Arc<dyn Fn(&mut State, T) -> Vec<Effect> + Send + Sync + RefUnwindSafe>;
@@ -109,7 +119,11 @@ impl State {
 
     pub(crate) fn take_pending(&mut self, re: Option<&Re>) -> Option<Pending> {
         match re {
-            Some(Re::Number(re)) => self.requests.pending.remove(re),
+            Some(Re::Number(re)) => self
+                .requests
+                .pending
+                .remove(re)
+                .or_else(|| self.take_asked(*re)),
             Some(Re::Text(_)) | None => None,
         }
     }
@@ -161,7 +175,15 @@ impl<R: TypedRequest> Asking<'_, R> {
                 Err(failure) => on_failure(state, failure),
             },
         );
-        send(state, self.request.into(), Pending { topic, finish })
+        let handler = Handler::Function(finish);
+        send(state, self.request.into(), Pending { topic, handler })
+    }
+
+    /// Sends a request of version 0.2.0 whose answer or failure `update` applies to an open room. Unlike a function,
+    /// such a request follows the room to a new name, and can be cancelled when the room closes or drops its messages.
+    pub(crate) fn for_room(self, room: impl Into<String>, about: RoomRequest) -> Outcome {
+        let (topic, handler) = (self.topic, Handler::Room(room.into(), about));
+        send(self.state, self.request.into(), Pending { topic, handler })
     }
 }
 
@@ -213,10 +235,15 @@ fn store<T, H: Handled>(handle: impl FnOnce(&mut State, T) -> H + Keepable) -> S
     Arc::new(move |state, input| handle.clone()(state, input).into_effects(state))
 }
 
-fn answer_in<A: Answer>(frame: Option<AnyFrame>) -> Result<A, Failure> {
+pub(crate) fn answer_in<A: Answer>(frame: Option<AnyFrame>) -> Result<A, Failure> {
+    let error = match &frame {
+        Some(AnyFrame::Released(ServerFrame::Error(it))) => Some(Box::new(it.clone())),
+        _ => None,
+    };
     let failure = |code, why: &str| Failure {
         code,
         why: why.to_owned(),
+        error,
     };
     match frame {
         None => Err(failure(None, CONNECTION_LOST)),
