@@ -12,6 +12,8 @@ use super::{FakeNode, Person, field, named, uid};
 #[derive(Clone, Debug, Default)]
 pub struct Room {
     pub topic: String,
+    /// The other people, if this is a conversation of three or more.
+    pub group: Option<Vec<Value>>,
     /// The names of the people whose sessions have joined.
     pub present: BTreeSet<String>,
     /// The oldest first.

@@ -8,7 +8,7 @@ use chat_protocol::server::Message;
 use chat_protocol::{MessageId, Ts};
 use serde_json::{Value, json};
 
-use super::{FakeNode, Room, error, field, uid};
+use super::{FakeNode, Room, error, field, origin, uid};
 
 /// The mentions in a page.
 const MENTIONS_MAX: usize = 50;
@@ -33,7 +33,7 @@ impl FakeNode {
             }
         });
         let rooms = Value::from_iter(rooms.map(|(name, room)| room.counts(name, &filter)));
-        json!({"type": "unread", "rooms": rooms, "since": self.stored})
+        json!({"type": "unread", "rooms": rooms, "since": self.stored, "origin": origin()})
     }
 
     /// Returns the request's lists, or else the stored ones.
@@ -140,13 +140,14 @@ impl Room {
 
     /// Returns the room's entry in the answer to `unread`.
     fn counts(&self, name: &str, filter: &Filter) -> Value {
-        let is_mention = |it: &Message| name.starts_with('@') || filter.calls(it);
+        let is_mention =
+            |it: &Message| name.starts_with('@') || self.group.is_some() || filter.calls(it);
         let unread = Vec::from_iter(self.unread(filter));
         json!({
             "room": name, "membership": self.membership(name), "count": unread.len(), "last": self.last(),
             "mentions": unread.iter().filter(|it| is_mention(it)).count(),
             "first": unread.first().map(|it| json!({"id": it.id, "ts": it.ts})),
-            "people": self.partner(name).map(|(name, uid)| json!([{"name": name, "uid": uid}])),
+            "people": self.partner(name).map(|(name, uid)| json!([{"name": name, "uid": uid}])).unwrap_or(json!(self.group)),
         })
     }
 }
