@@ -45,7 +45,7 @@ const LAYERS: &[(&str, &str)] = &[
     ),
     (
         "tui::rooms",
-        "room_members membership departure unknown_room room_states private_rooms unknown_user links quotes list",
+        "room_members membership places departure unknown_room room_states private_rooms unknown_user links quotes list",
     ),
     ("tui::writing", "drafts editor outbox changes sending pins"),
     (

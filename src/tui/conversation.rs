@@ -10,9 +10,9 @@ use chat_protocol::server::{Message, MessageUpdate, UserInfo};
 use chat_protocol::{Nonce, Uid};
 
 use crate::model::event::Effect;
-use crate::model::room::TuiRoom;
+use crate::model::room::{TuiRoom, partner_key};
+use crate::model::state::State;
 use crate::model::state::requests::ListPurpose;
-use crate::model::state::{State, same_name};
 use crate::model::unsent;
 use crate::text::sanitize::sanitize_text;
 
@@ -150,12 +150,8 @@ pub fn open_with(state: &mut State, user: &UserInfo) -> usize {
 pub fn find_by_label(state: &State, label: &str) -> Option<usize> {
     let known = state.rooms.iter().position(|room| room.name == label);
     known.or_else(|| {
-        let other = label.strip_prefix('@')?;
-        let alike = |room: &TuiRoom| {
-            let own = room.name.strip_prefix('@');
-            own.is_some_and(|own| same_name(own, other))
-        };
-        state.rooms.iter().position(alike)
+        let key = partner_key(label)?;
+        state.rooms.iter().position(|room| room.is_named(&key))
     })
 }
 

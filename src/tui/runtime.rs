@@ -39,7 +39,6 @@ use crate::dialogs::former_user;
 use crate::model::device_settings::DeviceSettings;
 use crate::model::draft::Draft;
 use crate::model::former_user::FormerUsers;
-use crate::unread::counts::RETURN_SPREAD_US;
 
 mod account_change;
 mod account_files;
@@ -158,7 +157,7 @@ impl Runtime {
         let mut state = State::new(now(), here, theme, (size.width, size.height), seed);
         state.keys.clone_from(&config.keys);
         state.requests.are_sent = true;
-        state.counting.return_wait_us = (seed % RETURN_SPREAD_US).cast_signed();
+
         state.ssh.is_in_use = confinement.is_ssh();
         state.quiet = config.quiet;
         state.muted.clone_from(&config.muted);
@@ -369,11 +368,12 @@ impl Runtime {
         }
         // A message in the saved outbox must not lack its files.
         self.save_attachments();
+        let mut commands = Vec::new();
         for effect in effects {
             match effect {
                 Effect::Net(command) => {
-                    if self.commands.len() < COMMANDS_MAX {
-                        self.commands.push_back(AnyCommand::Released(command));
+                    if self.commands.len() + commands.len() < COMMANDS_MAX {
+                        commands.push(command);
                     }
                 }
                 Effect::Keep(unsent) => {
@@ -423,7 +423,7 @@ impl Runtime {
                 Effect::Quit => self.quit = true,
             }
         }
-        self.commands.extend(self.state.requests.outgoing.drain(..));
+        self.commands.extend(self.state.take_commands(commands));
         self.flush_commands();
         self.run_file_jobs();
         if let Some(uid) = self.state.ssh.key_accepted_by.take() {

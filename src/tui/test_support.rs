@@ -4,6 +4,7 @@
 #[path = "../../tests/cases/sample_size.rs"]
 pub mod sample_size;
 mod traffic;
+pub mod wired;
 
 use std::collections::BTreeMap;
 use std::time::Duration;

@@ -123,6 +123,7 @@ impl State {
         };
         Some(Pending {
             topic: None,
+            background: None,
             handler,
         })
     }

@@ -237,15 +237,12 @@ fn person_note(state: &State, uid: &Uid, presence: PersonPresence) -> String {
 
 /// Returns the people with whom the user has no open direct conversation, and the user's earlier conversation partners.
 fn people(state: &State, others: &[RoomInfo]) -> Vec<SwitcherEntry> {
-    let open: Vec<&str> = state
+    let open: HashSet<String> = state
         .rooms
         .iter()
-        .filter_map(|room| room.name.strip_prefix('@'))
+        .filter_map(|room| Some(room.name.strip_prefix('@')?.to_lowercase()))
         .collect();
-    let is_open = |name: &str| {
-        open.iter()
-            .any(|other| other.to_lowercase() == name.to_lowercase())
-    };
+    let is_open = |name: &str| open.contains(&name.to_lowercase());
     let known = known_people(state);
     let earlier = others
         .iter()

@@ -2,10 +2,12 @@
 
 use std::collections::{BTreeMap, BTreeSet, HashMap, HashSet};
 
-use chat_protocol::names::PRIVATE_PREFIX;
+use chat_protocol::names::{NameKey, PRIVATE_PREFIX};
 use chat_protocol::requests::NamedUser;
-use chat_protocol::server::{MemberInfo, UserInfo};
-use chat_protocol::{MessageId, Nonce, Origin, RoomRef, Seq, Text, Ts, Uid, VersionVector};
+use chat_protocol::server::{MemberInfo, Message, UserInfo};
+use chat_protocol::{
+    MessageId, Nonce, Origin, RoomRef, Seq, Text, Ts, Uid, UserName, VersionVector,
+};
 
 use super::directory::group_title;
 use super::draft::Draft;
@@ -103,6 +105,10 @@ pub struct TuiRoom {
     /// The other people, if this private room is a conversation of three or more.
     pub(crate) group: Option<Vec<NamedUser>>,
     pub(crate) join_plan: JoinPlan,
+    /// When the room last had a message, or was shown.
+    pub(crate) active_at: Ts,
+    /// The first name of a direct conversation, and its key. Computing keys at each lookup is too slow for thousands.
+    name_key: Option<(String, NameKey)>,
     pub(crate) is_archived: bool,
     /// Whether the user has asked to join, and the node has yet to make the user a member.
     pub(crate) wants_membership: bool,
@@ -120,8 +126,10 @@ pub struct TuiRoom {
 pub(crate) enum JoinPlan {
     /// It has done so, or the room is a direct conversation.
     Done,
-    /// As soon as the shown room has loaded.
+    /// As soon as there is a session, if that has a place for the room.
     Soon,
+    /// When the user opens the room. It is one of the user's, but has no place in the session.
+    OnDemand,
     /// When the user opens the room. It is listed only because somebody has mentioned the user there.
     WhenShown,
 }
@@ -221,6 +229,8 @@ impl TuiRoom {
             typing_sent: None,
             group: None,
             join_plan: JoinPlan::Done,
+            active_at: Ts(0),
+            name_key: partner_key(name).map(|key| (name.to_owned(), key)),
             is_archived: false,
             wants_membership: false,
             jump_after_join: None,
@@ -243,6 +253,26 @@ impl TuiRoom {
     /// Returns whether the node answers requests about the room's messages.
     pub(crate) fn is_entered(&self) -> bool {
         self.is_direct() || (!self.fresh && self.membership == Membership::Joined)
+    }
+
+    pub(crate) fn waits_until_shown(&self) -> bool {
+        matches!(self.join_plan, JoinPlan::OnDemand | JoinPlan::WhenShown)
+    }
+
+    pub(crate) fn note_activity(&mut self, at: Ts) {
+        self.active_at = self.active_at.max(at);
+    }
+
+    pub(crate) fn has_read(&self, message: &Message) -> bool {
+        self.read.covers(&message.origin, message.seq) || self.read.has_retired(message.ts)
+    }
+
+    /// Returns whether this is a direct conversation whose name has this key.
+    pub(crate) fn is_named(&self, wanted: &NameKey) -> bool {
+        match &self.name_key {
+            Some((name, key)) if *name == self.name => key == wanted,
+            _ => partner_key(&self.name).as_ref() == Some(wanted),
+        }
     }
 
     /// Returns the number of unread messages.
@@ -340,6 +370,11 @@ impl TuiRoom {
         let current = self.typing.values().filter(|(_, until)| now < *until);
         current.map(|(name, _)| name.as_str()).collect()
     }
+}
+
+/// Returns the key of the name in a label such as `@bob`. Names that look alike have the same key.
+pub(crate) fn partner_key(label: &str) -> Option<NameKey> {
+    Some(UserName::parse(label.strip_prefix('@')?).ok()?.key())
 }
 
 /// Returns the title of a room or a direct conversation: `#ops`, `&leads` or `@bob`.

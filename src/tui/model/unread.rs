@@ -1,12 +1,15 @@
 //! What the user has not read. The node counts; the client adds only the messages that arrive afterwards.
 
-use std::collections::BTreeSet;
+use std::collections::{BTreeSet, VecDeque};
 use std::sync::Arc;
 
 use chat_protocol::requests::FirstUnread;
 use chat_protocol::server::Message;
 use chat_protocol::{MessageId, Origin, Seq, Ts, Uid, VersionVector};
 use serde::{Deserialize, Serialize};
+
+/// Maximum number of remembered calls. The frames about one message follow each other closely.
+pub(crate) const RECENT_CALLS_MAX: usize = 256;
 
 /// A room's unread messages: the node's last count, and the messages that it does not include.
 #[derive(Clone, Debug, Default)]
@@ -61,16 +64,22 @@ pub(crate) struct Counting {
     pub are_all_stale: bool,
     /// Rooms that are not open, and that the answer may open.
     pub stale_rooms: BTreeSet<String>,
-    /// The newest message that has called the user to such a room. It rings once the room is listed.
-    pub call: Option<Message>,
+    /// The newest message that has called the user to each such room. It rings once the room is listed.
+    pub calls: Vec<Message>,
+    /// The messages that have notified from outside their rooms. Each may come again, in another notice or after a join.
+    pub announced: RecentIds,
+    /// The replies that are mentions, and whose `new_message` may still be on its way.
+    pub calling_replies: RecentIds,
     /// When a request has last failed, so that the next one waits.
     pub failed_at: Option<Ts>,
-    /// When the session came back after a lost connection or a change of nodes.
-    pub returned_at: Option<Ts>,
-    /// For this many microseconds after a return, the client counts only single rooms. Each client has another value, so
-    /// that the clients of a lost node do not all count at once.
-    pub return_wait_us: i64,
+    /// The log that the node writes, if it has named that in this session.
+    pub origin: Option<Origin>,
+    /// That of the previous session, until the client has compared the two.
+    pub former_origin: Option<Origin>,
 }
+
+#[derive(Clone, Debug, Default)]
+pub(crate) struct RecentIds(VecDeque<MessageId>);
 
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
 pub(crate) enum CountSource {
@@ -81,6 +90,17 @@ pub(crate) enum CountSource {
     Node,
     /// The list of rooms, because the node is of version 0.2.0.
     RoomList,
+}
+
+impl RecentIds {
+    pub fn push(&mut self, id: MessageId) {
+        self.0.truncate(RECENT_CALLS_MAX - 1);
+        self.0.push_front(id);
+    }
+
+    pub fn contains(&self, id: &MessageId) -> bool {
+        self.0.contains(id)
+    }
 }
 
 impl UnreadCount {

@@ -16,7 +16,9 @@ const MINUTE_US: i64 = 60_000_000;
 
 /// Asks for the settings, and gives the node those that it lacks.
 pub fn request(state: &mut State) {
-    let asking = state.ask_node(request::Notify::default()).quietly();
+    let asking = state
+        .ask_in_background(request::Notify::default())
+        .quietly();
     let _ = asking.then(|state, settings| {
         hand_over(state, &settings);
         notify::apply_settings(state, settings)

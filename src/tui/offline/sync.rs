@@ -5,6 +5,7 @@ use std::collections::BTreeSet;
 use std::sync::Arc;
 
 use chat_client::ClientEvent;
+use chat_client::extensions::Priority;
 use chat_protocol::accounts::AccountAnswer;
 use chat_protocol::health::Fitness;
 use chat_protocol::requests::offline_copy::{CopyPage, ROOMS_MAX};
@@ -21,7 +22,7 @@ use crate::model::state::offline::{CopyChange, CopySync};
 use crate::model::unread::CountSource;
 use crate::reading::refresh;
 
-/// A request waits this many microseconds, so that the screen loads first and several reasons share one request.
+/// A request waits this many microseconds, so that several reasons share one request.
 const DELAY_US: i64 = 2_000_000;
 const RETRY_US: i64 = 15_000_000;
 /// The time between two requests, in microseconds, while live frames cannot keep the whole copy current.
@@ -230,7 +231,7 @@ fn change(state: &mut State, change: CopyChange) {
 }
 
 fn open_rooms(state: &State) -> BTreeSet<String> {
-    let is_own = |room: &&TuiRoom| room.join_plan != JoinPlan::WhenShown;
+    let is_own = |room: &&TuiRoom| !room.waits_until_shown();
     state
         .rooms
         .iter()
@@ -248,17 +249,29 @@ fn is_joined(state: &State, name: &str) -> bool {
 fn ask(state: &mut State) {
     let (open, copy) = (open_rooms(state), &state.offline.copy);
     // A restart closes the conversations, and `--room` opens only some rooms. Their copies stay.
-    let stays =
-        |name: &String| !open.contains(name) && (name.starts_with('@') || !state.opens_own_rooms);
-    let mut closed = Vec::from_iter(copy.rooms.iter().filter(|(name, _)| stays(name)));
-    closed.sort_by_key(|(_, room)| Reverse(room.messages.last().map(|message| message.ts)));
-    let mut rooms = Vec::from_iter(
-        open.iter()
-            .chain(closed.into_iter().map(|(name, _)| name))
-            .cloned(),
-    );
-    rooms.sort_by_key(|name| !state.device.favourites.contains(name));
-    rooms.truncate(ROOMS_MAX);
+    let stays = |name: &String| match state.index_of(name).map(|at| state.rooms[at].join_plan) {
+        None | Some(JoinPlan::WhenShown) => name.starts_with('@') || !state.opens_own_rooms,
+        Some(_) => false,
+    };
+    let closed = copy
+        .rooms
+        .iter()
+        .filter(|(name, _)| stays(name))
+        .map(|(name, room)| {
+            let is_conversation = name.starts_with('@') || room.heading.group.is_some();
+            (name, is_conversation, room.messages.last().map(|it| it.ts))
+        });
+    let live = state.rooms.iter().filter(|it| open.contains(&it.name));
+    let live = live.map(|it| (&it.name, it.is_conversation(), Some(it.active_at)));
+    let mut rooms = Vec::from_iter(live.chain(closed));
+    rooms.sort_by_key(|&(name, is_conversation, last)| {
+        (
+            !state.device.favourites.contains(name),
+            is_conversation,
+            Reverse(last),
+        )
+    });
+    let rooms = Vec::from_iter(rooms.iter().take(ROOMS_MAX).map(|it| it.0.clone()));
     // Without any key, a restored node would not know that the device has something to lose.
     let dropped = copy.dropped.iter().filter(|it| {
         it.messages
@@ -282,6 +295,7 @@ fn ask(state: &mut State) {
     (sync.due_at, sync.rooms, sync.overlapped) = (None, open, Some(Vec::new()));
     let _ = state
         .ask_node(request)
+        .queued(Some(Priority::Low))
         .about(Topic::OfflineCopy)
         .on_failure(|state, failure| failed(state, &failure))
         .then_all_pages(apply);

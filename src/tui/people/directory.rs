@@ -16,7 +16,7 @@ const PRESENCE_LASTS_US: i64 = 60_000_000;
 
 pub fn request(state: &mut State) {
     let asking = state
-        .ask_node(request::Directory {
+        .ask_in_background(request::Directory {
             bounded: Some(true),
             ..Default::default()
         })

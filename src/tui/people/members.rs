@@ -138,7 +138,7 @@ fn become_member(state: &mut State, room: RoomRef) {
 
 fn request_members(state: &mut State, room: RoomRef) {
     let name = room.to_string();
-    let asking = state.ask_node(request::RoomMembers {
+    let asking = state.ask_in_background(request::RoomMembers {
         room,
         after: None,
         bounded: Some(true),

@@ -62,7 +62,7 @@ fn watch_shown(state: &mut State) {
             .map(UserRef::Uid),
     );
     if !users.is_empty() {
-        let asking = state.ask_node(request::FindUsers {
+        let asking = state.ask_in_background(request::FindUsers {
             users,
             watch: Some(true),
         });

@@ -13,7 +13,10 @@ const FIRST_STEPS: &str = "/team rooms general ops   the rooms in which new memb
 /team done                stop showing this";
 
 pub fn request(state: &mut State) {
-    let _ = state.ask_node(request::Team {}).quietly().then(apply);
+    let _ = state
+        .ask_in_background(request::Team {})
+        .quietly()
+        .then(apply);
 }
 
 pub fn apply(state: &mut State, mut team: TeamInfo) {

@@ -1,6 +1,7 @@
 //! Favourites, muted rooms, and the two settings about calls. Muting also works without a connection and at an older
 //! node, because each change waits on this device until a node has taken it.
 
+use chat_client::extensions::Priority;
 use chat_protocol::fact::Rank;
 use chat_protocol::requests::UserPreferences;
 use chat_protocol::{ErrorCode, RoomRef, request};
@@ -17,7 +18,9 @@ const RETRY_US: i64 = 5_000_000;
 
 /// Asks for the preferences. The answer also tells whether the node has the requests of version 0.4.0.
 pub fn request(state: &mut State) {
-    let asking = state.ask_node(request::Preferences::default());
+    let asking = state
+        .ask_node(request::Preferences::default())
+        .queued(Some(Priority::High));
     let asking = asking.on_failure(|state, failure| match failure.code {
         Some(ErrorCode::UnknownType) => state.calls.support = Support::No,
         // Without the answer, the client would act as at an older node for the whole session.

@@ -10,6 +10,7 @@ pub use crate::model::held_back::HeldBack;
 pub use crate::model::quiet::Quiet;
 use crate::model::room::total_attention;
 use crate::model::state::State;
+use crate::model::unread::RECENT_CALLS_MAX;
 use crate::text::file_lines;
 use crate::text::sanitize::truncate;
 use crate::text::unread_label::unread_label;
@@ -70,6 +71,32 @@ pub fn ring(state: &mut State, at: usize, message: &Message) -> Vec<Effect> {
         return Vec::new();
     }
     notice_effects(state, notice)
+}
+
+/// Notifies the user once of a message from a room that the session is not in, or of an edit that calls them.
+pub(crate) fn announce(state: &mut State, message: Message) -> Vec<Effect> {
+    let counting = &mut state.counting;
+    if message.edited.is_none() && counting.announced.contains(&message.id) {
+        return Vec::new();
+    }
+    counting.announced.push(message.id.clone());
+    counting.calls.retain(|it| it.room != message.room);
+    counting.calls.truncate(RECENT_CALLS_MAX - 1);
+    counting.calls.insert(0, message);
+    ring_for_calls(state)
+}
+
+/// Rings for the announced messages whose rooms are listed by now, and so have a title and a level.
+pub(crate) fn ring_for_calls(state: &mut State) -> Vec<Effect> {
+    let mut effects = Vec::new();
+    for call in std::mem::take(&mut state.counting.calls).into_iter().rev() {
+        match state.index_of(&call.room) {
+            Some(at) if state.level_of(&state.rooms[at]) == NotifyLevel::None => {}
+            Some(at) => effects.extend(ring(state, at, &call)),
+            None => state.counting.calls.insert(0, call),
+        }
+    }
+    effects
 }
 
 /// Sends the waiting notification when the bell may ring again, unless the user is reading the room at that moment.

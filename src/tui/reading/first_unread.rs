@@ -152,7 +152,7 @@ fn locate(state: &State, room: &TuiRoom) -> Option<ItemPosition> {
         return None;
     }
     let is_unread = |message: &&Message| {
-        let is_read = room.read.covers(&message.origin, message.seq);
+        let is_read = room.has_read(message);
         !is_read && can_be_unread(state, message)
     };
     let most = if room.read.is_empty() {

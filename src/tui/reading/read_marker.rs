@@ -1,6 +1,7 @@
 //! The read marker: how far the user has read a room. The client moves the marker when the user sees new messages, and
 //! sends it to the node.
 
+use chat_client::extensions::Priority;
 use chat_protocol::VersionVector;
 use chat_protocol::retired::RetiredEntry;
 use chat_protocol::server::Message;
@@ -101,29 +102,36 @@ pub fn send_marker(state: &mut State, at: usize) -> Option<Effect> {
         send_folded(state, at);
         return None;
     }
-    state.recount_threads_in(Some(&name));
+    state.read_threads_in(&name);
+    let priority = priority_in(state, at);
     state
         .ask_node(request)
+        .queued(priority)
         .for_room(name, RoomRequest::Read)
         .ok()?
         .pop()
 }
 
+/// The marker of the shown room does not wait, because the user may quit next. Others go before the counts.
+fn priority_in(state: &State, at: usize) -> Option<Priority> {
+    (at != state.active).then_some(Priority::High)
+}
+
 /// Returns whether the user has read more of the room than the node's marker says.
 pub(crate) fn is_ahead_of(state: &State, room: &TuiRoom, stored: &VersionVector) -> bool {
     if !state.folds_replies_in(room) {
-        return !stored.includes(&room.read);
+        return !stored.includes(&short_marker(room));
     }
     // `read_up_to` covers only messages, and the client's own marker covers all events.
     let mut messages = room.timeline.messages_newest_first();
-    let last = messages.find(|message| room.read.covers(&message.origin, message.seq));
-    last.is_some_and(|last| !stored.covers(&last.origin, last.seq))
+    let last = messages.find(|message| room.has_read(message));
+    last.is_some_and(|last| !stored.covers(&last.origin, last.seq) && !stored.has_retired(last.ts))
 }
 
 /// Reads up to the newest message that the marker covers. The hidden replies stay unread in followed threads.
 fn send_folded(state: &mut State, at: usize) {
     let room = &state.rooms[at];
-    let is_read = |message: &&Message| room.read.covers(&message.origin, message.seq);
+    let is_read = |message: &&Message| room.has_read(message);
     let last = room.timeline.messages_newest_first().find(is_read);
     if let (Some(last), Some(reference)) = (last, room.to_room_ref()) {
         let request = request::ReadUpTo {
@@ -134,15 +142,19 @@ fn send_folded(state: &mut State, at: usize) {
         let name = room.name.clone();
         state.rooms[at].timeline.may_have_unread_replies =
             room.unread > 0 || !room.read.includes(&room.held);
-        let asking = state.ask_node(request).on_failure(move |state, failure| {
-            if failure.is_too_old() {
-                state.calls.support = Support::No;
-            }
-            if let Some(room) = state.find(&name) {
-                room.timeline.may_have_unread_replies = true;
-                room.read_lost |= failure.is_passing() || failure.is_too_old();
-            }
-        });
+        let priority = priority_in(state, at);
+        let asking = state
+            .ask_node(request)
+            .queued(priority)
+            .on_failure(move |state, failure| {
+                if failure.is_too_old() {
+                    state.calls.support = Support::No;
+                }
+                if let Some(room) = state.find(&name) {
+                    room.timeline.may_have_unread_replies = true;
+                    room.read_lost |= failure.is_passing() || failure.is_too_old();
+                }
+            });
         let _ = asking.then(|_, _| ());
     }
 }
@@ -168,13 +180,16 @@ pub fn before_closing(state: &mut State, at: usize) -> Option<Effect> {
 }
 
 fn marker_request(room: &TuiRoom) -> Option<request::Read> {
-    // The marker keeps the entries of retired logs, to look old messages up. The node does not need them again.
-    let since = match RetiredEntry::of(&room.held) {
-        Some(_) => room.read.restricted_to(&room.held),
-        None => room.read.clone(),
-    };
     Some(request::Read {
         room: room.to_room_ref()?,
-        since,
+        since: short_marker(room),
     })
+}
+
+/// The marker keeps the entries of retired logs, to look old messages up. The node does not need them again.
+fn short_marker(room: &TuiRoom) -> VersionVector {
+    match RetiredEntry::of(&room.held) {
+        Some(_) => room.read.restricted_to(&room.held),
+        None => room.read.clone(),
+    }
 }

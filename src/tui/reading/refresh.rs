@@ -8,7 +8,7 @@
 use chat_protocol::limits::HISTORY_MAX;
 use chat_protocol::request;
 use chat_protocol::server::{History, MessageUpdate};
-use chat_protocol::{HistoryRange, Ts};
+use chat_protocol::{HistoryRange, Origin, Ts};
 
 use crate::model::event::Effect;
 use crate::model::room::{Membership, Refresh, TuiRoom};
@@ -16,9 +16,28 @@ use crate::model::state::{RoomRequest, State};
 use crate::model::timeline::HistoryEdge;
 use crate::model::unread::Opening;
 
+/// Handles a further session. At the same node, the refresh waits for [`origin_named`].
+pub(crate) fn session_resumed(state: &mut State, is_another_node: bool) {
+    let counting = &mut state.counting;
+    counting.former_origin = counting.origin.take().filter(|_| !is_another_node);
+    let is_interrupted = |room: &TuiRoom| matches!(room.again, Refresh::Asked { .. });
+    if counting.former_origin.is_none() || state.rooms.iter().any(is_interrupted) {
+        mark_stale(state);
+    }
+}
+
+/// Notes the log that the node writes. While that stays the same, the node has lost no event.
+pub(crate) fn origin_named(state: &mut State, origin: Option<Origin>) {
+    let former = state.counting.former_origin.take();
+    if former.is_some() && former != origin {
+        mark_stale(state);
+    }
+    state.counting.origin = origin;
+}
+
 /// Makes the client request the loaded messages of all rooms again. They came from the previous node, whose edits and
 /// reactions may differ from those of the current node.
-pub fn mark_stale(state: &mut State) {
+fn mark_stale(state: &mut State) {
     for room in &mut state.rooms {
         room.again = Refresh::Due(None);
     }
@@ -56,7 +75,7 @@ pub fn request_page(state: &mut State) -> Vec<Effect> {
         limit: Some(limit),
     };
     state
-        .ask_node(request)
+        .ask_in_background(request)
         .for_room(name, RoomRequest::Refresh)
         .unwrap_or_default()
 }

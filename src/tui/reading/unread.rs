@@ -1,9 +1,9 @@
 //! Keeps the counts of unread messages and mentions current between two answers of the node.
 
 use chat_markup::Calls;
-use chat_protocol::Ts;
 use chat_protocol::requests::FirstUnread;
 use chat_protocol::server::{Message, MessageUpdate, ReadMoved, RoomInfo};
+use chat_protocol::{MessageId, Ts};
 
 use crate::model::room::TuiRoom;
 use crate::model::state::State;
@@ -70,6 +70,16 @@ pub fn apply_listed(state: &mut State, at: usize, info: &RoomInfo) {
     let mentions = info.unread.min(room.count.mentions + mentions);
     room.count.since = None;
     set(room, (info.unread, mentions), None, includes);
+}
+
+/// Makes a live message count as a mention. Returns false if it is not among them.
+pub(crate) fn make_mention(room: &mut TuiRoom, id: &MessageId) -> bool {
+    let Some(live) = room.count.live.iter_mut().find(|it| it.id == *id) else {
+        return false;
+    };
+    live.is_mention = true;
+    add_up(room);
+    true
 }
 
 /// Takes live messages out of the count.

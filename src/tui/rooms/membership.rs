@@ -13,9 +13,6 @@ use crate::reading::{navigation, read_marker};
 /// The number of messages to load with a joined room: more than a screenful, but quick to load.
 const JOIN_MESSAGES: usize = 100;
 
-/// The number of messages to load with a room that is not shown. The others load when the user opens it.
-const BACKGROUND_MESSAGES: usize = 1;
-
 /// At the start of the client, opens these rooms and conversations, and shows one of them.
 pub fn open_initial(state: &mut State, rooms: &[RoomRef], shown: Option<&RoomRef>) -> Vec<Effect> {
     for reference in rooms {
@@ -36,15 +33,14 @@ pub fn open_initial(state: &mut State, rooms: &[RoomRef], shown: Option<&RoomRef
         room.count.is_marked = state.device.marked_unread.as_ref() == Some(&room.name);
     }
     open_drafted_conversations(state);
-    let mut effects = join_due(state);
+    let mut effects = join_shown(state);
     effects.extend(open_outbox_rooms(state));
     state.number_rooms();
     effects
 }
 
-/// Joins the shown room, and after its answer the others, so that the start takes no longer with many rooms. The client
-/// calls this after each event.
-pub fn join_due(state: &mut State) -> Vec<Effect> {
+/// Joins the shown room, unless the client has done so.
+pub(super) fn join_shown(state: &mut State) -> Vec<Effect> {
     let mut effects = Vec::new();
     let Some(shown) = state.rooms.get_mut(state.active) else {
         return effects;
@@ -54,19 +50,11 @@ pub fn join_due(state: &mut State) -> Vec<Effect> {
         shown.wants_membership |= plan == JoinPlan::WhenShown;
         effects.push(join(shown, &name));
     }
-    let is_loading = shown.fresh && shown.membership == Membership::Joining;
+    shown.note_activity(state.now);
     if plan == JoinPlan::WhenShown {
         effects.push(state.save_rooms());
     }
-    for room in state
-        .rooms
-        .iter_mut()
-        .filter(|room| !is_loading && room.join_plan == JoinPlan::Soon)
-    {
-        if let Some(name) = room.to_room_ref() {
-            effects.push(join_with(room, &name, BACKGROUND_MESSAGES));
-        }
-    }
+
     effects
 }
 
@@ -101,7 +89,7 @@ pub fn join(room: &mut TuiRoom, name: &RoomRef) -> Effect {
     join_with(room, name, JOIN_MESSAGES)
 }
 
-fn join_with(room: &mut TuiRoom, name: &RoomRef, messages: usize) -> Effect {
+pub(super) fn join_with(room: &mut TuiRoom, name: &RoomRef, messages: usize) -> Effect {
     (room.membership, room.join_plan, room.fresh) = (Membership::Joining, JoinPlan::Done, true);
     Effect::Net(Command::Join {
         room: name.clone(),

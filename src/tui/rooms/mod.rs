@@ -4,6 +4,7 @@ pub(super) mod departure;
 pub(super) mod links;
 pub(super) mod list;
 pub(super) mod membership;
+pub(super) mod places;
 pub(super) mod private_rooms;
 pub(super) mod quotes;
 pub(super) mod room_members;

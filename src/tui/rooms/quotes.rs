@@ -30,7 +30,7 @@ pub fn request(state: &mut State) {
     state.links.quoted_at.insert(id.clone(), state.now);
     let same = id.clone();
     let asking = state
-        .ask_node(request::LinkedMessage { id: id.clone() })
+        .ask_in_background(request::LinkedMessage { id: id.clone() })
         .about(Topic::LinkedMessage)
         .on_failure(move |state, it| {
             forget(state, |message| message.id == same && !it.is_passing())

@@ -18,7 +18,7 @@ pub fn request(state: &mut State, room: &str) -> Option<Effect> {
         return None;
     };
     state
-        .ask_node(request::Who { room: reference })
+        .ask_in_background(request::Who { room: reference })
         .for_room(room, RoomRequest::Members)
         .ok()?
         .pop()

@@ -5,13 +5,14 @@
 
 use std::collections::{BTreeMap, VecDeque};
 
+use chat_client::Options;
 use chat_client::event::{Effect as ClientEffect, Input, Moment};
 use chat_client::extensions::{AnyCommand, AnyEvent};
+use chat_client::extensions::{AnyEffect, AnyInput, new_machine, update_machine};
 use chat_client::machine::Machine;
-use chat_client::{Command, Options};
 use chat_fake_node::{FakeNode, RETRY_AFTER_MS, frame, kind};
-use chat_protocol::requests::{AnyFrame, AnyRequest, RoomUse};
-use chat_protocol::{ClientFrame, MessageId, UserName};
+use chat_protocol::requests::AnyFrame;
+use chat_protocol::{MessageId, UserName};
 use crossterm::event::KeyCode;
 use proptest::prelude::*;
 use serde_json::{Value, json};
@@ -20,7 +21,7 @@ use crate::model::event::{Effect, TuiEvent};
 use crate::model::room::Membership;
 use crate::model::unsent;
 use crate::test_support::sample_size::sample_size;
-use crate::test_support::{MORNING, TestClient, uid, with};
+use crate::test_support::{MORNING, TestClient, uid};
 use crate::writing::sending::newest_first;
 
 #[derive(Clone, Debug)]
@@ -102,11 +103,10 @@ struct Simulation {
     node: FakeNode,
     now: Moment,
     is_dialed: bool,
-    commands: VecDeque<Command>,
+    commands: VecDeque<AnyCommand>,
     requests: VecDeque<Value>,
     events: VecDeque<AnyEvent>,
-    /// The extensions for which the connection carries a stand-in, by request id.
-    extensions: BTreeMap<i64, Value>,
+
     typed: u32,
     expected: Expected,
 }
@@ -131,7 +131,7 @@ impl Simulation {
         };
         let mut world = Simulation {
             alice: TestClient::new(80, 24),
-            client: Machine::new(options, 7),
+            client: new_machine(options, 7),
             node: FakeNode::default(),
             now: Moment {
                 ms: 1_000,
@@ -141,7 +141,7 @@ impl Simulation {
             commands: VecDeque::new(),
             requests: VecDeque::new(),
             events: VecDeque::new(),
-            extensions: BTreeMap::new(),
+
             typed: 0,
             expected: Expected::default(),
         };
@@ -162,32 +162,19 @@ impl Simulation {
     }
 
     fn queue_commands(&mut self) {
-        for effect in self.alice.take_effects() {
-            if let Effect::Net(command) = effect {
-                self.commands.push_back(command);
-            }
-        }
-        // The connection's public interface takes no extensions, so it gets a stand-in that waits for the same room.
-        for command in self.alice.state.requests.outgoing.drain(..) {
-            let AnyCommand::Ask { re, request } = command else {
-                panic!("{command:?}");
-            };
-            let request = AnyRequest::from(request);
-            let frame = match request.rule().room {
-                RoomUse::Joined(room) => ClientFrame::Who { room: room.clone() },
-                _ => ClientFrame::Rooms,
-            };
-            self.extensions
-                .insert(re, with(json!(request), "re", json!(re)));
-            self.commands.push_back(Command::Ask { re, frame });
-        }
+        let released = self
+            .alice
+            .take_effects()
+            .into_iter()
+            .filter_map(|effect| match effect {
+                Effect::Net(command) => Some(command),
+                _ => None,
+            });
+        self.commands
+            .extend(self.alice.state.take_commands(released.collect()));
     }
 
     fn feed_node(&mut self, request: Value) {
-        let extension = request["re"]
-            .as_i64()
-            .and_then(|re| self.extensions.remove(&re));
-        let request = extension.unwrap_or(request);
         let empty = match kind(&request) {
             "typing" => {
                 return assert!(
@@ -195,6 +182,7 @@ impl Simulation {
                     "{request}"
                 );
             }
+            "keep_alive" => "done",
             "find" => "found",
             "search" => "results",
             _ => return self.node.handle_request(&request),
@@ -203,23 +191,14 @@ impl Simulation {
         self.node.outgoing.push_back(frame(&answer));
     }
 
-    fn receive(&mut self, received: AnyFrame) {
-        match received {
-            AnyFrame::Released(it) => self.feed_client(Input::Frame(Box::new(it))),
-            AnyFrame::Extension(it) => {
-                let at = self.events.len();
-                if it.re.is_some() {
-                    // The connection waits for the answer to the stand-in, which the interface must not get.
-                    self.receive(frame(&json!({"type": "ok", "re": it.re})));
-                    self.events.remove(at).unwrap();
+    fn feed_client(&mut self, input: impl Into<AnyInput>) {
+        for effect in update_machine(&mut self.client, self.now, input.into()) {
+            let AnyEffect::Released(effect) = effect else {
+                if let AnyEffect::Tell(told) = effect {
+                    self.events.push_back(AnyEvent::Frame(told));
                 }
-                self.events.insert(at, AnyEvent::Frame(Box::new(it)));
-            }
-        }
-    }
-
-    fn feed_client(&mut self, input: Input) {
-        for effect in self.client.update(self.now, input) {
+                continue;
+            };
             match effect {
                 ClientEffect::Dial(_) => self.is_dialed = true,
                 ClientEffect::Write(line) => {
@@ -240,7 +219,7 @@ impl Simulation {
         match way {
             Queue::Commands => {
                 if let Some(command) = self.commands.pop_front() {
-                    self.feed_client(Input::Command(command));
+                    self.feed_client(command);
                 }
             }
             Queue::Requests => {
@@ -254,7 +233,7 @@ impl Simulation {
             }
             Queue::Responses => {
                 if let Some(frame) = self.node.outgoing.pop_front() {
-                    self.receive(frame);
+                    self.feed_client(frame);
                 }
             }
             Queue::Events => {

@@ -1,6 +1,5 @@
 //! Followed threads: following and stopping, the threads with unread replies, and the replies that call the user.
 
-use chat_protocol::notify::NotifyLevel;
 use chat_protocol::requests::ThreadState;
 use chat_protocol::server::Message;
 use chat_protocol::{MessageId, request};
@@ -59,7 +58,7 @@ pub fn request_unread(state: &mut State) {
         before: None,
         unread: Some(true),
     };
-    let asking = state.ask_node(request).about(Topic::UnreadThreads);
+    let asking = state.ask_in_background(request).about(Topic::UnreadThreads);
     let _ = asking
         .on_failure(|state, it| state.calls.unread_threads.retain(|_| !it.is_too_old()))
         .then(|state, page| {
@@ -68,25 +67,39 @@ pub fn request_unread(state: &mut State) {
         });
 }
 
-/// Handles a reply in a followed thread. The same message has just arrived in its room, where it may have rung.
+/// Applies a notice about a thread. Without a state that is sure to be current, the client asks for the list.
+pub fn changed(state: &mut State, thread: Option<&ThreadState>) {
+    let Some(thread) = thread else {
+        state.calls.are_threads_stale = true;
+        return;
+    };
+    state.calls.are_threads_stale |= state.is_asking(Topic::UnreadThreads);
+    let mut thread = thread.clone();
+    if state.has_pending_read(&thread.room) && thread.unread > 0 {
+        match state.has_read_past(&thread) {
+            true => thread.unread = 0,
+            false => state.calls.are_threads_stale = true,
+        }
+    }
+    state.apply_thread_state(&thread);
+}
+
+/// Handles a reply in a followed thread. The same message also arrives in its room, where it may ring.
 pub fn called(state: &mut State, root: &MessageId, message: &Message) -> Vec<Effect> {
-    state.calls.are_threads_stale = true;
     let is_open = state.thread.as_ref().is_some_and(|pane| pane.root == *root);
     if state.ignored.hides(&message.uid, &message.from)
         || (is_open && visibility::is_watching(state))
     {
         return Vec::new();
     }
-    let Some(at) = state.index_of(&message.room) else {
-        // It rings once the counts have listed the room.
-        state.counting.call = Some(message.clone());
-        return Vec::new();
-    };
-    let has_rung = state.rooms[at].is_entered() && attention::is_wanted(state, at, message);
-    match has_rung || state.level_of(&state.rooms[at]) == NotifyLevel::None {
-        true => Vec::new(),
-        false => attention::ring(state, at, message),
+    match state.index_of(&message.room) {
+        Some(at) if state.is_in_room(&message.room) && attention::is_wanted(state, at, message) => {
+            return Vec::new();
+        }
+        Some(_) => {}
+        None => drop(state.counting.stale_rooms.insert(message.room.clone())),
     }
+    attention::announce(state, message.clone())
 }
 
 /// Goes to the next thing to read: mentions and direct messages, then followed threads, then other rooms.

@@ -67,13 +67,22 @@ pub fn request(state: &mut State) {
             .collect();
         threads.due.reverse();
     }
+    // The user sees the replies of the open thread, so its summary can wait until the thread is closed.
+    if let Some(pane) = &state.thread
+        && threads
+            .due
+            .iter()
+            .all(|id| *id != pane.root && pane.room.timeline.post(id).is_some())
+    {
+        return;
+    }
     let ids = threads
         .due
         .split_off(threads.due.len().saturating_sub(ASKED_MAX));
     if let Some(reference) = room.to_room_ref().filter(|_| !ids.is_empty()) {
         let (name, asked, room) = (room.name.clone(), ids.clone(), reference);
         let _ = state
-            .ask_node(request::Threads { room, ids })
+            .ask_in_background(request::Threads { room, ids })
             .about(Topic::Threads)
             .quietly()
             .then(move |state, it| apply(state, &name, &asked, it.threads, it.roots));

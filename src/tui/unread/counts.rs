@@ -5,10 +5,10 @@
 use std::collections::HashSet;
 use std::sync::Arc;
 
-use chat_protocol::notify::NotifyLevel;
+use chat_client::extensions::Priority;
 use chat_protocol::requests::{Membership, RoomUnread};
 use chat_protocol::server::Message;
-use chat_protocol::{ErrorCode, RoomRef, VersionVector, request};
+use chat_protocol::{ErrorCode, MessageId, RoomRef, VersionVector, request};
 
 use crate::conversation;
 use crate::model::event::Effect;
@@ -18,7 +18,7 @@ use crate::model::state::asking::Topic;
 use crate::model::state::calls::Support;
 use crate::model::unread::{CountSource, Opening};
 use crate::people::{directory, groups, members, notify};
-use crate::reading::{attention, unread, visibility};
+use crate::reading::{attention, refresh, unread, visibility};
 use crate::rooms::membership;
 
 /// With more stale rooms than this, the client asks for all at once.
@@ -26,9 +26,6 @@ const SINGLE_REQUESTS_MAX: usize = 3;
 
 /// After a request has failed, the next one waits for this many microseconds.
 const RETRY_US: i64 = 1_000_000;
-
-/// The longest wait for the counts of all rooms after a return, in microseconds.
-pub const RETURN_SPREAD_US: u64 = 2_000_000;
 
 /// An entry of the node's answer, with the events that it includes.
 type Entry = (RoomUnread, Arc<VersionVector>);
@@ -40,11 +37,7 @@ pub fn session_started(state: &mut State) {
         room.count.opening = Opening::Due;
         room.details.mark_stale();
     }
-    let is_return = state.has_current_node() && !state.is_new_device;
-    state.counting.returned_at = is_return.then_some(state.now);
-    if let Some(shown) = state.rooms.get_mut(state.active) {
-        shown.count.is_stale = true;
-    }
+
     (state.counting.source, state.counting.are_all_stale) = (CountSource::Unknown, true);
     state.counting.failed_at = None;
     state
@@ -57,6 +50,7 @@ pub fn session_started(state: &mut State) {
 }
 
 fn use_room_list(state: &mut State) {
+    refresh::origin_named(state, None);
     (state.counting.source, state.lists_rooms) = (CountSource::RoomList, true);
     state.calls.support = Support::No;
 }
@@ -70,12 +64,34 @@ pub fn changed(state: &mut State, room: Option<String>) {
     }
 }
 
-/// Handles a message that calls the user to a room that the client has not joined.
-pub fn mentioned(state: &mut State, message: Message) {
-    if !state.ignored.hides(&message.uid, &message.from) {
-        changed(state, Some(message.room.clone()));
-        state.counting.call = Some(message);
+/// Notes that the counts of a room can only have fallen.
+pub fn fallen(state: &mut State, name: String) {
+    // An answer that is under way may still have the higher counts.
+    if state.is_asking(Topic::Unread) || state.find(&name).is_some_and(|room| room.unread > 0) {
+        changed(state, Some(name));
     }
+}
+
+/// Counts a reply in a followed thread as a mention. Its `new_message` may come before or after this.
+pub fn reply_called(state: &mut State, name: String, id: MessageId) {
+    let is_current = state.is_in_room(&name) && !state.is_asking(Topic::Unread);
+    // Only the node can correct a count of its own that may include the reply.
+    let is_settled = state
+        .find(&name)
+        .is_some_and(|room| unread::make_mention(room, &id) || room.count.unread == 0);
+    state.counting.calling_replies.push(id);
+    if !(is_current && is_settled) {
+        changed(state, Some(name));
+    }
+}
+
+/// Handles a message that calls the user to a room that the client has not joined.
+pub fn mentioned(state: &mut State, message: Message) -> Vec<Effect> {
+    if state.ignored.hides(&message.uid, &message.from) {
+        return Vec::new();
+    }
+    changed(state, Some(message.room.clone()));
+    attention::announce(state, message)
 }
 
 /// Sends the request that is due, if any. The client calls this after each event.
@@ -96,31 +112,28 @@ pub fn request(state: &mut State) {
         .filter(|at| is_due(state, *at))
         .collect();
     let counting = &mut state.counting;
-    let has_just_returned = counting
-        .returned_at
-        .is_some_and(|at| at.is_within(counting.return_wait_us, state.now));
-    let room = if (counting.are_all_stale && !has_just_returned)
-        || due.len() + counting.stale_rooms.len() > SINGLE_REQUESTS_MAX
-    {
-        counting.are_all_stale = false;
-        counting.stale_rooms.clear();
-        for room in &mut state.rooms {
+
+    let room =
+        if counting.are_all_stale || due.len() + counting.stale_rooms.len() > SINGLE_REQUESTS_MAX {
+            counting.are_all_stale = false;
+            counting.stale_rooms.clear();
+            for room in &mut state.rooms {
+                (room.count.is_stale, room.count.was_read_since_asked) = (false, false);
+            }
+            None
+        } else if let Some(room) = due.first().map(|at| &mut state.rooms[*at]) {
             (room.count.is_stale, room.count.was_read_since_asked) = (false, false);
-        }
-        None
-    } else if let Some(room) = due.first().map(|at| &mut state.rooms[*at]) {
-        (room.count.is_stale, room.count.was_read_since_asked) = (false, false);
-        room.to_room_ref()
-    } else {
-        let Some(Ok(room)) = counting
-            .stale_rooms
-            .pop_first()
-            .map(|name| RoomRef::parse(&name))
-        else {
-            return;
+            room.to_room_ref()
+        } else {
+            let Some(Ok(room)) = counting
+                .stale_rooms
+                .pop_first()
+                .map(|name| RoomRef::parse(&name))
+            else {
+                return;
+            };
+            Some(room)
         };
-        Some(room)
-    };
     ask(state, room, None, Vec::new());
 }
 
@@ -133,7 +146,7 @@ fn is_due(state: &State, at: usize) -> bool {
             && visibility::is_looking(state, at)
     };
     room.count.is_stale
-        && (room.is_entered() || room.join_plan == JoinPlan::WhenShown)
+        && (room.is_entered() || room.waits_until_shown())
         && !room.read_lost
         && !is_opening()
 }
@@ -148,9 +161,16 @@ fn ask(state: &mut State, room: Option<RoomRef>, after: Option<String>, mut so_f
         words,
         ignore,
     };
-    let (same, asking) = (name.clone(), state.ask_node(request).about(Topic::Unread));
+    let (same, asking) = (
+        name.clone(),
+        state
+            .ask_node(request)
+            .queued(Some(Priority::High))
+            .about(Topic::Unread),
+    );
     let asking = asking.on_failure(|state, it| failed(state, same, it.code, &it.why));
     let _ = asking.then(move |state, page| {
+        refresh::origin_named(state, page.origin);
         let since = Arc::new(page.since);
         so_far.extend(page.rooms.into_iter().map(|it| (it, Arc::clone(&since))));
         if page.next.is_none() {
@@ -184,6 +204,7 @@ fn apply(
         }
         if let Some(at) = place(state, &entry, asked.is_some(), &mut effects) {
             listed.insert(state.rooms[at].name.clone());
+            state.rooms[at].note_activity(entry.last);
             store(state, at, Some(entry), &since);
         }
     }
@@ -201,7 +222,12 @@ fn apply(
         room.count.is_known = true;
     }
     effects.extend(Some(state.save_rooms()).filter(|now| *now != saved));
-    effects.extend(ring_for_call(state));
+    effects.extend(attention::ring_for_calls(state));
+    // A call whose room this answer has not listed was read elsewhere, and must not ring when the room opens later.
+    let counting = &mut state.counting;
+    counting
+        .calls
+        .retain(|it| counting.stale_rooms.contains(&it.room));
     effects
 }
 
@@ -272,27 +298,13 @@ fn store(state: &mut State, at: usize, entry: Option<RoomUnread>, since: &Arc<Ve
     let message = first
         .as_ref()
         .and_then(|first| room.timeline.message(&first.id));
-    let was_read = message.is_some_and(|message| room.read.covers(&message.origin, message.seq));
+    let was_read = message.is_some_and(|message| room.has_read(message));
     room.count.is_marked =
         counts.0 > 0 && (room.count.is_marked || (was_known && is_reading && was_read));
     room.count.since = Some(Arc::clone(since));
     unread::set(room, counts, first, |live| {
         since.covers(&live.origin, live.seq) || since.has_retired(live.ts)
     });
-}
-
-fn ring_for_call(state: &mut State) -> Vec<Effect> {
-    let at = state
-        .counting
-        .call
-        .as_ref()
-        .and_then(|call| state.index_of(&call.room));
-    match at.and_then(|at| Some((at, state.counting.call.take()?))) {
-        Some((at, call)) if state.level_of(&state.rooms[at]) != NotifyLevel::None => {
-            attention::ring(state, at, &call)
-        }
-        Some(_) | None => Vec::new(),
-    }
 }
 
 /// Handles a request that has failed. `code` is absent if the answer was lost.

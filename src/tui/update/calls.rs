@@ -1,5 +1,6 @@
 //! Asks each session for followed threads, groups and urgent messages, and leads their notices to their handlers.
 
+use chat_client::extensions::Priority;
 use chat_protocol::request;
 use chat_protocol::requests::{ExtensionBody as Body, UncalledWord};
 
@@ -25,12 +26,13 @@ pub(super) fn request(state: &mut State) {
         preferences::request(state);
         // An older node would never end what a newer one has begun.
         let _ = state
-            .ask_node(request::Groups {})
+            .ask_in_background(request::Groups {})
             .on_failure(|state, it| state.calls.groups.retain(|_| !it.is_too_old()))
             .then(|state, all| state.calls.groups = all.groups);
         following::request_unread(state);
         let _ = state
             .ask_node(request::UrgentMessages {})
+            .queued(Some(Priority::High))
             .on_failure(|state, it| state.calls.urgent.retain(|_| !it.is_too_old()))
             .then(|state, all| alerts::replace(state, all.messages));
     }
@@ -43,11 +45,14 @@ pub(super) fn request(state: &mut State) {
 pub(super) fn notice(state: &mut State, body: Body) -> Vec<Effect> {
     match body {
         Body::ThreadCalled {
-            thread, message, ..
+            thread,
+            message,
+            state: told,
         } => {
+            following::changed(state, told.as_deref());
             return following::called(state, &thread, &message);
         }
-        Body::ThreadsChanged { .. } => state.calls.are_threads_stale = true,
+        Body::ThreadsChanged { state: told } => following::changed(state, told.as_deref()),
         Body::Groups { groups, .. } => state.calls.groups = groups,
         Body::Uncalled { room, words, .. } => show_uncalled(state, &room, &words),
         Body::UrgentMessages { messages } => return alerts::apply(state, messages),

@@ -23,7 +23,7 @@ use crate::people::notify;
 use crate::reading::{navigation, read_marker, refresh, unread};
 use crate::rooms::departure::Departure;
 use crate::rooms::quotes;
-use crate::rooms::{membership, private_rooms, unknown_room};
+use crate::rooms::{membership, places, private_rooms, unknown_room};
 use crate::text::sanitize::sanitize_text;
 use crate::unread::counts;
 use crate::writing::{changes, outbox, sending};
@@ -114,13 +114,14 @@ fn connected(state: &mut State, session: Session) -> Vec<Effect> {
     });
     state.directory.own_former_names = session.former.iter().cloned().collect();
     notify::update_own_words(state);
-    if state.last_node.is_some() {
-        refresh::mark_stale(state);
-    }
+
     let another = state
         .last_node
         .as_ref()
         .is_some_and(|before| *before != session.node);
+    if state.last_node.is_some() {
+        refresh::session_resumed(state, another || is_other_user);
+    }
     announce_session(state, &session, first);
     if renamed {
         state.flash_news(format!("you are {} now", session.user));
@@ -200,7 +201,7 @@ fn moved(state: &mut State, to: String) -> Vec<Effect> {
         state.flash_news(format!("moved from {before} to {to}"));
     }
     state.last_node = Some(to);
-    refresh::mark_stale(state);
+    refresh::session_resumed(state, is_another);
     counts::session_started(state);
     read_marker::resend_markers(state, is_another)
 }
@@ -267,6 +268,11 @@ fn join_refused(state: &mut State, room: &RoomRef, error: ErrorFrame) -> Vec<Eff
     let Some(at) = state.index_of(&room.to_string()) else {
         return Vec::new();
     };
+    let is_full = places::is_session_full(&error);
+    if is_full && at != state.active {
+        places::give_up(state, at);
+        return Vec::new();
+    }
     // Only an external member lacks an open room. The counts of unread messages open their rooms instead.
     if matches!(room, RoomRef::Room(_))
         && error.code == ErrorCode::NoSuchRoom
@@ -289,7 +295,11 @@ fn join_refused(state: &mut State, room: &RoomRef, error: ErrorFrame) -> Vec<Eff
     let why = sanitize_text(&error.message, false);
     let text = format!("{} cannot be joined: {why}", refused.title());
     let has_messages = refused.timeline.messages_newest_first().next().is_some();
-    if has_messages || state.rooms.len() == 1 || membership::check_closable(state, at).is_err() {
+    if is_full
+        || has_messages
+        || state.rooms.len() == 1
+        || membership::check_closable(state, at).is_err()
+    {
         state.rooms[at].timeline.add_note(now, text, true);
         return Vec::new();
     }

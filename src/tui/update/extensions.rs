@@ -45,6 +45,16 @@ fn notice(state: &mut State, body: ExtensionBody) -> Vec<Effect> {
         Body::Fitness { state: fitness } => state.server_notice = fitness_notice(fitness),
         Body::Expired { room, before } => retention::drop_expired(state, room.as_deref(), before),
         Body::SignOnDue { until, .. } => remind_of_sign_on(state, &body, until.is_some()),
+        Body::UnreadChanged {
+            room: Some(room),
+            reply: Some(id),
+            ..
+        } => counts::reply_called(state, room, id),
+        Body::UnreadChanged {
+            room: Some(room),
+            only_read: Some(true),
+            ..
+        } => counts::fallen(state, room),
         Body::UnreadChanged { room, .. } => {
             state.recount_threads_in(room.as_deref());
             counts::changed(state, room);
@@ -57,7 +67,10 @@ fn notice(state: &mut State, body: ExtensionBody) -> Vec<Effect> {
             state.links.quoted.clear();
             counts::changed(state, None);
         }
-        Body::Mentioned { message } => counts::mentioned(state, *message),
+        Body::Mentioned { message } => return counts::mentioned(state, *message),
+        Body::Called { message } if !state.is_in_room(&message.room) => {
+            return counts::mentioned(state, *message);
+        }
         // The switcher asks anew whenever it opens.
         Body::RoomsChanged {} if matches!(state.overlay, Overlay::Switcher(_)) => {
             return state.ask_rooms(ListPurpose::Switcher);

@@ -8,7 +8,7 @@ use super::responses;
 use crate::conversation::{self, OtherUser};
 use crate::dialogs::{answers, message_list};
 use crate::model::event::Effect;
-use crate::model::room::{Membership, Refresh, TuiRoom};
+use crate::model::room::{JoinPlan, Membership, Refresh, TuiRoom};
 use crate::model::state::{RoomRequest, State};
 use crate::model::timeline::{HistoryEdge, InsertResult};
 use crate::reading::{attention, read_marker, reader, refresh, unread, visibility};
@@ -25,6 +25,9 @@ pub(super) fn room_entered(state: &mut State, frame: RoomFrame) -> Vec<Effect> {
         return Vec::new();
     };
     let room = &mut state.rooms[at];
+    if room.join_plan == JoinPlan::OnDemand {
+        return Vec::new();
+    }
     room.membership = Membership::Joined;
     room.topic = frame.topic;
     (room.retention, room.awaits_retention_notice) = (frame.retention, false);
@@ -139,7 +142,9 @@ pub(super) fn new_message(state: &mut State, message: Message) -> Vec<Effect> {
     let rings = add_message(state, at, message, false);
     state.rooms[at].mark_received(&origin, seq);
     match copy {
-        Some(message) if rings => attention::ring(state, at, &message),
+        Some(message) if rings && !state.counting.announced.contains(&message.id) => {
+            attention::ring(state, at, &message)
+        }
         Some(_) | None => Vec::new(),
     }
 }
@@ -158,13 +163,14 @@ fn add_message(state: &mut State, at: usize, message: Message, missed: bool) -> 
         pane::message_arrived(state, at, &message) && state.focused && !state.is_unattended();
     let room = &mut state.rooms[at];
     room.typing.remove(&message.uid);
+    room.note_activity(message.ts);
     if let Some(note) = room
         .passing_note
         .take_if(|_| !(mine && room.name.starts_with('@')))
     {
         room.timeline.remove_note(&note);
     }
-    let seen = room.read.covers(&message.origin, message.seq);
+    let seen = room.has_read(&message);
     let top = room.top_item().cloned();
     // A message that is older than all loaded ones is usually not new: the node sends it again because it has changed.
     // It is new only if it reached the node late.
@@ -199,7 +205,9 @@ fn add_message(state: &mut State, at: usize, message: Message, missed: bool) -> 
 
 /// Returns whether a message of the room at index `at` counts as a mention of the user.
 fn is_for_me(state: &State, at: usize, message: &Message, is_live: bool) -> bool {
-    state.rooms[at].is_conversation() || state.is_called_by(message, is_live)
+    state.rooms[at].is_conversation()
+        || state.is_called_by(message, is_live)
+        || state.counting.calling_replies.contains(&message.id)
 }
 
 pub(super) fn message_update(state: &mut State, update: &MessageUpdate) {

@@ -48,7 +48,7 @@ use crate::people::{members, on_demand};
 use crate::reading::replies;
 use crate::reading::{attention, first_unread, on_screen, paging, read_marker, reader, refresh};
 use crate::rooms::quotes;
-use crate::rooms::{links, membership};
+use crate::rooms::{links, places};
 use crate::threads::{pane, summaries};
 use crate::unread::{counts, marks};
 use crate::writing::{pins, sending};
@@ -191,7 +191,7 @@ pub(crate) fn update_with_file_event(state: &mut State, event: FileEvent) -> Vec
 /// Does what any event can make due.
 fn follow_up(state: &mut State, is_frequent: bool, effects: &mut Vec<Effect>) {
     effects.extend(switcher::accept_waiting(state));
-    effects.extend(membership::join_due(state));
+    effects.extend(places::join_due(state));
     effects.extend(crate::rooms::room_states::close_archived(state));
     sync::follow_up(state);
     showing::follow_up(state);

@@ -50,7 +50,7 @@ pub fn request(state: &mut State) {
         let (name, room) = (room.name.clone(), reference);
         state.rooms[state.active].details.has_pins = true;
         let _ = state
-            .ask_node(request::Pins { room, before: None })
+            .ask_in_background(request::Pins { room, before: None })
             .about(Topic::Pins)
             .quietly()
             .then(move |state, page| apply(state, &name, page.messages, page.more));

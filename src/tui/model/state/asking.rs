@@ -5,10 +5,10 @@ use std::panic::RefUnwindSafe;
 use std::sync::Arc;
 
 use chat_client::Command;
-use chat_client::extensions::AnyCommand;
+use chat_client::extensions::{AnyCommand, Priority};
 use chat_protocol::requests::{Answer, AnyFrame, AnyRequest, Page, Paged, TypedRequest};
 use chat_protocol::server::ErrorFrame;
-use chat_protocol::{ErrorCode, Re, ServerFrame};
+use chat_protocol::{ErrorCode, Re, RoomRef, ServerFrame};
 
 use super::requests::RoomList;
 use super::{RoomRequest, State};
@@ -30,6 +30,8 @@ pub(crate) struct Requests {
     pub pending: HashMap<i64, Pending>,
     /// A list of rooms that has just come. It concerns many features, so `update` applies it.
     pub room_list: Option<RoomList>,
+    /// The argument of the last `AnyCommand::Show`.
+    shown: Option<Option<RoomRef>>,
 }
 
 /// The things for which the client asks by itself, with one request at a time.
@@ -70,12 +72,15 @@ pub(crate) struct Asking<'a, R> {
     state: &'a mut State,
     request: R,
     topic: Option<Topic>,
+    background: Option<Priority>,
     on_failure: Stored<Failure>,
 }
 
 #[derive(Clone)]
 pub(crate) struct Pending {
     pub topic: Option<Topic>,
+    /// `None` if the user waits for the answer.
+    pub background: Option<Priority>,
     pub handler: Handler,
 }
 
@@ -106,8 +111,46 @@ impl State {
             state: self,
             request,
             topic: None,
+            background: None,
             on_failure,
         }
+    }
+
+    /// Like [`State::ask_node`], for what the client asks by itself. The request waits in the network client's queue.
+    pub(crate) fn ask_in_background<R: TypedRequest>(&mut self, request: R) -> Asking<'_, R> {
+        self.ask_node(request).queued(Some(Priority::Normal))
+    }
+
+    /// Returns the commands for the network client after an event whose effects had the commands `released`.
+    pub(crate) fn take_commands(&mut self, released: Vec<Command>) -> Vec<AnyCommand> {
+        let shown = self.rooms.get(self.active).and_then(|it| it.to_room_ref());
+        let requests = &mut self.requests;
+        let has_moved = requests.shown.replace(shown.clone()).as_ref() != Some(&shown);
+        let mut commands = Vec::from_iter(has_moved.then_some(AnyCommand::Show(shown)));
+        let released = released.into_iter().map(AnyCommand::Released);
+        let queued = |re| requests.pending.get(&re)?.background;
+        for command in released.chain(requests.outgoing.drain(..)) {
+            commands.push(match command {
+                AnyCommand::Released(Command::Ask { re, frame })
+                    if let Some(priority) = queued(re) =>
+                {
+                    AnyCommand::AskLater {
+                        re,
+                        request: frame.into(),
+                        priority,
+                    }
+                }
+                AnyCommand::Ask { re, request } if let Some(priority) = queued(re) => {
+                    AnyCommand::AskLater {
+                        re,
+                        request: request.into(),
+                        priority,
+                    }
+                }
+                other => other,
+            });
+        }
+        commands
     }
 
     pub(crate) fn is_asking(&self, topic: Topic) -> bool {
@@ -133,6 +176,12 @@ impl<R: TypedRequest> Asking<'_, R> {
     /// Lets [`State::is_asking`] find the request.
     pub(crate) fn about(mut self, topic: Topic) -> Self {
         self.topic = Some(topic);
+        self
+    }
+
+    /// Sets the request's priority in the background queue. With `None`, it leaves at once.
+    pub(crate) fn queued(mut self, priority: Option<Priority>) -> Self {
+        self.background = priority;
         self
     }
 
@@ -176,14 +225,30 @@ impl<R: TypedRequest> Asking<'_, R> {
             },
         );
         let handler = Handler::Function(finish);
-        send(state, self.request.into(), Pending { topic, handler })
+        send(
+            state,
+            self.request.into(),
+            Pending {
+                topic,
+                background: self.background,
+                handler,
+            },
+        )
     }
 
     /// Sends a request of version 0.2.0 whose answer or failure `update` applies to an open room. Unlike a function,
     /// such a request follows the room to a new name, and can be cancelled when the room closes or drops its messages.
     pub(crate) fn for_room(self, room: impl Into<String>, about: RoomRequest) -> Outcome {
         let (topic, handler) = (self.topic, Handler::Room(room.into(), about));
-        send(self.state, self.request.into(), Pending { topic, handler })
+        send(
+            self.state,
+            self.request.into(),
+            Pending {
+                topic,
+                background: self.background,
+                handler,
+            },
+        )
     }
 }
 
@@ -197,7 +262,7 @@ impl<R: Paged<Answer: Keepable> + Keepable> Asking<'_, R> {
     }
 
     fn pages_after(self, earlier: Option<R::Answer>, handle: Stored<R::Answer>) -> Outcome {
-        let (asked, topic) = (self.request.clone(), self.topic);
+        let (asked, topic, background) = (self.request.clone(), self.topic, self.background);
         let on_failure = Arc::clone(&self.on_failure);
         self.then(
             move |state, page| match (asked.after(&page), page.with_earlier(earlier)) {
@@ -205,6 +270,7 @@ impl<R: Paged<Answer: Keepable> + Keepable> Asking<'_, R> {
                     state,
                     request,
                     topic,
+                    background,
                     on_failure,
                 }
                 .pages_after(Some(all), handle),

@@ -162,6 +162,25 @@ impl State {
             threads.any(|thread| room.is_none_or(|room| thread.room == room));
     }
 
+    /// Notes that the client sends `read` for this room, which also reads the replies that the marker covers.
+    pub(crate) fn read_threads_in(&mut self, room: &str) {
+        if !self.calls.has_more_unread_threads {
+            let mut unread = std::mem::take(&mut self.calls.unread_threads);
+            unread.retain(|it| it.room != room || !self.has_read_past(it));
+            self.calls.unread_threads = unread;
+        }
+        self.recount_threads_in(Some(room));
+    }
+
+    /// Returns whether the thread's newest message is loaded, and the room's read marker covers it.
+    pub(crate) fn has_read_past(&self, thread: &ThreadState) -> bool {
+        self.index_of(&thread.room).is_some_and(|at| {
+            let room = &self.rooms[at];
+            let mut messages = room.timeline.messages_newest_first();
+            messages.any(|it| it.ts == thread.last && room.has_read(it))
+        })
+    }
+
     /// Applies what the node says of one thread.
     pub(crate) fn apply_thread_state(&mut self, thread: &ThreadState) {
         if let Some(pane) = self
@@ -172,14 +191,21 @@ impl State {
             pane.is_followed = Some(thread.following);
         }
         let unread = &mut self.calls.unread_threads;
-        if let Some(at) = unread.iter().position(|known| known.id == thread.id) {
-            match thread.following && thread.unread > 0 {
-                true => unread[at] = thread.clone(),
-                false => drop(unread.remove(at)),
-            }
+        let before = unread.len();
+        unread.retain(|known| known.id != thread.id);
+        if thread.following && thread.unread > 0 {
+            unread.insert(
+                unread.partition_point(|it| it.last > thread.last),
+                thread.clone(),
+            );
         }
-        if let Some(room) = self.find(&thread.room) {
-            room.count.is_stale |= room.unread > 0;
+        // The next page may have a thread that moves up.
+        self.calls.are_threads_stale |= self.calls.has_more_unread_threads && unread.len() < before;
+        if let Some(room) = self.find(&thread.room)
+            && let Some(summary) = room.details.threads.summaries.get_mut(&thread.id)
+            && summary.last < thread.last
+        {
+            (summary.replies, summary.last) = (thread.replies, thread.last);
         }
     }
 

@@ -1,5 +1,6 @@
 //! The requests that belong to an open room, and those for the list of rooms.
 
+use chat_client::extensions::Priority;
 use chat_client::{ClientEvent, Command};
 use chat_protocol::requests::RoomCounts;
 use chat_protocol::server::RoomInfo;
@@ -67,6 +68,12 @@ pub enum RoomRequest {
     Retention { days: Option<u32> },
 }
 
+impl ListPurpose {
+    fn priority(&self) -> Option<Priority> {
+        (*self == ListPurpose::Refresh).then_some(Priority::Normal)
+    }
+}
+
 impl State {
     /// Sends a frame that needs no response, such as `typing`. Does not track it as a pending request.
     pub fn send_frame(&mut self, frame: ClientFrame) -> Effect {
@@ -80,6 +87,7 @@ impl State {
         if !self.has_current_node() {
             return self.ask_unpaged_rooms(purpose).unwrap_or_default();
         }
+        let priority = purpose.priority();
         let is_shown = matches!(purpose, ListPurpose::Command(_));
         let (old, same) = (ErrorCode::UnknownType, purpose.clone());
         let unpaged = |state: &mut State| state.ask_unpaged_rooms(same);
@@ -105,6 +113,7 @@ impl State {
                 .then_all_pages(keep),
             false => self
                 .ask_node(browse)
+                .queued(priority)
                 .quietly()
                 .or_at(old, unpaged)
                 .then_all_pages(keep),
@@ -113,7 +122,7 @@ impl State {
     }
 
     fn ask_unpaged_rooms(&mut self, purpose: ListPurpose) -> Outcome {
-        let asking = self.ask_node(request::Rooms {});
+        let asking = self.ask_node(request::Rooms {}).queued(purpose.priority());
         let asking = match purpose {
             ListPurpose::Command(_) => asking,
             ListPurpose::Refresh | ListPurpose::Switcher => asking.quietly(),

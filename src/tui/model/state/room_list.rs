@@ -6,7 +6,7 @@ use super::State;
 use crate::layout;
 use crate::model::device_settings::RoomSection;
 use crate::model::directory::group_title;
-use crate::model::room::{TuiRoom, room_title};
+use crate::model::room::{Membership, TuiRoom, room_title};
 
 /// The numbers that have a key.
 pub(crate) const ROOM_NUMBERS: RangeInclusive<u8> = 1..=9;
@@ -149,6 +149,12 @@ impl State {
     /// Returns whether an open room or one of the node's list has this name.
     pub(crate) fn knows_room(&self, name: &str) -> bool {
         self.index_of(name).is_some() || self.known_rooms.iter().any(|room| room == name)
+    }
+
+    /// Returns whether the room is open, and its messages arrive live.
+    pub(crate) fn is_in_room(&self, name: &str) -> bool {
+        let room = self.index_of(name).map(|at| &self.rooms[at]);
+        room.is_some_and(|it| it.is_direct() || it.membership == Membership::Joined)
     }
 
     pub(crate) fn shows_archived_room(&self) -> bool {

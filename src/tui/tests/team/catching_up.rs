@@ -25,14 +25,14 @@ fn with_ops() -> TestClient {
 fn the_shown_room_is_joined_first_and_the_others_load_little() {
     let mut alice = connected(&["lobby", "dev"]);
     alice.counted(json!([entry("ops", 1000, 2, None)]), 1);
-    assert_eq!(joins(alice.take_effects()), [("lobby".to_owned(), 100)]);
+    assert_eq!(
+        joins(alice.take_effects()),
+        [("lobby", 100), ("dev", 1), ("ops", 1)].map(|(room, limit)| (room.to_owned(), limit))
+    );
     alice.sees("!2 999+");
 
     alice.joined("lobby", Vec::new(), false);
-    assert_eq!(
-        joins(alice.take_effects()),
-        [("dev".to_owned(), 1), ("ops".to_owned(), 1)]
-    );
+
     assert_eq!(alice.listed(), ["#dev", "#lobby", "#ops"]);
     assert!(alice.request("add_member").is_none());
 }

@@ -142,3 +142,71 @@ fn next_unread_opens_a_followed_thread() {
     alice.alt(KeyCode::Char('a'));
     assert_eq!(alice.request("thread").unwrap()["id"], json!(question().id));
 }
+
+/// Delivers a reply as a node does whose notices carry the changes, and returns the types of the requests.
+fn requests_after_reply(alice: &mut TestClient, is_message_first: bool) -> Vec<String> {
+    alice.wait(5);
+    alice.take_requests();
+    alice.hold(&["read", "read_up_to", "read_thread"]);
+    let mut frames = [
+        json!({"type": "thread_called", "thread": question().id, "message": go_ahead(), "state": thread(true, 1)}),
+        json!({"type": "unread_changed", "room": "lobby", "reply": go_ahead().id}),
+        json!(ServerFrame::NewMessage(go_ahead())),
+    ];
+    frames.rotate_right(usize::from(is_message_first));
+    frames.into_iter().for_each(|it| alice.hear(it));
+    alice.wait(2);
+    let mut kinds = Vec::from_iter(
+        alice
+            .take_requests()
+            .iter()
+            .map(|it| chat_fake_node::kind(it).to_owned()),
+    );
+    kinds.sort();
+    kinds
+}
+
+#[test]
+fn a_reply_with_its_state_costs_two_requests_in_the_shown_room() {
+    for is_message_first in [true, false] {
+        for (shows_replies, read, unread_threads) in [(false, "read_up_to", 1), (true, "read", 0)] {
+            let mut alice = with_calls(vec![question(), looking()]);
+            alice.state.device.shows_replies = shows_replies;
+            assert_eq!(
+                requests_after_reply(&mut alice, is_message_first),
+                [read, "threads"]
+            );
+            alice.hear(json!({"type": "unread_changed", "room": "lobby", "only_read": true}));
+            assert_eq!(alice.state.calls.unread_threads.len(), unread_threads);
+            alice.hear(json!({"type": "threads_changed", "state": thread(true, 0)}));
+            assert!(
+                alice.state.calls.unread_threads.is_empty() && alice.take_requests().is_empty()
+            );
+        }
+    }
+}
+
+#[test]
+fn a_reply_with_its_state_counts_and_rings_without_a_request_from_another_room() {
+    for is_message_first in [true, false] {
+        let mut alice = with_calls(vec![question(), looking()]);
+        alice.join("ops");
+        alice.joined("ops", Vec::new(), false);
+        assert_eq!(requests_after_reply(&mut alice, is_message_first), [""; 0]);
+        assert_eq!((alice.counts("lobby"), alice.bells()), ((1, 1), 1));
+        assert_eq!(alice.state.calls.unread_threads.len(), 1);
+        alice.hear(json!({"type": "unread_changed", "room": "lobby", "only_read": true}));
+        assert!(alice.request("unread").is_some());
+    }
+}
+
+#[test]
+fn a_reply_in_the_open_thread_is_only_reported_as_read() {
+    let mut alice =
+        with_calls(vec![question(), looking()]).holding(&["thread", "read_thread", "thread_state"]);
+    alice.submit("/thread");
+    alice.answer("thread", json!({"type": "thread", "room": "lobby", "id": question().id, "messages": [question(), looking()], "more": false}));
+    assert_eq!(requests_after_reply(&mut alice, true), ["read_thread"]);
+    alice.press(KeyCode::Esc);
+    assert!(alice.request("threads").is_some());
+}

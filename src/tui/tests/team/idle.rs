@@ -52,27 +52,6 @@ fn an_edit_is_counted_again_only_if_it_may_change_a_mention() {
 }
 
 #[test]
-fn a_returning_client_counts_the_shown_room_at_once_and_the_others_after_its_own_pause() {
-    let mut alice = in_lobby(Vec::new()).holding(&["unread"]);
-    alice.state.counting.return_wait_us = 1_500_000;
-    alice.state.is_new_device = false;
-    alice.offline();
-    alice.online("n2");
-    alice.joined("lobby", Vec::new(), false);
-    assert_eq!(
-        alice.counted(json!([entry("lobby", 0, 0, None)]), 0)["room"],
-        "lobby"
-    );
-    assert_eq!(alice.request("unread"), None);
-    alice.wait(2);
-    assert_eq!(
-        alice.counted(json!([entry("ops", 3, 0, None)]), 3)["room"],
-        Value::Null
-    );
-    assert_eq!(alice.counts("ops"), (3, 0));
-}
-
-#[test]
 fn the_switcher_lists_the_rooms_without_counts_and_follows_them_while_it_is_open() {
     let mut alice = in_lobby(Vec::new()).holding(&["browse_rooms"]);
 
