@@ -7,7 +7,7 @@ use chat_protocol::server::{Message, ServerFrame};
 use chat_protocol::{HistoryRange, MessageId, Seq, Ts, Uid, VersionVector};
 use serde_json::{Value, json};
 
-use super::{FakeNode, Person, field, named, uid};
+use super::{FakeNode, Person, error, field, named, uid};
 
 #[derive(Clone, Debug, Default)]
 pub struct Room {
@@ -114,6 +114,9 @@ impl FakeNode {
 
     pub(super) fn leave(&mut self, request: &Value) -> Value {
         let name = self.label(request);
+        if !self.has_joined(&name) {
+            return error("not_in_room");
+        }
         self.room(&name).present.remove("alice");
         self.set_member(&name, false);
         json!({"type": "ok"})

@@ -23,6 +23,7 @@ struct PendingLeave {
     stays_member: bool,
     /// Whether the user has left the room while its `unsubscribe` was under way, so that `leave` has to follow.
     leaves_next: bool,
+    has_joined_for_it: bool,
 }
 
 impl PendingLeaves {
@@ -35,6 +36,7 @@ impl PendingLeaves {
             due_ms,
             stays_member: false,
             leaves_next: false,
+            has_joined_for_it: false,
         });
         leave.leaves_next = leave.stays_member;
         std::mem::replace(&mut leave.re, re)
@@ -46,6 +48,7 @@ impl PendingLeaves {
             due_ms: Some(0),
             stays_member: true,
             leaves_next: false,
+            has_joined_for_it: false,
         });
     }
 
@@ -75,6 +78,14 @@ impl PendingLeaves {
         if let Some(leave) = self.rooms.get_mut(room) {
             leave.due_ms = Some(until_ms);
         }
+    }
+
+    /// Makes the `leave` due again, once. Returns false if that has been tried.
+    pub(super) fn repeat_after_join(&mut self, room: &RoomRef) -> bool {
+        let untried = self.rooms.get_mut(room).filter(|it| !it.has_joined_for_it);
+        untried
+            .map(|it| (it.has_joined_for_it, it.due_ms) = (true, Some(0)))
+            .is_some()
     }
 
     /// Removes the room after the node's response. Returns the id of the user's request to leave, if the user expects a

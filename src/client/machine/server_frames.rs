@@ -456,6 +456,19 @@ impl Machine {
             // At a node without `unsubscribe`, only a new session frees the place.
             return self.connection_lost("the session is in too many rooms".to_owned(), 0);
         }
+        // Only a session in the room can end the membership, and this room's join may have been queued or left out.
+        if matches!(&answer, ServerFrame::Error(it) if it.code == ErrorCode::NotInRoom)
+            && self.background.is_on
+            && self.rooms.pending_leaves.repeat_after_join(room)
+        {
+            let join = chat_protocol::ClientFrame::Join {
+                room: room.clone(),
+                since: None,
+                limit: Some(0),
+            };
+            self.send_request(RequestPurpose::Ignored, join);
+            return;
+        }
         if let Some(re) = self.rooms.pending_leaves.finish(room) {
             let re = Some(Re::Number(re));
             // Reports `ok` even if the node has refused the `leave` because the client was not in the room.

@@ -17,8 +17,6 @@ use crate::reading::refresh;
 
 /// One place stays free, because a node lets no full session create a room, and so that a join need not wait.
 const PLACES_MAX: usize = SESSION_ROOMS_MAX - 1;
-/// The number of conversations that the client joins by itself. Each costs requests at every reconnect.
-const CONVERSATIONS_MAX: usize = 20;
 /// The number of messages to load with a room that is not shown. The others load when the user opens it.
 const BACKGROUND_MESSAGES: usize = 1;
 
@@ -34,9 +32,10 @@ pub fn join_due(state: &mut State) -> Vec<Effect> {
     effects
 }
 
-/// This refusal has no error code of its own.
-pub fn is_session_full(error: &ErrorFrame) -> bool {
-    error.code == ErrorCode::Forbidden && error.message.starts_with("a session can be in")
+/// This refusal has no error code of its own. The session may also be in a room that the client has not counted yet.
+pub fn is_session_full(state: &State, error: &ErrorFrame) -> bool {
+    let taken = state.rooms.iter().filter(|room| has_place(room)).count();
+    error.code == ErrorCode::Forbidden && taken >= PLACES_MAX - 1
 }
 
 /// Notes that the session is not in the room. Its messages go, because no edit or deletion would reach them.
@@ -64,10 +63,7 @@ fn join_waiting(state: &mut State) -> Vec<Effect> {
     let mut effects = Vec::new();
     for room in waiting {
         let (limit, count) = match room.is_conversation() {
-            true => (
-                CONVERSATIONS_MAX.min(PLACES_MAX.saturating_sub(rooms)),
-                &mut conversations,
-            ),
+            true => (PLACES_MAX.saturating_sub(rooms), &mut conversations),
             false => (PLACES_MAX, &mut rooms),
         };
         room.join_plan = JoinPlan::OnDemand;

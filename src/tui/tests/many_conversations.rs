@@ -48,13 +48,13 @@ fn is_copied(wire: &Wired, room: &str) -> bool {
 }
 
 #[test]
-fn of_two_thousand_conversations_twenty_are_joined_and_all_notify_and_open() {
+fn of_two_thousand_conversations_the_most_recent_are_joined_and_all_notify_and_open() {
     let mut wire = started(5, 2000, "&talk");
     assert_eq!(
         (wire.alice.state.rooms.len(), wire.node.joined_rooms().len()),
-        (2006, 26)
+        (2006, 199)
     );
-    for (room, is_joined) in [("room0", true), ("&talk1980", true), ("&talk1979", false)] {
+    for (room, is_joined) in [("room0", true), ("&talk1807", true), ("&talk1806", false)] {
         assert_eq!(
             [wire.node.has_joined(room), is_copied(&wire, room)],
             [is_joined; 2]
@@ -124,14 +124,27 @@ fn opening_a_room_in_a_full_session_frees_the_quietest_place_also_at_an_older_no
 
 #[test]
 fn a_full_session_closes_no_room() {
-    let mut alice = TestClient::restarted(80, 24, Vec::new(), &["lobby", "ops"], None);
+    let names = Vec::from_iter((0..205).map(|n| format!("room{n}")));
+    let names = Vec::from_iter(names.iter().map(String::as_str));
+    let mut alice = TestClient::restarted(80, 24, Vec::new(), &names, None);
     alice.online("n1");
-    for room in ["lobby", "ops"] {
+    let count = alice.state.rooms.len();
+    for room in ["room0", "room1"] {
         let why = "a session can be in 200 rooms at most; leave one first";
         alice.client_event(ClientEvent::JoinRefused {
             room: RoomRef::parse(room).unwrap(),
             error: ErrorFrame::new(None, Refusal::new(ErrorCode::Forbidden, why)),
         });
     }
-    assert_eq!(alice.state.rooms.len(), 2);
+    assert_eq!(alice.state.rooms.len(), count);
+}
+
+#[test]
+fn a_room_without_a_place_can_be_left() {
+    let mut wire = started(205, 0, "&talk");
+    wire.alice.submit("/leave room0");
+    assert_eq!(
+        wire.settle()[..3],
+        ["leave room0", "join room0", "leave room0"]
+    );
 }

@@ -268,7 +268,7 @@ fn join_refused(state: &mut State, room: &RoomRef, error: ErrorFrame) -> Vec<Eff
     let Some(at) = state.index_of(&room.to_string()) else {
         return Vec::new();
     };
-    let is_full = places::is_session_full(&error);
+    let is_full = places::is_session_full(state, &error);
     if is_full && at != state.active {
         places::give_up(state, at);
         return Vec::new();
