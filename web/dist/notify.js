@@ -2,7 +2,7 @@
 // their rooms, and replaces a subscription that the browser has lost. It stores no messages.
 
 /** The build replaces this line: see `listFilesInWorker` in vite.config.ts. */
-const BUILD = {"hash":"1c27fba1eb5d3639","script":"assets/index-euqgyjss.js","assets":["assets/ClosedLinks-CudhwODe.js","assets/CodeForm-BvhBWdT8.js","assets/Dialogs-DRxD0iEa.js","assets/EmojiPicker-JYw0PpiR.js","assets/ListPanels-DciVJlqg.js","assets/NewPersonForm-CqyOzL9b.js","assets/SearchPanel-Da-mZ0fF.js","assets/SetupSteps-NetMFhyq.js","assets/ShortcutsHelp-CONyDOvd.js","assets/Switcher-CyiV75el.js","assets/TrialGuide-l1JuSGEM.js","assets/codeHighlight-DIQW8qjk.js","assets/commandHelp-BPQrLR8b.js","assets/emoji-BoB8JvBQ.js","assets/index-B1rUDn2P.css","assets/index-euqgyjss.js","assets/qrCode-uTFMRd6U.js","assets/rolldown-runtime-XKyaHtl9.js"]};
+const BUILD = {"hash":"d291f08338d0abe5","script":"assets/index-iVYuOEvE.js","assets":["assets/ClosedLinks-dPiH-UBc.js","assets/CodeForm-C_6p6SaY.js","assets/Dialogs-BjZI1SFb.js","assets/EmojiPicker-R4xnsvVy.js","assets/ListPanels-DH36QZ-_.js","assets/NewPersonForm-Cwsib3H5.js","assets/SearchPanel-BxLzvBJP.js","assets/SetupSteps-BxO9B2oo.js","assets/ShortcutsHelp-DdXDSiK_.js","assets/Switcher-ZykLkKG6.js","assets/TrialGuide-CfgUBfV2.js","assets/codeHighlight-DIQW8qjk.js","assets/commandHelp-BPQrLR8b.js","assets/emoji-DfEmAtDU.js","assets/index-B1rUDn2P.css","assets/index-iVYuOEvE.js","assets/qrCode-uTFMRd6U.js","assets/rolldown-runtime-XKyaHtl9.js"]};
 
 /** The page's address. A proxy may serve the chat below a path, beside other chats that share the browser's caches. */
 const PAGE = new URL("./", location.href);

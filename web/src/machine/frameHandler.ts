@@ -3,8 +3,10 @@ import type { Frame, ServerFrame } from "../protocol/frames";
 import { COUNT_TIMEOUT_MS, RESPONSE_TIMEOUT_MS, SPREAD_MS } from "../protocol/limits";
 import { requestNewest, applyDeferred, onHistory, reopen } from "./messages/history";
 import { updateLinked } from "./messages/linkedMessages";
+import { endSubscription, isSessionFull } from "./model/subscriptions";
 import { noteForCopy } from "./offline/syncing";
 import { onAround, onAroundRefused } from "./rooms/jump";
+import { onUnreadChanged } from "./rooms/unreadCounts";
 import { dropConnection, endConnection } from "./session/connection";
 import { onFitness } from "./session/failover";
 import { onMentioned, onMessageUpdate, onNewMessage, onSent, onTopic } from "./messages/messages";
@@ -28,13 +30,13 @@ import {
 import { onRoomList, onRoomsPage } from "./rooms/roomPages";
 import { onJoinRefused, onRoom } from "./rooms/rooms";
 import { closeChat, onCodeNeeded, onRenamed, onSession, onSessionRefused } from "./session/session";
-import { ALL_ROOMS, findRoom, isPrivate, recount, type PendingRequest } from "./model/state";
+import { findRoom, isPrivate, type PendingRequest } from "./model/state";
 import { relistRooms } from "./model/roomListAge";
 import type { UpdateContext } from "./model/updateContext";
 import { onDirectoryChanged } from "./session/directory";
 import { onRareFrame } from "./rareFrames";
 import { onUrgentMessages } from "./attention/urgent";
-import { forgetCallsIn, recountThreads } from "./model/calls";
+import { forgetCallsIn } from "./model/calls";
 import { onThreadCalled, onThreadsChanged, onThreadState } from "./threads/following";
 
 export function onFrame(context: UpdateContext, frame: ServerFrame): void {
@@ -98,18 +100,18 @@ export function onFrame(context: UpdateContext, frame: ServerFrame): void {
     case "read":
       return onRead(context, frame);
     case "unread_changed":
-      recountThreads(context.state.calls, frame.room);
-      return recount(context.state, frame.room ?? ALL_ROOMS);
+      return onUnreadChanged(context, frame);
     case "thread_called":
       return onThreadCalled(context, frame);
     case "thread_state":
       return onThreadState(context, frame);
     case "threads_changed":
-      return onThreadsChanged(context);
+      return onThreadsChanged(context, frame.state);
     case "urgent_messages":
       if (request?.kind === "outbox_entry") confirmEntry(context, request.nonce);
       return onUrgentMessages(context, frame);
     case "mentioned":
+    case "called":
       return onMentioned(context, frame);
     case "directory":
       // The callback of a request handles its answer.
@@ -216,9 +218,12 @@ function onJoinError(context: UpdateContext, error: Frame<"error">, name: string
   const room = findRoom(context.state, name);
   if (!room) return;
   if (error.code === "no_such_room") return onNoSuchRoom(context, name);
-  if (!TRANSIENT_ERRORS.has(error.code)) return onJoinRefused(context, name, error.message);
+  endSubscription(room);
   if (room.phase === "loading") room.phase = "none";
-  room.retryJoinAt = context.now + (error.retry_after_ms ?? RETRY_WAIT_MS);
+  if (TRANSIENT_ERRORS.has(error.code))
+    room.retryJoinAt = context.now + (error.retry_after_ms ?? RETRY_WAIT_MS);
+  else if (isSessionFull(context.state)) context.showToast(error.message, "warn");
+  else onJoinRefused(context, name, error.message);
 }
 
 function onHistoryError(

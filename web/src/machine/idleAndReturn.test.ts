@@ -142,7 +142,11 @@ describe("after a restart", () => {
     client.random = 0.5;
     lose(client);
     const sent = client.connect();
-    expect(sent.slice(0, 3)).toMatchObject([{ room: "lobby" }, { type: "unread" }, { room: "ops" }]);
+    expect(sent.slice(0, 3)).toMatchObject([
+      { room: "lobby" },
+      { type: "unread" },
+      { type: "urgent_messages" },
+    ]);
     expect(only("browse_rooms", [...sent, ...wait(client, 4)])).toEqual([]);
     expect(only("browse_rooms", wait(client, 1))).toHaveLength(1);
   });

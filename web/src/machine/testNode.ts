@@ -50,6 +50,7 @@ class Refusal extends Error {
 
 export class TestNode {
   isMember = false;
+  origin = ORIGIN;
   /** With false, the node refuses the requests that came after version 0.2.0. */
   knowsExtensions = true;
   people = [BOB, LENA];
@@ -245,7 +246,7 @@ export class TestNode {
       const rooms = names.map(
         (name) => this.counts.find(({ room }) => room === name) ?? this.count(name, request),
       );
-      return [{ type: "unread", rooms, since: this.since }];
+      return [{ type: "unread", rooms, since: this.since, origin: this.origin }];
     },
     read: ({ room, since }) => {
       Object.assign(this.room(this.label(room)), { readSeq: since[ORIGIN] ?? 0, readMarker: since });

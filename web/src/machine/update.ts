@@ -10,6 +10,7 @@ import { showCopyWhileOffline } from "./offline/showing";
 import { followCopyOwner, tickStoring } from "./offline/storing";
 import { tickSync } from "./offline/syncing";
 import { checkSoughtRoom } from "./rooms/typedNames";
+import { runBackground } from "./session/background";
 import { onTabChange, adoptOrphanedEntries, tickTabs, claimActiveTab } from "./session/tabSync";
 import type { Effect, Action, Moment } from "./model/actionTypes";
 import { onFrame, expireRequests, restartTimeouts } from "./frameHandler";
@@ -30,16 +31,13 @@ import { expireToasts } from "./panels/ui";
 import { expireTyping } from "./people/presence";
 import { noticeSleep, onWatchedChanged, tickReadMarkers } from "./attention/unread";
 import { onPressed, tickSeen } from "./attention/alerts";
-import { requestDueRooms } from "./rooms/roomPages";
 import { tickRooms } from "./rooms/rooms";
 import type { State } from "./model/state";
 import { UpdateContext } from "./model/updateContext";
 import { followVisibility } from "./session/hiddenPage";
 import { startPage } from "./session/startPage";
-import { requestStaleCounts } from "./rooms/unreadCounts";
 import { sendDueChange } from "./attention/preferences";
 import { saveHeldRoom } from "./attention/reading";
-import { requestStaleThreads } from "./threads/following";
 import { closeArchivedRooms } from "./rooms/roomStates";
 import { tickOnDemand } from "./session/onDemand";
 
@@ -52,11 +50,9 @@ export function update(state: State, action: Action, moment: Moment): Effect[] {
   showCopyWhileOffline(context);
   holdTargets(state);
   checkSoughtRoom(context);
-  requestStaleCounts(context);
   closeArchivedRooms(context);
-  requestStaleThreads(context);
-  requestDueRooms(context);
   sendDueChange(context);
+  runBackground(context);
   saveHeldRoom(context);
   followVisibility(context);
   lookForFitterBridge(context);
@@ -125,6 +121,6 @@ function tick(context: UpdateContext): void {
   tickSeen(context);
   tickRooms(context);
   tickOnDemand(context);
-  tickRefresh(context);
+  context.inBackground(tickRefresh);
   tickSync(context);
 }

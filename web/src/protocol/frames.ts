@@ -29,7 +29,7 @@ export type FrameType = ServerFrame["type"];
 export type Frame<T extends FrameType> = Extract<ServerFrame, { type: T }>;
 
 /** A frame to the server. `re` is a request id, which the server echoes in its response. */
-export type ClientFrame = (GeneratedClientFrame | ExtensionRequest) & { re?: Re };
+export type ClientFrame = (GeneratedClientFrame | ExtensionRequest) & { re?: Re; short_read?: boolean };
 /** The types of the frames that answer a request, unless the server rejects it. */
 export type AnswerType<R extends ClientFrame> = AnswerTypes[R["type"]];
 export type AnswerTo<R extends ClientFrame> = Frame<AnswerType<R> | "error">;

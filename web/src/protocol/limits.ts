@@ -150,12 +150,14 @@ export const UNREAD_MAX = 1000;
 /** With more rooms to count again than this, the page asks for all rooms in one request. */
 export const RECOUNTED_ROOMS_MAX = 12;
 
-/**
- * The number of rooms that the page joins at once, and the pause before the next ones. With more rooms than that, it
- * loads their messages only when it shows them.
- */
-export const JOINS_AT_ONCE = 25;
-export const JOINS_EVERY_MS = 500;
+/** With more rooms than this, the page loads their messages only when it shows them. */
+export const PRELOADED_ROOMS_MAX = 25;
+
+/** A node lets a session be in this many rooms and conversations of three or more. */
+export const SESSION_ROOMS_MAX = 200;
+
+/** A summary counts at most this many replies, and names this many of their authors. */
+export const SUMMARY_LIMITS = { replies: 1000, people: 5 };
 
 /** The maximum age of the directory when the user opens the switcher. Only rooms tell who comes and goes. */
 export const DIRECTORY_FRESH_MS = 60_000;

@@ -60,7 +60,7 @@ export function mayChangeMention(
 }
 
 export function isMention(state: State, room: Room, message: WireMessage): boolean {
-  return isConversation(room) || callsUserLive(state, message);
+  return isConversation(room) || callsUserLive(state, message) || state.calls.replies.includes(message.id);
 }
 
 /** Matches a uid or a name that the node can read. It refuses a whole request for one that it cannot. */

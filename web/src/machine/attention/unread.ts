@@ -78,6 +78,14 @@ export function countUnread(context: UpdateContext, room: Room, message: WireMes
   if (arrival.isMention) room.mentions = Math.min(UNREAD_MAX, room.mentions + 1);
 }
 
+/** Counts a message as a mention, if the page has added it to the node's counts as an ordinary one. */
+export function countAsMention(room: Room, id: string): void {
+  const arrival = room.arrivals.find((one) => one.id === id);
+  if (!arrival || arrival.isMention) return;
+  arrival.isMention = true;
+  room.mentions = Math.min(UNREAD_MAX, room.mentions + 1);
+}
+
 export function canBeUnread(
   state: State,
   { uid, from, deleted }: Pick<WireMessage, "uid" | "from" | "deleted">,

@@ -78,5 +78,5 @@ test("opening a conversation requests the list of rooms, which shows whether the
   client.now += 60_000;
 
   client.run(openRoom, "@bob");
-  expect(client.takeSent()).toContainEqual(expect.objectContaining({ type: "browse_rooms" }));
+  expect(client.answer()).toContainEqual(expect.objectContaining({ type: "browse_rooms" }));
 });

@@ -1,4 +1,5 @@
 /** The slash commands for conversations, for bringing people into a room, and for the user's profile. */
+import { joinRoom } from "../rooms/joining";
 import { nearestPlace } from "../rooms/typedNames";
 import { beginChange, externalTerms, showList } from "./administrationCommands";
 import type { ClientFrame } from "../../protocol/frames";
@@ -20,7 +21,7 @@ import { requestAnswer } from "../people/accountRequests";
 import { hasName, knownPeople } from "../people/knownPeople";
 import { addMembers } from "../people/roomMembers";
 import { addConversation } from "../rooms/conversations";
-import { joinRoom, openRoom } from "../rooms/rooms";
+import { openRoom } from "../rooms/rooms";
 import { onDirectoryChanged, setPicture } from "../session/directory";
 import { infoNote, warningNote, wordsOf } from "./commandParts";
 import { takeReusedNameWarning } from "./reusedNames";

@@ -3,8 +3,9 @@ import { expect, test } from "vitest";
 import type { Handler } from "../model/actionTypes";
 import { trimNewest, trimOldest } from "../model/mergeMessages";
 import { inCurrentRoom } from "../model/updateContext";
+import { joinRoom } from "../rooms/joining";
 import { jumpToMessage, onAround } from "../rooms/jump";
-import { openRoom, joinRoom, removeRoom } from "../rooms/rooms";
+import { openRoom, removeRoom } from "../rooms/rooms";
 import { TestClient } from "../testClient";
 import { ORIGIN, OWN, roomFrame, wireMessage, wireMessages, only } from "../testFrames";
 import { openThread } from "../threads/threads";
@@ -133,6 +134,7 @@ test.each([
 
 test("a refresh without an answer is repeated as a refresh", () => {
   const client = TestClient.member([wireMessage(1)]);
+  client.node.origin = "n1-restored";
   client.loseConnection();
   client.connect();
   client.advance(500);

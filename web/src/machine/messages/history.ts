@@ -38,7 +38,7 @@ import {
   isLoadingHistory,
   type UpdateContext,
 } from "../model/updateContext";
-import { advance, covers } from "../model/versionVector";
+import { advance, isRead } from "../model/versionVector";
 import { fromWire, changeOf } from "../model/wireMessages";
 import { alertFor } from "../attention/notifications";
 
@@ -125,7 +125,7 @@ export function reopen(context: UpdateContext, room: Room): void {
   forgetThreads(room);
   if (isDirect(room.name)) return requestNewest(context, room);
   context.request(
-    { type: "join", room: room.name, limit: INITIAL_MESSAGES },
+    { type: "join", room: room.name, limit: INITIAL_MESSAGES, short_read: true },
     { kind: "join", room: room.name, resumed: false },
   );
 }
@@ -217,6 +217,7 @@ function openNewest(context: UpdateContext, room: Room, frame: Frame<"history">)
   // A direct conversation has no `join` response from which to take `since`, the version vector of the received events.
   // So the page computes `since` from the loaded messages.
   if (opening) room.since = {};
+  room.catchUpPages = isLoadingHistory(context, room) ? room.catchUpPages : null;
   for (const message of frame.messages) advance(room.since, message.origin, message.seq);
 }
 
@@ -232,9 +233,9 @@ export function applyMissed(
     addToThreads(context.state, room, fromWire(message));
     if (result !== "new" && result !== "outside") continue;
     // The user may have read the message on another device meanwhile.
-    if (covers(room.readMarker, message.origin, message.seq)) continue;
+    if (isRead(room.readMarker, message)) continue;
     countUnread(context, room, message);
-    alertFor(context, room, message, false);
+    if (!context.state.calls.mentioned.includes(message.id)) alertFor(context, room, message, false);
   }
   for (const update of updates ?? []) changeMessage(context, room, update.id, changeOf(update));
   const before = JSON.stringify(room.since);

@@ -10,6 +10,7 @@ import {
 } from "../../protocol/limits";
 import { isIgnored } from "../attention/ignoring";
 import { mayChangeMention } from "../attention/mentions";
+import { getsLiveEvents } from "../model/subscriptions";
 import { addToThreads, changeMessage, noteWithoutReplies } from "./threadUpdates";
 import { requestMissed } from "./history";
 import { alertFor, announce } from "../attention/notifications";
@@ -56,7 +57,7 @@ export function onNewMessage(context: UpdateContext, frame: Frame<"new_message">
     if (room.phase === "loading") deferWhileLoading(context, room, { type: "message", message });
     if (isOwn || ignored) return;
     countUnread(context, room, frame);
-    alertFor(context, room, frame, true);
+    if (!context.state.calls.mentioned.includes(frame.id)) alertFor(context, room, frame, true);
     return;
   }
   const result = addLiveMessage(context, room, message);
@@ -68,7 +69,7 @@ export function onNewMessage(context: UpdateContext, frame: Frame<"new_message">
   if (isOwn || ignored || result === "known" || result === "moved") return;
   countUnread(context, room, frame);
   if (room.name === context.state.current) announce(context.state, room, frame);
-  alertFor(context, room, frame, true);
+  if (!context.state.calls.mentioned.includes(frame.id)) alertFor(context, room, frame, true);
 }
 
 /** Notes the words of the user's message that have called nobody. The message shows them below its text. */
@@ -76,11 +77,15 @@ export function onUncalled({ state: { calls } }: UpdateContext, { id, words }: F
   calls.uncalled = [...calls.uncalled.filter((other) => other.id !== id), { id, words }].slice(-CALLS_KEPT);
 }
 
-/** Lists a room in which somebody has called the user, who is not in it. */
-export function onMentioned(context: UpdateContext, { message }: Frame<"mentioned">): void {
+/** Lists a room in which somebody has called the user, and whose messages this page does not get. */
+export function onMentioned(context: UpdateContext, { type, message }: Frame<"mentioned" | "called">): void {
   const { state } = context;
+  const known = findRoom(state, message.room);
+  // The answer to a first join alerts for nothing.
+  if (type === "called" && getsLiveEvents(known) && known?.phase !== "loading") return;
   if (isIgnored(state, message.from, message.uid)) return;
   const room = findOrAddRoom(state, message.room);
+  state.calls.mentioned = [...state.calls.mentioned, message.id].slice(-CALLS_KEPT);
   countUnread(context, room, message);
   recount(state, room.name);
   alertFor(context, room, message, true);
@@ -99,7 +104,7 @@ function addLiveMessage(
   const isScrolledUp = room.name === context.state.current && !room.following;
   if (isScrolledUp && room.newMessagesBelow >= BELOW_ITEMS_MAX) room.hasNewer = true;
   const result = mergeMessage(room, message, false);
-  addToThreads(context.state, room, message);
+  addToThreads(context.state, room, message, result);
   if (result === "outside") deferWhileLoading(context, room, { type: "message", message });
   else if (!isScrolledUp && room.timeline.length > WINDOW_ITEMS_MAX && !needsOldest(context.state, room))
     trimOldest(room, WINDOW_ITEMS_KEPT);

@@ -15,6 +15,7 @@ import { needsUpload, TRANSIENT_ERRORS } from "../model/outboxEntry";
 import type { UpdateContext } from "../model/updateContext";
 import { withMentions } from "../people/fullNames";
 import { endEditOfDeleted } from "./drafts";
+import { subscribe } from "../model/subscriptions";
 import { addUnreplicated } from "./unreplicated";
 
 export { TRANSIENT_ERRORS };
@@ -77,6 +78,7 @@ export function flushOutbox(context: UpdateContext): void {
       failEntry(context, entry, "You have left this room.");
       continue;
     }
+    if (isOfRoom) subscribe(context, entry.room);
     entry.sentAt = context.now;
     const newestTs = room?.newestTs ?? 0;
     context.request(toFrame(entry, newestTs), { kind: "outbox_entry", nonce: entry.nonce });

@@ -12,14 +12,18 @@ type HistoryRequest = Extract<ClientFrame, { type: "history" }>;
 
 /** Simulates that the web bridge has moved the session to another chat node. */
 const moveToOtherNode = (client: TestClient): void => {
-  client.takeSent();
+  client.answer();
+  client.node.origin = "n2-bbbb3333";
   client.receive(sessionFrame(undefined));
+  client.answer();
 };
 
 /** Returns the history requests that the client sends to the new node within the allowed time. */
 function historyRequests(client: TestClient): HistoryRequest[] {
   client.advance(REFRESH_WITHIN_MS);
-  return client.takeSent().filter((frame): frame is HistoryRequest => frame.type === "history");
+  return client
+    .answer(client.takeSent(), ["history", "stats"])
+    .filter((frame): frame is HistoryRequest => frame.type === "history");
 }
 
 const historyResponse = (
@@ -116,8 +120,16 @@ describe("after a move to another node", () => {
     expect(historyRequests(client)).toMatchObject([{ room: "lobby", before: 2001 }]);
   });
 
+  test("a reconnect to the same log loads no messages again", () => {
+    const client = TestClient.inLobby(wireMessages(1, 2));
+    client.loseConnection();
+    client.connect();
+    expect(historyRequests(client)).toEqual([]);
+  });
+
   test("after a reconnect, the client refreshes its messages once it has the missed events", () => {
     const client = TestClient.inLobby(wireMessages(1, 2));
+    client.node.origin = "n1-restored";
     client.loseConnection();
     const join = client.connect("join").find((frame) => frame.type === "join");
     expect(historyRequests(client)).toEqual([]);

@@ -12,14 +12,33 @@ import { findMessage, lastSent, mergeMessage } from "../model/mergeMessages";
 import { isSentMessage } from "../model/timeline";
 import { isLoadingHistory, type UpdateContext } from "../model/updateContext";
 import { fromWire } from "../model/wireMessages";
+import { forgetThreads } from "./threadUpdates";
 
 /**
  * Schedules a reload of the messages in all open rooms. When a node fails, many browsers move to another node at the
  * same moment, so a random delay spreads their requests.
  */
-export function scheduleRefresh(context: UpdateContext): void {
+function scheduleRefresh(context: UpdateContext): void {
   const refreshAt = context.now + context.moment.random * REFRESH_WITHIN_MS;
-  for (const room of context.state.rooms) if (room.phase === "open") room.refreshAt = refreshAt;
+  for (const room of context.state.rooms) {
+    if (room.phase === "open") room.refreshAt = refreshAt;
+    forgetThreads(room);
+  }
+}
+
+/** At the start of a session, only the node's name is known. The name of its log begins with that. */
+export function refreshIfOtherNode(context: UpdateContext, node: string): void {
+  const { connection } = context.state;
+  if (connection.origin?.startsWith(`${node}-`)) return;
+  connection.origin = null;
+  scheduleRefresh(context);
+}
+
+/** A node begins a new log whenever it may have lost events. */
+export function refreshIfOtherLog(context: UpdateContext, origin: string | undefined): void {
+  const { connection } = context.state;
+  if (connection.origin !== null && connection.origin !== origin) scheduleRefresh(context);
+  connection.origin = origin ?? null;
 }
 
 /**

@@ -1,6 +1,6 @@
 /** Keeps the open thread, the summaries of threads, and an edit in progress up to date with the room's events. */
-import { THREAD_IDS_MAX, WINDOW_ITEMS_MAX } from "../../protocol/limits";
-import { applyUpdate, findMessage, mergeMessage } from "../model/mergeMessages";
+import { SUMMARY_LIMITS, THREAD_IDS_MAX, WINDOW_ITEMS_MAX } from "../../protocol/limits";
+import { applyUpdate, findMessage, lastSent, mergeMessage } from "../model/mergeMessages";
 import type { Message, MessageChange, Room, State } from "../model/state";
 import type { UpdateContext } from "../model/updateContext";
 import { endEditOfDeleted } from "./drafts";
@@ -10,13 +10,41 @@ export function threadOf({ thread }: State, room: Room): Room | undefined {
   return thread?.name === room.name ? thread : undefined;
 }
 
-export function addToThreads(state: State, room: Room, message: Message): void {
+export function addToThreads(
+  state: State,
+  room: Room,
+  message: Message,
+  result?: ReturnType<typeof mergeMessage>,
+): void {
   if (message.replyTo === null) return;
-  markChanged(room, message.id);
+  const isCounted =
+    result === "new"
+      ? addToSummary(room, message, message.replyTo)
+      : result === "known" && room.threads.known.has(message.id);
+  if (!isCounted) markChanged(room, message.id);
   room.mayHaveUnreadReplies = true;
   const thread = threadOf(state, room);
   if (thread && (message.replyTo === thread.threadId || findMessage(thread, message.replyTo)))
     mergeMessage(thread, { ...message }, false);
+}
+
+/** Counts a live reply in its thread's summary. Returns false if only the node can tell the result. */
+function addToSummary({ threads, timeline }: Room, { id, ts, uid, from }: Message, parent: string): boolean {
+  const root = threads.roots[parent] ?? parent;
+  const { replies = 0, people = [], last = 0 } = threads.summaries[root] ?? {};
+  const isCertain = threads.known.has(parent) && threads.changed.length === 0 && threads.awaited === 0;
+  // A summary may have been read after the reply was stored, and a late reply may have replies already.
+  if (!isCertain || ts <= last || lastSent(timeline)?.id !== id) return false;
+  const named = people.some((one) => one.uid === uid) ? people : [...people, { uid, name: from }];
+  threads.summaries[root] = {
+    id: root,
+    replies: Math.min(replies + 1, SUMMARY_LIMITS.replies),
+    people: named.slice(0, SUMMARY_LIMITS.people),
+    last: ts,
+  };
+  threads.roots[id] = root;
+  threads.known.add(id);
+  return true;
 }
 
 /** Spares the request about a message that has just been written, and so has no replies yet. */

@@ -11,6 +11,7 @@ import { findMessage } from "../model/mergeMessages";
 import { TRANSIENT_ERRORS, type UnreplicatedMessage } from "../model/outboxEntry";
 import type { MessageChange } from "../model/state";
 import type { UpdateContext } from "../model/updateContext";
+import { subscribe } from "../model/subscriptions";
 
 /** A server that still calls itself fit this long after it has stored a message was not cut off at that time. */
 const DOUBT_MS = 30_000;
@@ -101,6 +102,7 @@ function markIfCutOff(context: UpdateContext): void {
 function resend(context: UpdateContext, message: UnreplicatedMessage): void {
   const { id } = message;
   message.isResending = true;
+  subscribe(context, message.frame.room);
   context.ask(message.frame, (answer, context) => {
     const { state } = context;
     for (const other of state.unreplicated) other.isResending = false;

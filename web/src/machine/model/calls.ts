@@ -20,6 +20,8 @@ export interface Calls {
   openThread: ThreadState | null;
   /** The ids of the newest replies that have called the user. */
   replies: string[];
+  /** The ids of the newest messages that have alerted the user before their room was joined. */
+  mentioned: string[];
   groups: Group[];
   /** The urgent messages of the last day. */
   urgent: UrgentMessage[];
@@ -41,7 +43,7 @@ export interface Calls {
   savedChanges: number;
 }
 
-/** The page keeps so many entries of `replies` and `uncalled`, which is more than a screen shows. */
+/** The page keeps so many entries of `replies`, `mentioned` and `uncalled`, which is more than a screen shows. */
 export const CALLS_KEPT = 100;
 
 export function initialCalls(): Calls {
@@ -54,6 +56,7 @@ export function initialCalls(): Calls {
     threadChanges: 0,
     openThread: null,
     replies: [],
+    mentioned: [],
     groups: [],
     urgent: [],
     notUrgent: null,

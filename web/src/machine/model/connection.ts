@@ -96,6 +96,10 @@ export interface Connection {
   obstacle: Obstacle | null;
   /** In the phase `ended`: the reason why the page must not reconnect. */
   endReason: string;
+  /** The work that waits until the connection is free, the oldest first. */
+  background: Set<(context: UpdateContext) => void>;
+  /** The log of the node from which the loaded messages have their edits and reactions. */
+  origin: string | null;
 }
 
 export function initialConnection(): Connection {
@@ -127,6 +131,8 @@ export function initialConnection(): Connection {
     isChatClosed: false,
     obstacle: null,
     endReason: "",
+    background: new Set(),
+    origin: null,
   };
 }
 

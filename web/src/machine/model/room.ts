@@ -109,6 +109,8 @@ export interface Threads {
   seen: Record<string, number>;
   /** The messages whose threads have changed since the page asked. */
   changed: string[];
+  /** The number of requests for summaries that are queued or in flight. */
+  awaited: number;
 }
 
 export interface Room {
@@ -145,7 +147,9 @@ export interface Room {
   phase: RoomPhase;
   /** Whether the timeline shows the offline copy. */
   isCopy: boolean;
-  /** When to join, after a temporary error or to spread the requests of a start, in milliseconds. */
+  /** Whether the page has asked for the room's live events on this connection. */
+  isSubscribed: boolean;
+  /** When to join again after a temporary error, in milliseconds. */
   retryJoinAt: number | null;
   /**
    * The number of users online in the room. `users` may lack some of them, until the server has sent the whole list.
@@ -291,11 +295,12 @@ export function newRoom(name: string, draft = ""): Room {
     asksMembership: false,
     people: [],
     threadId: null,
-    threads: { summaries: {}, roots: {}, seen: {}, known: new Set(), changed: [] },
+    threads: { summaries: {}, roots: {}, seen: {}, known: new Set(), changed: [], awaited: 0 },
     pinChanges: 0,
     expiredBefore: 0,
     phase: "none",
     isCopy: false,
+    isSubscribed: false,
     retryJoinAt: null,
     total: 0,
     users: Roster.of(),

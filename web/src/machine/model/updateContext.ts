@@ -37,6 +37,11 @@ export class UpdateContext {
     this.request(frame, { kind: "callback", onAnswer: onAnswer as OnAnswer<ServerFrame | null> });
   }
 
+  /** Queues work that sends a request for which the user does not wait. The queue ends with the connection. */
+  inBackground(work: (context: UpdateContext) => void): void {
+    this.state.connection.background.add(work);
+  }
+
   showToast(text: string, tone: Toast["tone"] = "info"): void {
     const toasts = this.state.toasts;
     if (toasts.some((other) => other.text === text)) return;

@@ -25,3 +25,13 @@ export function merge(into: Vector, other: Vector): void {
 export function isEmpty(vector: Vector): boolean {
   return Object.keys(vector).length === 0;
 }
+
+const DAY_US = 86_400_000_000;
+
+/** Returns whether a read marker covers the message. Its entry `retired` stands for all messages before a certain day. */
+export function isRead(
+  marker: Vector,
+  { origin, seq, ts }: { origin: string; seq: number; ts: number },
+): boolean {
+  return covers(marker, origin, seq) || ts < Math.floor((marker["retired"] ?? 0) / 2 ** 37) * DAY_US;
+}

@@ -4,7 +4,7 @@ import { mergeMessages } from "../model/mergeMessages";
 import { currentRoom, hasNode } from "../model/state";
 import { isSentMessage } from "../model/timeline";
 import { UpdateContext } from "../model/updateContext";
-import { joinRoom } from "../rooms/rooms";
+import { joinRoom } from "../rooms/joining";
 
 /** Most connections are back within this time. The copy may have texts that were deleted, so it is not shown sooner. */
 const SHOW_AFTER_MS = 1500;

@@ -68,7 +68,7 @@ test("the copy follows the user's rooms", () => {
 test("of more than 200 rooms, conversations are left out first, but no favourites", () => {
   const client = TestClient.member();
   for (const name of ["@bob", "@lena", ...Array.from({ length: 198 }, (_, n) => `room${n}`)])
-    findOrAddRoom(client.state, name).joined = true;
+    Object.assign(findOrAddRoom(client.state, name), { joined: true, isSubscribed: true });
   client.state.lists.favourites = ["@lena"];
   const rooms = syncs(client, 2000)[0]?.rooms;
   expect([rooms?.length, rooms?.filter(isDirect)]).toEqual([200, ["@lena"]]);

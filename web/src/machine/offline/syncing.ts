@@ -2,10 +2,12 @@
 import type { ClientFrame, ServerFrame, Vector } from "../../protocol/frames";
 import type { CopiedRoom, CopyPage } from "../../protocol/generated";
 import { SPREAD_MS } from "../../protocol/limits";
+import { getsLiveEvents } from "../model/subscriptions";
 import { COPY_LIMITS, dropLost } from "../model/offlineCopy";
 import { TRANSIENT_ERRORS } from "../model/outboxEntry";
 import { isConversation, type Room, type State } from "../model/state";
 import { UpdateContext } from "../model/updateContext";
+import { isJoining } from "../rooms/joining";
 import { dropReturned, onBackup, onRestore } from "./lostMessages";
 import { discardCopy } from "./storing";
 
@@ -60,14 +62,20 @@ function syncSoon({ state, now }: UpdateContext, laterMs = 0): void {
 }
 
 export function tickSync(context: UpdateContext): void {
-  const { state, now } = context;
+  const { state } = context;
   const { copy } = state.offline;
   if (copy.uid === null || copy.overtaking || state.counts.awaitsFirst) return;
-  if (state.counts.source === "list") return discardCopy(context);
+  if (state.counts.source === "list") discardCopy(context);
+  else if (state.counts.source === "node") context.inBackground(syncIfDue);
+}
+
+function syncIfDue(context: UpdateContext): void {
+  const { state, now } = context;
+  const { copy } = state.offline;
+  if (copy.uid === null) return;
   const rooms = copiedRooms(state);
   if (rooms.join() !== copy.askedFor) syncSoon(context);
-  const isJoining = state.rooms.some(({ retryJoinAt }) => retryJoinAt !== null);
-  if (now < copy.syncAt + (isJoining ? JOINS_WAIT_MS : 0)) return;
+  if (now < copy.syncAt + (isJoining(state) ? JOINS_WAIT_MS : 0)) return;
   copy.askedFor = rooms.join();
   copy.syncAt = now + SYNC_EVERY_MS;
   copy.overtaking = [];
@@ -78,10 +86,13 @@ export function tickSync(context: UpdateContext): void {
 }
 
 /** Beyond the limit, rooms go before conversations, because a quiet room may have the runbooks. */
-function copiedRooms({ rooms, lists }: State): string[] {
-  const joined = rooms.filter((room) => room.joined);
+function copiedRooms(state: State): string[] {
+  const { rooms, lists } = state;
+  // Without live frames, deleted texts would stay in the copy.
+  const isEarly = isJoining(state);
+  const joined = rooms.filter((room) => room.joined && (isEarly || getsLiveEvents(room)));
   const rank = (room: Room) => (lists.favourites.includes(room.name) ? 0 : isConversation(room) ? 2 : 1);
-  if (joined.length > COPY_LIMITS.rooms) joined.sort((a, b) => rank(a) - rank(b));
+  if (joined.length > COPY_LIMITS.rooms) joined.sort((a, b) => rank(a) - rank(b) || b.newestTs - a.newestTs);
   return joined
     .slice(0, COPY_LIMITS.rooms)
     .map(({ name }) => name)

@@ -14,6 +14,7 @@ import type { UpdateContext } from "../model/updateContext";
 export function openCreatedRoom(context: UpdateContext, frame: Frame<"room">, draft = ""): void {
   const room = findOrAddRoom(context.state, frame.room);
   room.joined = true;
+  room.isSubscribed = true;
   if (room.draft.text === "" && draft !== "") {
     room.draft.text = draft;
     saveDraft(context, room.name, draft);

@@ -3,6 +3,7 @@
  */
 import type { AnswerTo, AnswerType, ClientFrame, Frame, ServerFrame } from "../../protocol/frames";
 import type { DeviceInfo, PersonInfo, WayIn } from "../../protocol/generated";
+import { freePlace, subscribe } from "../model/subscriptions";
 import type { Run } from "../model/actionTypes";
 import type { OnAnswer, UpdateContext } from "../model/updateContext";
 
@@ -30,6 +31,8 @@ export function requestWithToast(context: UpdateContext, frame: ClientFrame, suc
 function requestOnce(context: UpdateContext, frame: ClientFrame, onAnswer: OnAnswer<ServerFrame>): void {
   if (context.state.connection.phase !== "up")
     return onAnswer(problem("There is no connection at the moment."), context);
+  if (frame.type === "create") freePlace(context);
+  else if ("room" in frame && frame.room) subscribe(context, frame.room);
   context.request(frame, {
     kind: "callback",
     onAnswer: (answer, context) => {

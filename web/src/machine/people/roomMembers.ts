@@ -16,12 +16,11 @@ export interface RoomPerson {
 const PRESENCE_ORDER: PersonPresence[] = ["online", "away", "offline"];
 
 /** Reads the members of an open room, page by page. */
-export function requestMembers(
-  context: UpdateContext,
-  name: string,
-  soFar: UserRef[] = [],
-  after?: string,
-): void {
+export function requestMembers(context: UpdateContext, name: string): void {
+  context.inBackground((later) => requestPage(later, name));
+}
+
+function requestPage(context: UpdateContext, name: string, soFar: UserRef[] = [], after?: string): void {
   context.ask(
     { type: "room_members", room: name, bounded: true, ...(after === undefined ? {} : { after }) },
     (page, context) => {
@@ -30,7 +29,7 @@ export function requestMembers(
       room.lacksMembers = page.partial === true;
       const members = [...soFar, ...page.members];
       if (page.next === undefined) room.openMembers = Roster.of(members);
-      else requestMembers(context, name, members, page.next);
+      else requestPage(context, name, members, page.next);
     },
   );
 }

@@ -2,8 +2,8 @@
 import { replace } from "../model/mergeMessages";
 import { findRoom, isDirect, type Message, type Room } from "../model/state";
 import type { UpdateContext } from "../model/updateContext";
+import { joinRoom } from "./joining";
 import { renameRoom } from "./roomNotices";
-import { joinRoom } from "./rooms";
 
 export function followRename(context: UpdateContext, uid: string, from: string, to: string): void {
   const { state } = context;

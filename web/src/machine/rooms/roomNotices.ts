@@ -4,7 +4,8 @@ import { saveDraft } from "../messages/drafts";
 import { isIgnored } from "../attention/ignoring";
 import { saveList } from "../attention/mentions";
 import { saveEntry } from "../messages/outbox";
-import { showFirstOwnRoom, closeRoom, joinRoom, onRoom } from "./rooms";
+import { joinRoom } from "./joining";
+import { showFirstOwnRoom, closeRoom, onRoom } from "./rooms";
 import { findMessage } from "../model/mergeMessages";
 import {
   DEFAULT_ROOM,

@@ -24,8 +24,7 @@ test.each([
   ["drawer", (client: TestClient) => client.run(toggleDrawer, "rooms")],
 ])("the client requests the list of rooms when the user opens it in the %s", (_where, openList) => {
   const client = TestClient.inLobby([wireMessage(1)]);
-  client.advance(1500);
-  client.takeSent();
+  client.settle(1500);
   openList(client);
   client.node.room("new");
   expect(only("browse_rooms", client.answer())).toHaveLength(1);
@@ -205,12 +204,6 @@ test("a new account gets its 20 newest conversations, except those with ignored 
   expect([client.roomNames().length, client.roomNames()[1]]).toEqual([21, "@p1"]);
 });
 
-test("many rooms are joined 25 at a time", () => {
-  const client = new TestClient();
-  client.startAsMember({ rooms: Array.from({ length: 61 }, (_, n) => `room${n}`) });
-  expect([1, 2, 3, 4].map(() => only("join", client.settle(500)).length)).toEqual([25, 25, 10, 0]);
-});
-
 test("a room that is announced twice is joined once, and saved", () => {
   const client = TestClient.member();
   for (const room of ["ops", "ops"]) client.receive({ type: "joined", room });
@@ -253,9 +246,9 @@ test("among many rooms, one that is opened or has an unsent message does not wai
   });
   client.loseConnection();
   client.run(addToOutbox, "room7", "n1", { kind: "send", text: "hi", replyTo: null });
-  expect(only("join", client.connect())).toMatchObject([{ room: "lobby" }, { room: "room7" }]);
+  expect(only("join", client.signIn())).toMatchObject([{ room: "lobby" }, { room: "room7" }]);
   client.run(openRoom, "room9");
-  expect(only("join", client.answer())).toMatchObject([{ room: "room9" }]);
+  expect(only("join", client.takeSent())).toMatchObject([{ room: "room9" }]);
 });
 
 test("a user with only conversations joins the lobby, but no room that has only mentioned them", () => {

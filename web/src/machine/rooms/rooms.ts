@@ -1,16 +1,11 @@
 /** Joins and leaves rooms, and joins the user's rooms again on a new connection. */
 import type { Frame, WireMessage, RoomInfo } from "../../protocol/frames";
-import {
-  CATCH_UP_EVENTS,
-  INITIAL_MESSAGES,
-  JOINS_AT_ONCE,
-  JOINS_EVERY_MS,
-  ROOMS_STALE_MS,
-} from "../../protocol/limits";
-import { requestMissed, requestNewest, applyDeferred, fillRoom, applyMissed } from "../messages/history";
+import { ROOMS_STALE_MS } from "../../protocol/limits";
+import { requestNewest, applyDeferred, fillRoom, applyMissed } from "../messages/history";
 import { showUnreadOrRead } from "../messages/jumpInRoom";
 import { isIgnored } from "../attention/ignoring";
 import { isMention } from "../attention/mentions";
+import { subscribe } from "../model/subscriptions";
 import { needsOnlinePeople, requestPeople } from "../people/presence";
 import { Roster } from "../model/roster";
 import { canBeUnread, sendReadMarker } from "../attention/unread";
@@ -31,10 +26,11 @@ import {
   type State,
 } from "../model/state";
 import { dropRequests, type UpdateContext } from "../model/updateContext";
-import { covers, isEmpty } from "../model/versionVector";
+import { covers, isEmpty, isRead } from "../model/versionVector";
 import { refreshRooms, relistRooms } from "../model/roomListAge";
 import { saveRooms, saveJoined } from "../model/savedRooms";
 import { explainedName, isArchived, noteInUse, presentName, type RoomStates } from "../model/roomStates";
+import { joinInTurn, joinRoom } from "./joining";
 
 /** How many of a member's most recent direct conversations the page opens after a sign-in in a new browser. */
 const RESTORED_CONVERSATIONS = 20;
@@ -60,57 +56,6 @@ export function showFirstOwnRoom(context: UpdateContext): void {
   if (!state.roomStates.needsFirst || state.roomStates.sought) return;
   const first = sortedRooms(state).find((room) => room.joined && !isConversation(room));
   if (first) openRoom(context, first.name);
-}
-
-export function joinOtherRooms(context: UpdateContext): void {
-  const { state } = context;
-  joinInTurn(
-    context,
-    state.rooms.filter((room) => room.name !== state.current && room.joined),
-  );
-  saveRooms(context);
-}
-
-/** Joins rooms in the background, a few at a time, so that many rooms do not delay the one that the user looks at. */
-export function joinInTurn(context: UpdateContext, rooms: Room[]): void {
-  const { state } = context;
-  const atOnce = state.rooms.length > JOINS_AT_ONCE ? 0 : JOINS_AT_ONCE;
-  rooms.forEach((room, i) => {
-    room.joined = true;
-    if (i < atOnce || isDirect(room.name) || state.outbox.some((entry) => entry.room === room.name))
-      joinRoom(context, room);
-    else room.retryJoinAt = context.now + JOINS_EVERY_MS * (1 + Math.floor(i / JOINS_AT_ONCE));
-  });
-}
-
-/**
- * Joins a room. If the page still has the room's messages from an earlier connection, it requests only what it has
- * missed since.
- */
-export function joinRoom(context: UpdateContext, room: Room): void {
-  room.joined = true;
-  room.retryJoinAt = null;
-  if (isDirect(room.name)) {
-    if (room.phase === "open")
-      isEmpty(room.since) ? requestNewest(context, room) : requestMissed(context, room);
-    else if (room.name === context.state.current) requestNewest(context, room);
-    return;
-  }
-  const resumed = room.phase === "open";
-  // A non-null `catchUpPages` stops live events from advancing `since` until the page has caught up. The page requests
-  // only the events after `since`, so advancing it early would skip missed events.
-  if (resumed) room.catchUpPages = 0;
-  else room.phase = "loading";
-  const isLazy = room.name !== context.state.current && context.state.rooms.length > JOINS_AT_ONCE;
-  context.request(
-    {
-      type: "join",
-      room: room.name,
-      limit: resumed ? CATCH_UP_EVENTS : isLazy ? 1 : INITIAL_MESSAGES,
-      ...(resumed ? { since: { ...room.since } } : {}),
-    },
-    { kind: "join", room: room.name, resumed },
-  );
 }
 
 export function onRoom(context: UpdateContext, frame: Frame<"room">, resumed: boolean): void {
@@ -163,9 +108,7 @@ function requestMembership(context: UpdateContext, name: string): void {
 /** Finds the first unread message and the mentions among the loaded messages, because an older node tells neither. */
 function countLoaded(state: State, room: Room, messages: WireMessage[]): void {
   if (isEmpty(room.readMarker) && !isPrivate(room.name)) return;
-  const unread = messages.filter(
-    (one) => canBeUnread(state, one) && !covers(room.readMarker, one.origin, one.seq),
-  );
+  const unread = messages.filter((one) => canBeUnread(state, one) && !isRead(room.readMarker, one));
   room.unread = Math.max(unread.length, unread.length === messages.length ? room.unread : 0);
   room.mentions = unread.filter((one) => isMention(state, room, one)).length;
   room.firstUnread = unread[0]?.id ?? null;
@@ -201,7 +144,7 @@ export function enterRoom(context: UpdateContext, room: Room): void {
   if (state.current !== room.name) turnFromRoom(context);
   if (state.current !== room.name && (!["mentions", "saved"].includes(state.panel) || state.isRoomCovered))
     closePanel(state);
-  const needsJoin = !room.joined || room.phase === "none" || room.retryJoinAt !== null;
+  const needsJoin = !room.joined || !room.isSubscribed || room.phase === "none" || room.retryJoinAt !== null;
   // A closed private room may be a conversation, whose people come with its counts.
   if (!room.joined && isPrivate(room.name)) recount(state, room.name);
   if (!room.joined) room.asksMembership = true;
@@ -280,6 +223,7 @@ export function leaveRoom(context: UpdateContext, name: string): void {
   // Sends the read marker now, without the usual delay. Otherwise the messages that the user has just read would stay
   // unread on the server.
   if (isUp && room) sendReadMarker(context, room);
+  if (isUp) subscribe(context, name);
   if (isUp && !isDirect(name)) context.request({ type: "leave", room: name }, { kind: "other" });
   context.state.counts.membershipsFrom = context.state.nextRequestId;
   closeRoom(context, name);
@@ -318,7 +262,13 @@ export function tickRooms(context: UpdateContext): void {
   const { connection, visible, isListPolled, rooms } = context.state;
   if (connection.phase !== "up") return;
   for (const room of rooms)
-    if (room.retryJoinAt !== null && context.now >= room.retryJoinAt) joinRoom(context, room);
+    if (room.retryJoinAt !== null && context.now >= room.retryJoinAt) {
+      if (room.name === context.state.current) joinRoom(context, room);
+      else {
+        Object.assign(room, { isSubscribed: false, retryJoinAt: null });
+        joinInTurn(context);
+      }
+    }
   if (visible && isListPolled) refreshRooms(context, ROOMS_STALE_MS);
 }
 
@@ -342,7 +292,7 @@ export function onRooms(context: UpdateContext, entries: RoomInfo[]): void {
       : isDirect(entry.room) && restored-- > 0;
     const room = opensRoom ? findOrAddRoom(state, entry.room) : rooms.get(entry.room);
     if (opensRoom && room && !room.joined) {
-      joinRoom(context, room);
+      joinInTurn(context, [room]);
       hasOpened = true;
     }
     if (!room?.joined) continue;

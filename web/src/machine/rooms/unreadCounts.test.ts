@@ -189,12 +189,12 @@ describe("the user's rooms", () => {
     expect(client.roomNames()).not.toContain("far");
   });
 
-  test("with 200 rooms, a start joins only the shown one, and the others later with one message each", () => {
+  test("with 200 rooms, a start joins the shown one first, and the others with one message each", () => {
     const client = new TestClient();
     client.node.counts = Array.from({ length: 199 }, (_, n) => entry(`room${n}`));
-    expect(only("join", client.startAsMember())).toMatchObject([{ room: "lobby" }]);
-    client.advance(2500);
-    expect(new Set(only("join", client.answer()).map(({ limit }) => limit))).toEqual(new Set([1]));
+    const [first, ...others] = only("join", client.startAsMember());
+    expect([first?.room, others.length]).toEqual(["lobby", 199]);
+    expect(new Set(others.map(({ limit }) => limit))).toEqual(new Set([1]));
   });
 
   test("a closed conversation of three is not listed among the other rooms", () => {

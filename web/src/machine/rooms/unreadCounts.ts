@@ -9,15 +9,19 @@ import { countingFields } from "../attention/mentions";
 import { isReadingNewest, sendReadMarker, setCounts } from "../attention/unread";
 import { showUnreadOrRead } from "../messages/jumpInRoom";
 import { RETRY_WAIT_MS, TRANSIENT_ERRORS } from "../messages/outbox";
+import { refreshIfOtherLog } from "../messages/reloadMessages";
+import { getsLiveEvents, isSessionFull } from "../model/subscriptions";
+import { recountThreads } from "../model/calls";
 import { findMessage } from "../model/mergeMessages";
 import { relistRooms } from "../model/roomListAge";
 import { saveJoined } from "../model/savedRooms";
 import { ALL_ROOMS, findOrAddRoom, findRoom, isDirect, recount, type Room } from "../model/state";
 import { inCurrentRoom, type UpdateContext } from "../model/updateContext";
 import { covers, isEmpty } from "../model/versionVector";
+import { joinInTurn } from "./joining";
 import { moveConversation } from "./renames";
 import { followLeave } from "./roomNotices";
-import { showFirstOwnRoom, joinInTurn, removeRoom } from "./rooms";
+import { showFirstOwnRoom, removeRoom } from "./rooms";
 import { noteInUse, presentName } from "../model/roomStates";
 
 /** A request for counts, over all its pages. */
@@ -28,6 +32,17 @@ interface CountRequest {
   id: number;
   /** The entries of the earlier pages, each with the events that it includes. */
   entries: [RoomUnread, Vector][];
+}
+
+export function onUnreadChanged(
+  { state }: UpdateContext,
+  { room: name, reply, only_read }: Frame<"unread_changed">,
+): void {
+  const room = findRoom(state, name ?? "");
+  if (reply !== undefined && getsLiveEvents(room)) return;
+  if (only_read && !room?.unread && !state.counts.isAsking) return;
+  if (reply === undefined && !only_read) recountThreads(state.calls, name);
+  recount(state, name ?? ALL_ROOMS);
 }
 
 /** Asks for the counts that are out of date, unless a request is in flight. */
@@ -45,9 +60,8 @@ export function requestStaleCounts(context: UpdateContext): void {
 
 /** Asks for all counts on a new connection. The current room waits for them before it goes to its first unread message. */
 export function requestFirstCounts(context: UpdateContext): void {
-  context.state.counts.stale = [];
   context.state.counts.awaitsFirst = true;
-  requestPage(context, { scope: ALL_ROOMS, id: context.state.nextRequestId, entries: [] });
+  context.inBackground(requestStaleCounts);
 }
 
 function requestPage(context: UpdateContext, request: CountRequest, after?: string): void {
@@ -75,6 +89,7 @@ function onFailure(context: UpdateContext, { scope }: CountRequest, answer: Serv
   } else if (scope === ALL_ROOMS) {
     if (state.counts.source !== "list") relistRooms(context);
     state.counts.source = "list";
+    joinInTurn(context);
     state.counts.stale = [];
   } else state.rooms = state.rooms.filter((room) => room.joined || room.name !== scope);
 }
@@ -95,6 +110,7 @@ function onPage(context: UpdateContext, request: CountRequest, page: Frame<"unre
     relistRooms(context);
   }
   state.counts.source = "node";
+  refreshIfOtherLog(context, page.origin);
   const rooms = entries.map(([entry]) => entry);
   const groups = rooms.filter(({ room, people }) => people && !isDirect(room)).map(({ room }) => room);
   state.groups = [...new Set([...(request.scope === ALL_ROOMS ? [] : state.groups), ...groups])];
@@ -102,6 +118,7 @@ function onPage(context: UpdateContext, request: CountRequest, page: Frame<"unre
     state.otherRooms = state.otherRooms.filter(({ name }) => !groups.includes(name));
   for (const entry of rooms) followPartner(context, request.scope, entry);
   if (request.scope === ALL_ROOMS) {
+    joinInTurn(context);
     if (request.id >= state.counts.membershipsFrom) followMemberships(context, rooms);
     else recount(state, ALL_ROOMS);
     checkUnlisted(context, new Set(rooms.map(({ room }) => room)), page.since);
@@ -167,7 +184,7 @@ function applyEntry(context: UpdateContext, entry: RoomUnread, since: Vector, re
     // The user may have read the room elsewhere since this browser saved the mark.
     if (state.counts.awaitsFirst && entry.count === 0) room.isHeldUnread = false;
     setCounts(state, room, entry, since);
-  } else if (!isReadingNewest(context, room)) {
+  } else if (!isReadingNewest(context, room) && (getsLiveEvents(room) || !isSessionFull(state))) {
     // The user has read the room while the node was counting.
     recount(state, room.name);
     state.counts.notBefore = context.now + RETRY_WAIT_MS;

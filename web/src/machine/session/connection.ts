@@ -22,6 +22,8 @@ import {
 } from "../../protocol/limits";
 import { hasDiskTrouble, isCutOff } from "../../protocol/fitness";
 import type { ServerFrame } from "../../protocol/frames";
+import { endSubscription } from "../model/subscriptions";
+import { forgetThreads } from "../messages/threadUpdates";
 import { hasPendingRequest, type UpdateContext } from "../model/updateContext";
 import type { ConnectionState, Connection, State } from "../model/state";
 import { flushOutbox } from "../messages/outbox";
@@ -206,11 +208,15 @@ function resetConnection(context: UpdateContext): void {
     if (request.kind === "callback") request.onAnswer(null, context);
   }
   state.pendingRequests = {};
+  state.connection.background.clear();
   state.connection.deadline = null;
   state.connection.pingSentAt = null;
   for (const entry of state.outbox) entry.sentAt = null;
   for (const room of state.rooms) {
     room.deferred = [];
+    endSubscription(room);
+    if (room.threads.awaited !== 0) forgetThreads(room);
+    room.threads.awaited = 0;
     room.typing = [];
     room.typingSentAt = 0;
     if (room.phase === "loading") room.phase = "none";

@@ -218,14 +218,14 @@ describe("choosing a password", () => {
     expect(effects).toContainEqual({ type: "save_value", key: "token", value: "new" });
     expect(effects).toContainEqual({ type: "save_value", key: "member", value: "mia" });
     expect([client.state.isMember, (await answer).type]).toEqual([true, "session"]);
-    expect(client.takeSent().map(({ type }) => type)).toEqual([
+    expect(client.answer().map(({ type }) => type)).toEqual([
+      "urgent_messages",
       "directory",
+      "preferences",
       "notify",
       "team",
-      "preferences",
       "groups",
       "followed_threads",
-      "urgent_messages",
       "unread",
       "browse_rooms",
     ]);

@@ -1,16 +1,16 @@
 /** Signs the user in, by name, password or token, and signs them out. */
 import type { Frame } from "../../protocol/frames";
-import { scheduleRefresh } from "../messages/reloadMessages";
+import { refreshIfOtherNode } from "../messages/reloadMessages";
+import { joinInTurn } from "../rooms/joining";
 import { endConnection, dropConnection, openConnection, sendSignIn } from "./connection";
 import { saveList } from "../attention/mentions";
 import { flushOutbox, failOthersEntries } from "../messages/outbox";
-import { forgetThreads } from "../messages/threadUpdates";
 import { openMessageLink } from "../rooms/jump";
 import { followRename } from "../rooms/renames";
 import { requestFirstCounts } from "../rooms/unreadCounts";
 import { leaveOtherServer } from "./otherServer";
 import { requestDirectory } from "./directory";
-import { joinCurrentRoom, joinOtherRooms, openRoom } from "../rooms/rooms";
+import { joinCurrentRoom, openRoom } from "../rooms/rooms";
 import { ALL_ROOMS, initialState, newSignInForm, type State } from "../model/state";
 import { codeFrame, nextQuestion, type CodeQuestion } from "../model/codeQuestion";
 import type { UpdateContext } from "../model/updateContext";
@@ -111,32 +111,28 @@ export function onSession(context: UpdateContext, frame: Frame<"session">, isSig
   const canListWait = state.hasRoomList && !state.needsConversations && state.counts.source === "node";
   state.isListPolled = false;
   relistRooms(context, canListWait ? LONG_SPREAD_MS : 0);
-  for (const room of state.rooms) forgetThreads(room);
+  refreshIfOtherNode(context, frame.node);
   if (isSignInResponse) {
     state.connection.phase = "up";
     state.connection.tries = 0;
     state.connection.socketProbedAt = context.now - SOCKET_PROBE_EVERY_MS + SOCKET_PROBE_FIRST_MS;
     failOthersEntries(context);
-    scheduleRefresh(context);
     joinCurrentRoom(context);
     requestFirstCounts(context);
-    joinOtherRooms(context);
+    saveRooms(context);
     for (const room of frame.rooms ?? []) openRoom(context, room);
   } else if (frame.re === undefined) {
-    // An unsolicited `session` frame means that the session has moved to another chat node. The new node may have
-    // stored different reactions and edits, so the page reloads its messages.
-    scheduleRefresh(context);
+    // An unsolicited `session` frame means that the session has moved to another chat node.
     state.counts.notBefore = context.now + context.moment.random * SPREAD_MS;
   }
-  requestDirectory(context);
-  context.request({ type: "notify" }, { kind: "other" });
-  context.request({ type: "team" }, { kind: "other" });
-  requestPreferences(context);
-  context.request({ type: "groups" }, { kind: "other" });
-  requestUnreadThreads(context);
-  requestUrgentMessages(context);
-  if (state.linkedMessage !== null) openMessageLink(context, state.linkedMessage);
   flushOutbox(context);
+  if (state.linkedMessage !== null) openMessageLink(context, state.linkedMessage);
+  for (const work of [requestUrgentMessages, requestDirectory, requestPreferences])
+    context.inBackground(work);
+  for (const type of ["notify", "team", "groups"] as const)
+    context.inBackground((later) => later.request({ type }, { kind: "other" }));
+  context.inBackground(requestUnreadThreads);
+  joinInTurn(context);
 }
 
 /** Muted rooms, keywords and ignored people outlast a sign-out, until somebody with another uid and name signs in. */

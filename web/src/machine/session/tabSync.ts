@@ -3,6 +3,7 @@
  * other tabs apply it too. This covers rooms, drafts, settings, the user and the outbox.
  */
 import type { Action } from "../model/actionTypes";
+import { joinInTurn } from "../rooms/joining";
 import { endConnection, reconnect } from "./connection";
 import {
   flushOutbox,
@@ -12,7 +13,7 @@ import {
   showUnsent,
   setEntryProblem,
 } from "../messages/outbox";
-import { joinInTurn, removeRoom } from "../rooms/rooms";
+import { removeRoom } from "../rooms/rooms";
 import { isOtherUser, resetUser } from "./session";
 import type { Room } from "../model/room";
 import { ALL_ROOMS, recount, findRoom, findOrAddRoom, newSignInForm, type OutboxEntry } from "../model/state";

@@ -16,7 +16,7 @@ test("each session asks for the team, and the browser keeps its name for the nex
   const client = new TestClient();
   client.start({ name: "mia", token: "token", teamName: "Former" });
   expect(client.state.teamName).toBe("Former");
-  const { re = 0 } = client.signIn().find(({ type }) => type === "team") ?? {};
+  const { re = 0 } = client.connect("team").find(({ type }) => type === "team") ?? {};
   expect(re).not.toBe(0);
   expect(client.receive({ ...ACME, re })).toContainEqual({ type: "save_value", key: "team", value: "Acme" });
   expect(client.receive({ type: "team", rooms: [] })).toContainEqual({
@@ -58,7 +58,7 @@ test("an invited person joins the lobby and the team's rooms, and sees the first
   const client = new TestClient();
   client.start();
   continueWithSession(client, { ...(sessionFrame(1) as Frame<"session">), rooms: ["ops", "general"] });
-  const joins = client.signIn().flatMap((frame) => (frame.type === "join" ? frame.room : []));
+  const joins = client.connect().flatMap((frame) => (frame.type === "join" ? frame.room : []));
   expect(joins).toEqual(["ops", "lobby", "general"]);
   expect(client.state.current).toBe("ops");
 });

@@ -57,6 +57,37 @@ test("the page asks for unread threads after a call, and after reading only in a
   expect([asks(), client.state.calls.unreadThreads]).toEqual([1, []]);
 });
 
+test.each(["before", "after"])(
+  "a notice with the thread's state, %s its reply, needs no request",
+  (order) => {
+    const client = start();
+    const message = wireMessage(2, { room: "ops", reply_to: ROOT });
+    if (order === "after") client.receive({ type: "new_message", ...message });
+    client.receive({ type: "thread_called", thread: ROOT, message, state: THREAD });
+    client.receive({ type: "unread_changed", room: "ops", reply: message.id });
+    if (order === "before") client.receive({ type: "new_message", ...message });
+    expect([client.takeSent(), client.state.calls.unreadThreads]).toEqual([[], [THREAD]]);
+    expect(client.room("ops")).toMatchObject({ unread: 1, mentions: 1 });
+  },
+);
+
+test("after reading, the page asks only for counts that can have fallen", () => {
+  const client = start();
+  client.receive({ type: "threads_changed", state: THREAD });
+  client.receive({ type: "unread_changed", room: "ops", only_read: true });
+  expect(client.takeSent()).toEqual([]);
+  client.post(2, { room: "ops" });
+  client.receive({ type: "unread_changed", room: "ops", only_read: true });
+  expect(client.takeSent()).toMatchObject([{ type: "unread", room: "ops" }]);
+});
+
+test("a thread's state that crosses the list of threads makes the page ask again", () => {
+  const client = start();
+  client.receive({ type: "threads_changed" });
+  client.receive({ type: "threads_changed", state: THREAD });
+  expect(only("followed_threads", client.answer())).toHaveLength(2);
+});
+
 test("an open thread keeps its New line after it is read", () => {
   const client = start();
   client.run(openThreadIn, "ops", ROOT);

@@ -2,15 +2,16 @@
 import type { Frame } from "../../protocol/frames";
 import type { ThreadState } from "../../protocol/generated";
 import { alertForReply } from "../attention/notifications";
+import { countAsMention } from "../attention/unread";
 import { RETRY_WAIT_MS, TRANSIENT_ERRORS } from "../messages/outbox";
 import { CALLS_KEPT } from "../model/calls";
-import { currentRoom, findRoom, mentionCount, recount } from "../model/state";
+import { currentRoom, findRoom, foldsRepliesIn, mentionCount, recount } from "../model/state";
 import type { UpdateContext } from "../model/updateContext";
 import { requestWithToast } from "../people/accountRequests";
 import { nextUnreadRoom } from "../rooms/catchingUp";
 import { openRoom } from "../rooms/rooms";
 import { openThread } from "./threads";
-import { coversAll } from "../model/versionVector";
+import { coversAll, isRead } from "../model/versionVector";
 
 /** Asks for the unread threads if they are out of date. A read marker that is about to go out would change the answer. */
 export function requestStaleThreads(context: UpdateContext): void {
@@ -51,24 +52,36 @@ export function requestUnreadThreads(
   });
 }
 
-export function onThreadsChanged({ state: { calls } }: UpdateContext): void {
-  calls.threadsAre = "stale";
-  calls.threadChanges++;
+/** Without `thread`, any of the user's threads may have changed. */
+export function onThreadsChanged(context: UpdateContext, thread?: ThreadState): void {
+  const { calls, panel } = context.state;
+  if (thread) onThreadState(context, thread);
+  // The awaited list may be older or newer than the notice.
+  if (!thread || calls.isAskingThreads) calls.threadsAre = "stale";
+  if (!thread || panel === "threads") calls.threadChanges++;
 }
 
-export function onThreadCalled(context: UpdateContext, { message }: Frame<"thread_called">): void {
+export function onThreadCalled(
+  context: UpdateContext,
+  { message, state: thread }: Frame<"thread_called">,
+): void {
   const { state } = context;
-  onThreadsChanged(context);
+  const room = findRoom(state, message.room);
+  // The node may have counted before this page's marker arrived. With folded replies, that marker changes no thread.
+  const isPassed = room && !foldsRepliesIn(state, room) && isRead(room.readMarker, message);
+  onThreadsChanged(context, isPassed ? undefined : thread);
   if (state.calls.replies.includes(message.id)) return;
   state.calls.replies = [...state.calls.replies, message.id].slice(-CALLS_KEPT);
   state.callCount++;
-  const room = findRoom(state, message.room);
-  if (room) alertForReply(context, room, message);
+  if (!room) return;
+  countAsMention(room, message.id);
+  alertForReply(context, room, message);
 }
 
 export function onThreadState({ state: { calls, thread: shown } }: UpdateContext, thread: ThreadState): void {
   const others = calls.unreadThreads.filter(({ id }) => id !== thread.id);
-  calls.unreadThreads = thread.unread > 0 && thread.following ? [...others, thread] : others;
+  calls.unreadThreads =
+    thread.unread > 0 && thread.following ? [...others, thread].sort((a, b) => b.last - a.last) : others;
   if (!shown || (shown.threadId !== thread.id && !shown.timeline.byId(thread.id))) return;
   if (calls.openThread?.id === thread.id) calls.openThread.following = thread.following;
   else calls.openThread = { ...thread };

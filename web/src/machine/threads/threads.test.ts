@@ -130,7 +130,7 @@ test("a thread is loaded in pages from its true start, and shows a failure until
   expect(client.state.thread?.timeline.length).toBe(0);
 });
 
-test("summaries are asked for again after a reply, a new session or a failure, but not for a new message", () => {
+test("summaries are asked for again after a late reply, a new log or a failure, but not for a new message", () => {
   const client = inThread();
   const asked = (...ids: string[]) => (
     client.run(requestThreads, "lobby", ids),
@@ -139,7 +139,14 @@ test("summaries are asked for again after a reply, a new session or a failure, b
   client.post(4);
   expect([asked("lena.2", "bob.4"), client.lobby.threads.roots]).toEqual([["lena.2"], { "lena.2": "bob.1" }]);
   client.post(5, { reply_to: "bob.4" });
-  expect([asked(), asked()]).toEqual([["bob.5"], []]);
+  client.post(7, { reply_to: "bob.5" });
+  expect([asked(), client.lobby.threads.summaries["bob.4"]]).toMatchObject([
+    [],
+    { replies: 2, people: [{ name: "bob" }], last: 7000 },
+  ]);
+  client.post(6, { reply_to: "bob.4" });
+  expect([asked(), asked()]).toEqual([["bob.6"], []]);
+  client.node.origin = "n1-restored";
   client.loseConnection();
   expect(asked("bob.1")).toEqual([]);
   client.connect();

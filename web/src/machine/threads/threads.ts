@@ -13,19 +13,25 @@ import { threadRoots } from "./folding";
 /** Asks about the threads that have changed, and about those of the messages `shown` that the page does not know. */
 export function requestThreads(context: UpdateContext, name: string, shown: string[]): void {
   const { connection, counts } = context.state;
-  const threads = findRoom(context.state, name)?.threads;
-  if (!threads || connection.phase !== "up" || counts.source !== "node") return;
+  const room = findRoom(context.state, name);
+  if (!room || connection.phase !== "up" || counts.source !== "node") return;
+  const { threads } = room;
   const wanted = [...new Set([...threads.changed, ...shown.filter((id) => !threads.known.has(id))])];
   if (threads.changed.length > 0) threads.changed = [];
   for (const id of wanted) threads.known.add(id);
   for (let at = 0; at < wanted.length; at += THREAD_IDS_MAX) {
     const ids = wanted.slice(at, at + THREAD_IDS_MAX);
-    context.ask({ type: "threads", room: name, ids }, (answer, { state }) => {
-      const room = findRoom(state, name);
-      if (room && answer?.type === "threads") applySummaries(room, ids, answer);
-      else for (const id of ids) room?.threads.known.delete(id);
-    });
+    threads.awaited++;
+    context.inBackground((context) => askSummaries(context, room, ids));
   }
+}
+
+function askSummaries(context: UpdateContext, room: Room, ids: string[]): void {
+  context.ask({ type: "threads", room: room.name, ids }, (answer) => {
+    room.threads.awaited--;
+    if (answer?.type === "threads") applySummaries(room, ids, answer);
+    else for (const id of ids) room.threads.known.delete(id);
+  });
 }
 
 function applySummaries(room: Room, ids: string[], answer: Frame<"threads">): void {
