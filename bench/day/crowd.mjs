@@ -26,9 +26,13 @@ export class Crowd {
    *
    * @param {import("./history.mjs").History} history
    * @param {Machine[]} machines
-   * @param {{ count?: number, terminal_share?: number }} [options]
+   * @param {{ count?: number, terminal_share?: number, is_released?: boolean }} [options]
    */
-  constructor({ team, accounts }, machines, { count = team.people.length, terminal_share = 0 } = {}) {
+  constructor(
+    { team, accounts },
+    machines,
+    { count = team.people.length, terminal_share = 0, is_released = false } = {},
+  ) {
     const { page, terminal } = CLIENT_CLASSES;
     /** @type {Client[]} */
     this.clients = range(count).map((at) => {
@@ -36,7 +40,13 @@ export class Crowd {
         team.people[at % team.people.length],
         machines[at % machines.length],
       ];
-      const options = { account: accounts[name], rooms, random: new Random(at), tally: this.tally };
+      const options = {
+        account: accounts[name],
+        rooms,
+        random: new Random(at),
+        tally: this.tally,
+        is_released,
+      };
       const is_terminal = Math.floor((at + 1) * terminal_share) > Math.floor(at * terminal_share);
       return is_terminal
         ? new terminal({ ...options, address: node.address })

@@ -11,8 +11,8 @@ import { bots } from "./parts/bots.mjs";
 import { day } from "./parts/day.mjs";
 import { erasing } from "./parts/erasing.mjs";
 import { idle } from "./parts/idle.mjs";
+import { reconnect } from "./parts/reconnect.mjs";
 import { counts } from "./parts/requests.mjs";
-import { restart } from "./parts/restart.mjs";
 import { starting } from "./parts/starting.mjs";
 import { disk, joining } from "./parts/storage.mjs";
 import { threads } from "./parts/threads.mjs";
@@ -22,17 +22,32 @@ import { aged, mostly_absent, young } from "./team.mjs";
 /** @typedef {import("./table.mjs").Figures} Figures */
 
 /** @type {Record<string, (subject: import("./stage.mjs").Subject) => Promise<Figures>>} */
-const PARTS = { day, threads, bots, starting, erasing, idle, restart, counts, disk, joining, arrivals };
+const PARTS = {
+  day,
+  threads,
+  bots,
+  starting,
+  erasing,
+  idle,
+  reconnect,
+  failover: reconnect,
+  counts,
+  disk,
+  joining,
+  arrivals,
+};
 
-/** Arrivals cost by the number of people, so their teams are large, and have little history. */
-const ARRIVING = [young(300), mostly_absent(10_000)];
+/** These parts cost by the number of people, so their teams are large, and have little history. */
+const OWN_TEAMS = {
+  arrivals: [young(300), mostly_absent(10_000)],
+  failover: [{ ...young(2000), messages: 100_000, boots: 60 }],
+};
 
 const { values: options, positionals } = parseArgs({
   allowPositionals: true,
   options: {
     programs: { type: "string", default: join(target, "release") },
     released: { type: "string" },
-    "without-copy": { type: "boolean" },
     people: { type: "string", default: "30,300" },
   },
 });
@@ -51,7 +66,7 @@ const prepared = new Map();
 for (const part of parts) {
   /** @type {Figures[][]} By version, and then by size. */
   const results = versions.map(() => []);
-  const sizes = part === "arrivals" ? ARRIVING : teams.map(aged);
+  const sizes = OWN_TEAMS[part] ?? teams.map(aged);
   for (const size of sizes) {
     const key = JSON.stringify(size);
     if (!prepared.has(key)) prepared.set(key, await histories(size, versions, join(target, "day")));

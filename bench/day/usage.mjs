@@ -45,6 +45,9 @@ export const peak_memory_bytes = ({ pid }) => field(pid, "status", "VmHWM") * 10
 /** @param {Process} process Leaves out the pages of files. */
 export const own_memory_bytes = ({ pid }) => field(pid, "status", "RssAnon") * 1024;
 
+/** @param {Process} process Counts for each of its threads. */
+export const wakeups = (process) => new Map([...read_threads(process)].map(([id, it]) => [id, it.wakeups]));
+
 /** Measures what a process uses from now on. */
 export class Meter {
   /** @param {Process} process */
@@ -87,7 +90,11 @@ function read_threads({ pid }) {
   for (const id of readdirSync(`/proc/${pid}/task`)) {
     try {
       const task = `${pid}/task/${id}`;
-      threads.set(id, { ...read_stat(`/proc/${task}`), bytes: field(task, "io", "wchar") });
+      threads.set(id, {
+        ...read_stat(`/proc/${task}`),
+        bytes: field(task, "io", "wchar"),
+        wakeups: field(task, "status", "\nvoluntary_ctxt_switches"),
+      });
     } catch {
       // The thread has just ended.
     }

@@ -70,11 +70,13 @@ const STORY = {
   "the user deletes": ({ client }) => client.delete(),
   "the user writes again": ({ client }) => client.write("done again"),
   "the user replies": ({ client }) => client.reply("and tested").then(() => sleep(STEP_MS)).then(() => client.close_thread?.()),
+  "a reply arrives in the user's thread": ({ other }) => other.answer_user(),
   "the user searches": ({ client }) => client.search("done"),
   "the user looks at the mentions": ({ client }) => client.show_mentions(),
   "old messages expire": ({ node }) => node.shell("retention", `${RETENTION_DAYS.expiring_a_day}`, "--now"),
   "it loses its connection": ({ client }) => (client.lose_connection(), sleep(11_000)),
   "the user opens a room after that": ({ client }) => client.open_room("room2"),
+  "a reply arrives in that thread, which is in another room now": ({ other }) => other.answer_user(),
   "nothing happens": () => sleep(22_000),
 };
 
@@ -120,6 +122,10 @@ async function stage(on_end, open_client) {
   for (const room of rooms) await script.ask({ type: "join", room, limit: 0 });
   const other = {
     send: async (room, text, more) => (other.last = await script.ask({ type: "send", room, text, ...more })),
+    answer_user: async () => {
+      const { messages } = await script.ask({ type: "history", room: "room1", limit: 1 });
+      await other.send("room1", "thanks", { reply_to: messages[0].id });
+    },
     change: (type, more) => script.ask({ type, room: other.last.room, id: other.last.id, ...more }),
   };
   const requests = [];

@@ -24,6 +24,7 @@ const PAGE_MAX = 200;
 const MEMBERS_SHOWN = 60;
 const READ_EVERY_MS = 1000;
 const RECOUNT_RETRY_MS = 1000;
+const REFRESH_WITHIN_MS = 2000;
 const READY_CHECK_MS = 10;
 
 export class Client extends Session {
@@ -35,6 +36,8 @@ export class Client extends Session {
   recount_from = 0;
   /** On this connection. */
   count_answers = 0;
+  /** The log of the node from which the client has its messages. */
+  origin = "";
   has_counts = false;
   has_directory = false;
   /** The message that `edit` and `delete` change. */
@@ -74,6 +77,15 @@ export class Client extends Session {
     );
   }
 
+  /** Returns whether the client has nothing left to ask. */
+  is_settled() {
+    return (
+      this.is_ready() &&
+      this.pending.size + this.background.length === 0 &&
+      Math.min(this.copy.sync_at, this.shown.refresh_at) === Infinity
+    );
+  }
+
   /** Returns false if the client is closed before it is ready. */
   async ready() {
     while (!this.is_ready() && this.phase !== "closed") await sleep(READY_CHECK_MS);
@@ -90,12 +102,15 @@ export class Client extends Session {
   open_room(name) {
     this.shown = this.room(name);
     this.shown.is_read_due = true;
-    this.ask_what_is_due(performance.now());
+    const at = this.background.findIndex(({ frame }) => frame.type === "join" && frame.room === name);
+    for (const { frame, on_answer } of at < 0 ? [] : this.background.splice(at, 1))
+      this.ask(frame, on_answer);
+    this.run_background(performance.now());
   }
 
   /** @param {string} text */
   async write(text, more = {}) {
-    this.send({ type: "typing", room: this.shown.name, on: true });
+    if (this.phase === "up") this.send({ type: "typing", room: this.shown.name, on: true });
     const began = performance.now();
     const answer = await this.submit({ type: "send", text, ...more });
     if (answer?.type !== "sent") return;
@@ -172,13 +187,14 @@ export class Client extends Session {
   request = (frame) => new Promise((resolve) => this.ask(frame, resolve));
 
   /** Sends a write to the shown room until it is answered. */
-  async submit(fields) {
+  submit(fields) {
     const place = { room: this.shown.name, after: this.shown.messages.at(-1)?.ts };
     const frame = { ...fields, ...place, nonce: nonce(this.random, Date.now()) };
-    while (await this.ready()) {
-      const answer = await this.request(frame);
-      if (answer) return answer;
-    }
+    return new Promise((resolve) => {
+      if (this.phase === "closed") return resolve(null);
+      this.outbox.set(frame, resolve);
+      this.send_writes([frame]);
+    });
   }
 
   // Requests that the client sends by itself.
@@ -190,26 +206,30 @@ export class Client extends Session {
   join(room, limit) {
     const { name, since } = room;
     room.phase = "joining";
-    this.ask({ type: "join", room: name, ...(since ? { since, limit: PAGE_MAX } : { limit }) }, (answer) => {
-      if (answer?.type !== "room") {
-        if (this.phase !== "up") return;
-        room.since = null;
-        return this.join(room, limit);
-      }
-      [room.since, room.marker, room.phase] = [answer.since, answer.read, "live"];
-      room.is_read_due = true;
-      if (since) for (const frame of answer.messages) this.add_message(room, frame);
-      else
-        [room.messages, room.has_older] = [answer.messages.map((one) => this.message_of(one)), answer.more];
-      room.may_have_unread_replies ||= answer.messages.some(({ reply_to }) => reply_to);
-      room.forget_summaries();
-      this.on_joined(room, answer);
-    });
+    const is_needed = room === this.shown || [...this.outbox.keys()].some((write) => write.room === name);
+    this[is_needed ? "ask" : "ask_later"](
+      { type: "join", room: name, short_read: true, ...(since ? { since, limit: PAGE_MAX } : { limit }) },
+      (answer) => {
+        if (answer?.type !== "room") {
+          if (this.phase !== "up") return;
+          room.since = null;
+          return this.join(room, limit);
+        }
+        [room.since, room.marker, room.phase] = [answer.since, answer.read, "live"];
+        room.is_read_due = true;
+        if (since) for (const frame of answer.messages) this.add_message(room, frame);
+        else
+          [room.messages, room.has_older] = [answer.messages.map((one) => this.message_of(one)), answer.more];
+        room.may_have_unread_replies ||= answer.messages.some(({ reply_to }) => reply_to);
+        if (!since) room.forget_summaries();
+        this.on_joined(room, answer);
+      },
+    );
   }
 
   /** Asks for all pages of a list. */
   ask_pages(frame, on_end = (_last) => {}) {
-    this.ask(frame, (page) => {
+    this.ask_later(frame, (page) => {
       if (page?.next !== undefined) this.ask_pages({ ...frame, after: page.next }, on_end);
       else if (this.phase === "up") on_end(page);
     });
@@ -217,16 +237,16 @@ export class Client extends Session {
 
   /** Asks how the user is called, at the start of a session. */
   ask_calls() {
-    this.ask({ type: "preferences" });
-    this.ask({ type: "groups" });
+    this.ask_later({ type: "preferences" });
+    this.ask_later({ type: "groups" });
     this.ask_unread_threads();
-    this.ask({ type: "urgent_messages" });
+    this.ask_later({ type: "urgent_messages" });
     this.copy.sync_soon();
   }
 
   ask_unread_threads() {
     this.are_threads_due = false;
-    this.ask(
+    this.ask_later(
       { type: "followed_threads", unread: true },
       (answer) => (this.unread_threads = answer?.threads ?? []),
     );
@@ -246,13 +266,17 @@ export class Client extends Session {
   count(name) {
     if (name) this.stale.delete(name);
     else [this.stale, this.count_all_at] = [new Set(), Infinity];
-    this.ask({ type: "unread", room: name }, (answer) => {
+    this.ask_later({ type: "unread", room: name }, (answer) => {
       if (answer?.type !== "unread") {
         this.recount_from = performance.now() + RECOUNT_RETRY_MS;
         return this.recount(name);
       }
       for (const entry of answer.rooms) this.rooms.get(entry.room)?.set_counts(entry);
-      if (this.count_answers++ === 0) this.on_first_counts();
+      if (this.count_answers++ === 0) {
+        if (this.sessions > 1 && (!answer.origin || answer.origin !== this.origin)) this.refresh_soon();
+        this.origin = answer.origin;
+        this.on_first_counts();
+      }
       this.has_counts ||= !name;
       this.shown.is_read_due = true;
     });
@@ -298,7 +322,7 @@ export class Client extends Session {
   load_older(room) {
     if (room.is_paging) return;
     room.is_paging = true;
-    this.ask(
+    this.ask_later(
       { type: "history", room: room.name, before: room.messages[0]?.ts, limit: this.limits.older },
       (page) => {
         room.is_paging = false;
@@ -309,12 +333,20 @@ export class Client extends Session {
     );
   }
 
+  refresh_soon() {
+    const refresh_at = performance.now() + this.random.next() * REFRESH_WITHIN_MS;
+    for (const room of this.rooms.values()) {
+      room.refresh_at = refresh_at;
+      room.forget_summaries();
+    }
+  }
+
   /** @param {Room} room */
   refresh(room) {
     room.refresh_at = Infinity;
     for (let end = room.messages.length; end > 0; end -= PAGE_MAX) {
       const before = room.messages[end - 1].ts + 1;
-      this.ask({ type: "history", room: room.name, before, limit: Math.min(end, PAGE_MAX) });
+      this.ask_later({ type: "history", room: room.name, before, limit: Math.min(end, PAGE_MAX) });
     }
   }
 
@@ -325,7 +357,7 @@ export class Client extends Session {
     for (const message of due) message.has_summary = true;
     while (due.length > 0) {
       const ids = due.splice(-this.limits.summaries_at_once).map(({ id }) => id);
-      this.ask({ type: "threads", room: room.name, ids });
+      this.ask_later({ type: "threads", room: room.name, ids });
     }
   }
 
@@ -344,7 +376,7 @@ export class Client extends Session {
   watch(shown) {
     const users = shown.filter(({ uid }) => this.watched?.has(uid) === false && this.watched.add(uid));
     if (users.length > 0)
-      this.ask({ type: "find_users", users: users.map(({ uid }) => `=${uid}`), watch: true });
+      this.ask_later({ type: "find_users", users: users.map(({ uid }) => `=${uid}`), watch: true });
   }
 
   ask_directory(then = () => {}) {
@@ -386,10 +418,10 @@ export class Client extends Session {
         return this.recount(frame.message.room);
       case "thread_called":
       case "threads_changed":
-        this.are_threads_due = true;
-        return;
+        return this.on_thread_changed(frame.state);
       case "unread_changed":
-        this.recount_threads(frame.room);
+        if (frame.reply || (frame.only_read && !room?.unread)) return;
+        if (!frame.only_read) this.recount_threads(frame.room);
         return this.recount(frame.room);
       case "saved_changed":
       case "retention":
@@ -404,6 +436,13 @@ export class Client extends Session {
     const is_mention = this.is_named_in(text) || Boolean(reply_to?.startsWith(this.account.uid));
     return { id, ts, uid, is_reply: Boolean(reply_to), is_mention, has_summary: false };
   };
+
+  /** @param {Frame} [state] */
+  on_thread_changed(state) {
+    this.are_threads_due ||= !state || this.is_asking("followed_threads");
+    this.unread_threads = this.unread_threads.filter(({ id }) => id !== state?.id);
+    if (state?.unread) this.unread_threads.push({ room: state.room, id: state.id });
+  }
 
   is_named_in(text = "") {
     return text.startsWith(`@${this.account.name} `);
@@ -436,7 +475,7 @@ export class Client extends Session {
     // Nobody acts on a deleted message.
     if (deleted && message) room.messages.splice(room.messages.indexOf(message), 1);
     if (deleted && message && room === this.shown && this.needs_summary_after_deleting(message))
-      this.ask({ type: "threads", room: room.name, ids: [id] });
+      this.ask_later({ type: "threads", room: room.name, ids: [id] });
   }
 
   /** @type {(room: Room, message: import("./room.mjs").Message | undefined, text: string) => boolean} */

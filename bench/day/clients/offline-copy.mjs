@@ -1,14 +1,12 @@
 // @ts-check
 // The requests by which a simulated client keeps its offline copy current. The copy outlasts a restart of the client.
 
-const IS_WANTED = !process.argv.includes("--without-copy");
-
 export class OfflineCopy {
   /** @type {Map<string, string>} By room. */
   keys = new Map();
   since = {};
   sync_at = Infinity;
-  is_current = !IS_WANTED;
+  is_current = false;
 
   /** @param {import("./client.mjs").Client} client */
   constructor(client) {
@@ -16,7 +14,7 @@ export class OfflineCopy {
   }
 
   sync_soon() {
-    if (IS_WANTED) this.sync_at = Math.min(this.sync_at, performance.now() + 2000);
+    this.sync_at = Math.min(this.sync_at, performance.now() + 2000);
   }
 
   /** @param {number} now */
@@ -30,8 +28,9 @@ export class OfflineCopy {
       have: [...this.keys.values()],
       since: this.since,
     };
-    const pages = [await client.request(request)];
-    for (let after; (after = pages.at(-1)?.next);) pages.push(await client.request({ ...request, after }));
+    const ask = (frame) => new Promise((resolve) => client.ask_later(frame, resolve));
+    const pages = [await ask(request)];
+    for (let after; (after = pages.at(-1)?.next);) pages.push(await ask({ ...request, after }));
     if (!pages.at(-1)) return this.sync_soon();
     for (const { room, reset } of pages.flatMap((page) => page?.rooms ?? []))
       if (reset) this.keys.set(room, reset.key);

@@ -15,7 +15,6 @@ const LIMITS = {
 const FIRST_MESSAGES = 20;
 const CROWDED_ABOVE = 500;
 
-const REFRESH_WITHIN_MS = 2000;
 const LIST_WITHIN_MS = 10_000;
 const RETURN_WITHIN_MS = { visible: 3000, hidden: 10_000 };
 const WAIT_MS = { sign_in: 25_000, answer: 8000, behind_count: 30_000 };
@@ -39,19 +38,21 @@ export class Page extends Client {
   on_session(is_resumed) {
     const now = performance.now();
     this.list_at = is_resumed ? now + this.random.next() * LIST_WITHIN_MS : Infinity;
-    const refresh_at = now + this.random.next() * REFRESH_WITHIN_MS;
-    if (is_resumed) for (const room of this.rooms.values()) room.refresh_at = refresh_at;
-    this.open_rooms();
-    this.ask_directory();
-    this.ask({ type: "notify" });
-    this.ask({ type: "team" });
-    this.ask_calls();
-  }
-
-  open_rooms() {
+    const has_write = (room) => [...this.outbox.keys()].some((write) => write.room === room.name);
     this.join(this.shown, FIRST_MESSAGES);
     this.count();
-    for (const room of this.others()) this.join(room, FIRST_MESSAGES);
+    for (const room of this.others())
+      if (this.is_released || has_write(room)) this.join(room, FIRST_MESSAGES);
+    this.ask_directory();
+    this.ask_later({ type: "notify" });
+    this.ask_later({ type: "team" });
+    this.ask_calls();
+    for (const room of this.others()) if (room.phase === "out") this.join(room, FIRST_MESSAGES);
+    this.send_writes();
+  }
+
+  is_settled() {
+    return super.is_settled() && this.list_at === Infinity;
   }
 
   on_first_counts() {
@@ -71,7 +72,7 @@ export class Page extends Client {
 
   write(text, more) {
     const written = super.write(text, more);
-    this.send({ type: "typing", room: this.shown.name, on: false });
+    if (this.phase === "up") this.send({ type: "typing", room: this.shown.name, on: false });
     return written;
   }
 
@@ -87,7 +88,7 @@ export class Page extends Client {
   }
 
   note_summary(room, message) {
-    message.has_summary = room === this.shown && !message.is_reply;
+    message.has_summary = room === this.shown && !(message.is_reply && this.is_released);
     room.are_summaries_due ||= !message.has_summary;
   }
 

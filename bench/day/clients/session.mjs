@@ -9,9 +9,11 @@
  * @property {import("../texts.mjs").Random} random
  * @property {Tally} tally
  * @property {(frame: Frame) => void} [record] Gets each request.
+ * @property {boolean} [is_released] Whether the client behaves as in version 0.5.0, which has no queue.
  */
 
 const TICK_MS = 500;
+const IN_FLIGHT_MAX = 2;
 const PING_AFTER_MS = 3000;
 const PONG_WAIT_MS = 3000;
 
@@ -41,6 +43,10 @@ export class Session {
   connection = null;
   /** @type {Map<number, { type: string, sent_at: number, on_answer: (answer: Frame | null) => void }>} */
   pending = new Map();
+  /** @type {{ frame: Frame, on_answer: (answer: Frame | null) => void }[]} */
+  background = [];
+  /** @type {Map<Frame, (answer: Frame | null) => void>} The writes without an answer. */
+  outbox = new Map();
   last_re = 0;
   sessions = 0;
   tries = 0;
@@ -52,7 +58,8 @@ export class Session {
    * @param {SessionOptions} options
    * @param {import("./transports.mjs").Transport} transport
    */
-  constructor({ address, account, random, tally, record }, transport) {
+  constructor({ address, account, random, tally, record, is_released = false }, transport) {
+    this.is_released = is_released;
     this.address = address;
     this.account = account;
     this.random = random;
@@ -69,6 +76,8 @@ export class Session {
   close() {
     clearInterval(this.ticker);
     this.end_connection("closed");
+    for (const on_answer of this.outbox.values()) on_answer(null);
+    this.outbox.clear();
   }
 
   /** Ends the connection as a change of network does. The client reconnects. */
@@ -84,7 +93,7 @@ export class Session {
     clearTimeout(this.retry);
     this.connection?.close();
     this.phase = phase;
-    const unanswered = [...this.pending.values()];
+    const unanswered = [...this.pending.values(), ...this.background.splice(0)];
     this.pending.clear();
     for (const { on_answer } of unanswered) on_answer(null);
     this.on_disconnected();
@@ -131,10 +140,35 @@ export class Session {
     this.send({ ...frame, re: this.last_re });
   }
 
+  /** @type {Session["ask"]} For requests that the client sends by itself. */
+  ask_later(frame, on_answer = () => {}) {
+    if (this.is_released) this.ask(frame, on_answer);
+    else this.background.push({ frame, on_answer });
+  }
+
+  /** @param {number} now */
+  run_background(now) {
+    if (this.phase !== "up") return;
+    this.ask_what_is_due(now);
+    if (this.outbox.size > 0) return;
+    for (const { frame, on_answer } of this.background.splice(0, IN_FLIGHT_MAX - this.pending.size))
+      this.ask(frame, on_answer);
+  }
+
+  /** @param {Iterable<Frame>} frames */
+  send_writes(frames = this.outbox.keys()) {
+    for (const frame of this.phase === "up" ? frames : [])
+      this.ask(frame, (answer) => {
+        if (!answer) return this.send_writes([frame]);
+        this.outbox.get(frame)?.(answer);
+        this.outbox.delete(frame);
+      });
+  }
+
   /** @param {string} type */
   is_asking(type) {
     for (const request of this.pending.values()) if (request.type === type) return true;
-    return false;
+    return this.background.some(({ frame }) => frame.type === type);
   }
 
   /** @param {Frame} frame */
@@ -147,7 +181,7 @@ export class Session {
     else if (frame.type === "connect") this.sign_in();
     else if (frame.type === "disconnect") this.is_server_stopping = frame.reason === "shutting_down";
     else if (frame.re === undefined) this.on_notice(frame);
-    if (this.phase === "up") this.ask_what_is_due(this.heard_at);
+    this.run_background(this.heard_at);
   }
 
   /** @param {number} now */
@@ -164,7 +198,7 @@ export class Session {
       this.tally.timed_out++;
       request.on_answer(null);
     }
-    if (this.phase === "up") this.ask_what_is_due(now);
+    this.run_background(now);
   }
 
   retry_delay_ms() {

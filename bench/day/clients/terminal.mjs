@@ -14,7 +14,6 @@ const LIMITS = {
 };
 const FIRST_MESSAGES = { shown: 100, other: 1 };
 
-const COUNT_WITHIN_MS = 2000;
 const WAIT_MS = { sign_in: 5000, answer: 15_000 };
 
 export class Terminal extends Client {
@@ -29,37 +28,26 @@ export class Terminal extends Client {
 
   /** @param {boolean} is_resumed */
   on_session(is_resumed) {
-    this.greet(is_resumed);
-    this.join(this.shown, FIRST_MESSAGES.shown);
-    if (is_resumed) for (const room of this.others()) this.join(room, FIRST_MESSAGES.other);
-    if (is_resumed) for (const room of this.rooms.values()) room.refresh_at = 0;
-    this.ask({ type: "ping" });
-  }
-
-  /** @param {boolean} is_resumed */
-  greet(is_resumed) {
     this.ask({ type: "fitness" });
     this.ask({ type: "keep_alive" });
-    this.ask({ type: "stats" });
-    if (is_resumed) this.list_rooms();
-    this.count_all_at = performance.now() + (is_resumed ? this.random.next() * COUNT_WITHIN_MS : 0);
-  }
-
-  on_joined(joined) {
-    if (joined === this.shown && this.count_all_at < Infinity) this.recount(joined.name);
-    for (const room of this.others()) if (room.phase === "out") this.join(room, FIRST_MESSAGES.other);
+    this[is_resumed ? "ask_later" : "ask"]({ type: "stats" });
+    this.join(this.shown, FIRST_MESSAGES.shown);
+    this.ask({ type: "ping" });
+    this.count();
+    for (const room of this.others()) this.join(room, FIRST_MESSAGES.other);
+    this.send_writes();
   }
 
   on_first_counts() {
-    this.ask_directory(() => this.ask({ type: "notify" }));
-    this.ask({ type: "team" });
+    this.ask_directory(() => this.ask_later({ type: "notify" }));
+    this.ask_later({ type: "team" });
     this.list_rooms();
     this.ask_calls();
   }
 
   ask_details(room) {
     super.ask_details(room);
-    this.ask({ type: "pins", room: room.name });
+    this.ask_later({ type: "pins", room: room.name });
   }
 
   note_summary(room, message) {

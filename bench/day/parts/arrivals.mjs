@@ -74,8 +74,8 @@ export function arrivals(subject) {
  * @param {{ rooms: string[] }} person
  * @param {import("../stage.mjs").Subject} subject
  */
-async function sit_in_lobby(script, { rooms: [room] }, { version, history }) {
-  const is_large = !version.is_released && (await script.ask({ type: "directory", bounded: true })).partial;
+async function sit_in_lobby(script, { rooms: [room] }, { history }) {
+  const is_large = (await script.ask({ type: "directory", bounded: true })).partial;
   if (is_large) await script.ask({ type: "find_users", users: history.team.members_of(room), watch: true });
   for (const name of ["lobby", room]) await script.ask({ type: "join", room: name, limit: 0 });
 }

@@ -1,15 +1,16 @@
 // @ts-check
-// Everybody's page is visible, and nobody does anything.
+// Everybody's page is visible, and nobody does anything. Then the pages and the bridge go away.
 
 import { setTimeout as sleep } from "node:timers/promises";
 
 import { on_stage } from "../stage.mjs";
 import { MB, MIB } from "../table.mjs";
-import { Meter, peak_memory_bytes } from "../usage.mjs";
+import { Meter, peak_memory_bytes, sum, wakeups } from "../usage.mjs";
 
 /** Nodes tell of expired messages once in this time. */
 const IDLE_S = 60;
 const SETTLING_S = 3;
+const ALONE_S = 15;
 
 /** @param {import("../stage.mjs").Subject} subject */
 export function idle(subject) {
@@ -20,11 +21,18 @@ export function idle(subject) {
     await sleep(SETTLING_S * 1000);
     const [of_node, of_bridge] = [new Meter(node), new Meter(bridge)];
     await sleep(IDLE_S * 1000);
-    return {
+    const with_pages = {
       "node and bridge, % of a core": (100 * (of_node.cpu_s() + of_bridge.cpu_s())) / IDLE_S,
       "the node alone": (100 * of_node.cpu_s()) / IDLE_S,
       "written in a minute, MB": of_node.written_bytes() / MB,
       "memory of node and bridge, MiB": (peak_memory_bytes(node) + peak_memory_bytes(bridge)) / MIB,
     };
+    pages.close();
+    await bridge.stop();
+    await sleep(ALONE_S * 1000);
+    const before = wakeups(node);
+    await sleep(ALONE_S * 1000);
+    const counts = [...wakeups(node)].map(([thread, count]) => count - (before.get(thread) ?? 0));
+    return { ...with_pages, "a lone node's wake-ups a second": sum(counts) / ALONE_S };
   });
 }

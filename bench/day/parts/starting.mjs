@@ -2,7 +2,7 @@
 // What a node's start costs: the memory of old urgent alerts, and what it exchanges with a peer that has nothing new.
 
 import { execFileSync } from "node:child_process";
-import { readFileSync } from "node:fs";
+import { readFileSync, rmSync, statSync } from "node:fs";
 import { join } from "node:path";
 
 import { has_indexed } from "../history.mjs";
@@ -31,10 +31,15 @@ export function starting({ version, history }) {
     const second = await servers.start_node("n2", { copy_of: history.data, args });
     await settle(second);
     await second.stop();
-    const bytes = loopback_bytes();
-    const has_ended = await settle(await servers.start_node("n2", { args }));
-    const exchanged = loopback_bytes() - bytes;
-
+    const exchanged_at_start = async (label) => {
+      const [bytes, node] = [loopback_bytes(), await servers.start_node("n2", { args })];
+      const figures = at_least_unless(await settle(node), { [label]: (loopback_bytes() - bytes) / MB });
+      await node.stop();
+      return figures;
+    };
+    const restart = await exchanged_at_start("a restart exchanges, MB");
+    simulate_reboot(join(second.data, "log.sqlite3"));
+    const reboot = await exchanged_at_start("a reboot exchanges, MB");
     await first.stop();
     const sql = (text) => Number(execFileSync("sqlite3", [join(first.data, "log.sqlite3"), text]));
     const counts = {
@@ -50,7 +55,14 @@ export function starting({ version, history }) {
       ...counts,
       "a start: processor time, s": start_s,
       "the alerts' memory, MiB": (memory - own_memory_bytes(without_alerts)) / MIB,
-      ...at_least_unless(has_ended, { "a restart exchanges, MB": exchanged / MB }),
+      ...restart,
+      ...reboot,
     };
   });
+}
+
+/** @param {string} log A stopped node takes the loss of its file in /dev/shm for a reboot. */
+function simulate_reboot(log) {
+  const { uid, dev, ino } = statSync(log);
+  rmSync(`/dev/shm/chat-${uid}/${dev.toString(16)}-${ino.toString(16)}`);
 }

@@ -1,47 +1,42 @@
 // @ts-check
-// One more reply in a short thread and in the incident's, with the requests that its followers then send.
+// One more reply in a short thread and in the incident's, with all that the pages of its followers then ask.
 
-import { open_script } from "../clients/script.mjs";
+import { setTimeout as sleep } from "node:timers/promises";
+
 import { on_stage } from "../stage.mjs";
 import { INCIDENT, INCIDENT_PEOPLE, INCIDENT_ROOM as room, MONITOR, range } from "../team.mjs";
-import { Meter } from "../usage.mjs";
+import { Meter, sum } from "../usage.mjs";
 
-const MEASURED_REPLIES = 20;
+const MEASURED_REPLIES = 15;
+/** A page sends its read marker once a second at most. */
+const REPLY_EVERY_MS = 1200;
 
 /** @param {import("../stage.mjs").Subject} subject */
 export function threads(subject) {
-  const { team, accounts } = subject.history;
-  return on_stage(subject, async ({ node }) => {
-    const names = team.members_of(room).slice(0, INCIDENT_PEOPLE);
-    const people = await Promise.all(
-      names.map((name) => open_script(node.address, { token: accounts[name].token })),
-    );
-    const [author, ...followers] = people;
-    const all_ask = (scripts, frame) => Promise.all(scripts.map((script) => script.ask(frame)));
-    await all_ask(people, { type: "join", room, limit: 0 });
-    const cost_ms = async (reply_to) => {
-      const reply = { type: "send", room, text: "the replica is still behind", reply_to };
-      await all_ask(people, reply);
-      await all_ask(people, { type: "mark_read" });
-      const meter = new Meter(node);
-      for (const _ of range(MEASURED_REPLIES)) {
-        const { origin, seq } = await author.ask(reply);
-        const lists = await all_ask(followers, { type: "followed_threads", unread: true });
-        // Version 0.4.0 lists a reply a moment after it has acknowledged it.
-        if (
-          !lists.every((list) => list.threads.some(({ id }) => id === reply_to)) &&
-          !subject.version.is_released
-        )
-          throw new Error("a follower misses the reply");
-        await all_ask(followers, { type: "unread", room });
-        await all_ask(followers, { type: "read", room, since: { [origin]: seq } });
-      }
-      return (1000 * meter.cpu_s()) / MEASURED_REPLIES;
+  return on_stage(subject, async ({ node, crowd }) => {
+    const pages = crowd();
+    pages.clients = pages.clients.filter(({ rooms }) => rooms.has(room)).slice(0, INCIDENT_PEOPLE);
+    const [author, ...followers] = pages.clients;
+    await pages.arrive({ is_visible: true });
+    for (const page of pages.clients) page.open_room(room);
+    const measure = async (label, reply_to) => {
+      const reply = (page) => page.write("the replica is still behind", { reply_to });
+      await Promise.all(pages.clients.map(reply));
+      await Promise.all(pages.clients.map((page) => page.request({ type: "mark_read" })));
+      await sleep(2 * REPLY_EVERY_MS);
+      const [meter, tally] = [new Meter(node), pages.count_from_now()];
+      for (const _ of range(MEASURED_REPLIES)) await Promise.all([reply(author), sleep(REPLY_EVERY_MS)]);
+      if (!followers.every((page) => page.unread_threads.some(({ id }) => id === reply_to)))
+        throw new Error("a follower misses the reply");
+      return {
+        [`${label}: processor time, ms`]: (1000 * meter.cpu_s()) / MEASURED_REPLIES,
+        [`${label}: requests`]: sum([...tally.requests.values()]) / MEASURED_REPLIES,
+      };
     };
-    const { id } = await author.ask({ type: "send", room, text: "a question" });
+    await author.write("a question");
     return {
-      "a reply after 20, processor time, ms": await cost_ms(id),
-      "after 1,000": await cost_ms(`${accounts[MONITOR].uid}.${INCIDENT}`),
+      ...(await measure("a reply after 20", author.last_sent_id)),
+      ...(await measure("after 1,000", `${subject.history.accounts[MONITOR].uid}.${INCIDENT}`)),
     };
   });
 }
