@@ -90,7 +90,11 @@ impl FakeNode {
         for message in room.messages.iter().take_while(|it| it.ts <= last) {
             room.read.advance(&message.origin, message.seq);
         }
-        self.tell(json!({"type": "unread_changed", "room": name}));
+        let mut notice = json!({"type": "unread_changed", "room": name});
+        if request["folded"] == true {
+            notice["only_read"] = json!(true);
+        }
+        self.tell(notice);
         json!({"type": "done"})
     }
 

@@ -199,3 +199,8 @@ fn hash(id: &MessageId) -> u64 {
     id.hash(&mut hasher);
     hasher.finish()
 }
+
+/// Returns whether the vector covers the message, also by its entry for retired logs.
+pub fn covers(vector: &VersionVector, message: &Message) -> bool {
+    vector.covers(&message.origin, message.seq) || vector.has_retired(message.ts)
+}

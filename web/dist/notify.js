@@ -2,7 +2,7 @@
 // their rooms, and replaces a subscription that the browser has lost. It stores no messages.
 
 /** The build replaces this line: see `listFilesInWorker` in vite.config.ts. */
-const BUILD = {"hash":"d291f08338d0abe5","script":"assets/index-iVYuOEvE.js","assets":["assets/ClosedLinks-dPiH-UBc.js","assets/CodeForm-C_6p6SaY.js","assets/Dialogs-BjZI1SFb.js","assets/EmojiPicker-R4xnsvVy.js","assets/ListPanels-DH36QZ-_.js","assets/NewPersonForm-Cwsib3H5.js","assets/SearchPanel-BxLzvBJP.js","assets/SetupSteps-BxO9B2oo.js","assets/ShortcutsHelp-DdXDSiK_.js","assets/Switcher-ZykLkKG6.js","assets/TrialGuide-CfgUBfV2.js","assets/codeHighlight-DIQW8qjk.js","assets/commandHelp-BPQrLR8b.js","assets/emoji-DfEmAtDU.js","assets/index-B1rUDn2P.css","assets/index-iVYuOEvE.js","assets/qrCode-uTFMRd6U.js","assets/rolldown-runtime-XKyaHtl9.js"]};
+const BUILD = {"hash":"0fab541266db98e2","script":"assets/index-D0ymGdWF.js","assets":["assets/ClosedLinks-g7myBoWk.js","assets/CodeForm-DNCuC30d.js","assets/Dialogs-BWv4bA4t.js","assets/EmojiPicker-i5TsEoaO.js","assets/ListPanels-arsAy3aJ.js","assets/NewPersonForm-Ymv8qz-d.js","assets/SearchPanel-JxaFJe_V.js","assets/SetupSteps-RUQHv4fA.js","assets/ShortcutsHelp-BHvKQVUg.js","assets/Switcher-C2EYtM7q.js","assets/TrialGuide-C3-wEPDI.js","assets/codeHighlight-DIQW8qjk.js","assets/commandHelp-BPQrLR8b.js","assets/emoji-9CjFGO-Z.js","assets/index-B1rUDn2P.css","assets/index-D0ymGdWF.js","assets/qrCode-uTFMRd6U.js","assets/rolldown-runtime-XKyaHtl9.js"]};
 
 /** The page's address. A proxy may serve the chat below a path, beside other chats that share the browser's caches. */
 const PAGE = new URL("./", location.href);

@@ -38,6 +38,10 @@ export class Terminal extends Client {
     this.send_writes();
   }
 
+  on_joined(room) {
+    room.forget_summaries();
+  }
+
   on_first_counts() {
     this.ask_directory(() => this.ask_later({ type: "notify" }));
     this.ask_later({ type: "team" });

@@ -9,7 +9,7 @@ use chat_protocol::{HistoryRange, request};
 
 use super::Translator;
 use super::live::Age;
-use crate::room::KnownMessage;
+use crate::room::{KnownMessage, covers};
 
 /// How often, a second apart, a node is asked for skipped events that it lacks. It may have just taken over from the node
 /// that sent them.
@@ -97,7 +97,7 @@ impl Translator {
         for message in &page.messages {
             let mut known = KnownMessage::of(message);
             let is_known = self.rooms[at].known(&message.id).is_some();
-            if is_known || seen.covers(&message.origin, message.seq) {
+            if is_known || covers(&seen, message) {
                 let before = Arc::make_mut(&mut known);
                 before.deleted = false;
                 before.edited.take_if(|edited| *edited > last_ts);

@@ -16,6 +16,7 @@ use super::live::Age;
 use super::playback::Unread;
 use crate::names::{clock_time, target_of};
 use crate::render::{Post, excerpt, quote};
+use crate::room::covers;
 
 /// The name of the receipt for mentions outside the client's channels. No room has it.
 pub(super) const MENTIONS_RECEIPT: &str = "!mentions";
@@ -260,7 +261,7 @@ impl Translator {
             let is_in_channel = self.find_room(&message.room).is_some_and(|at| {
                 !is_after_playback
                     || self.rooms[at].known(&message.id).is_some()
-                    || (self.confirmed(&message.room)).covers(&message.origin, message.seq)
+                    || covers(&self.confirmed(&message.room), message)
             });
             if !is_in_channel && !confirmed.covers(&message.origin, message.seq) {
                 self.report_mention(message, Age::Old);

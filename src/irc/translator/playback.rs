@@ -12,7 +12,7 @@ use super::live::Age;
 use super::requests::unread_request;
 use crate::names::{SERVICE, target_of};
 use crate::render::Kind;
-use crate::room::KnownMessage;
+use crate::room::{KnownMessage, covers};
 
 /// The messages that are fetched of a room without unread ones, in case some arrive while the client joins.
 const NEWEST_MESSAGES: usize = 20;
@@ -202,7 +202,7 @@ impl Translator {
                 true => Kind::is_of_irc(&it.id),
                 false => read.covers(&it.origin, it.seq),
             };
-            !is_seen && !confirmed.covers(&it.origin, it.seq)
+            !is_seen && !covers(&confirmed, it)
         };
         let (start, older) = self.find_unread(page, unread);
         let (before, since) = page.split_at(start);
@@ -266,7 +266,7 @@ impl Translator {
         has_unread: bool,
     ) -> &'a [Message] {
         let is_had = |it: &Message| {
-            confirmed.covers(&it.origin, it.seq) || (self.is_me(&it.uid) && Kind::is_of_irc(&it.id))
+            covers(confirmed, it) || (self.is_me(&it.uid) && Kind::is_of_irc(&it.id))
         };
         let last = read.iter().rev().take(CONTEXT_MAX);
         let context = &read[read.len() - last.take_while(|it| !is_had(it)).count()..];

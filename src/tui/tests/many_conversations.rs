@@ -148,3 +148,14 @@ fn a_room_without_a_place_can_be_left() {
         ["leave room0", "join room0", "leave room0"]
     );
 }
+
+#[test]
+fn a_room_without_a_place_opens_at_its_first_unread_message() {
+    let mut wire = started(205, 0, "&talk");
+    let said = store(&mut wire, "room0", 300);
+    wire.hear(json!({"type": "mentioned", "message": said}));
+    wire.settle();
+    wire.alice.join("room0");
+    wire.settle();
+    wire.alice.sees("─ new ─");
+}

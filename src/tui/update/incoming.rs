@@ -87,8 +87,9 @@ fn add_first(state: &mut State, at: usize, messages: Vec<Message>) {
     let room = &mut state.rooms[at];
     // A message may have been written between the node's count and the join.
     let counted = room.count.since.as_ref().zip(messages.last());
-    room.count.is_stale |=
-        counted.is_some_and(|(since, last)| !since.covers(&last.origin, last.seq));
+    room.count.is_stale |= counted.is_some_and(|(since, last)| {
+        !since.covers(&last.origin, last.seq) && !since.has_retired(last.ts)
+    });
     room.details.mark_stale();
     for message in messages {
         if state.is_me(&message.uid) {

@@ -252,7 +252,7 @@ export class TestNode {
       Object.assign(this.room(this.label(room)), { readSeq: since[ORIGIN] ?? 0, readMarker: since });
       return [OK];
     },
-    read_up_to: ({ room, id }) => [DONE, ...this.setRead(room, this.message(id).seq)],
+    read_up_to: ({ room, id, folded }) => [DONE, ...this.setRead(room, this.message(id).seq, folded)],
     mark_unread: ({ room, id }) => [DONE, ...this.setRead(room, this.message(id).seq - 1)],
     mark_read: ({ room }) => [
       DONE,
@@ -422,10 +422,10 @@ export class TestNode {
     };
   }
 
-  private setRead(room: string, seq: number): ServerFrame[] {
+  private setRead(room: string, seq: number, only_read = false): ServerFrame[] {
     this.room(room).readSeq = seq;
     this.counts = this.counts.filter((entry) => entry.room !== room);
-    return this.notices({ type: "unread_changed", room });
+    return this.notices({ type: "unread_changed", room, ...(only_read && { only_read }) });
   }
 
   private changeNotify({ room, level, words, ignore, pause, quiet }: RequestOf<"notify">): ServerFrame[] {

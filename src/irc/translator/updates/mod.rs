@@ -12,7 +12,7 @@ use crate::capabilities::Capability;
 use crate::line::Line;
 use crate::names::{format_id, mask};
 use crate::render::{quote, replying};
-use crate::room::{KnownMessage, Reactions};
+use crate::room::{KnownMessage, Reactions, covers};
 
 /// What an update says about a message. An absent part has not changed.
 struct Change<'a> {
@@ -167,7 +167,7 @@ impl Translator {
         let is_queued = self.look_up(at, id, |this, at, found| {
             // A message from another node may come after its reply, and is still to be shown then.
             let room = &mut this.rooms[at];
-            if let Some(message) = found.ok().filter(|it| room.seen.covers(&it.origin, it.seq)) {
+            if let Some(message) = found.ok().filter(|it| covers(&room.seen, it)) {
                 let mut known = KnownMessage::of(message);
                 Arc::make_mut(&mut known).is_only_quoted = true;
                 room.remember(&known);

@@ -21,7 +21,7 @@ import {
   type State,
 } from "../model/state";
 import { hasPendingRequest, type UpdateContext } from "../model/updateContext";
-import { covers, coversAll, merge } from "../model/versionVector";
+import { coversAll, coversMessage, merge } from "../model/versionVector";
 import { recountThreads } from "../model/calls";
 import { isSentMessage } from "../model/timeline";
 
@@ -70,7 +70,7 @@ export function countUnread(context: UpdateContext, room: Room, message: WireMes
     return;
   }
   if (ts >= room.newestTs && room.name === context.state.current) room.newMessagesBelow++;
-  if (covers(room.counted, origin, seq) || room.arrivals.some((arrival) => arrival.id === id)) return;
+  if (coversMessage(room.counted, message) || room.arrivals.some((arrival) => arrival.id === id)) return;
   const arrival = { id, origin, seq, ts, isMention: isMention(context.state, room, message) };
   if (room.unread === 0 || room.firstUnread === null) room.firstUnread = id;
   if (room.arrivals.length < UNREAD_MAX) room.arrivals.push(arrival);
@@ -95,7 +95,7 @@ export function canBeUnread(
 
 /** Shows the node's counts, plus the messages that have arrived since. `since` covers what the node has counted. */
 export function setCounts(state: State, room: Room, entry: RoomUnread, since: Vector): void {
-  const arrivals = room.arrivals.filter(({ origin, seq }) => !covers(since, origin, seq));
+  const arrivals = room.arrivals.filter((one) => !coversMessage(since, one));
   room.counted = since;
   room.mayHaveUnreadReplies ||= entry.mentions > 0;
   room.countedFromTs = entry.first?.ts ?? null;

@@ -38,7 +38,7 @@ import {
   isLoadingHistory,
   type UpdateContext,
 } from "../model/updateContext";
-import { advance, isRead } from "../model/versionVector";
+import { advance, coversMessage } from "../model/versionVector";
 import { fromWire, changeOf } from "../model/wireMessages";
 import { alertFor } from "../attention/notifications";
 
@@ -233,7 +233,7 @@ export function applyMissed(
     addToThreads(context.state, room, fromWire(message));
     if (result !== "new" && result !== "outside") continue;
     // The user may have read the message on another device meanwhile.
-    if (isRead(room.readMarker, message)) continue;
+    if (coversMessage(room.readMarker, message)) continue;
     countUnread(context, room, message);
     if (!context.state.calls.mentioned.includes(message.id)) alertFor(context, room, message, false);
   }

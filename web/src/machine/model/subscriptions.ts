@@ -50,6 +50,11 @@ export function isSessionFull(state: State): boolean {
   return subscribedRooms(state).length >= SESSION_ROOMS_MAX;
 }
 
+/** Sorts conversations before rooms, and each by their newest message. */
+export function quietestFirst(a: Room, b: Room): number {
+  return Number(isConversation(b)) - Number(isConversation(a)) || a.newestTs - b.newestTs;
+}
+
 /** In a full session, gives up the quietest conversation, or else the quietest room. */
 export function freePlace(context: UpdateContext): void {
   const { state } = context;
@@ -59,7 +64,7 @@ export function freePlace(context: UpdateContext): void {
       ({ name, isReadPending }) =>
         name !== state.current && !isReadPending && !state.outbox.some(({ room }) => room === name),
     )
-    .sort((a, b) => Number(isConversation(b)) - Number(isConversation(a)) || a.newestTs - b.newestTs);
+    .sort(quietestFirst);
   if (!quietest) return;
   const { name } = quietest;
   endSubscription(quietest);

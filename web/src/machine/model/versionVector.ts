@@ -28,10 +28,10 @@ export function isEmpty(vector: Vector): boolean {
 
 const DAY_US = 86_400_000_000;
 
-/** Returns whether a read marker covers the message. Its entry `retired` stands for all messages before a certain day. */
-export function isRead(
-  marker: Vector,
+/** Returns whether the vector covers the message. Its entry `retired` stands for all messages before a certain day. */
+export function coversMessage(
+  vector: Vector,
   { origin, seq, ts }: { origin: string; seq: number; ts: number },
 ): boolean {
-  return covers(marker, origin, seq) || ts < Math.floor((marker["retired"] ?? 0) / 2 ** 37) * DAY_US;
+  return covers(vector, origin, seq) || ts < Math.floor((vector["retired"] ?? 0) / 2 ** 37) * DAY_US;
 }

@@ -6,8 +6,8 @@
 
 import { SESSION_ROOMS_MAX } from "../../protocol/limits";
 import { requestMissed, requestNewest } from "../messages/history";
-import { isSessionFull, requestJoin } from "../model/subscriptions";
-import { isConversation, isDirect, isPrivate, type Room, type State } from "../model/state";
+import { isSessionFull, quietestFirst, requestJoin } from "../model/subscriptions";
+import { isDirect, type Room, type State } from "../model/state";
 import type { UpdateContext } from "../model/updateContext";
 import { isEmpty } from "../model/versionVector";
 
@@ -40,17 +40,17 @@ function joinNext(context: UpdateContext): void {
 
 function nextToJoin(state: State): Room | undefined {
   const isFull = isSessionFull(state);
-  // Only the counts tell a conversation from a private room.
+  // Only the counts tell a conversation from a private room, and which are the most recent.
   const needsCounts = state.counts.source === "unknown" && state.rooms.length > SESSION_ROOMS_MAX;
-  let [next, nextRank]: [Room | undefined, number] = [undefined, -1];
+  let next: Room | undefined;
   for (const room of state.rooms) {
     if (!room.joined || room.isSubscribed || room.retryJoinAt !== null) continue;
     const { name } = room;
     // A direct conversation takes no place, and has something to catch up on only if it is loaded.
     if (isDirect(name) && room.phase === "open") return room;
-    if (isDirect(name) || isFull || (needsCounts && isPrivate(name))) continue;
-    if (!isConversation(room) || room.isReadPending || state.lists.favourites.includes(name)) return room;
-    if (room.newestTs > nextRank) [next, nextRank] = [room, room.newestTs];
+    if (isDirect(name) || isFull || needsCounts) continue;
+    if (room.isReadPending || state.lists.favourites.includes(name)) return room;
+    if (!next || quietestFirst(room, next) > 0) next = room;
   }
   return next;
 }

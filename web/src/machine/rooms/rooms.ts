@@ -26,7 +26,7 @@ import {
   type State,
 } from "../model/state";
 import { dropRequests, type UpdateContext } from "../model/updateContext";
-import { covers, isEmpty, isRead } from "../model/versionVector";
+import { isEmpty, coversMessage } from "../model/versionVector";
 import { refreshRooms, relistRooms } from "../model/roomListAge";
 import { saveRooms, saveJoined } from "../model/savedRooms";
 import { explainedName, isArchived, noteInUse, presentName, type RoomStates } from "../model/roomStates";
@@ -78,10 +78,7 @@ export function onRoom(context: UpdateContext, frame: Frame<"room">, resumed: bo
     const { source } = context.state.counts;
     if (source === "list") countLoaded(context.state, room, frame.messages);
     // Messages between the node's count and the join did not arrive live.
-    else if (
-      source === "node" &&
-      frame.messages.some(({ origin, seq }) => !covers(room.counted, origin, seq))
-    )
+    else if (source === "node" && frame.messages.some((one) => !coversMessage(room.counted, one)))
       recount(context.state, room.name);
     // Tells the user that the room did not exist, so that they notice a misspelt name.
     if (frame.created && room.name !== DEFAULT_ROOM && !isPrivate(room.name))
@@ -108,7 +105,7 @@ function requestMembership(context: UpdateContext, name: string): void {
 /** Finds the first unread message and the mentions among the loaded messages, because an older node tells neither. */
 function countLoaded(state: State, room: Room, messages: WireMessage[]): void {
   if (isEmpty(room.readMarker) && !isPrivate(room.name)) return;
-  const unread = messages.filter((one) => canBeUnread(state, one) && !isRead(room.readMarker, one));
+  const unread = messages.filter((one) => canBeUnread(state, one) && !coversMessage(room.readMarker, one));
   room.unread = Math.max(unread.length, unread.length === messages.length ? room.unread : 0);
   room.mentions = unread.filter((one) => isMention(state, room, one)).length;
   room.firstUnread = unread[0]?.id ?? null;

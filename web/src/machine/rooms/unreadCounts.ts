@@ -17,7 +17,7 @@ import { relistRooms } from "../model/roomListAge";
 import { saveJoined } from "../model/savedRooms";
 import { ALL_ROOMS, findOrAddRoom, findRoom, isDirect, recount, type Room } from "../model/state";
 import { inCurrentRoom, type UpdateContext } from "../model/updateContext";
-import { covers, isEmpty } from "../model/versionVector";
+import { coversMessage, isEmpty } from "../model/versionVector";
 import { joinInTurn } from "./joining";
 import { moveConversation } from "./renames";
 import { followLeave } from "./roomNotices";
@@ -153,7 +153,7 @@ function checkUnlisted(context: UpdateContext, listed: Set<string>, since: Vecto
   const unlisted = context.state.rooms.filter(({ name }) => !listed.has(name));
   // A mention that arrived after the count keeps its room in the list.
   for (const { name, joined, arrivals } of unlisted)
-    if (!joined && arrivals.every(({ origin, seq }) => covers(since, origin, seq))) removeRoom(context, name);
+    if (!joined && arrivals.every((one) => coversMessage(since, one))) removeRoom(context, name);
   // The partner may have taken another name since the browser saved the conversation. The node knows the former one.
   const unknown = unlisted.filter(
     (room) => isDirect(room.name) && room.people.length === 0 && isEmpty(room.counted),

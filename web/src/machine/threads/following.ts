@@ -11,7 +11,7 @@ import { requestWithToast } from "../people/accountRequests";
 import { nextUnreadRoom } from "../rooms/catchingUp";
 import { openRoom } from "../rooms/rooms";
 import { openThread } from "./threads";
-import { coversAll, isRead } from "../model/versionVector";
+import { coversAll, coversMessage } from "../model/versionVector";
 
 /** Asks for the unread threads if they are out of date. A read marker that is about to go out would change the answer. */
 export function requestStaleThreads(context: UpdateContext): void {
@@ -68,7 +68,7 @@ export function onThreadCalled(
   const { state } = context;
   const room = findRoom(state, message.room);
   // The node may have counted before this page's marker arrived. With folded replies, that marker changes no thread.
-  const isPassed = room && !foldsRepliesIn(state, room) && isRead(room.readMarker, message);
+  const isPassed = room && !foldsRepliesIn(state, room) && coversMessage(room.readMarker, message);
   onThreadsChanged(context, isPassed ? undefined : thread);
   if (state.calls.replies.includes(message.id)) return;
   state.calls.replies = [...state.calls.replies, message.id].slice(-CALLS_KEPT);
