@@ -41,7 +41,7 @@ const UNSTEADY = {
   "a message arrives there": /^unread/,
   "the user writes": /^threads/,
   "the user writes again": /^threads/,
-  "the user replies": /^(typing|unread|thread_state)/,
+  "the user replies": /^(typing|unread|thread_state|threads)/,
   "it loses its connection": /^unread room1/,
 };
 

@@ -88,7 +88,8 @@ export class Page extends Client {
   }
 
   note_summary(room, message) {
-    message.has_summary = room === this.shown && !(message.is_reply && this.is_released);
+    message.has_summary =
+      room === this.shown && !(message.is_reply && (this.is_released || message.uid === this.account.uid));
     room.are_summaries_due ||= !message.has_summary;
   }
 

@@ -140,7 +140,7 @@ pub(super) fn move_read_marker(
         };
         let (marker, cleared) = shared.store.read(read).await?;
         let was_marked = !cleared.is_empty();
-        store_marker(&context, &room, [marker, cleared].concat(), since).await?;
+        store_marker(&context, &room, [marker, cleared].concat(), since, false).await?;
         if was_marked {
             shared.show_unread_changed(&user.uid, Some(&room));
         }
@@ -149,15 +149,20 @@ pub(super) fn move_read_marker(
 }
 
 /// Stores the rows of a read marker, and shows `since` to the user's other sessions. Returns the rows that were news.
+/// `keeps_threads` says that all unread replies stay unread in their threads.
 pub(super) async fn store_marker(
     context: &RequestContext,
     room: &RoomKey,
     rows: Vec<SoftRow>,
     since: VersionVector,
+    keeps_threads: bool,
 ) -> Result<Vec<SoftRow>, RequestError> {
     let (shared, user) = (&context.shared, &context.user);
     let changed = store_reading(shared, rows).await?;
     if !changed.is_empty() {
+        if !keeps_threads {
+            shared.watchers.note_reading(&user.uid);
+        }
         shared.show_read(&user.uid, room, since, Some(user.session));
         // A closed conversation that has opened for a new message stays open after that is read.
         if let RoomKey::Room(name) = room

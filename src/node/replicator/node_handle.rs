@@ -479,6 +479,7 @@ impl NodeHandle {
         {
             return;
         }
+        shared.watchers.note_reading(uid);
         let logs = shared.held_logs(Arc::new(shared.store.held()));
         if logs.are_few() {
             return shared.show_read(uid, room, changed, None);

@@ -568,7 +568,6 @@ impl Shared {
         since: VersionVector,
         except: Option<SessionId>,
     ) {
-        self.watchers.note_reading(uid);
         let room = self.room_label(room, uid);
         let frame = ServerFrame::Read(chat_protocol::server::ReadMoved { room, since });
         let key = ChannelKey::Personal(uid.clone());

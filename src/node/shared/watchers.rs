@@ -100,7 +100,7 @@ impl Watchers {
     }
 
     /// Call it after storing a change of what the user has read, and before telling any session of it.
-    pub(super) fn note_reading(&self, uid: &Uid) {
+    pub fn note_reading(&self, uid: &Uid) {
         lock(&self.0).note_reading(uid);
     }
 

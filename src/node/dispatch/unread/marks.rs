@@ -132,7 +132,14 @@ pub(in crate::dispatch) async fn read_up_to(
     };
     let ((rows, marker, keeps_threads), _) =
         with_counter(context, MessageFilter::of(context), find_rows).await?;
-    let changed = store_marker(context, &room, rows, shared.retirement().shorten(&marker)).await?;
+    let changed = store_marker(
+        context,
+        &room,
+        rows,
+        shared.retirement().shorten(&marker),
+        keeps_threads,
+    )
+    .await?;
     if !changed.is_empty() && keeps_threads {
         shared.show_count_change(uid, Some(&room), CountChange::Read);
     } else if !changed.is_empty() {
