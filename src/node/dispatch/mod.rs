@@ -90,16 +90,12 @@ fn handle(session: &mut NodeSession, request: Request) -> Handling {
         }
         ClientFrame::Account(request) => accounts::handle(session, &context, request),
         ClientFrame::Join { room, since, limit } => {
-            let short_read = session.wants_short_read;
-            rooms::join(
-                &context,
-                room,
-                rooms::Wanted {
-                    since,
-                    limit,
-                    short_read,
-                },
-            )
+            let wanted = rooms::Wanted {
+                since,
+                limit,
+                short_read: session.wants_short_read,
+            };
+            rooms::join(&context, room, wanted)
         }
         ClientFrame::Leave { room } => rooms::leave(&context, room),
         ClientFrame::RemoveRoom { room } => room_removal::remove(&context, room),
