@@ -2,7 +2,7 @@
 // their rooms, and replaces a subscription that the browser has lost. It stores no messages.
 
 /** The build replaces this line: see `listFilesInWorker` in vite.config.ts. */
-const BUILD = {"hash":"0fab541266db98e2","script":"assets/index-D0ymGdWF.js","assets":["assets/ClosedLinks-g7myBoWk.js","assets/CodeForm-DNCuC30d.js","assets/Dialogs-BWv4bA4t.js","assets/EmojiPicker-i5TsEoaO.js","assets/ListPanels-arsAy3aJ.js","assets/NewPersonForm-Ymv8qz-d.js","assets/SearchPanel-JxaFJe_V.js","assets/SetupSteps-RUQHv4fA.js","assets/ShortcutsHelp-BHvKQVUg.js","assets/Switcher-C2EYtM7q.js","assets/TrialGuide-C3-wEPDI.js","assets/codeHighlight-DIQW8qjk.js","assets/commandHelp-BPQrLR8b.js","assets/emoji-9CjFGO-Z.js","assets/index-B1rUDn2P.css","assets/index-D0ymGdWF.js","assets/qrCode-uTFMRd6U.js","assets/rolldown-runtime-XKyaHtl9.js"]};
+const BUILD = {"hash":"78644010a8516493","script":"assets/index-DBnJc8Lx.js","assets":["assets/ClosedLinks-BmPMh26F.js","assets/CodeForm-D7KngQ0Q.js","assets/Dialogs-TBYub0WC.js","assets/EmojiPicker-DLfpYeKv.js","assets/ListPanels-CS4xh1U2.js","assets/NewPersonForm-X99h_rTd.js","assets/SearchPanel-Cuuj4Z62.js","assets/SetupSteps-tycVAu4T.js","assets/ShortcutsHelp-DxFzKbTK.js","assets/Switcher-CCIJzisL.js","assets/TrialGuide-Dnjoftgb.js","assets/codeHighlight-DIQW8qjk.js","assets/commandHelp-BPQrLR8b.js","assets/emoji-m7yjFrFN.js","assets/index-B1rUDn2P.css","assets/index-DBnJc8Lx.js","assets/qrCode-uTFMRd6U.js","assets/rolldown-runtime-XKyaHtl9.js"]};
 
 /** The page's address. A proxy may serve the chat below a path, beside other chats that share the browser's caches. */
 const PAGE = new URL("./", location.href);

@@ -531,8 +531,15 @@ export function ownNames({ me }: State): string[] {
   return me ? [me.name, me.former ?? ""].filter((name) => name !== "") : [];
 }
 
-export function findRoom(state: State, name: string): Room | undefined {
-  return state.rooms.find((room) => room.name === name);
+/** Where each room was last seen in the list. Without it, thousands of rows would each search all rooms. */
+const positions = new Map<string, number>();
+
+export function findRoom({ rooms }: State, name: string): Room | undefined {
+  const likely = rooms[positions.get(name) ?? 0];
+  if (likely?.name === name) return likely;
+  positions.clear();
+  rooms.forEach((room, at) => positions.set(room.name, at));
+  return rooms[positions.get(name) ?? rooms.length];
 }
 
 /** Returns the room of that name, and adds it if it is missing. */

@@ -15,7 +15,7 @@ import { recountThreads } from "../model/calls";
 import { findMessage } from "../model/mergeMessages";
 import { relistRooms } from "../model/roomListAge";
 import { saveJoined } from "../model/savedRooms";
-import { ALL_ROOMS, findOrAddRoom, findRoom, isDirect, recount, type Room } from "../model/state";
+import { ALL_ROOMS, findOrAddRoom, findRoom, isDirect, newRoom, recount, type Room } from "../model/state";
 import { inCurrentRoom, type UpdateContext } from "../model/updateContext";
 import { coversMessage, isEmpty } from "../model/versionVector";
 import { joinInTurn } from "./joining";
@@ -143,10 +143,15 @@ function followMemberships(context: UpdateContext, entries: RoomUnread[]): void 
   const { state } = context;
   noteInUse(state, (name) => entries.some(({ room }) => room === name));
   const own = entries.filter(({ room, membership }) => membership === "member" && !isDirect(room));
+  const known = new Set(state.rooms.map(({ name }) => name));
+  const added = new Set(own.map(({ room }) => room).filter((name) => !known.has(name)));
+  for (const name of added) state.rooms.push(newRoom(name, state.drafts.get(name)));
+  if (added.size > 0) state.otherRooms = state.otherRooms.filter(({ name }) => !added.has(name));
   const missing = own.map(({ room }) => findOrAddRoom(state, room)).filter((room) => !room.joined);
   joinInTurn(context, missing);
   if (missing.length > 0) saveJoined(context);
-  for (const { room, membership } of entries) if (membership === "left") followLeave(context, room);
+  for (const { room, membership } of entries)
+    if (membership === "left" && known.has(room)) followLeave(context, room);
 }
 
 function checkUnlisted(context: UpdateContext, listed: Set<string>, since: Vector): void {
