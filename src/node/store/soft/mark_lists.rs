@@ -14,7 +14,7 @@ pub(super) const HAS_PREFIX: &str = "uid >= ?1 AND uid < ?1 || '{'";
 /// A message that two nodes have accepted can move to an earlier time, past this many others at most.
 const MOVED_PAST_MAX: i64 = 200;
 
-/// What the index knows of a saved message. It changes when the message is saved anew, arrives or expires.
+/// A saved message as the index has it. The outline changes when the message is saved anew, arrives or expires.
 pub(crate) struct SavedOutline {
     pub key: MessageKey,
     pub saved_at: Ts,
