@@ -141,6 +141,8 @@ enum RequestPurpose {
     OpenSession,
     Room(RoomRef, RoomRequestKind),
     Leave(RoomRef),
+    /// The `join` that has to precede a `leave`.
+    JoinToLeave(RoomRef),
     Write(Nonce),
     /// A request for the list of nodes.
     Nodes,

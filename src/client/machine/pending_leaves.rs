@@ -7,7 +7,7 @@
 use std::collections::BTreeMap;
 
 use chat_protocol::requests::AnyRequest;
-use chat_protocol::{RoomRef, request};
+use chat_protocol::{RoomRef, ServerFrame, request};
 
 #[derive(Debug, Default)]
 pub(super) struct PendingLeaves {
@@ -23,7 +23,16 @@ struct PendingLeave {
     stays_member: bool,
     /// Whether the user has left the room while its `unsubscribe` was under way, so that `leave` has to follow.
     leaves_next: bool,
-    has_joined_for_it: bool,
+    join: ExtraJoin,
+}
+
+/// The state of the `join` that a session outside of the room needs before it can leave.
+#[derive(Debug, PartialEq)]
+enum ExtraJoin {
+    NotSent,
+    Sent,
+    /// The node was busy, so the client tries again.
+    Failed,
 }
 
 impl PendingLeaves {
@@ -36,7 +45,7 @@ impl PendingLeaves {
             due_ms,
             stays_member: false,
             leaves_next: false,
-            has_joined_for_it: false,
+            join: ExtraJoin::NotSent,
         });
         leave.leaves_next = leave.stays_member;
         std::mem::replace(&mut leave.re, re)
@@ -48,7 +57,7 @@ impl PendingLeaves {
             due_ms: Some(0),
             stays_member: true,
             leaves_next: false,
-            has_joined_for_it: false,
+            join: ExtraJoin::NotSent,
         });
     }
 
@@ -82,10 +91,29 @@ impl PendingLeaves {
 
     /// Makes the `leave` due again, once. Returns false if that has been tried.
     pub(super) fn repeat_after_join(&mut self, room: &RoomRef) -> bool {
-        let untried = self.rooms.get_mut(room).filter(|it| !it.has_joined_for_it);
+        let untried = self
+            .rooms
+            .get_mut(room)
+            .filter(|it| it.join == ExtraJoin::NotSent);
         untried
-            .map(|it| (it.has_joined_for_it, it.due_ms) = (true, Some(0)))
+            .map(|it| (it.join, it.due_ms) = (ExtraJoin::Sent, Some(0)))
             .is_some()
+    }
+
+    pub(super) fn note_join(&mut self, room: &RoomRef, answer: &ServerFrame) {
+        if let Some(leave) = self.rooms.get_mut(room)
+            && matches!(answer, ServerFrame::Error(it) if it.code.is_passing())
+        {
+            leave.join = ExtraJoin::Failed;
+        }
+    }
+
+    pub(super) fn take_failed_join(&mut self, room: &RoomRef) -> bool {
+        let failed = self
+            .rooms
+            .get_mut(room)
+            .filter(|it| it.join == ExtraJoin::Failed);
+        failed.map(|it| it.join = ExtraJoin::NotSent).is_some()
     }
 
     /// Removes the room after the node's response. Returns the id of the user's request to leave, if the user expects a

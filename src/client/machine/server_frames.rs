@@ -134,6 +134,9 @@ impl Machine {
             (Some(RequestPurpose::Leave(room)), answer) => {
                 self.handle_leave_response(&room, answer)
             }
+            (Some(RequestPurpose::JoinToLeave(room)), answer) => {
+                self.rooms.pending_leaves.note_join(&room, &answer)
+            }
             (Some(RequestPurpose::Write(nonce)), ServerFrame::Error(error)) => {
                 self.handle_write_error(nonce, error)
             }
@@ -444,7 +447,7 @@ impl Machine {
     /// that response.
     fn handle_leave_response(&mut self, room: &RoomRef, answer: ServerFrame) {
         if let ServerFrame::Error(error) = &answer
-            && error.code.is_passing()
+            && (self.rooms.pending_leaves.take_failed_join(room) || error.code.is_passing())
         {
             let pause_ms = error.retry_after_ms.unwrap_or(RETRY_JOIN_MS);
             return self
@@ -466,7 +469,7 @@ impl Machine {
                 since: None,
                 limit: Some(0),
             };
-            self.send_request(RequestPurpose::Ignored, join);
+            self.send_request(RequestPurpose::JoinToLeave(room.clone()), join);
             return;
         }
         if let Some(re) = self.rooms.pending_leaves.finish(room) {

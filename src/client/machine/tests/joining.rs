@@ -109,3 +109,20 @@ fn a_client_that_has_seen_512_logs_asks_for_a_shorter_position() {
     harness.respond(&request, super::history("lobby", short.clone(), true));
     assert_eq!(harness.take_written("history")["since"], short);
 }
+
+#[test]
+fn the_client_tries_to_leave_again_if_the_node_was_too_busy_for_the_join_before() {
+    let mut harness = ClientHarness::in_lobby();
+    harness.machine.background.show(None);
+    let room = RoomRef::parse("lobby").unwrap();
+    harness.apply(Input::Command(Command::Leave { room }));
+    for _ in 0..2 {
+        let leave = harness.take_written("leave");
+        harness.respond(&leave, error("not_in_room"));
+        let (join, leave) = (harness.take_written("join"), harness.take_written("leave"));
+        harness.respond(&join, error("rate_limited"));
+        harness.respond(&leave, error("not_in_room"));
+        assert!(!harness.has_written("leave"));
+        harness.advance_time(RETRY_JOIN_MS);
+    }
+}
