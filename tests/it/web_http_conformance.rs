@@ -133,7 +133,7 @@ async fn the_response_to_a_wrong_http_method_lists_the_allowed_methods() {
 #[tokio::test]
 async fn an_idle_connection_stays_open_only_after_a_first_request() {
     let node = TestNode::start().await;
-    let first_request = Duration::from_millis(300);
+    let first_request = Duration::from_secs(3);
     let tuning = Tuning {
         first_request,
         ..Tuning::default()

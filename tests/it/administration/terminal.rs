@@ -14,7 +14,8 @@ fn as_olga(team: &Team, home: &HomeDir) -> Terminal {
     terminal
 }
 
-/// Moves the selection to the entry, and presses Enter.
+/// Moves the selection to the entry, and presses Enter. It steers by the screen, so first wait for the effect of
+/// any keys that move the selection.
 fn choose(terminal: &mut Terminal, label: &str) {
     let row_of = |screen: &str, starts: &[&str]| {
         screen
@@ -73,6 +74,7 @@ async fn a_form_keeps_its_input_after_an_error() {
     choose(&mut olga, "Continue");
     olga.wait_for_text("cannot read the last day");
     olga.press(&(UP.repeat(3) + "th"));
+    olga.wait_for_text("1 month");
     for label in ["Continue", "Create invitation"] {
         choose(&mut olga, label);
     }
